@@ -47,6 +47,8 @@ module.exports = {
       displayName: 'integration',
       testMatch: ['<rootDir>/test/integration/**/*.spec.ts', '<rootDir>/test/isolation/**/*.spec.ts'],
     },
+    // Adapters and generated files against the real programs: kube-apiserver, etcd and talosctl. A missing program fails.
+    { ...base, ...database, displayName: 'contract', testMatch: ['<rootDir>/test/contract/**/*.spec.ts'] },
     // Whole processes, killed at will; slow.
     { ...base, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.spec.ts'] },
     // The console of such an installation, in Chromium.
