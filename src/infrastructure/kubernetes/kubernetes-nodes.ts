@@ -30,8 +30,15 @@ const Node = z.object({
 });
 /** Names, times and owners alone: a whole object is a hundred times as long. */
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
-const Items = z.object({ items: z.array(z.object({ metadata: Metadata })).default([]) });
-type Pod = z.output<typeof Metadata>;
+/** An empty metadata list has `"items": null`. */
+const Page = z.object({
+  metadata: z.object({ continue: z.string().optional() }).optional(),
+  items: z.array(z.object({ metadata: Metadata })).nullish(),
+});
+/** Annotations can take 256 KiB an object, and a page has to fit the response limit. */
+const PAGE_SIZE = 50;
+type ObjectMetadata = z.output<typeof Metadata>;
+type Listed = Pick<ObjectMetadata, 'name' | 'namespace' | 'deletionTimestamp'>;
 
 const unavailable = (why: string, cause?: unknown): DomainError =>
   new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', `the Kubernetes API ${why}`, { cause });
@@ -47,13 +54,13 @@ export class KubernetesNodes extends ClusterNodes {
   }
 
   async listOlder(via: ConfiguredTarget, than: Date): Promise<readonly string[]> {
-    const { body } = await this.call(via, { method: 'GET', path: '/api/v1/nodes', accept: METADATA_ONLY });
-    return read(Items, body)
-      .items.filter(
-        ({ metadata: { creationTimestamp: at } }) =>
-          at !== undefined && new Date(at).getTime() <= than.getTime(),
-      )
-      .map(({ metadata }) => metadata.name);
+    const nodes = await this.list(
+      via,
+      '/api/v1/nodes',
+      {},
+      ({ creationTimestamp: at }) => at !== undefined && new Date(at).getTime() <= than.getTime(),
+    );
+    return nodes.map(({ name }) => name);
   }
 
   async drain(via: ConfiguredTarget, name: string): Promise<readonly string[]> {
@@ -101,16 +108,37 @@ export class KubernetesNodes extends ClusterNodes {
   }
 
   /** Those that can move. */
-  private async podsOn(via: ConfiguredTarget, name: string): Promise<readonly Pod[]> {
-    const path = `/api/v1/pods?fieldSelector=${encodeURIComponent(`spec.nodeName=${name}`)}`;
-    const { body } = await this.call(via, { method: 'GET', path, accept: METADATA_ONLY });
-    return read(Items, body)
-      .items.map(({ metadata }) => metadata)
-      .filter(isMovable);
+  private podsOn(via: ConfiguredTarget, name: string): Promise<readonly Listed[]> {
+    return this.list(via, '/api/v1/pods', { fieldSelector: `spec.nodeName=${name}` }, isMovable);
+  }
+
+  /** Reads every page. One deadline covers all of them, so an endless list fails instead of hanging. */
+  private async list(
+    via: ConfiguredTarget,
+    collection: string,
+    selectors: Readonly<Record<string, string>>,
+    isWanted: (metadata: ObjectMetadata) => boolean,
+  ): Promise<readonly Listed[]> {
+    const deadline = Date.now() + TIMEOUT_MS;
+    const query = new URLSearchParams({ ...selectors, limit: String(PAGE_SIZE) });
+    const found: Listed[] = [];
+    while (Date.now() < deadline) {
+      const path = `${collection}?${query.toString()}`;
+      const page = read(Page, (await this.call(via, { method: 'GET', path, accept: METADATA_ONLY })).body);
+      for (const { metadata } of (page.items ?? []).filter((item) => isWanted(item.metadata))) {
+        const { name, namespace, deletionTimestamp } = metadata;
+        found.push({ name, namespace, deletionTimestamp });
+      }
+      if (!page.metadata?.continue) {
+        return found;
+      }
+      query.set('continue', page.metadata.continue);
+    }
+    throw unavailable(`did not finish listing ${collection} within ${TIMEOUT_MS / 1000} s`);
   }
 
   /** 429: its budget does not allow it yet. It stays on the list, and is asked again. */
-  private async evict(via: ConfiguredTarget, { namespace, name, deletionTimestamp }: Pod): Promise<void> {
+  private async evict(via: ConfiguredTarget, { namespace, name, deletionTimestamp }: Listed): Promise<void> {
     if (deletionTimestamp !== undefined) {
       return;
     }
@@ -139,7 +167,7 @@ export class KubernetesNodes extends ClusterNodes {
 const pathOf = (node: string): string => `/api/v1/nodes/${encodeURIComponent(node)}`;
 
 /** As `kubectl drain`: static pods cannot go, and a DaemonSet would send its own back at once. */
-const isMovable = ({ annotations, ownerReferences }: Pod): boolean =>
+const isMovable = ({ annotations, ownerReferences }: ObjectMetadata): boolean =>
   annotations[MIRROR] === undefined && !ownerReferences.some(({ kind }) => kind === 'DaemonSet');
 
 function read<T extends z.ZodType>(shape: T, body: string): z.output<T> {
