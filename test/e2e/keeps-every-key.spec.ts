@@ -1,5 +1,5 @@
 /**
- * A control plane lives through an upgrade, twenty power failures, a destroyed machine and two changes of its size on real
+ * A control plane lives through an upgrade, repeated power failures, a destroyed machine and two changes of its size on real
  * etcd, while somebody writes all the time: what was acknowledged is still there, and etcd always had its quorum.
  */
 import { quorumOf } from '../../src/domain/quorum/etcd-membership';
@@ -7,9 +7,10 @@ import { findEtcd } from '../../src/simulator/etcd/real-etcd';
 import { KubeconfigClient } from '../support/kubeconfig-client';
 import { EtcdWatch } from './support/etcd-watch';
 import { Installation, READY_MS, until } from './support/installation';
+import { rounds } from './support/rounds';
 
 const NAME = 'kept';
-const FAILURES = 20;
+const FAILURES = rounds(20);
 const LIMIT_MS = 20 * 60_000;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const etcd = findEtcd(process.env['ETCD_BIN']);

@@ -2,6 +2,7 @@
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Installation, READY_MS, until } from './support/installation';
+import { rounds } from './support/rounds';
 
 const TEMPLATE = (name: string, size: string, talosVersion: string): string => `
 kind: Cluster
@@ -114,10 +115,10 @@ const random = randoms();
 const pause = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
 
 test(
-  `the server is killed at ten random moments while a three-machine cluster is built (seed ${seed})`,
+  `the server is killed at random moments while a three-machine cluster is built (seed ${seed})`,
   async () => {
     await sync('killed');
-    for (let kill = 0; kill < 10; kill++) {
+    for (let kill = 0; kill < rounds(10); kill++) {
       await pause(random.next().value * 1_500);
       await installation.killAndAwaitRestart('server');
     }
@@ -128,12 +129,12 @@ test(
 );
 
 test(
-  'the server is killed at five random moments while Talos is upgraded: never two machines away, none left behind',
+  'the server is killed at random moments while Talos is upgraded: never two machines away, none left behind',
   async () => {
     await sync('risen', 'm', '1.12.11');
     await ready('risen');
     await sync('risen', 'm', '1.13.9');
-    for (let kill = 0; kill < 5; kill++) {
+    for (let kill = 0; kill < rounds(5); kill++) {
       await pause(random.next().value * 3_000);
       await installation.killAndAwaitRestart('server');
       const away = await installation.sql(
@@ -229,7 +230,7 @@ test(
   async () => {
     const answer = await installation.api('/tenants/demo/clusters/orphaned', { method: 'DELETE' });
     expect(answer.status).toBe(202);
-    for (let kill = 0; kill < 3; kill++) {
+    for (let kill = 0; kill < rounds(3); kill++) {
       await pause(random.next().value * 1_000);
       await installation.killAndAwaitRestart('server');
     }

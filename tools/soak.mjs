@@ -1,0 +1,64 @@
+// npm run test:soak: the runs that are too long for CI. Every stage runs, and every failure is reported.
+import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { availableParallelism } from 'node:os';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+
+const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
+
+  --seed             the first seed (default: a new one, which is printed)
+  --runs             how many simulation runs (default: 2000)
+  --simulation-only  skip the tests that kill processes and machines`;
+
+const KILL_TESTS = ['test/e2e/survives-kills.spec.ts', 'test/e2e/keeps-every-key.spec.ts'];
+
+/** @returns {{ seed: number, runs: number, simulationOnly: boolean }} */
+function readOptions() {
+  try {
+    const { values } = parseArgs({
+      options: { seed: { type: 'string' }, runs: { type: 'string' }, 'simulation-only': { type: 'boolean' } },
+    });
+    const seed = Number(values.seed ?? randomInt(10_000, 1_000_000_000));
+    const runs = Number(values.runs ?? 2000);
+    if (![seed, runs].every((value) => Number.isSafeInteger(value) && value > 0)) {
+      throw new Error('--seed and --runs must be positive integers');
+    }
+    return { seed, runs, simulationOnly: values['simulation-only'] === true };
+  } catch (error) {
+    console.error(`${error.message}\n\n${USAGE}`);
+    return process.exit(2);
+  }
+}
+
+/**
+ * @param {string[]} args
+ * @param {Record<string, string>} [env]
+ * @returns {Promise<boolean>} whether the script succeeded
+ */
+function runScript(args, env = {}) {
+  const cwd = path.resolve(import.meta.dirname, '..');
+  const child = spawn(process.execPath, args, { cwd, stdio: 'inherit', env: { ...process.env, ...env } });
+  return new Promise((resolve) => child.once('close', (code) => resolve(code === 0)));
+}
+
+const { seed, runs, simulationOnly } = readOptions();
+const repeat = `npm run test:soak -- --seed ${seed} --runs ${runs}`;
+console.log(`Seed ${seed}. To repeat this run: ${repeat}`);
+
+const perCore = Math.ceil(runs / availableParallelism());
+const results = await Promise.all(
+  Array.from({ length: Math.ceil(runs / perCore) }, (_, core) => {
+    const offset = core * perCore;
+    const count = Math.min(perCore, runs - offset);
+    return runScript(['test/world/main.cjs', '--all', `--seed=${seed + offset}`, `--histories=${count}`]);
+  }),
+);
+if (!simulationOnly) {
+  const jest = ['node_modules/jest/bin/jest.js', ...KILL_TESTS, '--selectProjects', 'e2e'];
+  results.push(await runScript(jest, { QUORATE_SOAK: '1', E2E_SEED: String(seed) }));
+}
+if (results.includes(false)) {
+  console.error(`The soak test failed. To repeat it: ${repeat}`);
+  process.exitCode = 1;
+}
