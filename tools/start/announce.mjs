@@ -25,6 +25,10 @@ export async function announce({ dir, ports, secrets, place }) {
     token: secrets.demoToken,
     operatorToken: secrets.operatorToken,
   });
+  if (place.externalAgents) {
+    console.log(`Quorate is ready at ${url}. It has no machines until a provider agent connects.`);
+    return;
+  }
   console.log(`
 Quorate is ready.
 

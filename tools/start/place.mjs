@@ -7,7 +7,9 @@ import { StartError } from './say.mjs';
 /** Of simulated machines. Real ones have a `machineNetwork` besides. */
 export const LOOPBACK = { host: '127.0.0.1', name: 'localhost' };
 
-export async function findPlace({ AGENT_PROVIDER, LIBVIRT_URI, LIBVIRT_NETWORK } = process.env) {
+export async function findPlace(env = process.env) {
+  const { AGENT_PROVIDER, LIBVIRT_URI, LIBVIRT_NETWORK } = env;
+  if (AGENT_PROVIDER === 'external') return externalPlace(env);
   if (AGENT_PROVIDER !== 'libvirt') return LOOPBACK;
   const network = LIBVIRT_NETWORK || 'default';
   const place = readNetwork(describe(LIBVIRT_URI || 'qemu:///system', network));
@@ -20,6 +22,21 @@ export async function findPlace({ AGENT_PROVIDER, LIBVIRT_URI, LIBVIRT_NETWORK }
     throw new StartError(`libvirt's network ${network} is not started; run: virsh net-start ${network}`);
   }
   return place;
+}
+
+/**
+ * The caller runs the provider agents, as `npm run test:talos` does.
+ * @param {NodeJS.ProcessEnv} env
+ */
+async function externalPlace({ LISTEN_HOST: host, TENANT_MACHINE_NETWORKS: machineNetwork }) {
+  if (!host || !machineNetwork) {
+    throw new StartError('AGENT_PROVIDER=external needs LISTEN_HOST and TENANT_MACHINE_NETWORKS');
+  }
+  const code = await whyNotListen(0, host);
+  if (code !== undefined) {
+    throw new StartError(`cannot listen on ${host} (${code}); use an address of this host`);
+  }
+  return { host, name: host, machineNetwork, externalAgents: true };
 }
 
 function describe(uri, network) {
