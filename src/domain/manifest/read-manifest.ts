@@ -1,9 +1,8 @@
 /** `kubernetes.manifests` of a template: Kubernetes objects as YAML documents, each with what the API needs to find its place. */
-import { isMap, NumberText, type ConfigValue } from '../machine-config/config-document';
-import { toConfigValue } from '../machine-config/to-config-value';
 import type { Violation } from '../shared/errors';
 import { readYaml } from '../yaml/read-yaml';
 import { Report } from '../yaml/report';
+import { toManifestJson, type YamlVersion } from './manifest-json';
 
 /** Enough to find an object again. */
 export interface ObjectRef {
@@ -24,10 +23,10 @@ export interface ReadManifest {
   readonly faults: readonly Violation[];
 }
 
-export function readManifest(text: string): ReadManifest {
+export function readManifest(text: string, version: YamlVersion = '1.1'): ReadManifest {
   const report = new Report();
   const objects = readYaml({ text, file: '' }, report).flatMap((node, index) => {
-    const body = toJson(toConfigValue(node));
+    const body = toManifestJson(node, version);
     // A document of comments, as renderers leave them.
     const found = body === null ? [] : toObjects(body);
     if (found === undefined) {
@@ -47,6 +46,10 @@ export const refOf = ({ apiVersion, kind, name, namespace }: ObjectRef): ObjectR
   ...(namespace !== undefined && { namespace }),
 });
 
+/** For namespaced kinds. An empty namespace, as Helm renders it, means the same as none. */
+export const namespaceOf = ({ namespace = '' }: ObjectRef): string =>
+  namespace === '' ? 'default' : namespace;
+
 const groupOf = ({ apiVersion }: ObjectRef): string => apiVersion.split('/').slice(0, -1).join();
 
 /** Its version is only a way to write it; `namespaced` says whether its kind looks at the namespace. */
@@ -54,7 +57,7 @@ export const isSameObject = (a: ObjectRef, b: ObjectRef, namespaced: boolean): b
   groupOf(a) === groupOf(b) &&
   a.kind === b.kind &&
   a.name === b.name &&
-  (!namespaced || (a.namespace ?? 'default') === (b.namespace ?? 'default'));
+  (!namespaced || namespaceOf(a) === namespaceOf(b));
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -65,11 +68,16 @@ export function toObjects(body: unknown): KubernetesObject[] | undefined {
     return undefined;
   }
   const { apiVersion, kind, metadata, items } = body;
-  if (apiVersion === 'v1' && kind === 'List' && Array.isArray(items)) {
-    const each = items.map(toObjects);
+  const { name, namespace } = isRecord(metadata) ? metadata : {};
+  const isList = typeof kind === 'string' && kind.endsWith('List') && (kind === 'List' || name === undefined);
+  if (isList && (items === null || Array.isArray(items))) {
+    // Items of a typed list, such as a RoleList, may omit their type.
+    const type = kind === 'List' ? {} : { apiVersion, kind: kind.slice(0, -'List'.length) };
+    const each = (items ?? []).map((item: unknown) =>
+      toObjects(isRecord(item) ? { ...type, ...item } : item),
+    );
     return each.includes(undefined) ? undefined : each.flatMap((one) => one ?? []);
   }
-  const { name, namespace } = isRecord(metadata) ? metadata : {};
   const isWhole = [apiVersion, kind, name].every((part) => typeof part === 'string' && part !== '');
   return isWhole
     ? [
@@ -78,21 +86,21 @@ export function toObjects(body: unknown): KubernetesObject[] | undefined {
           kind: kind as string,
           name: name as string,
           ...(typeof namespace === 'string' && { namespace }),
-          body,
+          body: { ...body, metadata: withoutServerMetadata(metadata as object) },
         },
       ]
     : undefined;
 }
 
-/** Numbers as Kubernetes reads them: a mode of 0644 is octal. */
-function toJson(value: ConfigValue): unknown {
-  if (value instanceof NumberText) {
-    return /^0[0-7]+$/.test(value.text) ? parseInt(value.text, 8) : Number(value.text.replaceAll('_', ''));
-  }
-  if (Array.isArray(value)) {
-    return value.map(toJson);
-  }
-  return isMap(value)
-    ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, toJson(child)]))
-    : value;
-}
+/** `kubectl get -o yaml` exports these. The API server rejects them, or takes them as preconditions that never hold. */
+const SERVER_METADATA: readonly string[] = [
+  'uid',
+  'resourceVersion',
+  'managedFields',
+  'creationTimestamp',
+  'generation',
+  'selfLink',
+];
+
+const withoutServerMetadata = (metadata: object): object =>
+  Object.fromEntries(Object.entries(metadata).filter(([key]) => !SERVER_METADATA.includes(key)));

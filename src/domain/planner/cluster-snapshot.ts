@@ -1,4 +1,5 @@
 /** What the cluster planner looks at: one cluster, everything that belongs to it, at one moment. Plain values. */
+import type { ObjectFault } from '../manifest/object-error';
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import type { ComponentVersions, KubernetesComponent } from '../kubernetes/components';
 import type { MachineFacts } from '../machine/machine-facts';
@@ -102,7 +103,13 @@ export interface ManifestView {
   readonly need: 'application' | 'removal' | 'nothing';
   readonly appliedAt?: Date;
   /** Of the last attempt; all since then have failed. `final`: the API will not have it as it is. */
-  readonly failure?: Readonly<{ at: Date; since?: Date; message: string; final: boolean }>;
+  readonly failure?: Readonly<{
+    at: Date;
+    since?: Date;
+    message: string;
+    final: boolean;
+    fault?: ObjectFault;
+  }>;
 }
 
 /** What Talos once made in its Kubernetes (CoreDNS, flannel, kube-proxy, roles), as it was brought up to date last. */

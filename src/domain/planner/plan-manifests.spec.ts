@@ -52,6 +52,16 @@ test.each<[string, SnapshotBuilder, string[], string | undefined]>([
     [],
     'ManifestRefused',
   ],
+  [
+    'a malformed one backs off beyond a minute',
+    ready()
+      .at(later(MANIFEST_STEP_MS - 1))
+      .applies(
+        manifest({ failure: { ...failed(true, later(-MANIFEST_STEP_MS)).failure, fault: 'malformed' } }),
+      ),
+    [],
+    'ManifestRefused',
+  ],
 ])('%s', (_what, given, steps, reason) => {
   const plan = planCluster(given.build());
   expect(plan.steps.map(({ type }) => type).filter((type) => type !== 'CreateSecrets')).toEqual(steps);

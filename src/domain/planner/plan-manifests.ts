@@ -20,8 +20,10 @@ function pauseOf({ failure }: ManifestView): number {
   if (failure === undefined) {
     return 0;
   }
-  const { at, since = at } = failure;
-  return Math.min(MANIFEST_LATEST_MS, Math.max(MANIFEST_AGAIN_MS, at.getTime() - since.getTime()));
+  const { at, since = at, fault } = failure;
+  // Only a newer CRD or Kubernetes version can make a malformed object valid.
+  const longest = fault === 'malformed' ? MANIFEST_STEP_MS : MANIFEST_LATEST_MS;
+  return Math.min(longest, Math.max(MANIFEST_AGAIN_MS, at.getTime() - since.getTime()));
 }
 
 export function planManifests(snapshot: ClusterSnapshot): Contribution {

@@ -70,7 +70,8 @@ export class TreeBuilder {
       );
       return scalar('', 'QUOTE_DOUBLE', at);
     }
-    return scalar(text, node.type ?? 'PLAIN', at);
+    const built = scalar(text, node.type ?? 'PLAIN', at);
+    return node.tag === 'tag:yaml.org,2002:str' ? { ...built, taggedString: true } : built;
   }
 
   private buildMap(node: YAMLMap, at: Place): YamlMap {

@@ -14,6 +14,8 @@ export interface YamlScalar {
   readonly kind: 'scalar';
   readonly text: string;
   readonly style: ScalarStyle;
+  /** Written with the tag `!!str`. */
+  readonly taggedString?: true;
   readonly at: Place;
 }
 

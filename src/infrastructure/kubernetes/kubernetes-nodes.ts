@@ -1,10 +1,11 @@
 import { z } from 'zod';
-import { DomainError } from '../../domain/shared/errors';
 import { ClusterNodes } from '../../reconcile/ports/cluster-nodes';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../talos/talos-connection';
 import { callKubernetes, type KubernetesAnswer, type KubernetesCall } from './kubernetes-call';
+import { isSuccess, parseResponse, unavailable } from './kubernetes-response';
+import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
 
 /** Tells our cordon from that of somebody else, whatever dies in between. */
 const CORDONED = 'quorate.dev/cordoned';
@@ -13,14 +14,6 @@ const TIMEOUT_MS = 20_000;
 /** Evictions wait for one another in the API server: more at once are not faster. */
 const AT_ONCE = 10;
 
-const Metadata = z.object({
-  name: z.string().default(''),
-  namespace: z.string().default(''),
-  annotations: z.record(z.string(), z.string()).default({}),
-  creationTimestamp: z.string().optional(),
-  deletionTimestamp: z.string().optional(),
-  ownerReferences: z.array(z.object({ kind: z.string() })).default([]),
-});
 const Node = z.object({
   metadata: Metadata,
   spec: z.object({ unschedulable: z.boolean().default(false) }).default({ unschedulable: false }),
@@ -28,20 +21,6 @@ const Node = z.object({
     .object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]) })
     .default({ conditions: [] }),
 });
-/** Names, times and owners alone: a whole object is a hundred times as long. */
-const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
-/** An empty metadata list has `"items": null`. */
-const Page = z.object({
-  metadata: z.object({ continue: z.string().optional() }).optional(),
-  items: z.array(z.object({ metadata: Metadata })).nullish(),
-});
-/** Annotations can take 256 KiB an object, and a page has to fit the response limit. */
-const PAGE_SIZE = 50;
-type ObjectMetadata = z.output<typeof Metadata>;
-type Listed = Pick<ObjectMetadata, 'name' | 'namespace' | 'deletionTimestamp'>;
-
-const unavailable = (why: string, cause?: unknown): DomainError =>
-  new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', `the Kubernetes API ${why}`, { cause });
 
 export class KubernetesNodes extends ClusterNodes {
   constructor(private readonly identities: ClientIdentities) {
@@ -54,12 +33,9 @@ export class KubernetesNodes extends ClusterNodes {
   }
 
   async listOlder(via: ConfiguredTarget, than: Date): Promise<readonly string[]> {
-    const nodes = await this.list(
-      via,
-      '/api/v1/nodes',
-      {},
-      ({ creationTimestamp: at }) => at !== undefined && new Date(at).getTime() <= than.getTime(),
-    );
+    const nodes = await listMetadata((call) => this.call(via, call), '/api/v1/nodes', {
+      where: ({ creationTimestamp: at }) => at !== undefined && new Date(at).getTime() <= than.getTime(),
+    });
     return nodes.map(({ name }) => name);
   }
 
@@ -99,7 +75,7 @@ export class KubernetesNodes extends ClusterNodes {
 
   private async find(via: ConfiguredTarget, name: string): Promise<z.output<typeof Node> | undefined> {
     const { status, body } = await this.call(via, { method: 'GET', path: pathOf(name) }, [404]);
-    return status === 404 ? undefined : read(Node, body);
+    return status === 404 ? undefined : parseResponse(Node, body);
   }
 
   private async patch(via: ConfiguredTarget, name: string, body: object): Promise<void> {
@@ -109,58 +85,46 @@ export class KubernetesNodes extends ClusterNodes {
 
   /** Those that can move. */
   private podsOn(via: ConfiguredTarget, name: string): Promise<readonly Listed[]> {
-    return this.list(via, '/api/v1/pods', { fieldSelector: `spec.nodeName=${name}` }, isMovable);
+    return listMetadata((call) => this.call(via, call), '/api/v1/pods', {
+      fieldSelector: `spec.nodeName=${name}`,
+      where: isMovable,
+    });
   }
 
-  /** Reads every page. One deadline covers all of them, so an endless list fails instead of hanging. */
-  private async list(
-    via: ConfiguredTarget,
-    collection: string,
-    selectors: Readonly<Record<string, string>>,
-    isWanted: (metadata: ObjectMetadata) => boolean,
-  ): Promise<readonly Listed[]> {
-    const deadline = Date.now() + TIMEOUT_MS;
-    const query = new URLSearchParams({ ...selectors, limit: String(PAGE_SIZE) });
-    const found: Listed[] = [];
-    while (Date.now() < deadline) {
-      const path = `${collection}?${query.toString()}`;
-      const page = read(Page, (await this.call(via, { method: 'GET', path, accept: METADATA_ONLY })).body);
-      for (const { metadata } of (page.items ?? []).filter((item) => isWanted(item.metadata))) {
-        const { name, namespace, deletionTimestamp } = metadata;
-        found.push({ name, namespace, deletionTimestamp });
-      }
-      if (!page.metadata?.continue) {
-        return found;
-      }
-      query.set('continue', page.metadata.continue);
-    }
-    throw unavailable(`did not finish listing ${collection} within ${TIMEOUT_MS / 1000} s`);
-  }
-
-  /** 429: its budget does not allow it yet. It stays on the list, and is asked again. */
+  /**
+   * A refusal never aborts the drain: the pod stays on the list and is tried again. Kubernetes answers 429 for an exhausted
+   * PodDisruptionBudget, 500 for a pod under two budgets and 403 in a terminating namespace; a webhook may answer anything.
+   */
   private async evict(via: ConfiguredTarget, { namespace, name, deletionTimestamp }: Listed): Promise<void> {
     if (deletionTimestamp !== undefined) {
       return;
     }
     const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/eviction`;
     const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
-    await this.call(via, { method: 'POST', path, type: 'application/json', body }, [404, 409, 429]);
+    await this.send(via, { method: 'POST', path, type: 'application/json', body });
   }
 
   private async call(
-    { kubernetesEndpoint, secrets }: ConfiguredTarget,
+    via: ConfiguredTarget,
     call: KubernetesCall,
-    alsoFine: readonly number[] = [],
+    expected: readonly number[] = [],
   ): Promise<KubernetesAnswer> {
-    const identity = await this.identities.kubernetesAdmin(secrets);
-    const target = { ...splitEndpoint(kubernetesEndpoint), identity };
-    const answer = await callKubernetes(target, call, Date.now() + TIMEOUT_MS).catch((error: unknown) => {
-      throw unavailable('does not answer', error);
-    });
-    if (!alsoFine.includes(answer.status) && (answer.status < 200 || answer.status >= 300)) {
+    const answer = await this.send(via, call);
+    if (!isSuccess(answer.status) && !expected.includes(answer.status)) {
       throw unavailable(`answers ${answer.status}`);
     }
     return answer;
+  }
+
+  private async send(
+    { kubernetesEndpoint, secrets }: ConfiguredTarget,
+    call: KubernetesCall,
+  ): Promise<KubernetesAnswer> {
+    const identity = await this.identities.kubernetesAdmin(secrets);
+    const target = { ...splitEndpoint(kubernetesEndpoint), identity };
+    return callKubernetes(target, call, Date.now() + TIMEOUT_MS).catch((error: unknown) => {
+      throw unavailable('does not answer', error);
+    });
   }
 }
 
@@ -169,11 +133,3 @@ const pathOf = (node: string): string => `/api/v1/nodes/${encodeURIComponent(nod
 /** As `kubectl drain`: static pods cannot go, and a DaemonSet would send its own back at once. */
 const isMovable = ({ annotations, ownerReferences }: ObjectMetadata): boolean =>
   annotations[MIRROR] === undefined && !ownerReferences.some(({ kind }) => kind === 'DaemonSet');
-
-function read<T extends z.ZodType>(shape: T, body: string): z.output<T> {
-  try {
-    return shape.parse(JSON.parse(body));
-  } catch (error) {
-    throw unavailable('answers what it should not', error);
-  }
-}

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import { inApplyOrder } from '../../domain/manifest/apply-order';
 import { isSameObject, type KubernetesObject, type ObjectRef } from '../../domain/manifest/read-manifest';
 import { RENEWING, renewObject, type RenewedObject } from '../../domain/manifest/renew-object';
 import { DomainError } from '../../domain/shared/errors';
@@ -6,27 +6,17 @@ import { KubernetesObjects, type Renewal } from '../../reconcile/ports/kubernete
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../talos/talos-connection';
-import {
-  callKubernetes,
-  type KubernetesAnswer,
-  type KubernetesCall,
-  type KubernetesTarget,
-} from './kubernetes-call';
+import { applyObjects } from './apply-objects';
+import { parseJson } from './kubernetes-response';
+import { ObjectApi } from './object-api';
 
 /** Shorter than the step, so that it ends by itself. */
 const TIMEOUT_MS = 50_000;
-/** Others need them: a namespace has to be there before what is in it, and a kind before its objects. */
-const FIRST = ['Namespace', 'CustomResourceDefinition'];
+/** A manifest may label these, but they belong to Kubernetes, which refuses to delete the first three. */
+const SYSTEM_NAMESPACES: readonly string[] = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 
-const Resources = z.object({
-  resources: z.array(z.object({ name: z.string(), kind: z.string(), namespaced: z.boolean() })),
-});
-const Status = z.object({ message: z.string().default('') });
-
-const failure = (kind: 'unavailable' | 'refused', message: string, cause?: unknown): DomainError =>
-  new DomainError(kind, kind === 'refused' ? 'KUBERNETES_REFUSED' : 'KUBERNETES_UNAVAILABLE', message, {
-    cause,
-  });
+const isSystemNamespace = ({ apiVersion, kind, name }: ObjectRef): boolean =>
+  apiVersion === 'v1' && kind === 'Namespace' && SYSTEM_NAMESPACES.includes(name);
 
 export class RestKubernetesObjects extends KubernetesObjects {
   constructor(private readonly identities: ClientIdentities) {
@@ -38,20 +28,7 @@ export class RestKubernetesObjects extends KubernetesObjects {
     objects: readonly KubernetesObject[],
     mode: 'full' | 'one-time',
   ): Promise<void> {
-    const api = await this.open(via);
-    const first = objects.filter(({ kind }) => FIRST.includes(kind));
-    for (const object of [...first, ...objects.filter((one) => !first.includes(one))]) {
-      const { collection, item } = await api.pathsOf(object);
-      const { body } = object;
-      await (mode === 'full'
-        ? api.call(object, {
-            method: 'PATCH',
-            path: `${item}?fieldManager=quorate&force=true`,
-            body,
-            type: 'application/apply-patch+yaml',
-          })
-        : api.call(object, { method: 'POST', path: collection, body, type: 'application/json' }, [409]));
-    }
+    await applyObjects(await this.open(via), objects, mode);
   }
 
   async renew(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<Renewal> {
@@ -74,8 +51,8 @@ export class RestKubernetesObjects extends KubernetesObjects {
 
   async delete(via: ConfiguredTarget, refs: readonly ObjectRef[], kept: readonly ObjectRef[]): Promise<void> {
     const api = await this.open(via);
-    for (const ref of [...refs].reverse()) {
-      const paths = await api.pathsLeft(ref);
+    for (const ref of inApplyOrder(refs.filter((one) => !isSystemNamespace(one))).reverse()) {
+      const paths = await api.findPaths(ref);
       if (paths !== undefined && !kept.some((one) => isSameObject(one, ref, paths.namespaced))) {
         await api.call(ref, { method: 'DELETE', path: `${paths.item}?propagationPolicy=Background` }, [404]);
       }
@@ -90,7 +67,7 @@ export class RestKubernetesObjects extends KubernetesObjects {
 
 /** @returns the fields that stay as others want them. */
 async function renewInPlace(api: ObjectApi, object: KubernetesObject): Promise<readonly string[]> {
-  const path = (await api.pathsLeft(object))?.item;
+  const path = (await api.findPaths(object))?.item;
   const found = path && (await api.call(object, { method: 'GET', path }, [404]));
   if (!found || found.status === 404) {
     return [];
@@ -110,97 +87,6 @@ function renewed(live: unknown, object: KubernetesObject): RenewedObject {
     return renewObject(live, object);
   } catch (error) {
     const told = `${object.kind} ${object.name}: its metadata.managedFields cannot be read`;
-    throw failure('refused', told, error);
-  }
-}
-
-class UnknownKind extends DomainError {
-  constructor({ apiVersion, kind }: ObjectRef) {
-    super('unavailable', 'KUBERNETES_UNAVAILABLE', `there is no kind ${kind} in ${apiVersion} (yet)`);
-  }
-}
-
-interface ObjectPaths {
-  readonly collection: string;
-  readonly item: string;
-  readonly namespaced: boolean;
-}
-
-/** One visit: what a group version offers is asked for once. */
-class ObjectApi {
-  private readonly offers = new Map<string, z.output<typeof Resources>['resources']>();
-
-  constructor(
-    private readonly target: KubernetesTarget,
-    private readonly deadline: number,
-  ) {}
-
-  async pathsOf(ref: ObjectRef): Promise<ObjectPaths> {
-    const { apiVersion, kind, name, namespace = 'default' } = ref;
-    const root = `/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion.split('/').map(encodeURIComponent).join('/')}`;
-    const offered = this.offers.get(root) ?? (await this.discover(root));
-    this.offers.set(root, offered);
-    const resource = offered.find((one) => one.kind === kind && !one.name.includes('/'));
-    if (resource === undefined) {
-      throw new UnknownKind(ref);
-    }
-    const space = resource.namespaced ? `/namespaces/${encodeURIComponent(namespace)}` : '';
-    const collection = `${root}${space}/${resource.name}`;
-    const { namespaced } = resource;
-    return { collection, item: `${collection}/${encodeURIComponent(name)}`, namespaced };
-  }
-
-  /** Undefined: its kind is gone, and all of its objects with it. */
-  pathsLeft(ref: ObjectRef): Promise<ObjectPaths | undefined> {
-    return this.pathsOf(ref).catch((error: unknown) => {
-      if (error instanceof UnknownKind) {
-        return undefined;
-      }
-      throw error;
-    });
-  }
-
-  /** @throws DomainError `refused` with the API's own words for a status that is neither good nor expected. */
-  async call(
-    { kind, name }: ObjectRef,
-    call: KubernetesCall,
-    expected: readonly number[] = [],
-  ): Promise<KubernetesAnswer> {
-    const answer = await this.send(call, `${kind} ${name}: `);
-    const { status, body } = answer;
-    if ((status >= 200 && status < 300) || expected.includes(status)) {
-      return answer;
-    }
-    const { data } = Status.safeParse(parseJson(body));
-    const told = `${kind} ${name}: ${data?.message || `the Kubernetes API answers ${status}`}`;
-    // Not found: its namespace may come with another manifest.
-    const isPassing = status >= 500 || status === 429 || status === 404 || status === 409;
-    throw failure(isPassing ? 'unavailable' : 'refused', told);
-  }
-
-  private async discover(path: string): Promise<z.output<typeof Resources>['resources']> {
-    const { status, body } = await this.send({ method: 'GET', path });
-    if (status === 404) {
-      return [];
-    }
-    const { data } = Resources.safeParse(parseJson(body));
-    if (data === undefined) {
-      throw failure('unavailable', `the Kubernetes API answers ${status} for ${path}`);
-    }
-    return data.resources;
-  }
-
-  private send(call: KubernetesCall, about = ''): Promise<KubernetesAnswer> {
-    return callKubernetes(this.target, call, this.deadline).catch((error: unknown) => {
-      throw failure('unavailable', `${about}the Kubernetes API does not answer`, error);
-    });
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
+    throw new DomainError('refused', 'KUBERNETES_REFUSED', told, { cause: error });
   }
 }

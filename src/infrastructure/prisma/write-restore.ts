@@ -68,7 +68,9 @@ const manifestsAt = (manifests: ClusterRow['manifests'], takenAt: Date): Cluster
   Object.fromEntries(
     Object.entries(manifests).map(([name, { hash, appliedAt, ...record }]) => [
       name,
-      appliedAt !== undefined && appliedAt < takenAt ? { ...record, hash, appliedAt } : record,
+      appliedAt !== undefined && appliedAt < takenAt
+        ? { ...record, hash, appliedAt }
+        : { ...record, ...(hash !== undefined && { revertedHash: hash }) },
     ]),
   );
 

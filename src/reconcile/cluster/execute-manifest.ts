@@ -1,5 +1,6 @@
 /** Carries out the steps about manifests. What the Kubernetes API answers is kept as a fact; the plan decides what follows. */
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import { ObjectError } from '../../domain/manifest/object-error';
 import { readManifest, refOf, type ObjectRef } from '../../domain/manifest/read-manifest';
 import type { ClusterStep } from '../../domain/planner/cluster-step';
 import { DomainError } from '../../domain/shared/errors';
@@ -8,7 +9,7 @@ import type { KubernetesObjects } from '../ports/kubernetes-objects';
 import type { Lease } from '../runtime/lease';
 import type { ClusterRows } from './cluster-rows';
 import type { ClusterStore } from './cluster-store';
-import { hashOf, type ManifestRecord } from './manifest-records';
+import { hashOf, yamlVersionOf, type ManifestRecord } from './manifest-records';
 import { findMachine, targetOf } from './step-target';
 
 interface Tools {
@@ -36,7 +37,8 @@ export async function applyManifest(
   const hash = hashOf(content);
   // What was applied once is the tenant's own since, also when the rest of it is kept in step from now on.
   const before = manifests[name]?.mode === 'full' ? manifests[name].objects : [];
-  const { objects, faults } = readManifest(content);
+  const yaml = yamlVersionOf(manifests[name], hash);
+  const { objects, faults } = readManifest(content, yaml);
   const refs = objects.map(refOf);
   const dropped = mode === 'full' ? before.filter((ref) => !refs.some((one) => isSame(one, ref))) : [];
   // Before it is sent: whatever dies in between, what may be there is known.
@@ -56,8 +58,8 @@ export async function applyManifest(
     id,
     name,
     failure === undefined
-      ? { mode, objects: refs, hash, appliedAt: now() }
-      : { ...record, failure: { ...failure, ...timesOf(manifests[name], hash, now()), hash } },
+      ? { mode, objects: refs, hash, yaml, appliedAt: now() }
+      : { ...record, failure: nextFailure(record.failure, failure, hash, now()) },
   );
 }
 
@@ -81,19 +83,22 @@ export async function removeManifest(
     name,
     failure === undefined || record === undefined
       ? undefined
-      : { ...record, failure: { ...failure, ...timesOf(record, '', now()), hash: '' } },
+      : { ...record, failure: nextFailure(record.failure, failure, '', now()) },
   );
 }
 
-/** Another text fails anew. */
-const timesOf = (
-  { failure }: Partial<ManifestRecord> = {},
-  hash: string,
-  at: Date,
-): { at: Date; since: Date } => ({
-  at,
-  since: failure?.hash === hash ? (failure.since ?? failure.at) : at,
-});
+type Failure = NonNullable<ManifestRecord['failure']>;
+type Attempt = Pick<Failure, 'message' | 'final' | 'fault'>;
+
+/** A kind or namespace that is missing for this long is probably misspelled. The operation fails; retries continue. */
+const DEPENDENCY_TIMEOUT_MS = 15 * 60_000;
+
+/** Changed content starts a new series of failures. */
+function nextFailure(previous: Failure | undefined, attempt: Attempt, hash: string, at: Date): Failure {
+  const since = previous?.hash === hash ? (previous.since ?? previous.at) : at;
+  const isOverdue = attempt.fault === 'dependency' && at.getTime() - since.getTime() >= DEPENDENCY_TIMEOUT_MS;
+  return { ...attempt, final: attempt.final || isOverdue, at, since, hash };
+}
 
 /** What one manifest has no more another one may have by now. */
 const namedBy = ({ manifests }: ClusterSpec): ObjectRef[] =>
@@ -104,9 +109,7 @@ const isSame = (a: ObjectRef, b: ObjectRef): boolean =>
 
 const MAX_TOLD = 500;
 
-async function failureOf(
-  act: () => Promise<void>,
-): Promise<{ readonly message: string; readonly final: boolean } | undefined> {
+async function failureOf(act: () => Promise<void>): Promise<Attempt | undefined> {
   try {
     await act();
     return undefined;
@@ -115,6 +118,10 @@ async function failureOf(
       throw error;
     }
     const message = error.message.replace(/[\s\p{Cc}]+/gu, ' ').slice(0, MAX_TOLD);
-    return { message, final: error.kind === 'refused' };
+    return {
+      message,
+      final: error.kind === 'refused',
+      ...(error instanceof ObjectError && { fault: error.fault }),
+    };
   }
 }

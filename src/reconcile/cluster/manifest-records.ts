@@ -1,6 +1,7 @@
 /** What was applied of the manifests of a template, and what that leaves to be done. */
 import { createHash } from 'node:crypto';
 import type { ManifestSpec } from '../../domain/cluster/cluster-spec';
+import type { YamlVersion } from '../../domain/manifest/manifest-json';
 import type { ObjectRef } from '../../domain/manifest/read-manifest';
 import type { ManifestView } from '../../domain/planner/cluster-snapshot';
 import type { ClusterRow } from './cluster-rows';
@@ -9,7 +10,11 @@ export interface ManifestRecord {
   readonly mode: ManifestSpec['mode'];
   /** Of the content that was applied last. */
   readonly hash?: string;
+  /** Replaces `hash` when a restore has undone the last apply. */
+  readonly revertedHash?: string;
   readonly appliedAt?: Date;
+  /** The YAML version that the content with `hash` was read by. Absent in records of release 0.1, which used 1.2. */
+  readonly yaml?: YamlVersion;
   /** What it brought into the cluster; taken back with the manifest when that is kept in step. */
   readonly objects: readonly ObjectRef[];
   /** Of the last attempt, with the content that it was made with. */
@@ -17,6 +22,10 @@ export interface ManifestRecord {
 }
 
 export const hashOf = (content: string): string => createHash('sha256').update(content).digest('hex');
+
+/** Applied content keeps its meaning until it is edited: an unquoted `yes` that was a string stays one. */
+export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string): YamlVersion =>
+  (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
 
 export function viewManifests({ spec, manifests: records }: ClusterRow): ManifestView[] {
   const wanted = spec.manifests.map(({ name, mode, content }): ManifestView => {
