@@ -109,7 +109,7 @@ export default tseslint.config(
       'src/app/seed.ts',
       'src/app/rotate-secrets.ts',
       'src/cli/**',
-      'src/simulator/etcd/etcd-process.ts',
+      'src/simulator/supervised-process.ts',
     ],
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
   },

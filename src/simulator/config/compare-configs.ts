@@ -41,7 +41,14 @@ function without(section: Section, keys: readonly string[]): Section {
 
 /** Nothing that a node acts on differs but which Kubernetes it runs. */
 export function sameButComponents(before: NodeConfig, after: NodeConfig): boolean {
-  const rest = ({ text: _text, components: _components, kubeletImage: _image, ...others }: NodeConfig) =>
-    others;
+  const rest = ({
+    text: _text,
+    components: _components,
+    kubeletImage: _image,
+    machine: _m,
+    cluster: _c,
+    documents: _d,
+    ...others
+  }: NodeConfig) => others;
   return isDeepStrictEqual(rest(before), rest(after));
 }

@@ -32,6 +32,17 @@ export interface NodeConfig {
   readonly nodeLabels: Readonly<Record<string, string>>;
   readonly nodeTaints: Readonly<Record<string, string>>;
   readonly installImage?: string;
+  /** The config as parsed, for settings that are passed on whole. */
+  readonly machine: NonNullable<V1Alpha1['machine']>;
+  readonly cluster: ClusterSection;
+  readonly documents: readonly ConfigDocument[];
+}
+
+export type ClusterSection = NonNullable<V1Alpha1['cluster']>;
+
+export interface ComponentSection {
+  readonly image?: string;
+  readonly extraArgs?: Readonly<Record<string, Scalar | Scalar[]>>;
 }
 
 export const PUBLIC_DISCOVERY = 'https://discovery.talos.dev/';
@@ -69,6 +80,9 @@ export interface V1Alpha1 {
       readonly grubUseUKICmdline?: boolean;
     };
     readonly time?: { readonly servers?: readonly string[]; readonly disabled?: boolean };
+    readonly registries?: {
+      readonly mirrors?: Record<string, { readonly endpoints?: readonly string[] } | null>;
+    };
     readonly features?: {
       readonly stableHostname?: boolean;
       readonly hostDNS?: { readonly enabled?: boolean; readonly forwardKubeDNSToHost?: boolean };
@@ -99,15 +113,16 @@ export interface V1Alpha1 {
     readonly serviceAccount?: { readonly key?: string };
     readonly secretboxEncryptionSecret?: string;
     readonly aescbcEncryptionSecret?: string;
-    readonly apiServer?: {
-      readonly image?: string;
+    readonly apiServer?: ComponentSection & {
       readonly certSANs?: readonly string[];
-      readonly extraArgs?: Record<string, unknown>;
       readonly authorizationConfig?: readonly unknown[];
+      readonly admissionControl?: readonly { readonly name?: string; readonly configuration?: unknown }[];
+      readonly auditPolicy?: object;
     };
-    readonly controllerManager?: { readonly image?: string };
-    readonly scheduler?: { readonly image?: string };
-    readonly proxy?: { readonly image?: string };
+    readonly controllerManager?: ComponentSection;
+    readonly scheduler?: ComponentSection & { readonly config?: Readonly<Record<string, unknown>> };
+    readonly proxy?: { readonly image?: string; readonly disabled?: boolean };
+    readonly coreDNS?: { readonly disabled?: boolean };
     readonly etcd?: { readonly ca?: { readonly crt?: string; readonly key?: string } };
     readonly discovery?: {
       readonly enabled?: boolean;
@@ -115,7 +130,7 @@ export interface V1Alpha1 {
         readonly service?: { readonly disabled?: boolean; readonly endpoint?: string };
       };
     };
-    readonly inlineManifests?: readonly { readonly name?: string }[];
+    readonly inlineManifests?: readonly { readonly name?: string; readonly contents?: string }[];
     readonly allowSchedulingOnControlPlanes?: boolean;
     readonly allowSchedulingOnMasters?: boolean;
   };

@@ -69,6 +69,9 @@ function readNodeConfig(text: string, { machine, cluster }: V1Alpha1, parsed: Pa
   const serviceOn = discovery?.enabled === true && discovery.registries?.service?.disabled !== true;
   return {
     text,
+    machine: machine ?? {},
+    cluster: cluster ?? {},
+    documents: parsed.documents,
     role,
     token: machine?.token ?? '',
     osCa: {

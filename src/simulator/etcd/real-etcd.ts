@@ -12,7 +12,8 @@ import {
   type EtcdSeat,
   type RunningEtcdMember,
 } from './etcd-engine';
-import { EtcdProcess } from './etcd-process';
+import type { SupervisedProcess } from '../supervised-process';
+import { startEtcd } from './etcd-process';
 import { EtcdUnavailableError, type EtcdStore } from './etcd-store';
 import { bigintOf, GatewayClient, textOf, type Json } from './gateway-client';
 import { GatewayStore } from './gateway-store';
@@ -22,15 +23,17 @@ import { restoreSnapshot } from './restore-snapshot';
 const START_DEADLINE_MS = 30_000;
 const POLL_MS = 100;
 
-/** The etcd binary to use: ETCD_BIN, or `etcd` on the PATH. Its version must have learners (3.4). */
+/** The etcd binary to use: ETCD_BIN, or `etcd` on the PATH. */
 export function findEtcd(binary: string | undefined): string | undefined {
   const candidate = binary ?? 'etcd';
   const result = spawnSync(candidate, ['--version'], { encoding: 'utf8' });
-  const version = /etcd Version: (\d+)\.(\d+)/.exec(result.stdout);
-  if (version === null) {
-    return undefined;
-  }
-  return Number(version[1]) > 3 || Number(version[2]) >= 4 ? candidate : undefined;
+  return isSupportedEtcd(result.stdout) ? candidate : undefined;
+}
+
+/** Takes the output of `etcd --version`. Learners need 3.4. */
+export function isSupportedEtcd(output: string): boolean {
+  const version = /etcd Version: (\d+)\.(\d+)/.exec(output);
+  return version !== null && (Number(version[1]) > 3 || Number(version[2]) >= 4);
 }
 
 export class RealEtcd implements EtcdEngine {
@@ -62,7 +65,7 @@ export class RealEtcd implements EtcdEngine {
 
   /** As etcd's own tool does it; without that, the log of a cluster that has just begun on the data of another one. */
   async recover(seat: EtcdSeat, snapshotFile: string): Promise<RunningEtcdMember> {
-    if (restoreSnapshot(seat, snapshotFile)) {
+    if (restoreSnapshot(this.binary, seat, snapshotFile)) {
       return this.restart(seat);
     }
     const fresh = await this.bootstrap(seat);
@@ -85,7 +88,7 @@ export class RealEtcd implements EtcdEngine {
     joins: boolean,
   ): Promise<RunningEtcdMember> {
     mkdirSync(path.dirname(seat.dataDir), { recursive: true, mode: 0o700 });
-    const member = new RealMember(EtcdProcess.start(this.binary, seat, initialCluster, joins), seat);
+    const member = new RealMember(startEtcd(this.binary, seat, initialCluster, joins), seat);
     this.members.add(member);
     void member.ended.then(() => this.members.delete(member));
     await member.identify();
@@ -102,7 +105,7 @@ class RealMember implements RunningEtcdMember {
   private ordered = false;
 
   constructor(
-    private readonly process: EtcdProcess,
+    private readonly process: SupervisedProcess,
     seat: EtcdSeat,
   ) {
     this.client = new GatewayClient(seat.clientPort);

@@ -4,13 +4,15 @@
  */
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
+import path from 'node:path';
 import { peerUrl, type EtcdSeat } from './etcd-engine';
 
 const canRestore = (tool: string): boolean => spawnSync(tool, ['snapshot', 'restore', '--help']).status === 0;
 
 /** @returns false where there is no such tool. */
-export function restoreSnapshot(seat: EtcdSeat, snapshotFile: string): boolean {
-  const tool = ['etcdutl', 'etcdctl'].find(canRestore);
+export function restoreSnapshot(etcd: string, seat: EtcdSeat, snapshotFile: string): boolean {
+  const names = ['etcdutl', 'etcdctl'];
+  const tool = [...names.map((name) => path.join(path.dirname(etcd), name)), ...names].find(canRestore);
   if (tool === undefined) {
     return false;
   }

@@ -12,7 +12,7 @@ import { parseRequestPath } from './parse-request-path';
 import { Registry } from './registry';
 import { resourceKind } from './resource-kinds';
 import { seedCluster } from './seed-cluster';
-import { issueServingCertificate } from './serving-certificate';
+import { issueServingCertificate } from '../pki/kubernetes-certificates';
 import { StatusError } from './status-error';
 
 export interface KubernetesApiOptions {

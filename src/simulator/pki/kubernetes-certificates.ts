@@ -1,8 +1,9 @@
-/** The API server's own certificate, issued by the cluster's CA at each start, as Talos does on a machine. */
+/** Serving and client certificates of the Kubernetes components, issued at each start as Talos does. */
 import 'reflect-metadata'; // @peculiar/x509 throws without it
 import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
+import type { KeyPairPem } from './certificates';
 
 const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const YEAR_MS = 365 * 86_400_000;
@@ -17,11 +18,6 @@ export const CLUSTER_SANS: readonly string[] = [
   '10.96.0.1',
 ];
 
-export interface ServingCertificate {
-  readonly certPem: string;
-  readonly keyPem: string;
-}
-
 /** Reads PKCS#8 and the SEC1 form that Talos writes. */
 function importEcKey(pem: string): Promise<webcrypto.CryptoKey> {
   const der = createPrivateKey(pem).export({ format: 'der', type: 'pkcs8' });
@@ -35,17 +31,29 @@ function altNames(names: readonly string[]): x509.SubjectAlternativeNameExtensio
   );
 }
 
-export async function issueServingCertificate(
-  ca: { certPem: string; keyPem: string },
-  names: readonly string[],
-): Promise<ServingCertificate> {
+export function issueServingCertificate(ca: KeyPairPem, names: readonly string[]): Promise<KeyPairPem> {
+  const usage = new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]);
+  return issue(ca, [{ O: ['kube-master'] }, { CN: ['kube-apiserver'] }], [usage, altNames(names)]);
+}
+
+export function issueClientCertificate(ca: KeyPairPem, user: string, group?: string): Promise<KeyPairPem> {
+  const usage = new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.clientAuth]);
+  return issue(ca, [...(group === undefined ? [] : [{ O: [group] }]), { CN: [user] }], [usage]);
+}
+
+async function issue(
+  ca: KeyPairPem,
+  subject: x509.JsonName,
+  extensions: readonly x509.Extension[],
+): Promise<KeyPairPem> {
   const issuer = new x509.X509Certificate(ca.certPem);
   const keys = await webcrypto.subtle.generateKey(ECDSA, true, ['sign', 'verify']);
   const now = Date.now();
   const certificate = await x509.X509CertificateGenerator.create({
-    serialNumber: randomBytes(15).toString('hex'),
+    // Go rejects negative and zero-padded serial numbers.
+    serialNumber: `01${randomBytes(15).toString('hex')}`,
     issuer: issuer.subjectName,
-    subject: new x509.Name([{ O: ['kube-master'] }, { CN: ['kube-apiserver'] }]),
+    subject: new x509.Name(subject),
     notBefore: new Date(now - 10_000),
     notAfter: new Date(now + YEAR_MS),
     signingKey: await importEcKey(ca.keyPem),
@@ -56,8 +64,7 @@ export async function issueServingCertificate(
         x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment,
         true,
       ),
-      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
-      altNames(names),
+      ...extensions,
       await x509.AuthorityKeyIdentifierExtension.create(issuer),
     ],
   });

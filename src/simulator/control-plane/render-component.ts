@@ -1,0 +1,220 @@
+/** Writes the files of a control-plane component and builds its flags: those of Talos, confined to loopback. */
+import { createPublicKey } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { addressIn, podSubnets, serviceSubnets } from '../config/cluster-network';
+import { decodePem, type ClusterSection, type NodeConfig, type StaticPod } from '../config/node-config';
+import type { KeyPairPem } from '../pki/certificates';
+import { issueClientCertificate, issueServingCertificate } from '../pki/kubernetes-certificates';
+import { filterExtraArgs, toArguments, type Flags } from './extra-args';
+
+export interface ComponentPlacement {
+  /** Receives its keys and configuration files. */
+  readonly dir: string;
+  readonly port: number;
+  /** etcd for the API server; the API server for the other components. */
+  readonly upstreamUrl: string;
+}
+
+interface Rendering extends ComponentPlacement {
+  readonly config: NodeConfig;
+  /** Writes a file and returns its path. */
+  readonly file: (name: string, content: string | object) => string;
+}
+
+const API_CONFIG = 'apiserver.config.k8s.io/v1';
+/** The other fields name files and servers. */
+const SCHEDULER_FIELDS = [
+  'profiles',
+  'percentageOfNodesToScore',
+  'podInitialBackoffSeconds',
+  'podMaxBackoffSeconds',
+];
+
+/**
+ * Addresses of nodes, pods and services would be dialed in the host's network. This routes them to a socket that does
+ * not exist; `kubectl logs` and `kubectl exec` show its name in their error.
+ */
+const NO_CLUSTER_EGRESS = {
+  apiVersion: 'apiserver.k8s.io/v1beta1',
+  kind: 'EgressSelectorConfiguration',
+  egressSelections: [
+    {
+      name: 'cluster',
+      connection: {
+        proxyProtocol: 'HTTPConnect',
+        transport: { uds: { udsName: '/simulated-nodes-run-no-containers' } },
+      },
+    },
+  ],
+};
+
+export const keyPairOf = (ca: ClusterSection['ca']): KeyPairPem => ({
+  certPem: decodePem(ca?.crt),
+  keyPem: decodePem(ca?.key),
+});
+
+export const trustedCas = ({ cluster, acceptedKubernetesCas }: NodeConfig): string =>
+  [decodePem(cluster.ca?.crt), ...acceptedKubernetesCas].join('\n');
+
+export async function renderComponent(
+  name: StaticPod,
+  config: NodeConfig,
+  placement: ComponentPlacement,
+): Promise<string[]> {
+  mkdirSync(placement.dir, { recursive: true, mode: 0o700 });
+  const file: Rendering['file'] = (fileName, content) => {
+    const target = path.join(placement.dir, fileName);
+    writeFileSync(target, typeof content === 'string' ? content : JSON.stringify(content), { mode: 0o600 });
+    return target;
+  };
+  const serving = await issueServingCertificate(keyPairOf(config.cluster.ca), [
+    config.endpoint.hostname,
+    ...config.apiServerSans,
+    ...serviceSubnets(config.cluster).map((subnet) => addressIn(subnet, 1)),
+  ]);
+  const render = {
+    'kube-apiserver': apiServer,
+    'kube-controller-manager': controllerManager,
+    'kube-scheduler': scheduler,
+  }[name];
+  const { allowed } = filterExtraArgs(config.cluster, name);
+  allowed['enable-admission-plugins']?.unshift('NodeRestriction');
+  return toArguments({
+    'bind-address': '127.0.0.1',
+    'secure-port': String(placement.port),
+    'tls-cert-file': file('serving.crt', serving.certPem),
+    'tls-private-key-file': file('serving.key', serving.keyPem),
+    profiling: 'false',
+    ...(await render({ ...placement, config, file })),
+    ...allowed,
+  });
+}
+
+async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise<Flags> {
+  const { cluster } = config;
+  const issuer = cluster.controlPlane?.endpoint ?? '';
+  const signingKey = decodePem(cluster.serviceAccount?.key);
+  const aggregator = keyPairOf(cluster.aggregatorCA);
+  const frontProxy = await issueClientCertificate(aggregator, 'front-proxy-client');
+  return {
+    // It must be of the first service subnet's family. Nothing listens on it or publishes it.
+    'advertise-address': serviceSubnets(cluster)[0]?.includes(':') ? '::1' : '127.0.0.1',
+    'endpoint-reconciler-type': 'none',
+    'egress-selector-config-file': file('egress.json', NO_CLUSTER_EGRESS),
+    // Without it, one open watch delays the shutdown by a minute.
+    'shutdown-watch-termination-grace-period': '1s',
+    'etcd-servers': upstreamUrl,
+    'encryption-provider-config': file('encryption.json', encryption(cluster)),
+    'service-cluster-ip-range': serviceSubnets(cluster).join(),
+    'tls-min-version': 'VersionTLS12',
+    'client-ca-file': file('ca.crt', trustedCas(config)),
+    'anonymous-auth': 'false',
+    'enable-bootstrap-token-auth': 'true',
+    'authorization-mode': 'Node,RBAC',
+    'allow-privileged': 'true',
+    'enable-admission-plugins': 'NodeRestriction',
+    'admission-control-config-file': file('admission.json', {
+      apiVersion: API_CONFIG,
+      kind: 'AdmissionConfiguration',
+      // The configuration of other plugins can name files.
+      plugins: (cluster.apiServer?.admissionControl ?? [])
+        .filter(({ name }) => name === 'PodSecurity')
+        .map(({ name, configuration }) => ({ name, configuration })),
+    }),
+    ...(cluster.apiServer?.auditPolicy && {
+      'audit-policy-file': file('audit-policy.json', cluster.apiServer.auditPolicy),
+      'audit-log-path': path.join(dir, 'audit.log'),
+      'audit-log-maxsize': '10',
+      'audit-log-maxbackup': '1',
+    }),
+    'api-audiences': issuer,
+    'service-account-issuer': issuer,
+    'service-account-signing-key-file': file('service-account.key', signingKey),
+    'service-account-key-file': file(
+      'service-account.pub',
+      createPublicKey(signingKey).export({ type: 'spki', format: 'pem' }).toString(),
+    ),
+    'kubelet-preferred-address-types': 'InternalIP,ExternalIP,Hostname',
+    'proxy-client-cert-file': file('front-proxy-client.crt', frontProxy.certPem),
+    'proxy-client-key-file': file('front-proxy-client.key', frontProxy.keyPem),
+    'requestheader-client-ca-file': file('aggregator-ca.crt', aggregator.certPem),
+    'requestheader-allowed-names': 'front-proxy-client',
+    'requestheader-username-headers': 'X-Remote-User',
+    'requestheader-group-headers': 'X-Remote-Group',
+    'requestheader-extra-headers-prefix': 'X-Remote-Extra-',
+  };
+}
+
+/** The key names are those of Talos; every stored value carries one. */
+function encryption({
+  secretboxEncryptionSecret: secretbox,
+  aescbcEncryptionSecret: aescbc,
+}: ClusterSection): object {
+  const providers = [
+    ...(secretbox ? [{ secretbox: { keys: [{ name: 'key2', secret: secretbox }] } }] : []),
+    ...(aescbc ? [{ aescbc: { keys: [{ name: 'key1', secret: aescbc }] } }] : []),
+    { identity: {} },
+  ];
+  return {
+    apiVersion: API_CONFIG,
+    kind: 'EncryptionConfiguration',
+    resources: [{ resources: ['secrets'], providers }],
+  };
+}
+
+async function controllerManager(rendering: Rendering): Promise<Flags> {
+  const { config, file, dir } = rendering;
+  const { cluster } = config;
+  const kubeconfig = await writeKubeconfig(rendering, 'system:kube-controller-manager');
+  const ca = keyPairOf(cluster.ca);
+  const caFile = file('ca.crt', ca.certPem);
+  return {
+    kubeconfig,
+    'authentication-kubeconfig': kubeconfig,
+    'authorization-kubeconfig': kubeconfig,
+    'use-service-account-credentials': 'true',
+    controllers: '*,tokencleaner',
+    'allocate-node-cidrs': 'true',
+    'configure-cloud-routes': 'false',
+    'cluster-cidr': podSubnets(cluster).join(),
+    'service-cluster-ip-range': serviceSubnets(cluster).join(),
+    'cluster-signing-cert-file': caFile,
+    'cluster-signing-key-file': file('ca.key', ca.keyPem),
+    'root-ca-file': caFile,
+    'service-account-private-key-file': file('service-account.key', decodePem(cluster.serviceAccount?.key)),
+    'flex-volume-plugin-dir': path.join(dir, 'volume-plugins'),
+  };
+}
+
+async function scheduler(rendering: Rendering): Promise<Flags> {
+  const kubeconfig = await writeKubeconfig(rendering, 'system:kube-scheduler');
+  const fields = Object.entries(rendering.config.cluster.scheduler?.config ?? {});
+  return {
+    'authentication-kubeconfig': kubeconfig,
+    'authorization-kubeconfig': kubeconfig,
+    config: rendering.file('scheduler.json', {
+      apiVersion: 'kubescheduler.config.k8s.io/v1',
+      kind: 'KubeSchedulerConfiguration',
+      ...Object.fromEntries(fields.filter(([field]) => SCHEDULER_FIELDS.includes(field))),
+      clientConnection: { kubeconfig },
+    }),
+  };
+}
+
+async function writeKubeconfig({ config, file, upstreamUrl }: Rendering, name: string): Promise<string> {
+  const { certPem, keyPem } = await issueClientCertificate(keyPairOf(config.cluster.ca), name);
+  const cluster = { server: upstreamUrl, 'certificate-authority': file('trusted.crt', trustedCas(config)) };
+  const user = {
+    'client-certificate': file('client.crt', certPem),
+    'client-key': file('client.key', keyPem),
+  };
+  return file('kubeconfig', {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name, cluster }],
+    users: [{ name, user }],
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    'current-context': name,
+  });
+}

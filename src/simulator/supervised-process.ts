@@ -1,0 +1,63 @@
+/** A child process that never outlives this one, even after SIGKILL: a shell watches a pipe that only we hold open. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { createInterface } from 'node:readline';
+
+/** Tenths of a second between SIGTERM and SIGKILL. */
+const GRACE = 30;
+
+/** `term` stops the program gracefully. End of input kills it at once, which frees its ports for our successor. */
+const SUPERVISOR = `
+exec 3<&0
+"$@" </dev/null 3<&- &
+pid=$!
+( read -r how <&3
+  if [ "$how" = term ]; then
+    kill -TERM $pid; left=${GRACE}
+    while kill -0 $pid && [ $left -gt 0 ]; do sleep 0.1; left=$((left - 1)); done
+  fi
+  kill -KILL $pid ) >/dev/null 2>&1 &
+exec 3<&-
+wait $pid
+`;
+
+export type StopMode = 'graceful' | 'kill';
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export class SupervisedProcess {
+  /** Resolves with the exit code, after all output was delivered. */
+  readonly exited: Promise<number>;
+  running = true;
+  private readonly child: ChildProcess;
+
+  /** `output` is a file descriptor, or a callback for each line. Only PATH is inherited. */
+  constructor(command: readonly string[], output: number | ((line: string) => void), env: Environment = {}) {
+    const target = typeof output === 'number' ? output : 'pipe';
+    const child = spawn('/bin/sh', ['-c', SUPERVISOR, 'sh', ...command], {
+      stdio: ['pipe', target, target],
+      env: { PATH: process.env.PATH, ...env },
+    });
+    this.child = child;
+    for (const input of [child.stdout, child.stderr]) {
+      if (input !== null && typeof output !== 'number') {
+        createInterface({ input }).on('line', output);
+      }
+    }
+    child.stdin?.on('error', () => undefined);
+    child.once('exit', () => child.stdin?.destroy());
+    this.exited = new Promise((resolve) => {
+      const end = (code: number | null): void => {
+        this.running = false;
+        resolve(code ?? 1);
+      };
+      child.once('close', end);
+      child.once('error', () => end(null));
+    });
+  }
+
+  async stop(how: StopMode): Promise<void> {
+    if (this.running) {
+      this.child.stdin?.end(how === 'graceful' ? 'term\n' : '');
+    }
+    await this.exited;
+  }
+}
