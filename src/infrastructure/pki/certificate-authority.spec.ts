@@ -120,6 +120,14 @@ describe('leaf certificates', () => {
     expect(leaf.notBefore.getTime()).toBeLessThan(now.getTime());
   });
 
+  it('are valid, with their new CA, on a machine whose clock is an hour behind', async () => {
+    const { ca } = await newCa('ed25519', 'talos');
+    const leaf = new x509.X509Certificate((await ca.issue(client)).crt);
+    for (const { notBefore } of [ca.certificate, leaf]) {
+      expect(notBefore.getTime()).toBeLessThanOrEqual(now.getTime() - 3_600_000);
+    }
+  });
+
   it('point at the key identifier of their issuer', async () => {
     const { pair, ca } = await newCa('p256', 'kubernetes');
     const leaf = new x509.X509Certificate((await ca.issue(client)).crt);

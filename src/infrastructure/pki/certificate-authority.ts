@@ -6,8 +6,8 @@ import { x509, type CryptoKey } from './webcrypto';
 const HOUR = 3_600_000;
 /** As Talos's own: ten years. */
 const CA_VALIDITY_MS = 87_600 * HOUR;
-/** Clocks of machines differ a little. */
-const BACKDATE_MS = 60_000;
+/** A machine whose clock is behind, for example before its first NTP sync, must accept new CAs and leaves. */
+const BACKDATE_MS = HOUR;
 
 export interface CaRequest {
   readonly kind: KeyKind;
@@ -46,7 +46,7 @@ export class CertificateAuthority {
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
       serialNumber: randomSerial(),
       name: organization === undefined ? [] : [{ O: [organization] }],
-      notBefore: now,
+      notBefore: new Date(now.getTime() - BACKDATE_MS),
       notAfter: new Date(now.getTime() + CA_VALIDITY_MS),
       signingAlgorithm: signingAlgorithm(kind),
       keys,
