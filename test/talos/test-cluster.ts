@@ -1,0 +1,97 @@
+/** Drives the cluster under test as a user does: with the CLI, the REST API and a kubeconfig. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isFinal, type Operation } from '../../src/cli/api/api-types';
+import type { Installation } from '../e2e/support/installation';
+import { KubeconfigClient } from '../support/kubeconfig-client';
+import type { TalosMachine } from './machines';
+import type { SuiteOptions } from './options';
+import { CLUSTER, renderTemplate, type ApiServerArgs } from './template';
+
+const POLL_MS = 3_000;
+
+export class TestCluster {
+  /** Whether Quorate accepted a template, and so may have written to the machines. */
+  created = false;
+  private deadline = 0;
+  private client: KubeconfigClient | undefined;
+
+  constructor(
+    readonly installation: Installation,
+    readonly machines: readonly TalosMachine[],
+    private readonly options: SuiteOptions,
+  ) {}
+
+  startStage(): void {
+    this.deadline = Date.now() + this.options.stageMinutes * 60_000;
+  }
+
+  /** Retries until `check` stops throwing or the stage runs out of time. */
+  async eventually<T>(what: string, check: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await check();
+      } catch (cause) {
+        if (Date.now() >= this.deadline) {
+          throw new Error(`Timed out waiting for ${what}.`, { cause });
+        }
+      }
+      await sleep(POLL_MS);
+    }
+  }
+
+  async cli(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.installation.cli(...args);
+    assert.equal(code, 0, `quorate ${args.join(' ')} exited with ${code}:\n${stderr}${stdout}`);
+    return stdout;
+  }
+
+  async get<T>(path: string): Promise<T> {
+    const { status, body } = await this.installation.api(`/tenants/demo${path}`);
+    assert.equal(status, 200, `GET ${path} returned ${status}`);
+    return body as T;
+  }
+
+  /** Runs a command that starts an operation, and returns the finished operation. */
+  async operate(...args: string[]): Promise<Operation> {
+    return this.follow(await this.cli(...args, '-o', 'json'));
+  }
+
+  async sync(extraArgs?: ApiServerArgs): Promise<Operation> {
+    const file = join(this.installation.dir, 'template.yaml');
+    writeFileSync(file, renderTemplate(this.options, this.machines, extraArgs));
+    const started = await this.cli('template', 'sync', '-f', file, '--yes', '-o', 'json');
+    this.created = true;
+    return this.follow(started);
+  }
+
+  /** Calls Kubernetes through the gateway. Retries only while the API server is unavailable. */
+  async kubernetes(method: string, path: string, body?: object): Promise<{ status: number; body: unknown }> {
+    this.client ??= new KubeconfigClient(await this.cli('cluster', 'kubeconfig', CLUSTER, '--ttl', '24h'));
+    return this.eventually(`Kubernetes to answer ${method} ${path}`, async () => {
+      const response = await this.client?.call(method, path, body);
+      assert.ok(
+        response && response.status < 500 && response.status !== 429,
+        `HTTP status: ${response?.status ?? 'none'}`,
+      );
+      return response;
+    });
+  }
+
+  private follow(operationJson: string): Promise<Operation> {
+    const { id, kind } = JSON.parse(operationJson) as Operation;
+    let shown = '';
+    return this.eventually(`operation ${kind}`, async () => {
+      const operation = await this.get<Operation>(`/operations/${id}`);
+      const message = operation.error?.message ?? operation.message;
+      if (message !== shown) {
+        shown = message;
+        process.stderr.write(`     ${new Date().toISOString().slice(11, 19)} ${message}\n`);
+      }
+      assert.ok(isFinal(operation), `Still ${operation.state}: ${message}`);
+      return operation;
+    });
+  }
+}
