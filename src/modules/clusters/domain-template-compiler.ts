@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { refuseEtcdDowngrade } from '../../domain/cluster/refuse-etcd-downgrade';
+import { checkKernelArgs } from '../../domain/schematic/check-kernel-args';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { judgeResults } from '../../domain/template/judge-results';
 import { parseTemplate } from '../../domain/template/parse-template';
@@ -37,7 +38,8 @@ export class DomainTemplateCompiler extends TemplateCompiler {
   }
 
   async checkCreate(tenantId: string, { spec, locate }: CompiledTemplate): Promise<TemplateVerdict> {
-    return checkCreate(spec, { ...(await this.rules.contextForSpec(tenantId, spec)), locate });
+    const verdict = checkCreate(spec, { ...(await this.rules.contextForSpec(tenantId, spec)), locate });
+    return withFindings(verdict, checkKernelArgs(spec, spec.talosVersion), locate);
   }
 
   async checkChange(tenantId: string, change: SpecChangeRequest): Promise<TemplateVerdict> {
@@ -50,8 +52,8 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     const { catalogue } = context;
     const { createdWithTalos } = change;
     const ofEtcd = refuseEtcdDowngrade(before, after.spec, { catalogue, createdWithTalos });
-    const placed = ofEtcd.map((violation) => ({ ...after.locate(violation.path), ...violation }));
-    return { ...verdict, violations: placed };
+    const { violations, warnings } = checkKernelArgs(after.spec, createdWithTalos, before);
+    return withFindings(verdict, { violations: [...ofEtcd, ...violations], warnings }, after.locate);
   }
 
   judgeResults(
@@ -60,6 +62,18 @@ export class DomainTemplateCompiler extends TemplateCompiler {
   ): readonly Violation[] {
     return judgeResults(spec, { locate, ...(contractVersion !== undefined && { contractVersion }) });
   }
+}
+
+function withFindings(
+  verdict: TemplateVerdict,
+  findings: TemplateVerdict,
+  locate: CompiledTemplate['locate'],
+): TemplateVerdict {
+  const place = (finding: Violation): Violation => ({ ...locate(finding.path), ...finding });
+  return {
+    violations: [...verdict.violations, ...findings.violations.map(place)],
+    warnings: [...verdict.warnings, ...findings.warnings.map(place)],
+  };
 }
 
 /** The path itself, else the closest parent that is written; a managed control plane may be a feature of the Cluster. */

@@ -1,0 +1,119 @@
+/**
+ * Finds `kernelArgs` that a machine would lose. Under GRUB the Talos installer uses the image's command line only with
+ * `machine.install.grubUseUKICmdline`, which clusters created before 1.12 lack. Otherwise it uses
+ * `machine.install.extraKernelArgs`, which the upgrade API of 1.13 and later ignores. A template does not name the
+ * bootloader, so GRUB is assumed.
+ */
+import type { ClusterSpec, MachineSetSpec, MachineSpec } from '../cluster/cluster-spec';
+import { setPath } from '../cluster/set-path';
+import { applyPatch } from '../machine-config/apply-patch';
+import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-document';
+import { placeholderDocuments } from '../machine-config/placeholder-documents';
+import { isKnownContract, talosContract } from '../machine-config/talos-contract';
+import { DomainError, type Violation } from '../shared/errors';
+import type { ImageVerdict } from './judge-image-fields';
+import { combineSchematic } from './schematic';
+
+interface Target {
+  /** Where the template sets its arguments. */
+  readonly path: string;
+  readonly args: readonly string[];
+  /** Whether its config gets these arguments to GRUB. */
+  readonly delivers: (args: readonly string[]) => boolean;
+}
+
+/** Refuses new or changed arguments. Those of the stored template, `before`, only get a warning. */
+export function checkKernelArgs(
+  after: ClusterSpec,
+  contractVersion: string,
+  before?: ClusterSpec,
+): ImageVerdict {
+  if (![contractVersion, after.talosVersion].every(isKnownContract)) {
+    return { violations: [], warnings: [] };
+  }
+  const stored = before && targetsOf(before, contractVersion);
+  const storedArgs = new Map([...(stored?.values() ?? [])].map(({ path, args }) => [path, args]));
+  const [refused, warned] = [new Set<string>(), new Set<string>()];
+  for (const [key, { path, args, delivers }] of targetsOf(after, contractVersion)) {
+    if (args.length === 0) {
+      continue;
+    }
+    const old = stored?.get(key);
+    const unchanged = (old?.args ?? storedArgs.get(path))?.join(' ') === args.join(' ');
+    // An existing machine installs the new image before it gets the new config.
+    if (!delivers(args) || (!unchanged && old?.delivers(args) === false)) {
+      (unchanged ? warned : refused).add(path);
+    }
+  }
+  const describe = (path: string): Violation => violation(path, after.talosVersion, before !== undefined);
+  return { violations: [...refused].map(describe), warnings: [...warned].map(describe) };
+}
+
+function violation(path: string, talosVersion: string, exists: boolean): Violation {
+  const patch =
+    talosContract(talosVersion) >= 12
+      ? 'Set machine.install.grubUseUKICmdline to true in a patch.'
+      : 'List the same arguments under machine.install.extraKernelArgs in a patch.';
+  const order = ' Sync the patch and wait for it to be applied before you change kernelArgs.';
+  const reason = 'Machines that boot with GRUB ignore kernelArgs with their current install settings.';
+  return { path, code: 'KERNEL_ARGS_IGNORED', reason, remedy: exists ? patch + order : patch };
+}
+
+/** By machine ID, or by set where machines have no names. */
+function targetsOf(spec: ClusterSpec, contractVersion: string): Map<string, Target> {
+  const documents = new Map(spec.machines.map((machine) => [machine.machineId, machine]));
+  const configs = new Map<string, ConfigMap | undefined>();
+  const target = (set: MachineSetSpec, machine?: MachineSpec): Target => {
+    const inherited = set.kernelArgs ? setPath(set) : 'Cluster';
+    return {
+      path: `${machine?.kernelArgs ? `Machine[${machine.machineId}]` : inherited}.kernelArgs`,
+      args: combineSchematic(spec, set, machine)?.kernelArgs ?? [],
+      delivers: (args) => {
+        const own = [...set.patches, ...(machine?.patches ?? [])].map(({ content }) => content);
+        const key = JSON.stringify([set.role, own]);
+        if (!configs.has(key)) {
+          configs.set(key, render(spec, set.role, own, contractVersion));
+        }
+        const config = configs.get(key);
+        return config === undefined || reachesGrub(config, args, spec.talosVersion);
+      },
+    };
+  };
+  return new Map(
+    [spec.controlPlane, ...spec.workers].flatMap((set): [string, Target][] =>
+      set.source.kind === 'machines'
+        ? set.source.machineIds.map((id) => [id, target(set, documents.get(id))])
+        : [[setPath(set), target(set)]],
+    ),
+  );
+}
+
+function reachesGrub(config: ConfigMap, args: readonly string[], talosVersion: string): boolean {
+  const extra = valueAt(config, 'machine.install.extraKernelArgs');
+  return (
+    valueAt(config, 'machine.install.grubUseUKICmdline') === true ||
+    (talosContract(talosVersion) < 13 && Array.isArray(extra) && args.every((arg) => extra.includes(arg)))
+  );
+}
+
+/** Undefined when a patch does not apply, which `judgeResults` reports. */
+function render(
+  spec: ClusterSpec,
+  role: MachineSetSpec['role'],
+  ownPatches: readonly string[],
+  contractVersion: string,
+): ConfigMap | undefined {
+  try {
+    return [...spec.patches.map(({ content }) => content), ...ownPatches]
+      .reduce(
+        (documents, patch) => applyPatch(documents, patch),
+        placeholderDocuments(spec, role, contractVersion),
+      )
+      .find(isV1Alpha1);
+  } catch (error) {
+    if (error instanceof DomainError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
