@@ -55,7 +55,8 @@ test(
     expect(await count()).toBe(1);
     expect(worker()?.talosVersion).toBe(A_SPEC.talosVersion);
     const answers = 'SELECT jsonb_object_keys(schematics) FROM clusters WHERE id = $1';
-    expect((await world.sql.query(answers, [id])).rows).toHaveLength(1);
+    // The current schematic and the plain one.
+    expect((await world.sql.query(answers, [id])).rows).toHaveLength(2);
 
     const { machineId, ref } = worker() ?? {};
     const machine = { machineId, installDiskSelector: 'disk.size <= 10u * GB', patches: [], locked: false };

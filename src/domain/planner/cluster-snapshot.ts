@@ -92,6 +92,8 @@ export interface UnregisteredSchematic {
   readonly key: string;
   /** What the factory is shown. */
   readonly text: string;
+  /** No machine is waiting to install it, so the cluster does not wait for a failing factory. */
+  readonly optional?: true;
   /** The last attempt, when it failed. */
   readonly failure?: { readonly at: Date; readonly message: string };
 }

@@ -15,7 +15,7 @@ export function planSchematics({ unregistered, now }: ClusterSnapshot): Contribu
       .filter(isDue)
       .map(({ key, text }) => step('RegisterSchematic', 'the Image Factory', because, { key, text })),
     waiting: unregistered
-      .filter((one) => !isDue(one))
+      .filter((one) => !isDue(one) && one.optional !== true)
       .map(({ failure }) => ({ on: 'the Image Factory', message: failure?.message ?? '' })),
   };
 }

@@ -4,7 +4,13 @@
  */
 import { createHash } from 'node:crypto';
 import type { UnregisteredSchematic } from '../../domain/planner/cluster-snapshot';
-import { isPlain, PLAIN_SCHEMATIC, printSchematic, wantedSchematic } from '../../domain/schematic/schematic';
+import {
+  isPlain,
+  PLAIN_SCHEMATIC,
+  printSchematic,
+  wantedSchematic,
+  type Schematic,
+} from '../../domain/schematic/schematic';
 import type { ClusterRow, ClusterRows, MachineRow } from './cluster-rows';
 
 export interface WantedImage {
@@ -29,6 +35,14 @@ export function wantedImage(
   if (isPlain(schematic)) {
     return { wanted: PLAIN_SCHEMATIC };
   }
+  return registration(schematics, factory, schematic);
+}
+
+function registration(
+  schematics: ClusterRow['schematics'],
+  factory: string | undefined,
+  schematic: Schematic,
+): WantedImage {
   const text = printSchematic(schematic);
   // Another factory has to be shown it again.
   const key = `${factory ?? ''} ${createHash('sha256').update(text).digest('hex')}`.trim();
@@ -63,9 +77,22 @@ export function withImages(rows: ClusterRows, factory: string | undefined): Clus
   return { ...rows, sets };
 }
 
-function allWanted({ cluster, sets, machines }: ClusterRows, factory: string | undefined): WantedImage[] {
+/**
+ * A private factory serves only the schematics posted to it, the plain one included. Its ID is fixed and the factory may
+ * have it already, so a failed registration holds back no machine.
+ */
+function plainImage({ cluster, sets, machines }: ClusterRows, factory: string): WantedImage {
+  const image = registration(cluster.schematics, factory, { extensions: [], kernelArgs: [] });
+  const installed = machines.filter(({ history }) => history.healthyAt !== undefined).length;
+  const allInstalled = installed >= sets.reduce((sum, { replicas }) => sum + replicas, 0);
+  return image.missing && allInstalled ? { ...image, missing: { ...image.missing, optional: true } } : image;
+}
+
+function allWanted(rows: ClusterRows, factory: string | undefined): WantedImage[] {
+  const { cluster, sets, machines } = rows;
   const nameOf = new Map(sets.map(({ id, name }) => [id, name]));
   return [
+    ...(factory === undefined ? [] : [plainImage(rows, factory)]),
     ...sets.filter((set) => !set.retired).map(({ name }) => wantedImage(cluster, factory, name)),
     ...machines.map((m) => wantedImage(cluster, factory, nameOf.get(m.setId) ?? '', m.id)),
   ];

@@ -18,8 +18,8 @@ const Schematic = z.strictObject({
 });
 
 export class ImageFactory {
-  /** Id to the extensions in it. */
-  private readonly schematics = new Map<string, readonly string[]>([[EMPTY_SCHEMATIC, []]]);
+  /** Extensions by schematic ID. A new factory has none, not even the empty schematic. */
+  private readonly schematics = new Map<string, readonly string[]>();
 
   constructor(private readonly file: string) {
     if (existsSync(file)) {

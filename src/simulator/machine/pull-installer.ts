@@ -1,5 +1,5 @@
 /** An image can be pulled when somebody made it: a factory has none of a schematic that it was never shown. */
-import { schematicOfImage } from '../image-factory/image-factory';
+import { EMPTY_SCHEMATIC, schematicOfImage } from '../image-factory/image-factory';
 import type { MachineWorld } from './machine-world';
 import { TalosError } from './talos-error';
 import { status } from '@grpc/grpc-js';
@@ -7,7 +7,8 @@ import { status } from '@grpc/grpc-js';
 /** The schematic of the image; '' when no factory made it. */
 export function pullInstaller({ imageFactory }: MachineWorld, image: string | undefined): string {
   const schematic = schematicOfImage(image) ?? '';
-  if (schematic !== '' && imageFactory.extensionsOf(schematic) === undefined) {
+  const isPublic = schematic === EMPTY_SCHEMATIC && image?.startsWith('factory.talos.dev/') === true;
+  if (schematic !== '' && !isPublic && imageFactory.extensionsOf(schematic) === undefined) {
     throw new TalosError(status.NOT_FOUND, `error pulling ${image}: schematic not found`);
   }
   return schematic;
