@@ -19,6 +19,7 @@ import {
 } from '../../modules/clusters/cluster.repository';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
+import { newClusterDefaults } from '../../domain/machine-config/new-cluster-defaults';
 import { newId } from '../../platform/ids';
 import { partOfName } from './part-of-name';
 import { clientOf } from './prisma-tenant-unit-of-work';
@@ -78,6 +79,11 @@ export class PrismaClusterRepository extends ClusterRepository {
       ...(restore && { restore: { ...restore, formerNodes: [...restore.formerNodes] } }),
     };
     const row = await clientOf(tx).cluster.create({ data });
+    for (const patch of newClusterDefaults(spec.talosVersion)) {
+      await clientOf(tx).configPatch.create({
+        data: { ...patch, id: newId(), tenantId: tx.tenantId, clusterId: row.id },
+      });
+    }
     await this.writeParts(tx, row.id, write);
     return row as unknown as ClusterRow;
   }

@@ -28,6 +28,7 @@ import { commandFailure, isServiceError, wordsOf } from './call-failures';
 import type { ClientIdentities } from './client-identities';
 import { reboot, upgradeAtOnce, writeTalos } from './install-talos';
 import { listBootstrapManifests } from './list-bootstrap-manifests';
+import { listDedicatedVolumes } from './list-dedicated-volumes';
 import { listDisks } from './list-disks';
 import { probeMachine } from './probe-machine';
 import { hasNewServices, pullFailure, pullImage } from './pull-image';
@@ -225,7 +226,10 @@ export class GrpcTalosMachines extends TalosMachines {
     }
   }
 
-  async reset(target: ConfiguredTarget, { wipeLabels, reboot }: ResetOptions): Promise<void> {
+  async reset(
+    target: ConfiguredTarget,
+    { wipeLabels, wipeIfDedicated = [], reboot }: ResetOptions,
+  ): Promise<void> {
     if (wipeLabels.length === 0) {
       // Talos reads an empty list as the whole system disk, after which the machine boots nothing any more.
       throw new Error('a reset names the partitions to wipe');
@@ -233,14 +237,23 @@ export class GrpcTalosMachines extends TalosMachines {
     const request = {
       graceful: false,
       reboot,
-      systemPartitionsToWipe: wipeLabels.map((label) => ({ label, wipe: true })),
       userDisksToWipe: [],
       mode: ResetRequest_WipeMode.ALL,
     };
     try {
-      await this.withIdentity(target, ({ machine }) =>
-        unary(machine, MachineServiceService.reset, request, this.commandDeadline()),
-      );
+      await this.withIdentity(target, async (connection) => {
+        const deadline = this.commandDeadline();
+        const dedicated = await listDedicatedVolumes(connection, deadline);
+        // These go first: once STATE is wiped, an interrupted reset cannot be sent again.
+        const labels = [...wipeIfDedicated.filter((label) => dedicated.includes(label)), ...wipeLabels];
+        const systemPartitionsToWipe = labels.map((label) => ({ label, wipe: true }));
+        await unary(
+          connection.machine,
+          MachineServiceService.reset,
+          { ...request, systemPartitionsToWipe },
+          deadline,
+        );
+      });
     } catch (error) {
       throw commandFailure(error);
     }

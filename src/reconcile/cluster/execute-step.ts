@@ -49,6 +49,8 @@ export interface StepTools extends RestoreTools {
 
 /** Partitions that hold a machine's identity and data; without them it comes back in maintenance mode. */
 const WIPED_PARTITIONS = ['STATE', 'EPHEMERAL'];
+/** Directories on EPHEMERAL, unless a VolumeConfig of Talos 1.14 or later gives them partitions. */
+const MOVABLE_VOLUMES = ['ETCD', 'CRI', 'KUBELET', 'LOG'];
 
 export async function executeStep(
   tools: StepTools,
@@ -209,6 +211,7 @@ async function reset(tools: StepTools, machineId: string, rows: ClusterRows, lea
   const machine = findMachine(rows, machineId);
   await tools.talos.reset(await targetOf(tools, rows, machine), {
     wipeLabels: WIPED_PARTITIONS,
+    wipeIfDedicated: MOVABLE_VOLUMES,
     reboot: true,
   });
   await tools.store

@@ -30,6 +30,8 @@ export type ConfigMode = 'maintenance' | 'live' | 'reboot';
 export interface ResetOptions {
   /** Partitions to wipe; STATE and EPHEMERAL bring a machine back to maintenance mode. */
   readonly wipeLabels: readonly string[];
+  /** Volumes to wipe only if they have their own partition: naming one that has none can fail the whole reset. */
+  readonly wipeIfDedicated?: readonly string[];
   readonly reboot: boolean;
 }
 

@@ -3,6 +3,7 @@ import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { unmetConditions } from './machine-health';
 import { defineResource } from './resource-definitions';
 import type { SimulatedMachine, Stage } from './simulated-machine';
+import { systemVolumes } from './system-volumes';
 
 export interface ResourceView {
   readonly id: string;
@@ -158,6 +159,10 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
         proto: texts(`v${talosVersion}`, 'Talos (simulated)'),
       },
     ],
+  },
+  'VolumeStatuses.block.talos.dev': {
+    namespace: 'runtime',
+    view: async ({ config }) => systemVolumes(config?.text),
   },
   'SystemDisks.block.talos.dev': {
     namespace: 'runtime',

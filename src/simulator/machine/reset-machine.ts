@@ -1,13 +1,22 @@
 /** Reset: what is wiped decides whether the machine comes back as a node, in maintenance mode, or not at all. */
+import { status } from '@grpc/grpc-js';
+import semver from 'semver';
 import {
   ResetRequest_WipeMode as WipeMode,
   type ResetRequest,
 } from '../../generated/proto/talos/machine/machine';
 import { withdrawNode } from './announce-node';
 import type { SimulatedMachine } from './simulated-machine';
+import { systemVolumes } from './system-volumes';
+import { TalosError } from './talos-error';
 
 export function resetMachine(machine: SimulatedMachine, request: ResetRequest): void {
   const labels = request.systemPartitionsToWipe.filter((spec) => spec.wipe).map((spec) => spec.label);
+  for (const { id, spec } of systemVolumes(machine.config?.text)) {
+    if (labels.includes(id) && spec.location === undefined && !wipesDirectories(machine, labels)) {
+      throw new TalosError(status.UNKNOWN, `failed to reset: volume "${id}" is not located`);
+    }
+  }
   const wholeDisk = labels.length === 0 && request.mode !== WipeMode.USER_DISKS;
   machine.leave(
     'resetting',
@@ -21,7 +30,7 @@ export function resetMachine(machine: SimulatedMachine, request: ResetRequest): 
       withdrawNode(machine);
     },
     async () => {
-      await wipe(machine, wholeDisk ? ['STATE', 'EPHEMERAL'] : labels);
+      await wipe(machine, wholeDisk ? ['STATE', 'EPHEMERAL', 'ETCD'] : labels);
       machine.record.diskWiped = wholeDisk;
       if (!request.reboot) {
         machine.record.power = 'off';
@@ -34,9 +43,15 @@ export function resetMachine(machine: SimulatedMachine, request: ResetRequest): 
   );
 }
 
+/** Talos 1.14 accepts the label of a directory together with that of its partition. */
+function wipesDirectories({ record }: SimulatedMachine, labels: readonly string[]): boolean {
+  return (semver.parse(record.installedVersion)?.minor ?? 0) >= 14 && labels.includes('EPHEMERAL');
+}
+
 async function wipe(machine: SimulatedMachine, labels: readonly string[]): Promise<void> {
   const { record, world } = machine;
-  if (labels.includes('EPHEMERAL') || labels.includes('ETCD')) {
+  const etcd = systemVolumes(machine.config?.text).find(({ id }) => id === 'ETCD');
+  if (labels.includes(etcd?.spec.type === 'partition' ? 'ETCD' : 'EPHEMERAL')) {
     const dataDir = `${world.files.etcdDir(record.ref)}/data`;
     await world.engine.wipe({ name: '', dataDir, clientPort: 0, peerPort: 0 });
   }
