@@ -10,9 +10,9 @@ import type {
   MachineSetView,
   MachineView,
   RemediationView,
-  UnregisteredSchematic,
   WantedMachineView,
 } from '../../src/domain/planner/cluster-snapshot';
+import type { UnregisteredSchematic } from '../../src/domain/schematic/schematic';
 
 export const T0 = new Date('2026-01-01T00:00:00Z');
 export const later = (ms: number): Date => new Date(T0.getTime() + ms);

@@ -7,6 +7,7 @@ import type { MachineHistory } from '../machine/machine-history';
 import type { ProviderHealth } from '../provider/judge-heartbeat';
 import type { Hold } from '../shared/hold';
 import type { MachineShape } from '../tiers/size-tiers';
+import type { UnregisteredSchematic } from '../schematic/schematic';
 
 export interface ClusterView {
   readonly id: string;
@@ -85,17 +86,6 @@ export interface RestoreView extends Hold {
   readonly begunAt?: Date;
   /** Hostnames of the control plane as it was: the backup still has their Nodes. */
   readonly formerNodes: readonly string[];
-}
-
-/** Extensions and kernel arguments that the template asks for, and that the Image Factory was not shown yet. */
-export interface UnregisteredSchematic {
-  readonly key: string;
-  /** What the factory is shown. */
-  readonly text: string;
-  /** No machine is waiting to install it, so the cluster does not wait for a failing factory. */
-  readonly optional?: true;
-  /** The last attempt, when it failed. */
-  readonly failure?: { readonly at: Date; readonly message: string };
 }
 
 /** One manifest that the template has, or had. */

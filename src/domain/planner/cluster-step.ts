@@ -1,7 +1,8 @@
 /** The actions on a cluster. Each is idempotent and safe to repeat after a crash: what to do next is always derived from what is seen. */
 import type { KubernetesComponent } from '../kubernetes/components';
 import type { MachineShape } from '../tiers/size-tiers';
-import type { ComponentFailure, UnregisteredSchematic } from './cluster-snapshot';
+import type { UnregisteredSchematic } from '../schematic/schematic';
+import type { ComponentFailure } from './cluster-snapshot';
 import type { Step } from './plan';
 
 type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fields;

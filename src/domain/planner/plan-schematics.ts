@@ -1,6 +1,7 @@
 /** Shows the Image Factory what the template asks for, before anything is to be made from it. */
 import type { Contribution } from './cluster-plan';
-import type { ClusterSnapshot, UnregisteredSchematic } from './cluster-snapshot';
+import type { UnregisteredSchematic } from '../schematic/schematic';
+import type { ClusterSnapshot } from './cluster-snapshot';
 import { step } from './cluster-step';
 
 /** A factory that did not answer is asked again after this; everything else goes on meanwhile. */

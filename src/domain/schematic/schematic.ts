@@ -12,6 +12,17 @@ export interface Schematic {
   readonly kernelArgs: readonly string[];
 }
 
+/** Extensions and kernel arguments that the template asks for, and that the Image Factory was not shown yet. */
+export interface UnregisteredSchematic {
+  readonly key: string;
+  /** What the factory is shown. */
+  readonly text: string;
+  /** No machine is waiting to install it, so the cluster does not wait for a failing factory. */
+  readonly optional?: true;
+  /** The last attempt, when it failed. */
+  readonly failure?: { readonly at: Date; readonly message: string };
+}
+
 /** Id of the schematic without extensions and arguments, at every factory. */
 export const PLAIN_SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 

@@ -3,13 +3,13 @@
  * then no machine is asked for, configured or upgraded with it.
  */
 import { createHash } from 'node:crypto';
-import type { UnregisteredSchematic } from '../../domain/planner/cluster-snapshot';
 import {
   isPlain,
   PLAIN_SCHEMATIC,
   printSchematic,
   wantedSchematic,
   type Schematic,
+  type UnregisteredSchematic,
 } from '../../domain/schematic/schematic';
 import type { ClusterRow, ClusterRows, MachineRow } from './cluster-rows';
 
