@@ -10,7 +10,7 @@ import { INTERRUPTED, takeBackup, type BackupTools } from '../../src/reconcile/b
 import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import type { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import type { RestoreDrill } from '../../src/reconcile/ports/restore-drill';
-import { BackupWorld } from '../support/backup-world';
+import { BackupWorld, snapshotWith } from '../support/backup-world';
 import { until } from '../support/simulated-cloud';
 
 const MINUTE = 60_000;
@@ -260,6 +260,34 @@ describe('what is stored', () => {
     world.pass(HOUR);
     expect(await inspect()).toEqual(['whole']);
     expect([await newest(id), await told(id)]).toEqual([spoiled, ['BackupBroken', 'BackupWhole']]);
+  });
+
+  test('starts only when Kubernetes is ready, and never with an empty etcd', async () => {
+    const [id = ''] = await world.addClusters('starting', 1, false);
+    expect(await world.book.listDue(world.now())).toEqual([]);
+    world.pass(2 * HOUR);
+    await world.book.keepSchedules(world.now());
+    expect(await backUp(id, world.tools(world.store, snapshotWith('')))).toBe('failed');
+    expect([await world.book.listKept(id), await world.faults(id)]).toEqual([[], []]);
+    world.pass(MINUTE);
+    expect(await backUp(id, world.tools())).toBe('taken');
+  });
+
+  test('stops counting as restorable if an earlier release took it from an empty etcd', async () => {
+    const [clusterId = ''] = await world.addClusters('early', 1);
+    await backUp(clusterId, world.tools());
+    const name = { clusterId, id: (await newest(clusterId)) ?? '' };
+    const { archive, keys } = world.tools();
+    const { sha256 } = await archive.write(
+      name,
+      await keys.load(clusterId),
+      Readable.from([snapshotWith('')]),
+      calm,
+    );
+    await world.sql.query('UPDATE etcd_backups SET sha256 = $1', [sha256]);
+    world.pass(DAY);
+    expect(await inspect()).toEqual(['broken']);
+    expect(await newest(clusterId)).toBeFalsy();
   });
 
   test('is restored once a week, and the second failure is told', async () => {

@@ -23,9 +23,13 @@ import { createTestDatabase, type TestDatabase } from './database';
 const PLATFORM = newId();
 const BUNDLE = { certs: { k8sServiceAccountKey: 'key' }, secretboxEncryptionSecret: 'box' };
 
-/** As etcd ends it. */
-const content = randomBytes(512 * 8);
-const SNAPSHOT = Buffer.concat([content, createHash('sha256').update(content).digest()]);
+/** Whole blocks that contain `key`, followed by their hash. */
+export function snapshotWith(key: string): Buffer {
+  const content = randomBytes(512 * 8);
+  content.write(key, 990);
+  return Buffer.concat([content, createHash('sha256').update(content).digest()]);
+}
+const SNAPSHOT = snapshotWith('/registry/namespaces/kube-system');
 
 export class BackupWorld {
   readonly store: BackupStore;
@@ -71,12 +75,12 @@ export class BackupWorld {
     this.time += ms;
   }
 
-  tools(store: BackupStore = this.store): BackupTools {
+  tools(store: BackupStore = this.store, snapshot: Buffer = SNAPSHOT): BackupTools {
     const secrets = { load: async () => BUNDLE as unknown as SecretsBundle } as unknown as ClusterSecrets;
     const snapshots = {
       async *take() {
-        yield SNAPSHOT.subarray(0, 1000);
-        yield SNAPSHOT.subarray(1000);
+        yield snapshot.subarray(0, 1000);
+        yield snapshot.subarray(1000);
       },
     } as unknown as EtcdSnapshots;
     const { book, keys, now } = this;
@@ -84,7 +88,7 @@ export class BackupWorld {
   }
 
   /** Clusters with one machine each that are backed up every hour. */
-  async addClusters(tenant: string, count: number): Promise<string[]> {
+  async addClusters(tenant: string, count: number, kubernetesReady = true): Promise<string[]> {
     const tenantId = newId();
     await this.sql.query(`INSERT INTO tenants (id, name, display_name) VALUES ($1, $2, $2)`, [
       tenantId,
@@ -95,8 +99,8 @@ export class BackupWorld {
     const etcd = { memberId: 'a', leaderId: 'a', isLearner: false, alarms: [], members: [] };
     await this.sql.query(
       `INSERT INTO clusters (id, tenant_id, name, spec, template_text, created_with_talos, endpoint_host, bootstrapped_at)
-       SELECT id, $2, 'c' || n, $3, '', '1.13.9', id::text, now() FROM unnest($1::uuid[]) WITH ORDINALITY AS c (id, n)`,
-      [ids, tenantId, spec],
+       SELECT id, $2, 'c' || n, $3, '', '1.13.9', id::text, $4 FROM unnest($1::uuid[]) WITH ORDINALITY AS c (id, n)`,
+      [ids, tenantId, spec, this.now()],
     );
     await this.sql.query(
       `INSERT INTO machine_sets (id, tenant_id, cluster_id, name, role, source_kind, source, replicas)
@@ -106,7 +110,7 @@ export class BackupWorld {
     await this.sql.query(
       `INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id, machine_set_id, facts)
        SELECT id, $2, $2, id, 'a:1', 'a:2', id, id, $3 FROM unnest($1::uuid[]) id`,
-      [ids, PLATFORM, { contact: 'configured', etcd }],
+      [ids, PLATFORM, { contact: 'configured', etcd, kubernetesReady }],
     );
     await this.book.keepSchedules(this.now());
     return ids;

@@ -8,6 +8,7 @@ const WORDS: Readonly<Record<string, string>> = {
   BACKUP_CHANGED: 'it was changed, or cut, since it was stored',
   BACKUP_MISSING: 'it is not in its store any more',
   SNAPSHOT_BROKEN: 'the snapshot in it is broken',
+  SNAPSHOT_EMPTY: 'it was taken before Kubernetes had written any data',
   BACKUP_KEY_MISSING: 'its key was destroyed',
 };
 

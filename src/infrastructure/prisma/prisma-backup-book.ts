@@ -41,6 +41,7 @@ export class PrismaBackupBook extends BackupBook {
     super();
   }
 
+  /** The first backup waits for the Kubernetes API, but at most an hour: etcd may hold data while the API is down. */
   async keepSchedules(now: Date): Promise<void> {
     await this.prisma.$executeRaw`
       INSERT INTO backup_schedules AS s (cluster_id, tenant_id, cluster_name, due_at)
@@ -49,6 +50,8 @@ export class PrismaBackupBook extends BackupBook {
       CROSS JOIN LATERAL (SELECT (c.spec #>> '{features,backupIntervalSeconds}')::int AS seconds) i
       WHERE c.bootstrapped_at IS NOT NULL AND s.claimed_by IS NULL AND i.seconds > 0
         AND (s.due_at IS NULL OR s.due_at > ${now}::timestamptz + i.seconds * interval '1.1 s')
+        AND (s.cluster_id IS NOT NULL OR c.bootstrapped_at < ${now}::timestamptz - interval '1 hour'
+             OR EXISTS (SELECT FROM machines m WHERE m.cluster_id = c.id AND m.facts ->> 'kubernetesReady' = 'true'))
       ON CONFLICT (cluster_id) DO UPDATE SET due_at = EXCLUDED.due_at`;
     await this.prisma.$executeRaw`
       UPDATE backup_schedules SET orphaned_at = ${now}, due_at = NULL, claimed_by = NULL

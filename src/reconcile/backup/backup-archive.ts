@@ -3,6 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { constants, createGunzip, createGzip } from 'node:zlib';
 import type { BackupStore } from '../ports/backup-store';
 import { checkSnapshot, type SeenSnapshot } from './check-snapshot';
+import { requireKubernetesData } from './require-kubernetes-data';
 import { changed, seal, unseal } from './seal-stream';
 
 export interface BackupName {
@@ -91,10 +92,10 @@ export class BackupArchive {
     }
   }
 
-  /** Reads all of it back. @returns its hash. */
+  /** Reads all of it back and checks that it holds Kubernetes data. @returns its hash. */
   async verify(name: BackupName, key: Uint8Array, signal?: AbortSignal): Promise<string> {
     const seen: SeenSnapshot = { bytes: 0, sha256: '' };
-    for await (const _ of this.read(name, key, seen)) {
+    for await (const _ of requireKubernetesData(this.read(name, key, seen))) {
       // Only that it can be read to its end counts.
       signal?.throwIfAborted();
     }

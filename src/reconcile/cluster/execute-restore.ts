@@ -9,11 +9,12 @@ import { saidAt } from '../../domain/shared/said-at';
 import type { BackupArchive } from '../backup/backup-archive';
 import type { BackupBook } from '../backup/backup-book';
 import type { BackupKeys } from '../backup/backup-keys';
+import { bumpRevision } from '../backup/bump-revision';
 import type { EtcdSnapshots } from '../ports/etcd-snapshots';
 import type { ConfiguredTarget } from '../ports/talos-machines';
 import type { Lease } from '../runtime/lease';
 import type { ClusterRows } from './cluster-rows';
-import type { KnownBackup } from './cluster-store';
+import type { Happening, KnownBackup } from './cluster-store';
 import type { StepTools } from './execute-step';
 import { findMachine, targetOf } from './step-target';
 
@@ -96,8 +97,11 @@ export async function recover(
   const target = await targetOf(tools, rows, findMachine(rows, machineId));
   const key = await backups.keys.load(restore.clusterId);
   const name = { clusterId: restore.clusterId, id: restore.backupId };
+  let skipped: string | undefined;
   try {
-    await backups.snapshots.upload(target, backups.archive.read(name, key));
+    const prepared = await bumpRevision(() => backups.archive.read(name, key), now());
+    skipped = prepared.skipped;
+    await backups.snapshots.upload(target, prepared.snapshot);
   } catch (error) {
     const broken = damageOf(error);
     const older = broken === undefined ? undefined : await findOlder(backups, restore, key);
@@ -107,11 +111,21 @@ export async function recover(
     // The next pass begins from that one.
     return store.restoreOlder(lease, rows.cluster, broken, older);
   }
-  await store.recordBootstrapSent(lease, clusterId, now());
+  await (skipped === undefined ? store : store.telling(notBumped(skipped))).recordBootstrapSent(
+    lease,
+    clusterId,
+    now(),
+  );
   if ((await talos.bootstrap(target, 'recover')) === 'not-yet') {
     await store.recordBootstrapSent(lease, clusterId, bootstrapSentAt);
   }
 }
+
+const notBumped = (why: string): Happening => ({
+  type: 'Warning',
+  reason: 'RevisionNotBumped',
+  message: `Could not raise the etcd revision (${why}). After the restore, restart kubelets and pods that watch the Kubernetes API.`,
+});
 
 /** A store that is away for a while has none of them: then the newest is waited for, and nothing older takes its place. */
 async function findOlder(
