@@ -56,7 +56,11 @@ export class PortChooser {
     };
   }
 
-  private async choose(): Promise<number> {
+  releaseOne(port: number): void {
+    this.taken.delete(port);
+  }
+
+  async choose(): Promise<number> {
     await (this.begun ??= this.begin());
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
       const port = this.next;

@@ -6,6 +6,8 @@ async function main(): Promise<void> {
   const dataCenter = new SimulatedDataCenter({
     ...readOptions(process.env),
     log: (line) => console.log(`${new Date().toISOString()} ${line}`),
+    // `npm start` prints these on its terminal.
+    notify: (notice) => console.log(JSON.stringify({ time: new Date(), notice })),
   });
   let stopping = false;
   const stop = (): void => {

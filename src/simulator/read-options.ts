@@ -1,8 +1,8 @@
 /** What the environment tells the simulator. */
+import { readBinarySettings } from './binaries/binary-settings';
 import { ETCD_CHOICES, type EtcdChoice } from './etcd/choose-engine';
 import type { DataCenterOptions } from './simulated-data-center';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from './supervised-process';
 
 function port(env: Environment, name: string): number {
   const value = Number(env[name] ?? 0);
@@ -28,6 +28,14 @@ export function readOptions(env: Environment): DataCenterOptions {
   if (!(latencyMs >= 0)) {
     throw new Error('SIMULATOR_LATENCY_MS is not a number of milliseconds');
   }
+  const kubernetes = env['SIMULATOR_KUBERNETES'] || 'simulated';
+  if (kubernetes !== 'auto' && kubernetes !== 'simulated') {
+    throw new Error('SIMULATOR_KUBERNETES must be auto or simulated');
+  }
+  const memoryMb = env['SIMULATOR_MEMORY_MB'];
+  if (memoryMb && !/^\d+$/.test(memoryMb)) {
+    throw new Error('SIMULATOR_MEMORY_MB must be a whole number of megabytes, such as 2000');
+  }
   return {
     stateDir: SIMULATOR_STATE_DIR,
     token: SIMULATOR_TOKEN,
@@ -37,5 +45,8 @@ export function readOptions(env: Environment): DataCenterOptions {
     etcd,
     ...(ETCD_BIN === undefined ? {} : { etcdBinary: ETCD_BIN }),
     latencyMs,
+    kubernetes,
+    binaries: readBinarySettings(env),
+    ...(memoryMb ? { memoryBytes: Number(memoryMb) * 1e6 } : {}),
   };
 }

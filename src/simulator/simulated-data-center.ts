@@ -2,6 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
+import { BinaryResolver } from './binaries/binary-resolver';
+import { readBinarySettings, type BinarySettings } from './binaries/binary-settings';
+import { MemoryBudget } from './control-plane/memory-budget';
 import { PUBLIC_DISCOVERY, type NodeConfig } from './config/node-config';
 import { FACTORY_PATH, startControlApi, type RunningControlApi } from './control-api/control-api';
 import type {
@@ -14,11 +17,9 @@ import { PortChooser } from './choose-ports';
 import { unseal, type Affiliate } from './discovery/affiliate-codec';
 import { AffiliateRegistry } from './discovery/affiliate-registry';
 import { startDiscovery, type RunningDiscovery } from './discovery/discovery-server';
-import { chooseEngine, type EtcdChoice } from './etcd/choose-engine';
+import { EngineChooser, type EtcdChoice } from './etcd/choose-engine';
 import type { EtcdEngine, RunningEtcdMember } from './etcd/etcd-engine';
 import { EMPTY_SCHEMATIC, ImageFactory } from './image-factory/image-factory';
-import { startKubelet } from './kubernetes/kubelet';
-import { startKubernetesApi } from './kubernetes/kubernetes-api';
 import type { Fault } from './machine/faults';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
 import type { MachineWorld } from './machine/machine-world';
@@ -26,6 +27,7 @@ import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
 
 const GIB = 1024 ** 3;
+const REPEAT_WARNING_MS = 10 * 60_000;
 
 export interface DataCenterOptions {
   readonly stateDir: string;
@@ -38,6 +40,16 @@ export interface DataCenterOptions {
   readonly etcdBinary?: string;
   /** How long one stage of a boot takes; default 300. 0 for tests and benchmarks. */
   readonly latencyMs?: number;
+  /** Default: five times `latencyMs`. */
+  readonly podSyncMs?: number;
+  /** Default: simulated. */
+  readonly kubernetes?: MachineWorld['kubernetes'];
+  /** Default: only the user's cache. */
+  readonly binaries?: BinarySettings;
+  /** For all real control planes together. Default: what the host has available. */
+  readonly memoryBytes?: number;
+  /** Messages for the user, as opposed to the log. */
+  readonly notify?: (text: string) => void;
   /** Of the discovery service, as the public one has it. Default true. */
   readonly rateLimit?: boolean;
   readonly log?: (line: string) => void;
@@ -50,10 +62,13 @@ export class SimulatedDataCenter implements MachineWorld {
   readonly notifier = new Notifier();
   readonly imageFactory: ImageFactory;
   readonly latencyMs: number;
-  readonly startKubelet = startKubelet;
-  readonly startKubernetesApi = startKubernetesApi;
+  podSyncMs: number;
+  readonly kubernetes: MachineWorld['kubernetes'];
+  readonly binaries: BinaryResolver;
+  readonly memory: MemoryBudget;
+  readonly ports = new PortChooser();
+  private readonly warnings = new Set<string>();
   private readonly machines = new Map<string, SimulatedMachine>();
-  private readonly ports = new PortChooser();
   /** PUT and DELETE of one ref, one after the other. */
   private readonly turns = new Map<string, Promise<unknown>>();
   private controlApi: RunningControlApi | undefined;
@@ -63,8 +78,17 @@ export class SimulatedDataCenter implements MachineWorld {
     mkdirSync(options.stateDir, { recursive: true, mode: 0o700 });
     this.files = new MachineFiles(path.join(options.stateDir, 'machines'));
     this.imageFactory = new ImageFactory(path.join(options.stateDir, 'schematics.json'));
-    this.engine = chooseEngine(options.etcd ?? 'auto', options.stateDir, options.etcdBinary);
+    this.binaries = new BinaryResolver(
+      options.binaries ?? readBinarySettings({ KUBERNETES_DOWNLOAD_URL: 'off', ETCD_DOWNLOAD_URL: 'off' }),
+      options.notify,
+    );
+    this.engine = new EngineChooser(options.etcd ?? 'auto', options.stateDir, options.etcdBinary, () =>
+      this.binaries.etcd(),
+    );
+    this.kubernetes = options.kubernetes ?? 'simulated';
+    this.memory = new MemoryBudget(options.memoryBytes);
     this.latencyMs = options.latencyMs ?? 300;
+    this.podSyncMs = options.podSyncMs ?? 5 * this.latencyMs;
     this.discovery.onChange((clusterId) => this.notifier.notify(clusterId));
   }
 
@@ -93,6 +117,8 @@ export class SimulatedDataCenter implements MachineWorld {
       machine.disposed = true;
     }
     await Promise.all(machines.map((machine) => machine.dispose()));
+    // After etcd has stopped, so that a cancelled download is not recorded as a cluster's choice of backend.
+    await this.binaries.close();
     await this.engine.close();
     await this.discoveryServer?.close();
     this.ports.close();
@@ -147,6 +173,7 @@ export class SimulatedDataCenter implements MachineWorld {
         cpus: body.cpus ?? 2,
         memoryBytes: body.memoryBytes ?? 4 * GIB,
         diskBytes: body.diskBytes ?? 20 * GIB,
+        ...(body.disks && { disks: body.disks }),
         talosVersion: body.talosVersion.replace(/^v/, ''),
         schematicId: body.schematicId ?? EMPTY_SCHEMATIC,
         ports: await this.ports.chooseForMachine(),
@@ -168,6 +195,7 @@ export class SimulatedDataCenter implements MachineWorld {
       machine.disposed = true;
       this.machines.delete(ref);
       await machine.dispose('kill');
+      this.memory.release(ref);
       this.files.remove(ref);
       this.ports.release(machine.record.ports);
     });
@@ -228,6 +256,14 @@ export class SimulatedDataCenter implements MachineWorld {
     this.options.log?.(`simulated machine ${machine}: ${text}`);
   }
 
+  warn(text: string): void {
+    if (!this.warnings.has(text)) {
+      this.warnings.add(text);
+      setTimeout(() => this.warnings.delete(text), REPEAT_WARNING_MS).unref();
+      this.options.notify?.(`warning: ${text}`);
+    }
+  }
+
   private adopt(record: MachineRecord): SimulatedMachine {
     const machine = new SimulatedMachine(this, record);
     this.ports.reserve(record.ports);
@@ -268,6 +304,7 @@ function viewOf(machine: SimulatedMachine): MachineView {
     addresses: ['127.0.0.1'],
     talosEndpoint: `127.0.0.1:${record.ports.talos}`,
     kubernetesEndpoint: `127.0.0.1:${record.ports.kubernetes}`,
+    ...(machine.kube?.backend && { kubernetes: machine.kube.backend.choice }),
     fault: machine.fault,
     simulated: true,
   };

@@ -104,7 +104,7 @@ export function renderConfig(
     talosVersion: TALOS_VERSION,
     contractVersion: over.talosVersion ?? TALOS_VERSION,
     kubernetesVersion: '1.34.1',
-    installDisk: '/dev/sda',
+    installDisk: '/dev/vda',
     schematicId: '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba',
     certSANs: ['127.0.0.1'],
     skipNodeRegistration: false,

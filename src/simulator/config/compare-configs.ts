@@ -1,7 +1,6 @@
 /** Whether a running node can take a new config without a reboot: only these parts of the v1alpha1 document are live. */
 import { parseAllDocuments } from 'yaml';
 import { isDeepStrictEqual } from 'node:util';
-import type { NodeConfig } from './node-config';
 
 const LIVE_MACHINE = [
   ...['ca', 'acceptedCAs', 'time', 'certSANs', 'install', 'network', 'sysfs', 'sysctls', 'logging'],
@@ -37,18 +36,4 @@ function fixedParts(text: string): unknown {
 
 function without(section: Section, keys: readonly string[]): Section {
   return Object.fromEntries(Object.entries(section).filter(([key]) => !keys.includes(key)));
-}
-
-/** Nothing that a node acts on differs but which Kubernetes it runs. */
-export function sameButComponents(before: NodeConfig, after: NodeConfig): boolean {
-  const rest = ({
-    text: _text,
-    components: _components,
-    kubeletImage: _image,
-    machine: _m,
-    cluster: _c,
-    documents: _d,
-    ...others
-  }: NodeConfig) => others;
-  return isDeepStrictEqual(rest(before), rest(after));
 }

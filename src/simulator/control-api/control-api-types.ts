@@ -1,5 +1,21 @@
 /** The control API of the simulated cloud, as its clients see it: JSON over HTTP with a bearer token. */
 import type { Fault } from '../machine/faults';
+import type { BackendChoice } from '../machine/kube-backend';
+
+export interface MachineDisk {
+  /** Without /dev/, such as `nvme0n1`. */
+  readonly name: string;
+  /** Bytes. */
+  readonly size: number;
+  readonly transport?: string;
+  readonly cdrom?: boolean;
+  readonly readonly?: boolean;
+  readonly symlinks?: readonly string[];
+  /** On the whole disk. A boot medium has `iso9660` and a label such as `TALOS_V1_13_9`. */
+  readonly filesystem?: string;
+  readonly label?: string;
+  readonly partitions?: readonly { readonly label?: string; readonly filesystem?: string }[];
+}
 
 /** PUT /machines/{ref}. Idempotent: the same ref is the same machine. */
 export interface PutMachineBody {
@@ -10,6 +26,8 @@ export interface PutMachineBody {
   readonly cpus?: number;
   readonly memoryBytes?: number;
   readonly diskBytes?: number;
+  /** Default: an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
+  readonly disks?: readonly MachineDisk[];
   /** With or without a leading v. */
   readonly talosVersion: string;
   readonly schematicId?: string;
@@ -35,6 +53,8 @@ export interface MachineView {
   readonly addresses: readonly string[];
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;
+  /** Absent until the machine is part of a bootstrapped cluster. */
+  readonly kubernetes?: BackendChoice;
   readonly fault: Fault;
   readonly simulated: true;
 }

@@ -13,6 +13,16 @@ export const FACTORY_PATH = '/image-factory/';
 
 const text = z.string().min(1).max(256);
 const size = z.number().int().positive();
+const Volume = z.strictObject({ label: text.optional(), filesystem: text.optional() });
+const Disk = Volume.extend({
+  name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected a device name without /dev/, such as nvme0n1'),
+  size: z.number().int().nonnegative(),
+  transport: text.optional(),
+  cdrom: z.boolean().optional(),
+  readonly: z.boolean().optional(),
+  symlinks: z.array(text).optional(),
+  partitions: z.array(Volume).optional(),
+});
 const MachineBody = z.strictObject({
   requestId: text.optional(),
   machineId: text.optional(),
@@ -20,6 +30,7 @@ const MachineBody = z.strictObject({
   cpus: size.optional(),
   memoryBytes: size.optional(),
   diskBytes: size.optional(),
+  disks: z.array(Disk).optional(),
   talosVersion: z.string().regex(/^v?1\.\d+\.\d+/),
   schematicId: text.optional(),
 });

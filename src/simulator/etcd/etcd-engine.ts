@@ -31,6 +31,7 @@ export interface EtcdSeat {
 }
 
 export interface RunningEtcdMember {
+  readonly kind: EtcdEngine['kind'];
   readonly memberId: bigint;
   /** Identity of the etcd cluster, hex: two bootstraps make two of them. */
   readonly etcdClusterId: string;

@@ -87,6 +87,7 @@ export class ModelledEtcd implements EtcdEngine {
 }
 
 class ModelledMember implements RunningEtcdMember {
+  readonly kind = 'modelled';
   readonly ended: Promise<'stopped' | 'removed' | 'crashed'>;
   readonly store: EtcdStore;
   private up = true;

@@ -36,6 +36,8 @@ export function isSupportedEtcd(output: string): boolean {
   return version !== null && (Number(version[1]) > 3 || Number(version[2]) >= 4);
 }
 
+export const hasEtcdData = (seat: EtcdSeat): boolean => existsSync(path.join(seat.dataDir, 'member'));
+
 export class RealEtcd implements EtcdEngine {
   readonly kind = 'real';
   private readonly members = new Set<RealMember>();
@@ -43,7 +45,7 @@ export class RealEtcd implements EtcdEngine {
   constructor(private readonly binary: string) {}
 
   hasData(seat: EtcdSeat): boolean {
-    return existsSync(path.join(seat.dataDir, 'member'));
+    return hasEtcdData(seat);
   }
 
   async bootstrap(seat: EtcdSeat): Promise<RunningEtcdMember> {
@@ -97,6 +99,7 @@ export class RealEtcd implements EtcdEngine {
 }
 
 class RealMember implements RunningEtcdMember {
+  readonly kind = 'real';
   memberId = 0n;
   etcdClusterId = '';
   readonly store: EtcdStore;

@@ -1,11 +1,12 @@
 /** What Talos makes in the Kubernetes of a new cluster: CoreDNS and flannel by its own version, kube-proxy by its config. */
 import type { KubeObject } from './kube-object';
 import { kubeProxyDaemonSet } from './kube-proxy';
+import { CONTROL_PLANE_ROLE } from './node-objects';
 
 const NAMESPACE = 'kube-system';
 const DNS_LABELS = { 'k8s-app': 'kube-dns', 'kubernetes.io/name': 'CoreDNS' };
 
-const DNS_SERVICE: KubeObject = {
+const dnsService = (address: string): KubeObject => ({
   apiVersion: 'v1',
   kind: 'Service',
   metadata: {
@@ -15,8 +16,8 @@ const DNS_SERVICE: KubeObject = {
   },
   spec: {
     type: 'ClusterIP',
-    clusterIP: '10.96.0.10',
-    clusterIPs: ['10.96.0.10'],
+    clusterIP: address,
+    clusterIPs: [address],
     selector: { 'k8s-app': 'kube-dns' },
     ports: [
       { name: 'dns', port: 53, protocol: 'UDP', targetPort: 53 },
@@ -25,7 +26,7 @@ const DNS_SERVICE: KubeObject = {
     ],
   },
   status: { loadBalancer: {} },
-};
+});
 
 const COREFILE: KubeObject = {
   apiVersion: 'v1',
@@ -34,12 +35,21 @@ const COREFILE: KubeObject = {
   data: { Corefile: '.:53 {\n    kubernetes cluster.local\n    forward . /etc/resolv.conf\n}\n' },
 };
 
-/** Its pods come with each Node. */
 const FLANNEL: KubeObject = {
   apiVersion: 'apps/v1',
   kind: 'DaemonSet',
   metadata: { name: 'kube-flannel', namespace: NAMESPACE, labels: { 'k8s-app': 'kube-flannel' } },
-  spec: { selector: { matchLabels: { 'k8s-app': 'kube-flannel' } } },
+  spec: {
+    selector: { matchLabels: { 'k8s-app': 'kube-flannel' } },
+    template: {
+      metadata: { labels: { 'k8s-app': 'kube-flannel' } },
+      spec: {
+        hostNetwork: true,
+        containers: [{ name: 'kube-flannel', image: 'ghcr.io/siderolabs/flannel:v0.27.4' }],
+        tolerations: [{ operator: 'Exists' }],
+      },
+    },
+  },
 };
 
 /** Each minor of Talos brings another CoreDNS; the number is made up. */
@@ -54,6 +64,7 @@ const coreDns = (talosMinor: number): KubeObject => ({
       metadata: { labels: { 'k8s-app': 'kube-dns' } },
       spec: {
         containers: [{ name: 'coredns', image: `registry.k8s.io/coredns/coredns:v1.${talosMinor}.0` }],
+        tolerations: [{ key: CONTROL_PLANE_ROLE, operator: 'Exists', effect: 'NoSchedule' }],
       },
     },
   },
@@ -64,9 +75,10 @@ const coreDns = (talosMinor: number): KubeObject => ({
 export const bootstrapManifests = (
   talosMinor: number,
   proxyVersion: string,
+  dnsAddress = '10.96.0.10',
 ): Readonly<Record<string, readonly KubeObject[]>> => ({
   '05-flannel': [FLANNEL],
   '10-kube-proxy': [kubeProxyDaemonSet(proxyVersion)],
   '11-core-dns': [COREFILE, coreDns(talosMinor)],
-  '11-core-dns-svc': [DNS_SERVICE],
+  '11-core-dns-svc': [dnsService(dnsAddress)],
 });

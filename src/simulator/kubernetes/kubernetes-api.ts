@@ -32,6 +32,8 @@ export interface KubernetesApiOptions {
   readonly manifests: readonly KubeObject[];
   /** Besides the names that every API server carries. */
   readonly certSans: readonly string[];
+  /** Sent with every response; kubectl and helm print it. */
+  readonly warning?: string;
   readonly latencyMs?: number;
 }
 
@@ -91,6 +93,9 @@ async function handle(
   try {
     await latency(options.latencyMs);
     const user = authenticate(request);
+    if (options.warning !== undefined) {
+      response.setHeader('warning', `299 - ${JSON.stringify(options.warning.replace(/[^ -~]+/g, ' '))}`);
+    }
     const url = new URL(request.url ?? '/', 'https://kubernetes');
     await answer({ request, response, url, user }, registry, options);
   } catch (error) {

@@ -1,5 +1,5 @@
 /** The Node and the Lease that a kubelet on Talos registers. */
-import type { JsonObject, KubeObject } from './kube-object';
+import { listAt, type JsonObject, type KubeObject } from './kube-object';
 import { NODE_LEASE_NAMESPACE } from './node-health';
 import { timestamp } from './registry';
 
@@ -7,6 +7,8 @@ export interface SimulatedNode {
   readonly name: string;
   readonly addresses: readonly string[];
   readonly role: 'control-plane' | 'worker';
+  /** Leaves out the control-plane taint. */
+  readonly allowScheduling?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
   readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
   /** Without a leading v, like the next one. */
@@ -79,7 +81,8 @@ function nodeStatus(node: SimulatedNode, at: string): JsonObject {
 
 export function nodeObject(node: SimulatedNode, now: number): KubeObject {
   const controlPlane = node.role === 'control-plane';
-  const roleTaints = controlPlane ? [{ key: CONTROL_PLANE_ROLE, effect: 'NoSchedule' }] : [];
+  const roleTaints =
+    controlPlane && node.allowScheduling !== true ? [{ key: CONTROL_PLANE_ROLE, effect: 'NoSchedule' }] : [];
   const others = (node.taints ?? []).filter((taint) => taint.key !== CONTROL_PLANE_ROLE);
   const taints = [...roleTaints, ...others];
   return {
@@ -101,6 +104,9 @@ export function nodeObject(node: SimulatedNode, now: number): KubeObject {
     status: nodeStatus(node, timestamp(now)),
   };
 }
+
+export const isNodeReady = (node: KubeObject): boolean =>
+  listAt(node, 'status.conditions').some(({ type, status }) => type === 'Ready' && status === 'True');
 
 export function leaseObject(node: SimulatedNode, now: number): KubeObject {
   const renewTime = new Date(now).toISOString().replace('Z', '000Z');

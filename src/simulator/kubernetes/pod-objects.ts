@@ -133,6 +133,9 @@ function coreDns(): PodDraft[] {
   }));
 }
 
+export const mirrorPods = (node: SimulatedNode, now: number): KubeObject[] =>
+  STATIC_PODS.map((component) => pod(staticPod(component, node), node, now));
+
 /** Every pod of the node, in the form in which it is first registered. */
 export function podObjects(
   node: SimulatedNode,
@@ -141,6 +144,6 @@ export function podObjects(
   now: number,
 ): KubeObject[] {
   const ofControlPlane = node.role === 'control-plane' ? coreDns() : [];
-  const fromFiles = staticPods ? STATIC_PODS.map((component) => staticPod(component, node)) : [];
-  return [...fromFiles, ...addOns(node, proxyImage), ...ofControlPlane].map((draft) => pod(draft, node, now));
+  const others = [...addOns(node, proxyImage), ...ofControlPlane].map((draft) => pod(draft, node, now));
+  return [...(staticPods ? mirrorPods(node, now) : []), ...others];
 }

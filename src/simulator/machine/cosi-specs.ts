@@ -1,5 +1,6 @@
 /** The resources that a machine shows, computed when somebody looks; YAML as Talos writes it, protobuf where it is easy. */
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
+import { discoveredVolumes, diskViews, systemDiskOf } from './disks';
 import { unmetConditions } from './machine-health';
 import { defineResource } from './resource-definitions';
 import type { SimulatedMachine, Stage } from './simulated-machine';
@@ -101,16 +102,10 @@ async function nodeStatus(machine: SimulatedMachine): Promise<ResourceView[]> {
   ];
 }
 
-async function staticPods(machine: SimulatedMachine): Promise<ResourceView[]> {
-  const pods = machine.etcd === undefined ? [] : (machine.kube?.staticPods() ?? []);
-  return pods.map(({ name, image, ready }) => ({
-    id: `kube-system/${name}-${machine.hostname}`,
-    spec: {
-      phase: 'Running',
-      conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
-      containerStatuses: [{ name, image, ready }],
-      hostIP: '127.0.0.1',
-    },
+async function staticPods({ kube, hostname }: SimulatedMachine): Promise<ResourceView[]> {
+  return (kube?.staticPods() ?? []).map(({ name, status }) => ({
+    id: `kube-system/${name}-${hostname}`,
+    spec: status,
   }));
 }
 
@@ -166,24 +161,19 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
   },
   'SystemDisks.block.talos.dev': {
     namespace: 'runtime',
-    view: async ({ record }) =>
-      record.installedVersion === undefined
-        ? []
-        : [
-            {
-              id: 'system-disk',
-              spec: { diskID: 'vda', devPath: '/dev/vda' },
-              proto: texts('vda', '/dev/vda'),
-            },
-          ],
+    view: async ({ record }) => {
+      const diskID = systemDiskOf(record);
+      if (diskID === undefined) {
+        return [];
+      }
+      const devPath = `/dev/${diskID}`;
+      return [{ id: 'system-disk', spec: { diskID, devPath }, proto: texts(diskID, devPath) }];
+    },
   },
-  'Disks.block.talos.dev': {
+  'Disks.block.talos.dev': { namespace: 'runtime', view: async ({ record }) => diskViews(record) },
+  'DiscoveredVolumes.block.talos.dev': {
     namespace: 'runtime',
-    view: async ({ record }) => [
-      { id: 'sr0', spec: { dev_path: '/dev/sr0', size: 0, cdrom: true, transport: 'ata' } },
-      { id: 'vda', spec: { dev_path: '/dev/vda', size: record.diskBytes, transport: 'virtio' } },
-      { id: 'vdb', spec: { dev_path: '/dev/vdb', size: 10e9, transport: 'virtio' } },
-    ],
+    view: async ({ record }) => discoveredVolumes(record),
   },
   'ExtensionStatuses.runtime.talos.dev': { namespace: 'runtime', view: extensionStatuses },
   'Identities.cluster.talos.dev': {
@@ -233,6 +223,11 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
     ]),
   },
   'NodeStatuses.kubernetes.talos.dev': { namespace: 'k8s', view: nodeStatus },
+  'StaticPods.kubernetes.talos.dev': {
+    namespace: 'k8s',
+    view: async ({ kube }) =>
+      (kube?.wantedPods ?? []).map(({ name, manifest }) => ({ id: name, spec: manifest })),
+  },
   'StaticPodStatuses.kubernetes.talos.dev': { namespace: 'k8s', view: staticPods },
   'Manifests.kubernetes.talos.dev': { namespace: 'controlplane', view: manifests },
   'KubeletSpecs.kubernetes.talos.dev': {

@@ -1,228 +1,197 @@
-/** The Kubernetes half of a machine: API server on control planes, kubelet everywhere that registers a node. */
-import { STATIC_PODS, type ComponentVersions, type NodeConfig } from '../config/node-config';
-import type { RunningEtcdMember } from '../etcd/etcd-engine';
-import { StoreOfMembers } from '../etcd/store-of-members';
-import { bootstrapManifests } from '../kubernetes/bootstrap-manifests';
-import type { Kubelet } from '../kubernetes/kubelet';
-import type { KubernetesApi } from '../kubernetes/kubernetes-api';
+/** The Kubernetes half of a machine: its kubelet, and on control planes the static pods, with the delays of Talos. */
+import { isDeepStrictEqual } from 'node:util';
+import { status } from '@grpc/grpc-js';
+import { STATIC_PODS, versionOfImage, type NodeConfig } from '../config/node-config';
+import type { SimulatedNode } from '../kubernetes/node-objects';
+import type { StopMode } from '../supervised-process';
+import { chooseBackend } from './choose-backend';
+import { describeNode, nodeStateOf, type NodeState } from './describe-node';
+import type { KubeBackend, Manifests, RunningKubelet } from './kube-backend';
 import { clusterTopic, type MachineWorld } from './machine-world';
 import { pause } from './notifier';
+import { RealBackend } from './real-backend';
+import { SimulatedBackend } from './simulated-backend';
 import type { SimulatedMachine } from './simulated-machine';
-
-/** What the kubelet tells Talos of a static pod, whether its node registers or not. */
-export interface StaticPodState {
-  readonly name: string;
-  readonly image: string;
-  readonly ready: boolean;
-}
-
-export interface NodeState {
-  readonly ready: boolean;
-  readonly unschedulable: boolean;
-  readonly labels: Record<string, string>;
-  readonly annotations: Record<string, string>;
-}
+import { StaticPodRunner, type StaticPodState } from './static-pod';
+import { StaticPodSpecs, type StaticPodSpec } from './static-pod-specs';
+import { TalosError } from './talos-error';
 
 export class KubeServices {
-  private api: KubernetesApi | undefined;
-  private kubelet: Kubelet | undefined;
-  private readonly store: StoreOfMembers;
-  /** What runs, as opposed to what the config says. */
-  private running: ComponentVersions;
-  private restarting: string | undefined;
-  /** When the kubelet was last found healthy. */
+  /** Unknown until the cluster's etcd is up. */
+  backend: KubeBackend | undefined;
+  /** What the config asks for. The kubelet follows later. */
+  wantedPods: readonly StaticPodSpec[] = [];
+  kubeletHealthy = true;
+  /** When the kubelet last became healthy. */
   kubeletSince = new Date();
+  private kubelet: RunningKubelet | undefined;
+  private published: SimulatedNode | undefined;
+  private readonly specs = new StaticPodSpecs();
+  private readonly pods = new Map<string, StaticPodRunner>();
+  /** Talos has no pod statuses until it first polls a started kubelet. */
+  private statusesFrom = Infinity;
 
   constructor(
     private readonly world: MachineWorld,
     private readonly machine: SimulatedMachine,
     private config: NodeConfig,
-  ) {
-    this.running = config.components;
-    this.store = new StoreOfMembers(async () => this.members());
+  ) {}
+
+  async start(signal: AbortSignal): Promise<void> {
+    const { world, machine } = this;
+    const choice = await chooseBackend(machine, this.config, signal);
+    this.backend = choice.kind === 'real' ? new RealBackend(machine) : new SimulatedBackend(machine, choice);
+    if (choice.kind === 'simulated') {
+      world.memory.release(machine.record.ref);
+      if (world.kubernetes === 'auto') {
+        world.warn(`cluster ${this.config.clusterName} has a simulated Kubernetes API: ${choice.reason}`);
+      }
+    }
+    world.notifier.notify(clusterTopic(this.config));
+    this.renderPods();
+    await this.syncPods(signal);
+    this.startKubelet();
   }
 
-  get apiRunning(): boolean {
-    return this.api !== undefined;
-  }
-
-  get kubeletHealthy(): boolean {
-    return this.restarting !== 'kubelet';
+  /** Returns at once; only the components whose settings changed restart, and later. */
+  configure(next: NodeConfig): void {
+    const before = this.config;
+    this.config = next;
+    if (this.backend === undefined) {
+      return;
+    }
+    this.renderPods();
+    this.machine.changeKubernetes(async (_kube, signal) => {
+      if (!isDeepStrictEqual(kubeletSettings(before), kubeletSettings(next))) {
+        await this.restartKubelet(signal);
+      }
+      if (this.outdatedPods().length > 0) {
+        await pause(this.world.podSyncMs, signal);
+        await this.syncPods(signal);
+      }
+      const node = this.describe();
+      if (!isDeepStrictEqual(node, this.published)) {
+        this.published = node;
+        await this.kubelet?.update(node);
+      }
+    });
   }
 
   staticPods(): StaticPodState[] {
-    return STATIC_PODS.map((name) => ({
-      name,
-      image: `registry.k8s.io/${name}:v${this.running[name]}`,
-      ready: this.api !== undefined && this.restarting !== name,
-    }));
+    return Date.now() < this.statusesFrom ? [] : [...this.pods.values()].map((pod) => pod.state());
   }
 
-  /** As they would be made in a new cluster by now. */
-  manifests(): ReturnType<typeof bootstrapManifests> {
-    return bootstrapManifests(this.machine.talosMinor, this.config.components['kube-proxy']);
+  /** The last lines that a component, such as `kube-apiserver`, wrote. */
+  logs(name: string): readonly string[] {
+    return this.pods.get(name)?.output ?? [];
   }
 
-  /** As after a change of images alone: each part that has another one is restarted, and nothing else. */
-  async upgrade(next: NodeConfig, signal: AbortSignal): Promise<void> {
-    this.config = next;
-    for (const name of STATIC_PODS.filter((one) => this.running[one] !== next.components[one])) {
-      await this.restart(name, signal, async () => {
-        if (name === 'kube-apiserver' && this.api !== undefined) {
-          await this.stopApi();
-          await this.startApi();
-        }
+  /** As they would be created in a new cluster now. */
+  manifests(): Manifests {
+    return this.backend?.manifests(this.config) ?? {};
+  }
+
+  /** For a real control plane, an image is its binary. Without one, an upgrade halts before it changes anything. */
+  async pull(image: string): Promise<void> {
+    const version = STATIC_PODS.some((name) => image.includes(`/${name}:`))
+      ? versionOfImage(image)
+      : undefined;
+    if (version !== undefined && this.backend?.choice.kind === 'real') {
+      await this.world.binaries.kubernetes(version).catch((error: unknown) => {
+        throw new TalosError(status.NOT_FOUND, `this simulated machine has ${(error as Error).message}`);
       });
-    }
-    if (this.running.kubelet !== next.components.kubelet) {
-      await this.restartKubelet(signal);
-    } else {
-      // Whatever it was, the kubelet tells the cluster of it.
-      await this.registerAgain(signal);
     }
   }
 
   async restartKubelet(signal: AbortSignal): Promise<void> {
-    await this.restart('kubelet', signal, async () => {
-      this.kubeletSince = new Date();
-    });
-    await this.registerAgain(signal);
-  }
-
-  private async registerAgain(signal: AbortSignal): Promise<void> {
+    this.kubeletHealthy = false;
+    this.statusesFrom = Infinity;
     await this.kubelet?.stop();
-    await this.startKubelet(signal);
-  }
-
-  private async restart(
-    name: keyof ComponentVersions,
-    signal: AbortSignal,
-    act: () => Promise<void>,
-  ): Promise<void> {
-    this.restarting = name;
-    try {
-      await pause(this.world.latencyMs, signal);
-      this.running = { ...this.running, [name]: this.config.components[name] };
-      await act();
-    } finally {
-      this.restarting = undefined;
-    }
+    await pause(this.world.latencyMs, signal);
+    this.kubeletSince = new Date();
+    this.kubeletHealthy = true;
+    this.startKubelet();
   }
 
   async startApi(): Promise<void> {
-    const { config, machine } = this;
-    const member = machine.etcd?.member;
-    if (
-      this.api !== undefined ||
-      member === undefined ||
-      config.kubernetesCa === undefined ||
-      machine.isCutOff
-    ) {
-      return;
+    const { etcd, isCutOff, alive } = this.machine;
+    if (etcd?.member !== undefined && !isCutOff && !alive.aborted) {
+      await this.pods.get('kube-apiserver')?.start();
     }
-    this.api = await this.world.startKubernetesApi({
-      host: '127.0.0.1',
-      port: machine.record.ports.kubernetes,
-      store: member.store,
-      clusterName: config.clusterName,
-      kubernetesVersion: this.running['kube-apiserver'],
-      manifests: Object.values(this.manifests()).flat(),
-      caCertPem: config.kubernetesCa.crt,
-      caKeyPem: config.kubernetesCa.key,
-      acceptedCas: config.acceptedKubernetesCas,
-      certSans: [
-        ...new Set([
-          config.endpoint.hostname,
-          machine.hostname,
-          'localhost',
-          '127.0.0.1',
-          ...config.apiServerSans,
-        ]),
-      ],
-    });
   }
 
   async stopApi(): Promise<void> {
-    const { api } = this;
-    this.api = undefined;
-    await api?.close();
+    await this.pods.get('kube-apiserver')?.stop('kill');
   }
 
-  /** Waits for a member of the cluster's etcd first: without one a kubelet can only knock in vain. */
-  async startKubelet(signal: AbortSignal): Promise<void> {
-    const { config, machine } = this;
-    const { cpus, memoryBytes, diskBytes } = machine.record;
-    if (config.skipNodeRegistration) {
-      return;
-    }
-    for (;;) {
-      const seen = this.world.notifier.version(clusterTopic(config));
-      if (this.members().length > 0) {
-        break;
-      }
-      await this.world.notifier.wait(clusterTopic(config), seen, signal);
-      signal.throwIfAborted();
-    }
-    this.kubelet = this.world.startKubelet({
-      store: this.store,
-      staticPods: config.role === 'controlplane',
-      node: {
-        name: machine.hostname,
-        addresses: ['127.0.0.1'],
-        role: config.role === 'controlplane' ? 'control-plane' : 'worker',
-        labels: config.nodeLabels,
-        taints: Object.entries(config.nodeTaints).map(([key, text]) => taint(key, text)),
-        kubernetesVersion: this.running.kubelet,
-        podVersions: this.running,
-        talosVersion: machine.talosVersion,
-        cpus,
-        memoryBytes,
-        diskBytes,
-      },
-    });
-  }
-
-  /** What the cluster says of this machine's node; undefined while it says nothing. */
+  /** What the cluster says about this machine's Node; undefined while there is none. */
   async nodeState(): Promise<NodeState | undefined> {
-    if (this.kubelet === undefined) {
-      return undefined;
-    }
-    const item = await this.store.get(`/registry/nodes/${this.machine.hostname}`).catch(() => undefined);
-    if (item === undefined) {
-      return undefined;
-    }
-    const node = JSON.parse(item.value) as {
-      metadata?: { labels?: Record<string, string>; annotations?: Record<string, string> };
-      spec?: { unschedulable?: boolean };
-      status?: { conditions?: { type: string; status: string }[] };
-    };
-    return {
-      ready: node.status?.conditions?.some((c) => c.type === 'Ready' && c.status === 'True') ?? false,
-      unschedulable: node.spec?.unschedulable === true,
-      labels: node.metadata?.labels ?? {},
-      annotations: node.metadata?.annotations ?? {},
-    };
+    const node = await this.kubelet?.readNode();
+    return node && nodeStateOf(node);
   }
 
-  async stop(): Promise<void> {
+  async stop(how: StopMode): Promise<void> {
     const { kubelet } = this;
     this.kubelet = undefined;
-    await kubelet?.stop();
-    await this.stopApi();
+    await Promise.all([kubelet?.stop(), ...[...this.pods.values()].map((pod) => pod.stop(how))]);
+    this.world.memory.release(this.machine.record.ref);
   }
 
-  /** Its own member first, as a node prefers its own API server. */
-  private members(): RunningEtcdMember[] {
-    const machines = [this.machine, ...this.world.controlPlanes(this.config, this.machine)];
-    return machines.flatMap((machine) => {
-      const service = machine.etcd;
-      return service?.member !== undefined && service.state === 'Running' ? [service.member] : [];
-    });
+  private renderPods(): void {
+    const names = this.config.role === 'controlplane' ? STATIC_PODS : [];
+    this.wantedPods = names.map((name) => this.specs.render(name, this.config));
+  }
+
+  private outdatedPods(): StaticPodSpec[] {
+    return this.wantedPods.filter(
+      ({ name, manifest }) => !isDeepStrictEqual(manifest, this.pods.get(name)?.spec.manifest),
+    );
+  }
+
+  private async syncPods(signal: AbortSignal): Promise<void> {
+    const { backend } = this;
+    if (backend === undefined) {
+      return;
+    }
+    const replace = async (spec: StaticPodSpec): Promise<void> => {
+      const old = this.pods.get(spec.name);
+      await old?.stop('graceful');
+      signal.throwIfAborted();
+      const pod = new StaticPodRunner(spec, backend, (text) => this.machine.log(text));
+      this.pods.set(spec.name, pod);
+      // `startApi` may have started the old pod again while it was stopping.
+      await old?.stop('kill');
+      if (spec.name === 'kube-apiserver') {
+        await this.startApi();
+      } else {
+        // Not awaited: it may wait for an API server that only the next config fixes.
+        void pod.start();
+      }
+    };
+    await Promise.all(this.outdatedPods().map(replace));
+    signal.throwIfAborted();
+  }
+
+  private startKubelet(): void {
+    this.statusesFrom = Date.now() + this.world.podSyncMs;
+    this.published = this.describe();
+    this.kubelet = this.config.skipNodeRegistration ? undefined : this.backend?.startKubelet(this.published);
+  }
+
+  private describe(): SimulatedNode {
+    return describeNode(
+      this.machine,
+      this.config,
+      [...this.pods.values()].map(({ spec }) => spec),
+    );
   }
 }
 
-/** `value:Effect`, or only `Effect`. */
-function taint(key: string, text: string): { key: string; value?: string; effect: string } {
-  const at = text.lastIndexOf(':');
-  return at < 0 ? { key, effect: text } : { key, value: text.slice(0, at), effect: text.slice(at + 1) };
-}
+/** Talos restarts the kubelet when one of these changes. */
+const kubeletSettings = ({ machine, cluster, hostname }: NodeConfig): unknown[] => [
+  machine.kubelet,
+  hostname,
+  cluster.ca,
+  cluster.acceptedCAs,
+  cluster.controlPlane,
+];

@@ -33,7 +33,15 @@ export async function reportServices(machine: SimulatedMachine): Promise<Service
   if (machine.etcd !== undefined) {
     services.push(running('trustd'), await reportEtcd(machine));
   }
-  return services.sort((a, b) => (a.id < b.id ? -1 : 1));
+  const blocker = machine.bootBlocker;
+  const blocked = ['kubelet', 'etcd', ...(blocker?.cause === 'time' ? ['trustd'] : [])];
+  return services
+    .map((service) =>
+      blocker && blocked.includes(service.id)
+        ? { id: service.id, state: blocker.state, healthy: false, message: blocker.message }
+        : service,
+    )
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 function reportKubelet({ kube }: SimulatedMachine): ServiceReport {
@@ -65,6 +73,9 @@ export async function unmetConditions(machine: SimulatedMachine): Promise<UnmetC
     return [];
   }
   const unmet: UnmetCondition[] = [];
+  if (machine.bootBlocker?.cause === 'time') {
+    unmet.push({ name: 'time', reason: 'time is not synced' });
+  }
   const ill = (await reportServices(machine))
     .filter((service) => !service.healthy)
     .map((service) => service.id);
@@ -72,14 +83,21 @@ export async function unmetConditions(machine: SimulatedMachine): Promise<UnmetC
     unmet.push({ name: 'services', reason: `${ill.join(', ')} not healthy` });
   }
   const { config, kube } = machine;
-  const down = kube?.staticPods().find((pod) => !pod.ready);
-  if (config?.role === 'controlplane' && (kube === undefined || down !== undefined)) {
-    unmet.push({ name: 'staticPods', reason: `kube-system/${down?.name ?? 'kube-apiserver'} not running` });
+  // Talos checks only the statuses that exist: with none, this condition is met.
+  const problems = (kube?.staticPods() ?? [])
+    .filter((pod) => !pod.ready)
+    .map(
+      ({ name, phase }) =>
+        `kube-system/${name}-${machine.hostname} ${phase === 'Pending' ? 'pending' : 'not ready'}`,
+    );
+  if (problems.length > 0) {
+    unmet.push({ name: 'staticPods', reason: problems.join(', ') });
   }
   if (config !== undefined && !config.skipNodeRegistration) {
     const node = await kube?.nodeState();
     if (node?.ready !== true) {
-      unmet.push({ name: 'nodeReady', reason: `node "${machine.hostname}" status is not available yet` });
+      const problem = node === undefined ? 'status is not available yet' : 'is not ready';
+      unmet.push({ name: 'nodeReady', reason: `node "${machine.hostname}" ${problem}` });
     }
   }
   return unmet;

@@ -1,6 +1,7 @@
 /** What is known of a machine between two lives of the simulator; its config and etcd data lie beside it. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { MachineDisk } from '../control-api/control-api-types';
 
 export interface MachinePorts {
   readonly talos: number;
@@ -18,6 +19,10 @@ export interface MachineRecord {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
+  /** Absent: the default disks. */
+  readonly disks?: readonly MachineDisk[];
+  /** The disk that Talos was installed to. */
+  systemDisk?: string;
   /** Of the image it was made from, without v. */
   readonly talosVersion: string;
   readonly schematicId: string;
@@ -76,6 +81,10 @@ export class MachineFiles {
 
   etcdDir(ref: string): string {
     return path.join(this.dir(ref), 'etcd');
+  }
+
+  kubernetesDir(ref: string): string {
+    return path.join(this.dir(ref), 'kubernetes');
   }
 
   remove(ref: string): void {

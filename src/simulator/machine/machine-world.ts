@@ -3,8 +3,9 @@ import type { Affiliate } from '../discovery/affiliate-codec';
 import type { AffiliateRegistry } from '../discovery/affiliate-registry';
 import type { EtcdEngine } from '../etcd/etcd-engine';
 import type { NodeConfig } from '../config/node-config';
-import type { startKubelet } from '../kubernetes/kubelet';
-import type { startKubernetesApi } from '../kubernetes/kubernetes-api';
+import type { BinaryResolver } from '../binaries/binary-resolver';
+import type { PortChooser } from '../choose-ports';
+import type { MemoryBudget } from '../control-plane/memory-budget';
 import type { ImageFactory } from '../image-factory/image-factory';
 import type { MachineFiles } from './machine-record';
 import type { Notifier } from './notifier';
@@ -18,8 +19,15 @@ export interface MachineWorld {
   readonly notifier: Notifier;
   /** How long one stage of a boot takes. 0: no waiting. */
   readonly latencyMs: number;
-  readonly startKubelet: typeof startKubelet;
-  readonly startKubernetesApi: typeof startKubernetesApi;
+  /** How long the kubelet takes to notice a changed static pod, and Talos to read the first pod statuses. */
+  readonly podSyncMs: number;
+  /** The backend of new clusters. `auto` is real where binaries can be found. */
+  readonly kubernetes: 'auto' | 'simulated';
+  readonly binaries: BinaryResolver;
+  readonly memory: MemoryBudget;
+  readonly ports: PortChooser;
+  /** Shown to the user who runs the installation. Repeats are dropped. */
+  warn(text: string): void;
   /** Whether a machine with this discovery endpoint reaches the simulated discovery service. */
   reachesDiscovery(endpoint: string): boolean;
   /** What the other members say of themselves, to who knows the cluster's secret. */

@@ -18,6 +18,7 @@ export async function pullImage(machine: SimulatedMachine, image: string): Promi
   if (versionOfInstaller(image) !== undefined) {
     pullInstaller(machine.world, image);
   }
+  await machine.kube?.pull(image);
   await pause(machine.world.latencyMs, machine.alive);
   machine.images.add(image);
 }

@@ -1,6 +1,7 @@
 /** Reset: what is wiped decides whether the machine comes back as a node, in maintenance mode, or not at all. */
 import { status } from '@grpc/grpc-js';
 import semver from 'semver';
+import { rmSync } from 'node:fs';
 import {
   ResetRequest_WipeMode as WipeMode,
   type ResetRequest,
@@ -52,6 +53,7 @@ async function wipe(machine: SimulatedMachine, labels: readonly string[]): Promi
   const { record, world } = machine;
   const etcd = systemVolumes(machine.config?.text).find(({ id }) => id === 'ETCD');
   if (labels.includes(etcd?.spec.type === 'partition' ? 'ETCD' : 'EPHEMERAL')) {
+    rmSync(world.files.kubernetesDir(record.ref), { recursive: true, force: true });
     const dataDir = `${world.files.etcdDir(record.ref)}/data`;
     await world.engine.wipe({ name: '', dataDir, clientPort: 0, peerPort: 0 });
   }

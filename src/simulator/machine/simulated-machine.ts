@@ -3,9 +3,8 @@ import { Server } from '@grpc/grpc-js';
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { needsReboot, sameButComponents } from '../config/compare-configs';
+import { needsReboot } from '../config/compare-configs';
 import type { NodeConfig } from '../config/node-config';
-import { versionOfImage } from '../config/node-config';
 import { judgeConfig } from '../config/validate-config';
 import { announceNode, REFRESH_MS } from './announce-node';
 import { maintenanceCertificate } from '../pki/certificates';
@@ -22,7 +21,8 @@ import { pause } from './notifier';
 import { obtainDoorKeys } from './node-certificates';
 import { newNodeId, stableHostname } from './node-identity';
 import { bootWritten } from './upgrade-machine';
-import { pullInstaller } from './pull-installer';
+import { findBootBlocker, type BootBlocker } from './boot-blocker';
+import { installMachine } from './install-machine';
 
 export type Stage =
   | 'booting'
@@ -47,6 +47,8 @@ export class SimulatedMachine {
   config: NodeConfig | undefined;
   etcd: EtcdService | undefined;
   kube: KubeServices | undefined;
+  /** Set while the config holds the machine in the `booting` stage. */
+  bootBlocker: BootBlocker | undefined;
   /** What was pulled; an upgrade by the newer service wants its image among them. */
   readonly images = new Set<string>();
   /** A transition that takes the machine down is under way: it accepts no other. */
@@ -104,6 +106,12 @@ export class SimulatedMachine {
     );
   }
 
+  /** The running control planes of its cluster, itself first. */
+  controlPlanes(): SimulatedMachine[] {
+    const others = this.config === undefined ? [] : this.world.controlPlanes(this.config, this);
+    return this.etcd === undefined ? others : [this, ...others];
+  }
+
   /** Finds out by itself what it is: its disk decides. */
   powerOn(): void {
     if (this.record.diskWiped || this.record.power === 'off') {
@@ -137,14 +145,15 @@ export class SimulatedMachine {
       clearInterval(timer);
     }
     await this.apid.close(how);
-    await this.kube?.stop().catch(() => undefined);
+    await this.kube?.stop(how).catch(() => undefined);
     await this.etcd?.stop(how);
     await this.work;
-    await this.kube?.stop().catch(() => undefined);
+    await this.kube?.stop(how).catch(() => undefined);
     await this.etcd?.stop(how);
     const { config } = this;
     this.etcd = undefined;
     this.kube = undefined;
+    this.bootBlocker = undefined;
     if (config !== undefined) {
       this.world.notifier.notify(clusterTopic(config));
     }
@@ -202,20 +211,7 @@ export class SimulatedMachine {
 
   /** First config: installs what is not on the disk yet, and reboots into it. */
   install(config: NodeConfig): void {
-    const version = versionOfImage(config.installImage);
-    this.leave(
-      'installing',
-      async () => {
-        if (this.record.installedVersion === undefined) {
-          this.record.installedSchematic = pullInstaller(this.world, config.installImage);
-          this.record.installedVersion = version ?? this.record.talosVersion;
-        }
-        this.world.files.writeConfig(this.record.ref, config.text);
-        this.save();
-        this.stage = 'rebooting';
-      },
-      () => this.powerOnAgain(),
-    );
+    installMachine(this, config);
   }
 
   /** Whether the change can be made on the running machine. */
@@ -240,14 +236,8 @@ export class SimulatedMachine {
       this.apid.renew(keys);
     }
     announceNode(this);
-    if (this.stage !== 'running') {
-      return;
-    }
-    if (!sameButComponents(before, next)) {
-      await this.restartKubernetes(next, this.life.signal);
-    } else if (!isDeepStrictEqual(before.components, next.components)) {
-      this.changeKubernetes((kube, signal) => kube.upgrade(next, signal));
-    }
+    this.kube?.configure(next);
+    this.world.notifier.notify(clusterTopic(next));
   }
 
   /** The call is answered at once; the parts restart when they get to it. */
@@ -282,9 +272,7 @@ export class SimulatedMachine {
       await this.kube?.stopApi();
     } else if (before.kind === 'unreachable' && this.record.power === 'on') {
       await this.openDoor(this.life.signal);
-      if (this.stage === 'running') {
-        await this.kube?.startApi();
-      }
+      await this.kube?.startApi();
     }
   }
 
@@ -340,13 +328,13 @@ export class SimulatedMachine {
     this.every(CERTIFICATE_RENEWAL_MS, () => {
       void obtainDoorKeys(this, this.config ?? config, signal).then((keys) => this.apid.renew(keys));
     });
+    await this.waitForBootableConfig(config, signal);
     await this.etcd?.run(signal);
-    if (this.etcd !== undefined) {
-      await this.kube.startApi();
-    }
-    await this.kube.startKubelet(signal);
+    await this.kube.start(signal);
     await pause(this.world.latencyMs, signal);
-    this.stage = 'running';
+    if (!this.leaving) {
+      this.stage = 'running';
+    }
   }
 
   private async openDoor(signal: AbortSignal): Promise<void> {
@@ -361,13 +349,13 @@ export class SimulatedMachine {
     this.doorOpened = true;
   }
 
-  private async restartKubernetes(config: NodeConfig, signal: AbortSignal): Promise<void> {
-    await this.kube?.stop();
-    this.kube = new KubeServices(this.world, this, config);
-    if (this.etcd !== undefined) {
-      await this.kube.startApi();
+  private async waitForBootableConfig(first: NodeConfig, signal: AbortSignal): Promise<void> {
+    const { notifier } = this.world;
+    const topic = clusterTopic(first);
+    while ((this.bootBlocker = findBootBlocker(this.config ?? first)) !== undefined) {
+      await notifier.wait(topic, notifier.version(topic), signal);
+      signal.throwIfAborted();
     }
-    await this.kube.startKubelet(signal);
   }
 
   private every(ms: number, act: () => void): void {

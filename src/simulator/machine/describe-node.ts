@@ -1,0 +1,48 @@
+/** Translates between a machine and its Kubernetes Node. */
+import type { NodeConfig } from '../config/node-config';
+import { fieldAt, type KubeObject } from '../kubernetes/kube-object';
+import { isNodeReady, type SimulatedNode } from '../kubernetes/node-objects';
+import type { SimulatedMachine } from './simulated-machine';
+import type { StaticPodSpec } from './static-pod-specs';
+
+export interface NodeState {
+  readonly ready: boolean;
+  readonly unschedulable: boolean;
+  readonly labels: Record<string, string>;
+  readonly annotations: Record<string, string>;
+}
+
+export function describeNode(
+  machine: SimulatedMachine,
+  config: NodeConfig,
+  pods: readonly StaticPodSpec[],
+): SimulatedNode {
+  const { cpus, memoryBytes, diskBytes } = machine.record;
+  return {
+    name: machine.hostname,
+    addresses: ['127.0.0.1'],
+    role: config.role === 'controlplane' ? 'control-plane' : 'worker',
+    allowScheduling: config.allowScheduling,
+    labels: config.nodeLabels,
+    taints: Object.entries(config.nodeTaints).map(([key, text]) => taint(key, text)),
+    kubernetesVersion: config.components.kubelet,
+    podVersions: Object.fromEntries(pods.map((pod) => [pod.name, pod.config.components[pod.name]])),
+    talosVersion: machine.talosVersion,
+    cpus,
+    memoryBytes,
+    diskBytes,
+  };
+}
+
+export const nodeStateOf = (node: KubeObject): NodeState => ({
+  ready: isNodeReady(node),
+  unschedulable: fieldAt(node, 'spec.unschedulable') === true,
+  labels: node.metadata.labels ?? {},
+  annotations: node.metadata.annotations ?? {},
+});
+
+/** `value:Effect`, or only `Effect`. */
+function taint(key: string, text: string): { key: string; value?: string; effect: string } {
+  const at = text.lastIndexOf(':');
+  return at < 0 ? { key, effect: text } : { key, value: text.slice(0, at), effect: text.slice(at + 1) };
+}

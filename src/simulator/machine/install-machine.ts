@@ -1,0 +1,29 @@
+/** The first config of a machine in maintenance mode. */
+import { versionOfImage, type NodeConfig } from '../config/node-config';
+import { reserveMemory } from './choose-backend';
+import { findInstallDisk } from './disks';
+import { pullInstaller } from './pull-installer';
+import type { SimulatedMachine } from './simulated-machine';
+
+/** Talos accepts a config whose disk is missing. The install then fails, and the reboot loses the unsaved config. */
+export function installMachine(machine: SimulatedMachine, config: NodeConfig): void {
+  const { record, world } = machine;
+  reserveMemory(machine, config);
+  const install = async (): Promise<void> => {
+    if (record.installedVersion === undefined) {
+      const disk = findInstallDisk(record, config);
+      if (disk === undefined) {
+        machine.log(`install failed: no writable disk ${config.machine.install?.disk ?? ''}`);
+        world.memory.release(record.ref);
+        return;
+      }
+      record.installedSchematic = pullInstaller(world, config.installImage);
+      record.installedVersion = versionOfImage(config.installImage) ?? record.talosVersion;
+      record.systemDisk = disk;
+    }
+    world.files.writeConfig(record.ref, config.text);
+    machine.save();
+    machine.stage = 'rebooting';
+  };
+  machine.leave('installing', install, () => machine.powerOnAgain());
+}

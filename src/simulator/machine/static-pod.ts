@@ -1,0 +1,125 @@
+/** One static pod under the kubelet: starts its container, restarts it with back-off, and reports its status. */
+import { randomBytes } from 'node:crypto';
+import type { JsonObject } from '../kubernetes/kube-object';
+import { timestamp } from '../kubernetes/registry';
+import type { StopMode } from '../supervised-process';
+import type { Container, KubeBackend } from './kube-backend';
+import { pause, unlessAborted } from './notifier';
+import type { StaticPodSpec } from './static-pod-specs';
+
+const LOG_LINES = 200;
+const FIRST_BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 30_000;
+
+/** What the kubelet tells Talos about a static pod, whether or not its node registers. */
+export interface StaticPodState {
+  readonly name: string;
+  readonly phase: 'Pending' | 'Running';
+  readonly ready: boolean;
+  /** Absent until the first container exists. */
+  readonly containerID: string | undefined;
+  /** A Kubernetes PodStatus. */
+  readonly status: JsonObject;
+}
+
+export class StaticPodRunner {
+  /** The last lines of the latest container that wrote any. */
+  output: string[] = [];
+  private readonly startTime = timestamp(Date.now());
+  private life: AbortController | undefined;
+  private loop: Promise<void> = Promise.resolve();
+  private stopMode: StopMode = 'graceful';
+  private container: Container | undefined;
+  private latest: { containerID: string; startedAt: string; restartCount: number } | undefined;
+  private terminated: JsonObject | undefined;
+
+  constructor(
+    readonly spec: StaticPodSpec,
+    private readonly backend: KubeBackend,
+    private readonly log: (text: string) => void,
+  ) {}
+
+  /** Resolves after the first attempt, successful or not. */
+  async start(): Promise<void> {
+    if (this.life !== undefined) {
+      return;
+    }
+    const { signal } = (this.life = new AbortController());
+    await new Promise<void>((attempted) => {
+      this.loop = this.loop.then(() => this.keepRunning(signal, attempted)).finally(attempted);
+    });
+  }
+
+  async stop(how: StopMode): Promise<void> {
+    this.stopMode = how;
+    this.life?.abort();
+    this.life = undefined;
+    await this.loop;
+  }
+
+  state(): StaticPodState {
+    const { name, image } = this.spec;
+    const { containerID, startedAt, restartCount = 0 } = this.latest ?? {};
+    const { terminated, startTime } = this;
+    const started = this.container !== undefined;
+    const ready = this.container?.isReady() ?? false;
+    const phase = containerID === undefined ? 'Pending' : 'Running';
+    const waiting =
+      terminated === undefined
+        ? { reason: 'ContainerCreating' }
+        : { reason: 'CrashLoopBackOff', message: `back-off restarting failed container=${name}` };
+    const state = started ? { running: { startedAt } } : { waiting };
+    const status = {
+      phase,
+      startTime,
+      hostIP: '127.0.0.1',
+      conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
+      containerStatuses: [
+        { name, image, containerID, restartCount, ready, started, state, lastState: { terminated } },
+      ],
+    };
+    return { name, phase, ready, containerID, status };
+  }
+
+  private async keepRunning(signal: AbortSignal, attempted: () => void): Promise<void> {
+    for (let crashes = 0; !signal.aborted; crashes += 1) {
+      const exitCode = await this.runOnce(signal, attempted);
+      if (this.life?.signal === signal) {
+        this.log(`${this.spec.name} exited with code ${exitCode}: ${this.output.at(-1) ?? ''}`);
+      }
+      await pause(Math.min(FIRST_BACKOFF_MS * 2 ** crashes, MAX_BACKOFF_MS), signal).catch(() => undefined);
+    }
+  }
+
+  private async runOnce(signal: AbortSignal, attempted: () => void): Promise<number> {
+    const lines: string[] = [];
+    const output = (line: string): void => {
+      if (line !== '' && lines.push(line) > LOG_LINES) {
+        lines.shift();
+      }
+      this.output = lines;
+    };
+    const container = await this.backend
+      .startContainer({ ...this.spec, output, signal })
+      .catch((error: unknown) => {
+        output(`Error: ${(error as Error).message}`);
+        return undefined;
+      });
+    const run = {
+      containerID: `containerd://${randomBytes(32).toString('hex')}`,
+      startedAt: timestamp(Date.now()),
+    };
+    this.latest = { ...run, restartCount: (this.latest?.restartCount ?? -1) + 1 };
+    this.container = container;
+    attempted();
+    let exitCode = 1;
+    if (container !== undefined) {
+      await unlessAborted(container.exited, signal).catch(() => container.stop(this.stopMode));
+      exitCode = await container.exited;
+    }
+    this.container = undefined;
+    const reason = exitCode === 0 ? 'Completed' : 'Error';
+    this.terminated = { ...run, exitCode, reason, finishedAt: timestamp(Date.now()) };
+    return exitCode;
+  }
+}
