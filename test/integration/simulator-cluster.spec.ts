@@ -163,7 +163,7 @@ test('a control plane waits for its bootstrap, says so, and takes only one', asy
   await expect(node.status()).resolves.toEqual({
     stage: 'booting',
     ready: false,
-    unmet: ['services', 'staticPods', 'nodeReady'],
+    unmet: ['services', 'nodeReady'],
   });
   await node.bootstrap();
   await until('ready', () => isReady(node));

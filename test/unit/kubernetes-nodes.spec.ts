@@ -167,7 +167,11 @@ describe('what Talos once made', () => {
     const newer = { ...ref, body: { ...body, spec: { minReadySeconds: 5 } } };
     await read(path, renewObject(await read(path), newer).takeover);
     expect(await objects.renew(via, [newer])).toEqual({ kept: [], failures: [] });
-    expect(fieldAt(await read(path), 'spec')).toEqual({ minReadySeconds: 5, selector: { matchLabels: {} } });
+    expect(fieldAt(await read(path), 'spec')).toEqual({
+      minReadySeconds: 5,
+      selector: { matchLabels: {} },
+      template: { metadata: { labels: {} }, spec: {} },
+    });
   });
 
   test('follows it, but for what others have set since', async () => {
