@@ -70,6 +70,9 @@ test(
       2 * LIMIT_MS,
     );
 
+    expect(await world.events(id, 'SystemWorkloadsRestarted')).toHaveLength(1);
+    const coredns = await world.kubernetes(id, '/apis/apps/v1/namespaces/kube-system/deployments/coredns');
+    expect(JSON.stringify(coredns)).toContain('kubectl.kubernetes.io/restartedAt');
     const doors = await doorsOf(id);
     expect(await Promise.all(doors.map(await credentials(id)))).toEqual(opens);
     expect(await Promise.all(doors.map(leaked))).toEqual([

@@ -38,7 +38,7 @@ export function declareClusterControlCommands(cluster: Command, { terminal }: Pr
       REASON(),
       option(
         '--grace <duration>',
-        'how long kubeconfigs and pods have to learn of the new ones; none when left out',
+        'time to fetch new kubeconfigs before the switch; does not cover pods (default: none)',
       ),
       ...CONFIRM(),
       ...WAIT(),

@@ -54,8 +54,19 @@ export interface ClusterView {
 export interface CaRotationView extends Hold {
   /** Of `ROTATION_TURNS`; absent: it has not begun. */
   readonly turnsLeft?: number;
-  /** The new ones issue nothing before: until then clients and pods can learn of them. */
+  /** End of the grace period, in which users can fetch kubeconfigs that trust both CAs. */
   readonly issueAfter?: Date;
+  /** Absent until the first attempt. */
+  readonly restart?: WorkloadRestart;
+}
+
+/** The restart of the kube-system workloads during a CA rotation. */
+export interface WorkloadRestart {
+  readonly since: Date;
+  readonly triedAt: Date;
+  /** Succeeded, or was given up. */
+  readonly done: boolean;
+  readonly failure?: string;
 }
 
 export interface RecoveryView {

@@ -38,6 +38,8 @@ export type ClusterStep =
   | Of<'BeginCaRotation'>
   /** The next of `turnAuthorities`. */
   | Of<'TurnAuthorities'>
+  /** Rolls the workloads of kube-system, so that their pods load the new CA. */
+  | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>
   | Of<'EndCaRotation'>
   | Of<'RequestDeprovision', { readonly requestId: string }>
   /** Of a named machine of the control plane: its end is asked for. */
@@ -183,6 +185,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   EndRestore: 60 * SECOND,
   BeginCaRotation: 10 * SECOND,
   TurnAuthorities: 10 * SECOND,
+  RestartSystemWorkloads: 60 * SECOND,
   EndCaRotation: 10 * SECOND,
   RequestDeprovision: 10 * SECOND,
   MarkRemoval: 10 * SECOND,

@@ -3,7 +3,12 @@ import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support
 import { planCluster } from './plan-cluster';
 
 const MINUTE = 60_000;
-const asked = { by: 'ada', at: T0, reason: 'a kubeconfig leaked' };
+const asked = {
+  by: 'ada',
+  at: T0,
+  reason: 'a kubeconfig leaked',
+  restart: { since: T0, triedAt: T0, done: true },
+};
 
 /** Three machines of the control plane and a worker, all well, `turnsLeft` in it. */
 const rotating = (turnsLeft?: number): SnapshotBuilder =>
@@ -21,7 +26,9 @@ const rotating = (turnsLeft?: number): SnapshotBuilder =>
     .machine('w', 'ready', { setId: 'workers' });
 
 const turnsOf = (given: SnapshotBuilder): string[] =>
-  planCluster(given.build()).steps.flatMap(({ type }) => (/Ca|Authorities/.test(type) ? [type] : []));
+  planCluster(given.build()).steps.flatMap(({ type }) =>
+    /Ca|Authorities|Workloads/.test(type) ? [type] : [],
+  );
 
 it.each([
   ['begins when the cluster is well', rotating(), ['BeginCaRotation']],
@@ -36,6 +43,25 @@ it.each([
   ['is not done to a cluster that is being deleted', rotating(2).with({ deleteRequestedAt: T0 }), []],
 ])('%s', (_what, given, steps) => {
   expect(turnsOf(given)).toEqual(steps);
+});
+
+describe('kube-system', () => {
+  const { restart: _, ...hold } = asked;
+  const pending = (turnsLeft: number, triedAt?: Date): SnapshotBuilder =>
+    rotating().with({
+      caRotation: { ...hold, turnsLeft, ...(triedAt && { restart: { since: T0, triedAt, done: false } }) },
+    });
+
+  it.each([
+    ['is not restarted while the old CA signs', pending(2), ['TurnAuthorities']],
+    ['waits for the whole control plane', pending(1).marked('b', { configHash: 'old' }), []],
+    ['is restarted before the last turn', pending(1), ['RestartSystemWorkloads']],
+    ['does not wait for workers', pending(1).marked('w', { configHash: 'old' }), ['RestartSystemWorkloads']],
+    ['is not retried at once', pending(1, later(10 * MINUTE)), []],
+    ['is retried later', pending(1, T0), ['RestartSystemWorkloads']],
+  ])('%s', (_what, given, steps) => {
+    expect(turnsOf(given)).toEqual(steps);
+  });
 });
 
 it('lets clients learn of the new ones before they issue', () => {
@@ -53,7 +79,7 @@ it('lets clients learn of the new ones before they issue', () => {
     {
       on: 'demo',
       message:
-        'its new certificate authorities issue from 2026-01-01T00:11:00Z on: fetch kubeconfigs and restart pods before',
+        'the new CAs start signing at 2026-01-01T00:11:00Z: fetch kubeconfigs before then, and restart pods afterwards',
     },
   ]);
 });

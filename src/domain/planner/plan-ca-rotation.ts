@@ -9,6 +9,7 @@ import { saidAt } from '../shared/said-at';
 import { NOTHING, type Contribution } from './cluster-plan';
 import { livingMachines, type ClusterSnapshot, type MachineView } from './cluster-snapshot';
 import { step } from './cluster-step';
+import { findApiServer } from './find-api-server';
 import { isMachineReady } from './machine-health';
 import { isTakingConfig } from './take-config-turns';
 
@@ -24,9 +25,10 @@ const PHASES = [
 
 /** Turns that are left when the new ones issue next. */
 const ISSUING = 2;
+const RESTART_RETRY_MS = 5_000;
 
 const graceWords = (until: Date): string =>
-  `its new certificate authorities issue from ${saidAt(until)} on: fetch kubeconfigs and restart pods before`;
+  `the new CAs start signing at ${saidAt(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
 
 /** Machines that have to be waited for, by name: also those that leave, which must hear us until they are wiped. */
 function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
@@ -46,6 +48,10 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
   if (caRotation === undefined) {
     return NOTHING;
   }
+  const restart = planWorkloadRestart(snapshot);
+  if (restart !== undefined) {
+    return restart;
+  }
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
   if (awaited.length > 0) {
     const message = `its new certificate authorities wait for machines to be well with their config, or to leave: ${firstFew(awaited)}`;
@@ -62,6 +68,31 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
         ? (['TurnAuthorities', `every machine is well: ${PHASES[turnsLeft - 1] ?? ''} from now on`] as const)
         : (['EndCaRotation', 'no machine trusts the old certificate authorities any more'] as const);
   return { steps: [step(type, name, because, {})], waiting: [] };
+}
+
+/**
+ * Talos publishes only the signing CA to pods, so a restart helps only once the control plane signs with the new one.
+ * It does not wait for workers: their readiness may depend on these very pods.
+ */
+function planWorkloadRestart(snapshot: ClusterSnapshot): Contribution | undefined {
+  const { name, caRotation } = snapshot.cluster;
+  const { turnsLeft = ISSUING, restart } = caRotation ?? {};
+  if (
+    turnsLeft >= ISSUING ||
+    restart?.done === true ||
+    behind(snapshot).some(({ role }) => role !== 'worker')
+  ) {
+    return undefined;
+  }
+  const via = findApiServer(snapshot);
+  const isDue =
+    restart === undefined || snapshot.now.getTime() - restart.triedAt.getTime() >= RESTART_RETRY_MS;
+  if (via === undefined || !isDue) {
+    const message = `waiting to restart the kube-system workloads: ${restart?.failure ?? 'no API server is ready'}`;
+    return { steps: [], waiting: [{ on: name, message }] };
+  }
+  const because = 'running pods trust only the old CA';
+  return { steps: [step('RestartSystemWorkloads', name, because, { viaMachineId: via.id })], waiting: [] };
 }
 
 /** Only while it goes on: most clusters keep theirs for as long as they live. */

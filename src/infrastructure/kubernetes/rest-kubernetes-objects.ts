@@ -9,6 +9,7 @@ import { splitEndpoint } from '../talos/talos-connection';
 import { applyObjects } from './apply-objects';
 import { parseJson } from './kubernetes-response';
 import { ObjectApi } from './object-api';
+import { restartSystemWorkloads } from './restart-system-workloads';
 
 /** Shorter than the step, so that it ends by itself. */
 const TIMEOUT_MS = 50_000;
@@ -47,6 +48,10 @@ export class RestKubernetesObjects extends KubernetesObjects {
       }
     }
     return { kept, failures };
+  }
+
+  async restartSystemWorkloads(via: ConfiguredTarget, stamp: Date): Promise<readonly string[]> {
+    return restartSystemWorkloads(await this.open(via), via.secrets.certs.k8s.crt, stamp);
   }
 
   async delete(via: ConfiguredTarget, refs: readonly ObjectRef[], kept: readonly ObjectRef[]): Promise<void> {

@@ -8,6 +8,7 @@ import type {
   Drain,
   MembershipChange,
   SentUpgrade,
+  WorkloadRestart,
 } from '../../domain/planner/cluster-snapshot';
 import type { ConditionDraft } from '../../domain/shared/condition';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
@@ -42,7 +43,7 @@ import {
 import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
 import { writeKubernetes } from './machine-kubernetes-statements';
 import type { SystemPrisma } from './prisma-clients';
-import { putManifest, putSchematic } from './put-cluster-records';
+import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-records';
 import { readClusterRecords } from './read-cluster-records';
 import { json, straysFrom } from './stored-marks';
 import { askForBackup, beginAskedRestore, beginRestore, refuseRestore, restoreOlder } from './write-restore';
@@ -199,6 +200,10 @@ export class PrismaClusterStore extends ClusterStore {
 
   beginCaRotation(lease: Lease, { id, caRotation }: ClusterRow, toRevision: number): Promise<void> {
     return this.changeCluster(lease, id, { caRotation: json({ ...caRotation, toRevision }) });
+  }
+
+  recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void> {
+    return this.write(lease, (tx) => putWorkloadRestart(tx, clusterId, restart));
   }
 
   endCaRotation(lease: Lease, clusterId: string): Promise<void> {

@@ -1,7 +1,9 @@
 /** What is remembered of a cluster by a key of its own: one entry of a JSON column is written, the others stay. */
 import type { Prisma } from '../../generated/prisma/client';
+import type { WorkloadRestart } from '../../domain/planner/cluster-snapshot';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
 import type { ManifestRecord } from '../../reconcile/cluster/manifest-records';
+import { json } from './stored-marks';
 
 type Tx = Prisma.TransactionClient;
 
@@ -19,4 +21,15 @@ export function putSchematic(
 export function putManifest(tx: Tx, id: string, name: string, record?: ManifestRecord): Promise<number> {
   const added = JSON.stringify(record === undefined ? {} : { [name]: record });
   return tx.$executeRaw`UPDATE clusters SET manifests = (manifests - ${name}::text) || ${added}::jsonb WHERE id = ${id}::uuid`;
+}
+
+/** While a rotation runs, only the holder of the cluster's lease writes this column. */
+export async function putWorkloadRestart(tx: Tx, id: string, restart: WorkloadRestart): Promise<void> {
+  const cluster = await tx.cluster.findUnique({ where: { id }, select: { caRotation: true } });
+  if (cluster?.caRotation) {
+    await tx.cluster.updateMany({
+      where: { id },
+      data: { caRotation: json({ ...(cluster.caRotation as object), restart }) },
+    });
+  }
 }

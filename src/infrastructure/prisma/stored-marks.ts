@@ -171,12 +171,21 @@ export function restoreFrom(stored: unknown): RestoreView {
 
 /** @param revision of the secrets as they are */
 export function caRotationFrom(stored: unknown, revision: number): CaRotationView {
-  const { at, toRevision, issueAfter, ...rotation } = stored as Stored<Hold> & {
+  const { at, toRevision, issueAfter, restart, ...rotation } = stored as Stored<Hold> & {
     toRevision?: number;
     issueAfter?: string;
+    restart?: { since: string; triedAt: string; done: boolean };
   };
   const begun = toRevision === undefined ? {} : { turnsLeft: Math.max(0, toRevision - revision) };
-  return { ...rotation, at: new Date(at), ...begun, ...dated('issueAfter', issueAfter) };
+  return {
+    ...rotation,
+    at: new Date(at),
+    ...begun,
+    ...dated('issueAfter', issueAfter),
+    ...(restart && {
+      restart: { ...restart, since: new Date(restart.since), triedAt: new Date(restart.triedAt) },
+    }),
+  };
 }
 
 export function recoveryFrom(stored: unknown): RecoveryView {

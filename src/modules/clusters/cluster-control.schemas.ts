@@ -73,7 +73,7 @@ export const rotateCa = declareRoute({
   summary: 'Gives a cluster new certificate authorities; what the old ones signed is refused afterwards',
   description:
     'Those of the Kubernetes and of the Talos API, machine by machine and without a reboot. Every kubeconfig has to be ' +
-    'fetched again, and pods that talk to the Kubernetes API have to be restarted: with a grace time before anything breaks.',
+    'fetched again. Quorate restarts the kube-system workloads after the switch; then restart other pods that use the Kubernetes API.',
   access: { resource: 'cluster', verb: 'rotate-ca' },
   params: ClusterParams,
   body: WithReason.extend({
@@ -82,7 +82,7 @@ export const rotateCa = declareRoute({
       .min(0)
       .max(MOST_GRACE_SECONDS)
       .default(0)
-      .describe('For so long both are good: whoever learns of the new ones meanwhile notices nothing.'),
+      .describe('Delays the switch. Kubeconfigs fetched in this period trust both CAs; pods do not.'),
   }),
   status: 202,
   response: OperationView,

@@ -14,6 +14,7 @@ import type {
   MembershipChange,
   SentComponent,
   SentUpgrade,
+  WorkloadRestart,
 } from '../../domain/planner/cluster-snapshot';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
 import type { Explain } from '../../domain/planner/plan';
@@ -146,6 +147,7 @@ export abstract class ClusterStore {
   abstract restoreOlder(lease: Lease, cluster: ClusterRow, broken: string, older: KnownBackup): Promise<void>;
   /** Over when the cluster's secrets have that revision. */
   abstract beginCaRotation(lease: Lease, cluster: ClusterRow, toRevision: number): Promise<void>;
+  abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, clusterId: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date): Promise<void>;
   /** Of a named machine; keeps the time of the first request. */

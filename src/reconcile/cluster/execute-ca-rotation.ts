@@ -1,9 +1,14 @@
 /** Takes a turn in the replacement of a cluster's certificate authorities, once every machine is seen to be ready for it. */
 import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { ClusterStep } from '../../domain/planner/cluster-step';
+import { DomainError } from '../../domain/shared/errors';
+import { firstFew } from '../../domain/shared/first-few';
 import type { Lease } from '../runtime/lease';
 import type { ClusterRows, MachineRow } from './cluster-rows';
+import type { Happening } from './cluster-store';
+import { normal, oneLine } from './execute-config';
 import type { StepTools } from './execute-step';
-import { findSet } from './step-target';
+import { findMachine, findSet, targetOf } from './step-target';
 
 /**
  * What rows say of configs is not enough here: whoever does not know the authorities of the next turn could never be reached
@@ -35,4 +40,50 @@ async function understands(
   const { role } = findSet(rows, setId);
   const facts = await talos.probe({ talosEndpoint, kubernetesEndpoint, role, secrets });
   return facts.contact === 'configured' && (role === 'worker' || facts.kubernetesReady === true);
+}
+
+/** An admission webhook must not be able to keep a leaked CA trusted. */
+const RESTART_TIMEOUT_MS = 5 * 60_000;
+
+export async function restartSystemWorkloads(
+  tools: StepTools,
+  { viaMachineId }: Extract<ClusterStep, { type: 'RestartSystemWorkloads' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, kubernetes, now } = tools;
+  const { id, caRotation } = rows.cluster;
+  if (caRotation === undefined) {
+    return;
+  }
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const result = await kubernetes.restartSystemWorkloads(via, caRotation.at).then(
+    (manual) => ({ manual }),
+    (error: unknown) => {
+      if (!(error instanceof DomainError)) {
+        throw error;
+      }
+      return { failure: oneLine(error.message) };
+    },
+  );
+  const triedAt = now();
+  const since = caRotation.restart?.since ?? triedAt;
+  if ('failure' in result && triedAt.getTime() - since.getTime() < RESTART_TIMEOUT_MS) {
+    return store.recordWorkloadRestart(lease, id, { since, triedAt, done: false, ...result });
+  }
+  await store.telling(restartEvent(result)).recordWorkloadRestart(lease, id, { since, triedAt, done: true });
+}
+
+function restartEvent(result: { manual: readonly string[] } | { failure: string }): Happening {
+  const next = 'Restart pods in other namespaces that use the Kubernetes API now.';
+  if ('manual' in result && result.manual.length === 0) {
+    return normal(
+      'SystemWorkloadsRestarted',
+      `Started a rolling restart of kube-system for the new CA. ${next}`,
+    );
+  }
+  const why =
+    'failure' in result ? result.failure : oneLine(`paused or OnDelete: ${firstFew(result.manual)}`);
+  const message = `Could not restart all kube-system workloads (${why}); delete their pods yourself. ${next}`;
+  return { type: 'Warning', reason: 'SystemWorkloadsNotRestarted', message };
 }

@@ -19,7 +19,7 @@ import {
   removeMember,
   removeTraces,
 } from './execute-departure';
-import { takeAuthorityTurn } from './execute-ca-rotation';
+import { restartSystemWorkloads, takeAuthorityTurn } from './execute-ca-rotation';
 import { applyConfig, normal, oneLine, rebootIntoConfig } from './execute-config';
 import { cleanAffiliates, deleteAffiliates, lookAtAffiliates } from './execute-discovery';
 import { drainNode, giveUpDrain, uncordonNode } from './execute-drain';
@@ -93,6 +93,8 @@ export async function executeStep(
       return store.beginCaRotation(lease, cluster, cluster.secretsRevision + ROTATION_TURNS);
     case 'TurnAuthorities':
       return takeAuthorityTurn(tools, rows, lease);
+    case 'RestartSystemWorkloads':
+      return restartSystemWorkloads(tools, step, rows, lease);
     case 'EndCaRotation':
       return store
         .telling(normal('AuthoritiesReplaced', 'whatever the old certificate authorities signed is refused'))

@@ -29,6 +29,13 @@ export abstract class KubernetesObjects {
   abstract renew(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<Renewal>;
 
   /**
+   * Starts a rolling restart of every DaemonSet, Deployment and StatefulSet in kube-system; once per `stamp`.
+   * @returns the workloads that do not roll by themselves: paused, or with the OnDelete strategy.
+   * @throws DomainError while new pods would not get the signing CA of `via`, or if a workload was refused.
+   */
+  abstract restartSystemWorkloads(via: ConfiguredTarget, stamp: Date): Promise<readonly string[]>;
+
+  /**
    * One that is not there is no failure, and one that is among `kept`, however it is written there, stays.
    * @throws as `apply`.
    */

@@ -48,6 +48,11 @@ export class KubeDoor extends ClusterNodes {
     return { kept: [], failures: [] };
   }
 
+  async restartSystemWorkloads(via: ConfiguredTarget): Promise<readonly string[]> {
+    await this.serve(via);
+    return [];
+  }
+
   async readMetrics(via: ConfiguredTarget): Promise<string> {
     await this.serve(via);
     return '';

@@ -86,6 +86,7 @@ export class Server {
         apply: () => FOR_EVER,
         delete: () => FOR_EVER,
         renew: (via, made) => nodes.renew(via, made),
+        restartSystemWorkloads: (via) => nodes.restartSystemWorkloads(via),
       },
       discovery: this.frail(discovery),
       backups,

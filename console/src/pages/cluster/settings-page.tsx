@@ -90,11 +90,11 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
           close={() => setAsking(false)}
         >
           <p>
-            Every kubeconfig has to be fetched again, and pods that talk to the Kubernetes API have to be
-            restarted.
+            Every kubeconfig has to be fetched again. Quorate restarts the kube-system workloads after the
+            switch; then restart your other pods that use the Kubernetes API.
           </p>
           <NativeSelect
-            label="Time for that"
+            label="Grace period for kubeconfigs"
             data={GRACES}
             value={grace}
             onChange={(event) => setGrace(event.currentTarget.value)}
