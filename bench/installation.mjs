@@ -36,6 +36,7 @@ export async function startInstallation(keys, settings = {}) {
     QUORATE_PORT: String(await freeBase()),
     LOG_LEVEL: 'warn',
     SIMULATOR_LATENCY_MS: '0',
+    SIMULATOR_KUBERNETES: 'simulated',
     SIMULATOR_ETCD: 'modelled',
     AGENT_MAX_IN_FLIGHT: '32',
     KEY_POOL_SIZE: String(keys),

@@ -3,7 +3,7 @@
 kind: Cluster
 name: demo-dual-stack
 kubernetes:
-  version: v1.36.3
+  version: v1.34.3
 talos:
   version: v1.13.9
 patches:

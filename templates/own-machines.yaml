@@ -4,7 +4,7 @@
 kind: Cluster
 name: demo-own
 kubernetes:
-  version: v1.36.3
+  version: v1.34.3
 talos:
   version: v1.13.9
 ---

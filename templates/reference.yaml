@@ -8,7 +8,7 @@ labels: # texts; keys with the prefix omni.sidero.dev/ are reserved
 annotations:
   contact: platform@example.com
 kubernetes:
-  version: v1.36.3 # required; the v may be left out
+  version: v1.34.3 # required; the v may be left out
   manifests: # applied to the cluster
     - name: namespaces
       mode: full # full: kept in step with the template; one-time: applied once

@@ -4,7 +4,7 @@
 kind: Cluster
 name: demo-restored
 kubernetes:
-  version: v1.36.3 # as in the backup, or one minor above
+  version: v1.34.3 # as in the backup, or one minor above
 talos:
   version: v1.13.9
 ---

@@ -78,10 +78,23 @@ function show(machines) {
     'TALOS API',
     'KUBERNETES API',
     'FAULT',
+    'KUBERNETES',
   ];
   const rows = machines.map((m) => {
+    const backend = [m.kubernetes?.kind ?? '-', m.kubernetes?.reason].filter(Boolean).join(': ');
     const apis = [m.talosEndpoint, m.kubernetesEndpoint];
-    return [m.ref, m.machineId, m.site, m.state, m.stage, m.hostname, m.talosVersion, ...apis, m.fault.kind];
+    return [
+      m.ref,
+      m.machineId,
+      m.site,
+      m.state,
+      m.stage,
+      m.hostname,
+      m.talosVersion,
+      ...apis,
+      m.fault.kind,
+      backend,
+    ];
   });
   table([head, ...rows]);
 }

@@ -51,21 +51,8 @@ function ask(
   });
 }
 
-/** Runs the real kubectl where there is one; the same questions are asked without it too. */
-function kubectl(file: string, ...args: string[]): string | undefined {
-  try {
-    return execFileSync('kubectl', ['--kubeconfig', file, ...args], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      process.stderr.write('kubectl is not on PATH: its part of this test did not run\n');
-      return undefined;
-    }
-    throw error;
-  }
-}
+const kubectl = (file: string, ...args: string[]): string =>
+  execFileSync('kubectl', ['--kubeconfig', file, ...args], { encoding: 'utf8', stdio: 'pipe' });
 
 test.each([
   { template: 'templates/managed-xs.yaml', cluster: 'demo-xs', machines: 1 },
@@ -92,10 +79,8 @@ test.each([
     expect(servers).toHaveLength(machines);
 
     const table = kubectl(file, 'get', 'nodes', '-o', 'wide');
-    expect(table?.match(/\bReady\b.*control-plane/g)?.length ?? machines).toBe(machines);
-    expect(kubectl(file, 'get', 'pods', '-n', 'kube-system') ?? 'kube-apiserver-').toContain(
-      'kube-apiserver-',
-    );
+    expect(table.match(/\bReady\b.*control-plane/g)).toHaveLength(machines);
+    expect(kubectl(file, 'get', 'pods', '-n', 'kube-system')).toContain('kube-apiserver-');
   },
   2 * READY_MS,
 );

@@ -5,7 +5,6 @@
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { findEtcd } from '../../src/simulator/etcd/real-etcd';
 import { Installation, READY_MS, until } from './support/installation';
 import { statusOfBackup } from './support/read-backup';
 
@@ -13,15 +12,11 @@ const KEYS = 10_000;
 /** etcd takes no more in one transaction. */
 const BATCH = 100;
 const LIMIT_MS = 10 * 60_000;
-const etcd = findEtcd(process.env['ETCD_BIN']);
 const run = promisify(execFile);
 
 let installation: Installation;
 beforeAll(async () => {
-  if (etcd === undefined) {
-    console.warn('There is no etcd on the PATH (or in ETCD_BIN): real etcd was NOT tested.');
-  }
-  installation = await Installation.start({ SIMULATOR_ETCD: etcd === undefined ? 'modelled' : 'real' });
+  installation = await Installation.start({ SIMULATOR_ETCD: 'real' });
 }, 3 * READY_MS);
 afterAll(() => installation.remove(), READY_MS);
 
@@ -90,8 +85,8 @@ async function look(
   return { keys: Number(count ?? 0), revision: Number(header.revision) };
 }
 const countKeys = async (cluster: string): Promise<number> => (await look(cluster)).keys;
-const lookAtAll = async (cluster: string): Promise<{ keys: number; revision: number } | undefined> =>
-  etcd === undefined ? undefined : look(cluster, '\0', '\0');
+const lookAtAll = async (cluster: string): Promise<{ keys: number; revision: number }> =>
+  look(cluster, '\0', '\0');
 
 interface ListedBackup {
   readonly id: string;
@@ -124,9 +119,7 @@ test(
   async () => {
     await create('alone', 'xs');
     const [lost = ''] = await refs('alone');
-    if (etcd !== undefined) {
-      await writeKeys('alone');
-    }
+    await writeKeys('alone');
     const before = await lookAtAll('alone');
     const backup = await backUp('alone');
     const after = await lookAtAll('alone');
@@ -136,23 +129,19 @@ test(
       const [now = lost] = await refs('alone');
       return now === lost ? undefined : isReady('alone');
     });
-    if (etcd !== undefined) {
-      expect(await countKeys('alone')).toBe(KEYS);
-    }
+    expect(await countKeys('alone')).toBe(KEYS);
     const told = await until('the loss is told', READY_MS, async () => {
       const text = `SELECT message FROM events WHERE reason = 'Restored'`;
       return (await installation.sql<{ message: string }>(text))[0]?.message;
     });
     expect(told).toContain('is lost');
-    if (before !== undefined && after !== undefined) {
-      // Three have seen what is in it: etcd's own tool, the platform's drill, and the etcd that it was taken of.
-      const { revision, totalKey } = await statusOfBackup(installation, backup);
-      expect(await drilled(backup)).toMatchObject({ drilledKeys: before.keys, drilledRevision: revision });
-      expect(totalKey).toBeGreaterThanOrEqual(before.keys);
-      // A kubelet writes every few seconds that it lives.
-      expect(revision).toBeGreaterThanOrEqual(before.revision);
-      expect(revision).toBeLessThanOrEqual(after.revision);
-    }
+    // Three have seen what is in it: etcd's own tool, the platform's drill, and the etcd that it was taken of.
+    const { revision, totalKey } = await statusOfBackup(installation, backup);
+    expect(await drilled(backup)).toMatchObject({ drilledKeys: before.keys, drilledRevision: revision });
+    expect(totalKey).toBeGreaterThanOrEqual(before.keys);
+    // A kubelet writes every few seconds that it lives.
+    expect(revision).toBeGreaterThanOrEqual(before.revision);
+    expect(revision).toBeLessThanOrEqual(after.revision);
   },
   LIMIT_MS,
 );
@@ -161,9 +150,7 @@ test(
   'all three machines of a control plane are destroyed, and a new cluster begins from its backup',
   async () => {
     await create('three', 'm');
-    if (etcd !== undefined) {
-      await writeKeys('three');
-    }
+    await writeKeys('three');
     const backup = await backUp('three');
     await Promise.all((await refs('three')).map(destroy));
     await create(
@@ -171,9 +158,7 @@ test(
       'm',
       `bootstrapSpec: { clusterUUID: ${backup.clusterId}, snapshot: ${backup.id} }\n`,
     );
-    if (etcd !== undefined) {
-      expect(await countKeys('again')).toBe(KEYS);
-    }
+    expect(await countKeys('again')).toBe(KEYS);
   },
   LIMIT_MS,
 );

@@ -47,8 +47,7 @@ async function startGateway(): Promise<ChildProcess> {
   return child;
 }
 
-/** Undefined where there is no kubectl. */
-async function nodes(kubeconfig: string): Promise<string | undefined> {
+async function nodes(kubeconfig: string): Promise<string> {
   const env = {
     ...process.env,
     QUORATE_DATA_DIR: installation.dir,
@@ -56,15 +55,7 @@ async function nodes(kubeconfig: string): Promise<string | undefined> {
     XDG_CONFIG_HOME: join(installation.dir, 'config'),
   };
   const args = ['--kubeconfig', kubeconfig, '--request-timeout', '20s', 'get', 'nodes', '-o', 'name'];
-  try {
-    return (await run('kubectl', args, { env })).stdout;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      process.stderr.write('kubectl is not on PATH: this test did not run\n');
-      return undefined;
-    }
-    throw error;
-  }
+  return (await run('kubectl', args, { env })).stdout;
 }
 
 test(
@@ -83,7 +74,7 @@ test(
       const health = fetch(`${installation.quickstart.url}/healthz`, { signal: AbortSignal.timeout(1_000) });
       await expect(health).rejects.toThrow();
       expect([await nodes(files.kept), await nodes(files.fetched)]).toEqual([before, before]);
-      expect(before ?? 'node/').toContain('node/');
+      expect(before).toContain('node/');
     } finally {
       process.kill(server, 'SIGCONT');
     }

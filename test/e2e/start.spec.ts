@@ -16,7 +16,7 @@ interface Ended {
 function start(env: NodeJS.ProcessEnv): Promise<Ended> {
   const child = spawn(process.execPath, [path.join(root, 'tools/start.mjs')], {
     cwd: root,
-    env: { ...process.env, ...env },
+    env: { ...process.env, SIMULATOR_KUBERNETES: 'simulated', ...env },
   });
   let said = '';
   for (const stream of [child.stdout, child.stderr]) {
@@ -29,7 +29,7 @@ function start(env: NodeJS.ProcessEnv): Promise<Ended> {
 function interruptTwice(env: NodeJS.ProcessEnv, when: string): Promise<Ended> {
   const child = spawn(process.execPath, [path.join(root, 'tools/start.mjs')], {
     cwd: root,
-    env: { ...process.env, ...env },
+    env: { ...process.env, SIMULATOR_KUBERNETES: 'simulated', ...env },
   });
   let said = '';
   child.stderr.on('data', (chunk: Buffer) => {

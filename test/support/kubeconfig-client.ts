@@ -10,7 +10,7 @@ interface Kubeconfig {
 }
 
 export class KubeconfigClient {
-  private readonly agent: Agent;
+  readonly agent: Agent;
   private readonly server: string;
 
   constructor(kubeconfig: string) {

@@ -3,7 +3,7 @@ import { root } from '../schema-engine.mjs';
 import { writePrivate } from './data-directory.mjs';
 
 const SIMULATED =
-  'The machines of this installation are simulated: processes that speak the Talos and Kubernetes APIs and run no pods.';
+  'The machines of this installation are simulated: they speak the Talos API and run no containers.';
 
 /** Signs one browser in: `quorate console` makes others. */
 async function signInLink(url, token) {
@@ -15,7 +15,7 @@ async function signInLink(url, token) {
 }
 
 /** Tells the person at the terminal, and the CLI through quickstart.json, how to go on. */
-export async function announce({ dir, ports, secrets, place }) {
+export async function announce({ dir, ports, secrets, place, binaries }) {
   // The CLI finds ./.data by itself, any other directory by this.
   const at = path.relative(process.cwd(), dir) === '.data' ? '' : `QUORATE_DATA_DIR=${dir} `;
   const url = `http://${place.host}:${ports.http}`;
@@ -39,7 +39,7 @@ Quorate is ready.
   API      ${url}/api/v1
            its tokens are in ${path.join(dir, 'quickstart.json')}
 
-${place.machineNetwork === undefined ? SIMULATED : 'The machines of this installation are virtual machines of this host: `virsh list` shows them.'}
+${place.machineNetwork === undefined ? `${SIMULATED}\n${binaries.summary}` : 'The machines of this installation are virtual machines of this host: `virsh list` shows them.'}
 
 Or in another shell:
 

@@ -109,6 +109,7 @@ function shortForm(line, level = WARN) {
   } catch {
     return level === WARN ? undefined : line;
   }
+  if (typeof entry?.notice === 'string') return entry.notice;
   if (typeof entry?.level !== 'number' || entry.level < level) return undefined;
   const word = entry.level >= 50 ? 'error' : entry.level >= WARN ? 'warning' : 'info';
   const context = entry.context === undefined ? '' : ` ${entry.context}:`;

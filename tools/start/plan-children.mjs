@@ -55,8 +55,10 @@ export function serverEnv({ ports, secrets, databaseUrl, dir, place = LOOPBACK }
   });
 }
 
-export function simulatorEnv({ ports, secrets, dir }) {
+export function simulatorEnv({ ports, secrets, dir, binaries }) {
   return inherit({
+    SIMULATOR_KUBERNETES: process.env.SIMULATOR_KUBERNETES || 'auto',
+    ...(binaries?.etcd && { ETCD_BIN: binaries.etcd }),
     SIMULATOR_HOST: LOOPBACK.host,
     SIMULATOR_PORT: String(ports.simulator),
     SIMULATOR_DISCOVERY_PORT: String(ports.discovery),

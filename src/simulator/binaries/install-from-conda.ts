@@ -28,19 +28,7 @@ export async function installFromConda(
   progress(`installing ${spec} from conda-forge with ${name} ...`);
   const output: string[] = [];
   const child = new SupervisedProcess(
-    [
-      client,
-      'create',
-      '-y',
-      '-q',
-      '--no-deps',
-      '--override-channels',
-      '-c',
-      'conda-forge',
-      '-p',
-      prefix,
-      spec,
-    ],
+    [client, 'create', '-y', '--no-deps', '--override-channels', '-c', 'conda-forge', '-p', prefix, spec],
     (line) => output.push(line),
     env,
   );

@@ -27,8 +27,8 @@ export class MemoryBudget {
     if (this.freeBytes(now) < CONTROL_PLANE_BYTES) {
       const where = this.limitBytes === undefined ? 'on this host' : 'within SIMULATOR_MEMORY_MB';
       throw new Error(
-        `not enough memory ${where} for another real control plane (${CONTROL_PLANE_BYTES / MB} MB per machine). ` +
-          'Delete a cluster, make more memory available, or create clusters with SIMULATOR_KUBERNETES=simulated',
+        `not enough memory ${where} for a real control plane (${CONTROL_PLANE_BYTES / MB} MB). ` +
+          'Delete a cluster or set SIMULATOR_KUBERNETES=simulated',
       );
     }
     this.reservedAt.set(machine, now);

@@ -5,6 +5,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { NO_DOWNLOADS } from '../../support/real-kubernetes';
 
 const root = resolve(__dirname, '../../..');
 const run = promisify(execFile);
@@ -22,6 +23,8 @@ export interface CloudMachine {
   readonly ref: string;
   readonly machineId: string;
   readonly state: string;
+  readonly hostname: string;
+  readonly kubernetesEndpoint: string;
   /** Talos's word for what it does. */
   readonly stage: string;
 }
@@ -73,7 +76,8 @@ export async function until<T>(
 
 export class Installation {
   private supervisor: ChildProcess | undefined;
-  private output = '';
+  /** What `npm start` has printed. */
+  output = '';
 
   private constructor(
     readonly dir: string,
@@ -100,6 +104,8 @@ export class Installation {
       ...process.env,
       // Each takes seconds of a processor, and whoever kills the server throws them away.
       KEY_POOL_SIZE: '1',
+      SIMULATOR_KUBERNETES: 'simulated',
+      ...NO_DOWNLOADS,
       ...this.env,
       QUORATE_DATA_DIR: this.dir,
       QUORATE_PORT: String(this.port),
@@ -240,7 +246,7 @@ export class Installation {
   /** Like Ctrl-C. */
   async stop(): Promise<number | null> {
     const child = this.supervisor;
-    if (child === undefined || child.exitCode !== null) {
+    if (child === undefined || child.exitCode !== null || child.signalCode !== null) {
       return child?.exitCode ?? null;
     }
     const ended = new Promise<number | null>((done) => child.once('exit', done));

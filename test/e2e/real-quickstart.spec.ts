@@ -1,0 +1,100 @@
+/** The README's commands, with real kubectl and helm against a real control plane. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { READY_MS, until, type Installation } from './support/installation';
+import { shell, startRealInstallation, STEP_MS } from './support/real-installation';
+
+jest.setTimeout(STEP_MS);
+
+let installation: Installation;
+beforeAll(async () => {
+  installation = await startRealInstallation();
+});
+afterAll(() => installation.remove());
+
+const sh = (script: string, files?: Record<string, string>): Promise<string> =>
+  shell(installation, script, files);
+const read = (file: string): string => readFileSync(join(__dirname, '../..', file), 'utf8');
+const prints = (script: string, expected: string): Promise<boolean> =>
+  until(script, READY_MS, async () => {
+    expect(await sh(script)).toBe(expected);
+    return true;
+  });
+const WEB_PHASES = "kubectl get pods -l app=web -o 'jsonpath={.items[*].status.phase}'";
+
+test("the README's commands create a deployment, a service and a Helm release", async () => {
+  const blocks = [...read('README.md').matchAll(/```sh\n(.*?)```/gs)]
+    .map((match) => match[1]!)
+    .filter((block) => /^kubectl /m.test(block));
+  expect(await sh(blocks.join('').replaceAll('npx quorate', 'quorate'))).toContain('STATUS: deployed');
+  const { gitVersion } = JSON.parse(await sh('kubectl get --raw /version')) as { gitVersion: string };
+  expect(read('templates/managed-xs.yaml')).toContain(`version: ${gitVersion}\n`);
+  expect(installation.output).toContain(`real etcd and Kubernetes ${gitVersion.slice(1)}`);
+  await prints("kubectl get replicasets -l app=web -o 'jsonpath={.items[*].status.replicas}'", '2');
+  await prints(WEB_PHASES, 'Pending Pending');
+});
+
+test('a service-account token has the permissions of its role, and no others', async () => {
+  await sh('kubectl config set-credentials reader --token "$(kubectl create token reader)"');
+  await prints('kubectl --user reader get service web -o name', 'service/web');
+  await expect(sh('kubectl --user reader get secrets')).rejects.toThrow(/Forbidden.*default:reader/);
+});
+
+test('a CRD is served, and its schema is enforced', async () => {
+  const crd = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: widgets.example.com }
+spec:
+  group: example.com
+  scope: Namespaced
+  names: { kind: Widget, plural: widgets }
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema: { openAPIV3Schema: { type: object, properties: { size: { type: integer } } } }`;
+  const widget = (size: string): string =>
+    `apiVersion: example.com/v1\nkind: Widget\nmetadata: { name: a }\nsize: ${size}`;
+  await sh('kubectl apply -f crd', { crd, good: widget('3'), bad: widget('large') });
+  await prints('kubectl apply -f good -o jsonpath={.size}', '3');
+  await expect(sh('kubectl apply -f bad')).rejects.toThrow('must be of type integer');
+});
+
+test('with a worker, pods become ready, and helm --wait, a job and a drain finish', async () => {
+  const template = `${read('templates/managed-xs.yaml')}---\nkind: Workers\nmachineClass: { name: small, size: 1 }\n`;
+  await sh(
+    `quorate machine-class create small --provider simulated --cpus 2 --memory-gib 4
+     quorate template sync -f template --wait
+     helm install awaited ./hello --wait
+     kubectl create job once --image busybox
+     kubectl wait --for condition=Complete job/once --timeout 4m`,
+    { template },
+  );
+  await prints(WEB_PHASES, 'Running Running');
+  await prints(
+    "kubectl get endpointslices -l kubernetes.io/service-name=web -o 'jsonpath={..conditions.ready}'",
+    'true true',
+  );
+  await expect(sh('kubectl logs deployment/web')).rejects.toThrow('simulated-nodes-run-no-containers');
+  await sh("kubectl drain -l '!node-role.kubernetes.io/control-plane' --ignore-daemonsets --timeout 4m");
+  await prints(WEB_PHASES, 'Pending Pending');
+});
+
+test('no control-plane process survives SIGKILL of the installation, and the cluster comes back', async () => {
+  const processes = (): string[] =>
+    execFileSync('ps', ['-eww', '-o', 'args'], { encoding: 'utf8', maxBuffer: 1 << 26 })
+      .split('\n')
+      .filter((line) => line.includes(join(installation.dir, 'simulator')));
+  for (const program of ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler']) {
+    expect(processes().join()).toContain(`/${program} --`);
+  }
+  installation.kill('simulator');
+  installation.kill('supervisor');
+  try {
+    await until('the processes have ended', READY_MS, () => processes().length === 0 || undefined);
+  } finally {
+    await installation.boot();
+  }
+  await prints('kubectl get widget a -o jsonpath={.size}', '3');
+});

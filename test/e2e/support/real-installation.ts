@@ -1,0 +1,40 @@
+/** An installation with real control planes, and a user's shell beside it. */
+import { execFile } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { Installation } from './installation';
+
+const root = resolve(__dirname, '../../..');
+
+/** Only ends what hangs: real control planes are slow on a loaded machine. */
+export const STEP_MS = 15 * 60_000;
+
+export async function startRealInstallation(): Promise<Installation> {
+  // Unset, so that the default of `npm start` applies.
+  const installation = await Installation.start({ SIMULATOR_KUBERNETES: undefined });
+  mkdirSync(join(installation.dir, 'home'));
+  symlinkSync(join(root, 'templates'), join(installation.dir, 'home/templates'));
+  return installation;
+}
+
+/** Runs a script in the user's home directory and returns its output. Throws at the first command that fails. */
+export function shell(
+  installation: Installation,
+  script: string,
+  files: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const cwd = join(installation.dir, 'home');
+  Object.entries(files).forEach(([name, content]) => writeFileSync(join(cwd, name), content));
+  const env = {
+    PATH: process.env['PATH'],
+    HOME: cwd,
+    KUBECONFIG: join(cwd, 'kubeconfig'),
+    QUORATE_DATA_DIR: installation.dir,
+  };
+  const commands = `quorate() { "${process.execPath}" "${root}/bin/quorate.mjs" "$@"; }\n${script}`;
+  return new Promise((done, fail) => {
+    execFile('sh', ['-ec', commands], { cwd, env, maxBuffer: 1 << 26 }, (error, stdout, stderr) =>
+      error === null ? done(stdout.trim()) : fail(new Error(`${stdout}${stderr}`, { cause: error })),
+    );
+  });
+}
