@@ -1,10 +1,6 @@
-/** talosctl's side of the Talos API proxy, by a client that sends the same bytes; and talosctl itself, where it is. */
-import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+/** talosctl's side of the Talos API proxy, by a client that sends the same bytes. test/contract runs talosctl itself. */
+import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
-import { promisify } from 'node:util';
 import type { ServiceError } from '@grpc/grpc-js';
 import { Data } from '../../src/generated/proto/talos/common/common';
 import { say } from '../../src/gateways/talos-proxy/foul-machine.fake';
@@ -285,26 +281,5 @@ describe('the Talos API proxy', () => {
           ([, own, , state, , timer]) => own?.endsWith(local) && state === '01' && timer?.startsWith('02:'),
         );
     await eventually('a probe is due', isProbed);
-  });
-
-  test('answers talosctl itself', async () => {
-    const dir = mkdtempSync(path.join(tmpdir(), 'talosctl-'));
-    const file = path.join(dir, 'talosconfig');
-    writeFileSync(file, talosconfig, { mode: 0o600 });
-    try {
-      // Beside this process, which has the proxy in it.
-      const answer = await promisify(execFile)('talosctl', [
-        ...['--talosconfig', file],
-        ...['-n', 'worker-1', 'version', '--short'],
-      ]);
-      expect(answer.stdout).toContain('v-of-worker-1');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') {
-        throw error;
-      }
-      process.stderr.write('NOT RUN: talosctl is not on PATH; a client that sends the same bytes was used\n');
-    } finally {
-      rmSync(dir, { recursive: true, force: true });
-    }
   });
 });

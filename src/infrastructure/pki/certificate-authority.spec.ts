@@ -1,8 +1,4 @@
-import { execFileSync } from 'node:child_process';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { CertificateAuthority, type LeafRequest } from './certificate-authority';
 import { exportKeyPem, generateKeyPair, type KeyKind } from './key-pairs';
@@ -21,19 +17,6 @@ async function newCa(kind: KeyKind, organization?: string) {
   return { pair, ca: await CertificateAuthority.load(pair) };
 }
 
-/** Undefined when this machine has no openssl. */
-function openssl(...args: string[]): string | undefined {
-  try {
-    return execFileSync('openssl', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      process.stderr.write('openssl is not on PATH: its second opinion is missing\n');
-      return undefined;
-    }
-    throw error;
-  }
-}
-
 describe.each<[KeyKind, string]>([
   ['ed25519', '-----BEGIN ED25519 PRIVATE KEY-----'],
   ['p256', '-----BEGIN EC PRIVATE KEY-----'],
@@ -50,7 +33,7 @@ describe.each<[KeyKind, string]>([
     expect(Math.round((Date.parse(certificate.validTo) - now.getTime()) / day)).toBe(3650);
   });
 
-  it('issues leaves that Node and openssl accept', async () => {
+  it('issues leaves that Node accepts', async () => {
     const { pair, ca } = await newCa(kind, 'talos');
     const leaf = await ca.issue({
       commonName: 'node',
@@ -68,21 +51,6 @@ describe.each<[KeyKind, string]>([
     ]);
     expect(certificate.toString()).toBe(leaf.crt);
     createSecureContext({ cert: leaf.crt, key: toStandardLabel(leaf.key), ca: pair.crt });
-
-    const dir = mkdtempSync(path.join(tmpdir(), 'quorate-pki-'));
-    writeFileSync(path.join(dir, 'ca.pem'), pair.crt);
-    writeFileSync(path.join(dir, 'leaf.pem'), leaf.crt);
-    const verdict = openssl(
-      'verify',
-      '-x509_strict',
-      '-purpose',
-      'sslserver',
-      '-CAfile',
-      path.join(dir, 'ca.pem'),
-      path.join(dir, 'leaf.pem'),
-    );
-    rmSync(dir, { recursive: true });
-    expect(verdict ?? 'leaf.pem: OK').toContain('leaf.pem: OK');
   });
 
   it('signs a CSR but takes no name from it', async () => {

@@ -1,6 +1,6 @@
-/** Runs the real `kubectl` against a server, for tests; says aloud when there is none. */
+/** Runs the real `kubectl` against a server, for tests. */
 import { execFile } from 'node:child_process';
-import { accessSync, constants, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { FakeIdentity } from './cluster-identity.fake';
@@ -19,17 +19,6 @@ export interface KubectlTarget {
 }
 
 const b64 = (text: string): string => Buffer.from(text).toString('base64');
-
-export function hasKubectl(): boolean {
-  return (process.env['PATH'] ?? '').split(path.delimiter).some((dir) => {
-    try {
-      accessSync(path.join(dir, 'kubectl'), constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
-}
 
 /** JSON is YAML, so kubectl reads it as a kubeconfig. */
 function kubeconfig({ port, caPem, serverName, identity }: KubectlTarget): string {
@@ -64,7 +53,7 @@ export class Kubectl {
     return new Promise((resolve) => {
       const child = execFile('kubectl', [...args], { env, timeout: 20_000 }, (error, out, err) => {
         const code = error === null ? 0 : typeof error.code === 'number' ? error.code : 1;
-        resolve({ code, out, err });
+        resolve({ code, out, err: err || (error?.message ?? '') });
       });
       child.stdin?.end(input);
     });

@@ -1,7 +1,6 @@
 import { request } from 'node:https';
 import { bootstrapManifests } from './bootstrap-manifests';
 import { FakeClusterCa, type FakeIdentity } from './cluster-identity.fake';
-import { hasKubectl, Kubectl } from './kubectl.fake';
 import { startKubelet, type Kubelet } from './kubelet';
 import { isJsonObject, listAt, textAt, type JsonObject } from './kube-object';
 import { startKubernetesApi, type KubernetesApi } from './kubernetes-api';
@@ -229,101 +228,7 @@ describe('a kubelet that starts again', () => {
   });
 });
 
-/** Without kubectl the same questions go over plain HTTPS; the output says which it was. */
-describe(hasKubectl() ? 'the real kubectl' : 'kubectl is not on PATH: the same, over plain HTTPS', () => {
-  const table = 'application/json;as=Table;v=v1;g=meta.k8s.io';
-
-  if (!hasKubectl()) {
-    test('nodes, pods, version and discovery answer', async () => {
-      expect(table).toContain('Table');
-      expect(listAt((await call(admin, 'GET', '/api/v1/nodes')).body, 'items')).toHaveLength(3);
-      expect((await call(admin, 'GET', '/version')).body['gitVersion']).toBe('v1.36.0');
-      expect((await call(admin, 'GET', '/apis')).body['kind']).toBe('APIGroupList');
-    });
-    return;
-  }
-
-  let kubectl: Kubectl;
-  beforeAll(() => {
-    kubectl = new Kubectl({ port: api.port, caPem: ca.certPem, serverName: SERVER_NAME, identity: admin });
-  });
-  afterAll(() => kubectl.remove());
-
-  const run = async (line: string, input = ''): Promise<string> => {
-    const { code, out, err } = await kubectl.run(line.split(' '), input);
-    expect([line, code, code === 0 ? '' : err]).toEqual([line, 0, '']);
-    return out;
-  };
-
-  test('shows nodes and the static pods of the control planes', async () => {
-    const nodes = await run('get nodes -o wide');
-    NODES.forEach((node) =>
-      expect(nodes).toMatch(new RegExp(`${node} +Ready +control-plane .*v1.36.0 +10.5.0`)),
-    );
-    expect(nodes).toContain('Talos (v1.13.9) (simulated)');
-    const pods = await run('get pods -n kube-system -o wide');
-    NODES.forEach((node) => expect(pods).toMatch(new RegExp(`kube-apiserver-${node} +1/1 +Running +0`)));
-    expect(await run('get pods -A -o name')).toContain('pod/kube-scheduler-demo-cp-3');
-    expect(await run('get all -A')).toContain('service/kube-dns');
-  });
-
-  test('finds its way: version, cluster-info, api-resources, events, describe, whoami', async () => {
-    expect(await run('version')).toContain('Server Version: v1.36.0');
-    expect(await run('cluster-info')).toContain('is running at');
-    expect(await run('api-resources')).toMatch(/configmaps +cm +v1 +true +ConfigMap/);
-    expect(await run('get events -A')).toContain('Starting kubelet.');
-    expect(await run('describe node demo-cp-1')).toContain(
-      'node-role.kubernetes.io/control-plane:NoSchedule',
-    );
-    expect(await run('auth whoami')).toContain('system:masters');
-    expect(await run('get --raw /readyz')).toBe('ok');
-    expect(await run('wait node --all --for=condition=Ready --timeout=5s')).toContain(
-      'demo-cp-3 condition met',
-    );
-  });
-
-  test('creates, applies and deletes', async () => {
-    const manifest = (data: string): string =>
-      `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: cfg, namespace: shop}\ndata: {${data}}\n`;
-    await run('create namespace shop');
-    await run('create secret generic pass -n shop --from-literal=p=q');
-    expect(await run('apply -f -', manifest('a: "1"'))).toContain('created');
-    expect(await run('apply -f -', manifest('a: "1"'))).toContain('unchanged');
-    expect(await run('apply -f -', manifest('b: "2"'))).toContain('configured');
-    expect(await run('get cm cfg -n shop -o jsonpath={.data}')).toBe('{"b":"2"}');
-    expect(await run('apply --server-side -f -', manifest('b: "2", c: "3"'))).toContain('serverside-applied');
-    expect(await run('apply --server-side -f -', manifest('c: "3"'))).toContain('serverside-applied');
-    expect(await run('get cm,secret -n shop')).toMatch(/secret\/pass +Opaque +1/);
-    expect(await run('delete cm cfg -n shop')).toContain('deleted');
-    expect(await run('delete ns shop')).toContain('deleted');
-  });
-
-  test('drains a node', async () => {
-    const drained = await run('drain demo-cp-3 --ignore-daemonsets --force --delete-emptydir-data');
-    expect(drained).toContain('node/demo-cp-3 drained');
-    expect(await run('get node demo-cp-3')).toContain('SchedulingDisabled');
-    await run('uncordon demo-cp-3');
-  });
-
-  test('watches: a change comes as a line', async () => {
-    const watching = kubectl.run([
-      'get',
-      'configmaps',
-      '-n',
-      'default',
-      '--watch',
-      '--request-timeout=3s',
-      '-o',
-      'name',
-    ]);
-    await until(async () => {
-      const name = `seen-${Date.now()}`;
-      await call(admin, 'POST', '/api/v1/namespaces/default/configmaps', { metadata: { name } });
-      return Promise.race([
-        watching.then(() => true),
-        new Promise<boolean>((r) => setTimeout(() => r(false), 100)),
-      ]);
-    });
-    expect((await watching).out).toMatch(/configmap\/seen-\d+/);
-  });
+test('serves its version and discovery', async () => {
+  expect((await call(admin, 'GET', '/version')).body['gitVersion']).toBe('v1.36.0');
+  expect((await call(admin, 'GET', '/apis')).body['kind']).toBe('APIGroupList');
 });

@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { findEtcd } from '../../src/simulator/etcd/real-etcd';
 import {
   newSecrets,
   renderConfig,
@@ -8,18 +7,10 @@ import {
   TalosCaller,
   temporaryDirectory,
   until,
-} from '../support/simulated-cloud';
+} from './simulated-cloud';
 
-// The machines are the same in both variants: what differs is who judges membership, and that is etcd itself here.
-const etcd = findEtcd(process.env.ETCD_BIN);
-const variant = etcd === undefined ? 'modelled' : 'real';
-
-test(`a cluster on ${variant} etcd: joins as learners, survives a restart, loses and replaces a member`, async () => {
-  if (etcd === undefined) {
-    console.warn(
-      'There is no etcd on the PATH (or in ETCD_BIN): this ran on modelled etcd, real etcd was NOT tested.',
-    );
-  }
+/** Members join as learners, survive a restart, and one is lost and replaced. */
+export async function expectMembershipChanges(variant: 'modelled' | 'real'): Promise<void> {
   const state = temporaryDirectory();
   const secrets = await newSecrets();
   let cloud = await startDataCenter(state.dir, { etcd: variant });
@@ -80,7 +71,7 @@ test(`a cluster on ${variant} etcd: joins as learners, survives a restart, loses
   }
   // Modelled etcd has no processes, and the test then needs no `ps` either.
   await until('no process left behind', async () => variant === 'modelled' || processesOf(state.dir) === '');
-});
+}
 
 /** What still runs on the data of this test. */
 function processesOf(dir: string): string {

@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { findEtcd, RealEtcd } from '../../simulator/etcd/real-etcd';
-import { EtcdRestoreDrill } from './etcd-restore-drill';
+import { RealEtcd } from '../../src/simulator/etcd/real-etcd';
+import { EtcdRestoreDrill } from '../../src/infrastructure/backup/etcd-restore-drill';
+import { requireEtcd } from './require-etcd';
 
 const drill = EtcdRestoreDrill.find();
-const binary = findEtcd(undefined);
+const binary = requireEtcd();
 
 test('an etcd starts from a snapshot of etcd, and from nothing else', async () => {
-  if (drill === undefined || binary === undefined) {
-    console.warn('There is no etcd with etcdutl (or etcdctl) on the PATH: restore drills were NOT tested.');
-    return;
+  if (drill === undefined) {
+    throw new Error('This test needs etcd and etcdutl (or etcdctl) on PATH.');
   }
   const dir = mkdtempSync(path.join(os.tmpdir(), 'quorate-drilled-'));
   const engine = new RealEtcd(binary);

@@ -1,0 +1,21 @@
+/** Every Kubernetes adapter against a real kube-apiserver. The parts share one server, which is slow to start. */
+import { describeAccess } from './kubernetes/access';
+import { describeManifestErrors } from './kubernetes/manifest-errors';
+import { describeManifests } from './kubernetes/manifests';
+import { describeNodes } from './kubernetes/nodes';
+import { describeSystemWorkloads } from './kubernetes/system-workloads';
+import { START_TIMEOUT_MS, TestCluster } from './kubernetes/test-cluster';
+
+const cluster = new TestCluster();
+// That API version is removed in 1.37.
+beforeAll(
+  () => cluster.start({ flags: ['--runtime-config=networking.k8s.io/v1beta1=true'] }),
+  START_TIMEOUT_MS,
+);
+afterAll(() => cluster.stop());
+
+describe('access', () => describeAccess(cluster));
+describe('nodes', () => describeNodes(cluster));
+describe('manifests', () => describeManifests(cluster));
+describe('manifest errors', () => describeManifestErrors(cluster));
+describe('system workloads', () => describeSystemWorkloads(cluster));

@@ -1,0 +1,90 @@
+import { CONTAINERS, doc, type TestCluster } from './test-cluster';
+
+/** A Node and a namespace of the same name. */
+const nodeWithNamespace = (name: string): string =>
+  doc(`v1 Node ${name}`) + doc(`v1 Namespace ${name}`) + doc(`v1 ServiceAccount ${name}/default`);
+
+/** With no grace period, an evicted pod disappears without a kubelet. */
+const pod = (node: string, name: string, metadata = '', graceSeconds = 0): string =>
+  doc(
+    `v1 Pod ${node}/${name}`,
+    `spec: {nodeName: ${node}, terminationGracePeriodSeconds: ${graceSeconds}, ${CONTAINERS}}`,
+    metadata,
+  );
+
+const READY = { conditions: [{ type: 'Ready', status: 'True' }] };
+
+export function describeNodes(cluster: TestCluster): void {
+  const { nodes } = cluster;
+  const soon = (): Date => new Date(Date.now() + 60_000);
+
+  test('an empty list of Nodes, and a missing Node, are no errors', async () => {
+    expect(await nodes.listOlder(cluster.via, soon())).toEqual([]);
+    expect(await nodes.drain(cluster.via, 'missing')).toEqual([]);
+    await nodes.uncordon(cluster.via, 'missing');
+    await nodes.delete(cluster.via, 'missing');
+  });
+
+  test('reports readiness and age, and deletes', async () => {
+    await cluster.apply(doc('v1 Node fresh'));
+    expect(await nodes.isReady(cluster.via, 'fresh')).toBe(false);
+    await cluster.server.admin.call('PATCH', '/api/v1/nodes/fresh/status', { status: READY });
+    expect(await nodes.isReady(cluster.via, 'fresh')).toBe(true);
+    expect(await nodes.listOlder(cluster.via, new Date(0))).toEqual([]);
+    expect(await nodes.listOlder(cluster.via, soon())).toEqual(['fresh']);
+    await nodes.delete(cluster.via, 'fresh');
+    expect(await nodes.isReady(cluster.via, 'fresh')).toBeUndefined();
+  });
+
+  test.each([
+    [false, undefined],
+    [true, true],
+  ])('drains an empty Node and lifts only its own cordon (cordoned before: %s)', async (before, after) => {
+    await cluster.apply(doc('v1 Node empty', `spec: {unschedulable: ${before}}`));
+    expect(await nodes.drain(cluster.via, 'empty')).toEqual([]);
+    expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(true);
+    await nodes.uncordon(cluster.via, 'empty');
+    expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(after);
+  });
+
+  test('pods under one or two budgets stay, and do not stop the eviction of several pages of others', async () => {
+    const budget = (name: string, app: string): string =>
+      doc(
+        `policy/v1 PodDisruptionBudget busy/${name}`,
+        `spec: {minAvailable: 1, selector: {matchLabels: {app: ${app}}}}`,
+      );
+    await cluster.apply(
+      [
+        nodeWithNamespace('busy'),
+        budget('a', 'one') + budget('b', 'two') + budget('c', 'two'),
+        pod('busy', 'one', 'labels: {app: one}') + pod('busy', 'two', 'labels: {app: two}'),
+        pod('busy', 'slow', '', 30),
+        pod('busy', 'mirror', 'annotations: {kubernetes.io/config.mirror: a}'),
+        pod('busy', 'daemon', 'ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: a, uid: a}]'),
+        ...Array.from({ length: 60 }, (_, index) => pod('busy', `web-${index}`)),
+      ].join(''),
+    );
+    for (const name of ['one', 'two']) {
+      await cluster.server.admin.call('PATCH', `/api/v1/namespaces/busy/pods/${name}/status`, {
+        status: { phase: 'Running', ...READY },
+      });
+    }
+    expect(await nodes.drain(cluster.via, 'busy')).toEqual(['busy/one', 'busy/slow', 'busy/two']);
+    expect(await cluster.get('/api/v1/namespaces/busy/pods', 'items')).toHaveLength(5);
+  });
+
+  test('a pod in a terminating namespace is waited for', async () => {
+    await cluster.apply(nodeWithNamespace('closing') + pod('closing', 'web', '', 30));
+    await cluster.server.admin.call('DELETE', '/api/v1/namespaces/closing');
+    expect(await nodes.drain(cluster.via, 'closing')).toEqual(['closing/web']);
+  });
+
+  test('lists more metadata than fits in one response', async () => {
+    const metadata = { generateName: 'large-', annotations: { padding: 'x'.repeat(250_000) } };
+    for (let count = 0; count < 70; count += 1) {
+      await cluster.server.admin.call('POST', '/api/v1/nodes', { metadata });
+    }
+    const names = await nodes.listOlder(cluster.via, soon());
+    expect(names.filter((name) => name.startsWith('large-'))).toHaveLength(70);
+  });
+}
