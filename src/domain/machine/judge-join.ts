@@ -7,11 +7,12 @@ import type { MachineFacts } from './machine-facts';
 
 /** @param target Talos of the cluster. Undefined: it may, or it does not tell what it holds. */
 export function whyNotJoin(facts: MachineFacts | undefined, target: string): string | undefined {
-  const { contact, isInstalled, talosVersion: version = '' } = facts ?? {};
+  const { contact, isInstalled, talosVersion, minTalosVersion } = facts ?? {};
+  const version = talosVersion ?? minTalosVersion ?? '';
   if (contact !== 'maintenance' || isInstalled !== true || readVersion(version) === undefined) {
     return undefined;
   }
   return compareVersions(minorOf(version), minorOf(target)) > 0
-    ? `Talos ${version} is on its disk, newer than the ${target} of its cluster: wipe the disk, or upgrade the cluster`
+    ? `Talos ${talosVersion ?? `${version} or later`} is on its disk, newer than the ${target} of its cluster: wipe the disk, or upgrade the cluster`
     : undefined;
 }

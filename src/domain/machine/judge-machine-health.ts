@@ -95,7 +95,7 @@ function judgeStage({ stage }: MachineFacts): HealthVerdict {
     : verdict('False', 'NotRunning', `it is ${stage}`);
 }
 
-/** Talos is ready only with all of its services, static pods and its Node: then it vouches for what it does not list. */
+/** Falls back on Talos's own readiness, which covers its services, its Node and the static pods that it knows of. */
 const untold = ({ contact, stage, ready }: MachineFacts, what: string): HealthVerdict =>
   contact === 'configured' && stage === 'running' && ready === true
     ? verdict('True', 'TalosReady', `Talos vouches for ${what}`)
@@ -132,6 +132,9 @@ function judgeStaticPods(facts: MachineFacts): HealthVerdict {
   const failed = pods.filter(([, isReady]) => !isReady).map(([name]) => name);
   if (failed.length > 0) {
     return verdict('False', 'StaticPodsNotReady', `${failed.join(', ')} is not ready`);
+  }
+  if (pods.length === 0 && facts.kubernetesReady === false) {
+    return verdict('Unknown', 'NotTold', 'no static pods are reported and the API server is not ready');
   }
   return pods.length > 0
     ? verdict('True', 'StaticPodsReady', 'its part of the Kubernetes control plane is ready')

@@ -41,6 +41,14 @@ export interface ServiceFact {
   readonly since?: string;
 }
 
+export interface ContainerFact {
+  /** The first 12 characters, as Talos prints them. Absent until the container is created. */
+  readonly id?: string;
+  readonly restarts: number;
+  /** Why it is not running, for example `CrashLoopBackOff`. */
+  readonly waiting?: string;
+}
+
 export interface MachineFacts {
   /**
    * configured: answered over mutual TLS with the cluster's own certificates.
@@ -53,6 +61,8 @@ export interface MachineFacts {
   readonly unmetConditions?: readonly string[];
   /** Without the leading v. */
   readonly talosVersion?: string;
+  /** A lower bound, for a machine in maintenance mode that does not report its version. */
+  readonly minTalosVersion?: string;
   /** Talos is on its disk, and will boot from there. Told in maintenance mode only. */
   readonly isInstalled?: boolean;
   /** Schematic of its image; '' when no Image Factory made it, absent when it has not told. */
@@ -60,6 +70,8 @@ export interface MachineFacts {
   /** Changes with every boot of the machine. */
   readonly bootId?: string;
   readonly hostname?: string;
+  /** The name under which its kubelet registers. */
+  readonly nodeName?: string;
   /** Of its hardware, as it says itself. */
   readonly uuid?: string;
   /** Unreachable, since the machine of this uuid has its address now. */
@@ -71,6 +83,12 @@ export interface MachineFacts {
   readonly etcd?: EtcdFacts;
   /** Components of the Kubernetes control plane, `kube-apiserver`, whether each is ready here; also of a machine without a Node. */
   readonly staticPods?: Readonly<Record<string, boolean>>;
+  /** The containers of those pods. Talos refreshes them every 15 seconds. */
+  readonly containers?: Readonly<Record<string, ContainerFact>>;
+  /** Digests of the pod specs that Talos offers to the kubelet. The running pods follow later. */
+  readonly staticPodSpecs?: Readonly<Record<string, string>>;
+  /** Digest of the kubelet's image, flags and configuration. */
+  readonly kubeletSpec?: string;
   /** The Kubernetes API on this machine answers /readyz with ok; control planes only. */
   readonly kubernetesReady?: boolean;
   /** What runs of Kubernetes, as opposed to what its config says; also of a machine without a Node. */

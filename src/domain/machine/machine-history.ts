@@ -7,6 +7,11 @@ export interface MachineHistory {
   readonly memberId?: string;
   /** The schematic of its image, as it said last: a config that names the image must not change when it says nothing. */
   readonly schematicId?: string;
+  /** The names that it reported last. A patch may replace the hostname that Quorate assigned. */
+  readonly hostname?: string;
+  readonly nodeName?: string;
+  /** The kubelet process that was last seen with a Node, identified by `ServiceFact.since`. */
+  readonly registeredKubelet?: string;
   /** When it was first seen healthy; absent: it never was. */
   readonly healthyAt?: Date;
   /** Since when it is not as it should be; absent while it is, and while nobody can tell. */
@@ -39,8 +44,23 @@ export function remember(
   return {
     ...(memberId !== undefined && { memberId }),
     ...(schematicId !== undefined && { schematicId }),
+    ...rememberNode(history, facts),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
+  };
+}
+
+/** Early in a boot and during a reset a machine may report a default name, which must not replace the known one. */
+function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHistory {
+  const isReliable =
+    facts.stage === 'running' || (facts.stage === 'booting' && history.healthyAt === undefined);
+  const { hostname = history.hostname, nodeName = history.nodeName } = isReliable ? facts : history;
+  const kubelet = facts.nodeReady === undefined ? undefined : facts.services?.['kubelet']?.since;
+  const registeredKubelet = kubelet ?? history.registeredKubelet;
+  return {
+    ...(hostname !== undefined && { hostname }),
+    ...(nodeName !== undefined && { nodeName }),
+    ...(registeredKubelet !== undefined && { registeredKubelet }),
   };
 }
 

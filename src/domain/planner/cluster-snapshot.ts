@@ -19,6 +19,8 @@ export interface ClusterView {
   readonly bootstrapMachineId?: string;
   /** The pinned machine may have taken the call: written before it is sent. */
   readonly bootstrapSentAt?: Date;
+  /** The boot in which the pinned machine accepted that call. Absent until it has answered. */
+  readonly bootstrapBootId?: string;
   readonly bootstrappedAt?: Date;
   readonly hasSecrets: boolean;
   /** Somebody accepted that a control plane of one machine is upgraded without a verified backup. */

@@ -165,7 +165,8 @@ export type GateReason = (typeof GATE_REASONS)[number];
 type Fields<T extends ClusterStepType> = Omit<Extract<ClusterStep, { type: T }>, keyof Step>;
 
 const SECOND = 1000;
-/** Calls of Talos may take a while; everything else is a transaction. */
+const MINUTE = 60 * SECOND;
+/** A step that calls Talos outlasts the deadlines of its calls, so that none is still running when the lease is released. */
 const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   CreateSecrets: 60 * SECOND,
   RegisterSchematic: 30 * SECOND,
@@ -173,15 +174,15 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   ResizeRequestSet: 10 * SECOND,
   CreateRequests: 10 * SECOND,
   AllocateMachine: 10 * SECOND,
-  ApplyConfig: 30 * SECOND,
+  ApplyConfig: 5 * MINUTE,
   PinBootstrap: 10 * SECOND,
-  Bootstrap: 30 * SECOND,
+  Bootstrap: 4 * MINUTE,
   // Gigabytes may have to go there.
-  Recover: 30 * 60 * SECOND,
+  Recover: 30 * MINUTE,
   RecordBootstrapped: 10 * SECOND,
   AskForBackup: 10 * SECOND,
   // All of the backup is read first.
-  BeginRestore: 30 * 60 * SECOND,
+  BeginRestore: 30 * MINUTE,
   EndRestore: 60 * SECOND,
   BeginCaRotation: 10 * SECOND,
   TurnAuthorities: 10 * SECOND,
@@ -191,8 +192,8 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   MarkRemoval: 10 * SECOND,
   MarkStrays: 10 * SECOND,
   // Leadership first, then the leave.
-  LeaveEtcd: 60 * SECOND,
-  RemoveMember: 30 * SECOND,
+  LeaveEtcd: 5 * MINUTE,
+  RemoveMember: 2 * MINUTE,
   RecordLeft: 10 * SECOND,
   Remediate: 10 * SECOND,
   RefuseReplacement: 10 * SECOND,
@@ -200,15 +201,15 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   DrainNode: 30 * SECOND,
   GiveUpDrain: 10 * SECOND,
   UncordonNode: 30 * SECOND,
-  RestartKubelet: 30 * SECOND,
+  RestartKubelet: 4 * MINUTE,
   RemoveTraces: 30 * SECOND,
-  ResetMachine: 30 * SECOND,
+  ResetMachine: 2 * MINUTE,
   // The machine pulls the image before it answers.
-  UpgradeTalos: 10 * 60 * SECOND,
-  RebootIntoConfig: 30 * SECOND,
+  UpgradeTalos: 15 * MINUTE,
+  RebootIntoConfig: 5 * MINUTE,
   EndUpgrade: 10 * SECOND,
-  PullImages: 6 * 60 * SECOND,
-  UpgradeComponent: 60 * SECOND,
+  PullImages: 12 * MINUTE,
+  UpgradeComponent: 3 * MINUTE,
   UpgradeKubeProxy: 10 * SECOND,
   EndComponent: 10 * SECOND,
   OpenGate: 10 * SECOND,
@@ -219,7 +220,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   ApplyManifest: 60 * SECOND,
   RemoveManifest: 60 * SECOND,
   // Some thirty objects, each with a few calls.
-  SyncBootstrapManifests: 90 * SECOND,
+  SyncBootstrapManifests: 3 * MINUTE,
   LookAtAffiliates: 30 * SECOND,
   DeleteAffiliates: 30 * SECOND,
   CleanAffiliates: 30 * SECOND,

@@ -3,9 +3,10 @@
  * machine may own is kept: a living machine without its record is not found by those that join.
  */
 import type { MachineView, StaleAffiliate } from './cluster-snapshot';
+import { reportedHostname } from '../machine/reported-names';
 
 /** A machine as far as it matters here. */
-type Seen = Pick<MachineView, 'gone' | 'hostname' | 'facts'>;
+type Seen = Pick<MachineView, 'gone' | 'hostname' | 'facts' | 'history'>;
 
 /** What a record says of its machine; the affiliate's id when the record cannot be read. */
 export interface AffiliateView {
@@ -24,7 +25,7 @@ export function findStaleAffiliates(
   const expected = machines.filter((m) => !m.gone);
   const identities = new Set(expected.flatMap((m) => m.facts?.nodeId ?? []));
   // One that tells no identity is known by its name alone.
-  const names = new Set(expected.filter((m) => !tellsIdentity(m)).map((m) => m.hostname));
+  const names = new Set(expected.filter((m) => !tellsIdentity(m)).map(reportedHostname));
   const firstSeen = new Map(before.map((s) => [s.affiliateId, s.since]));
   return affiliates
     .filter(

@@ -13,12 +13,14 @@ export const hasConfig = ({
   facts?.contact === 'configured' ||
   history.memberId !== undefined;
 
+/** Talos reports `ready` while it has no static pod statuses, so a control-plane machine also needs its API server. */
 export function isMachineReady({ facts }: MachineView): boolean {
   return (
     facts?.contact === 'configured' &&
     facts.stage === 'running' &&
     facts.ready === true &&
-    facts.nodeReady !== false
+    facts.nodeReady !== false &&
+    facts.kubernetesReady !== false
   );
 }
 

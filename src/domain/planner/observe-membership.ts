@@ -6,6 +6,7 @@ import type { EtcdMember, Membership } from '../quorum/etcd-membership';
 import type { EtcdFacts } from '../machine/machine-facts';
 import { oncePer } from '../shared/once-per';
 import type { ClusterSnapshot, MachineView } from './cluster-snapshot';
+import { reportedHostname } from '../machine/reported-names';
 
 const fingerprint = (etcd: EtcdFacts): string =>
   etcd.members
@@ -65,7 +66,7 @@ function joinMachine(
   const machine =
     machines.find((m) => etcdOf(m)?.memberId === member.id) ??
     machines.find((m) => knownMemberId(m) === member.id) ??
-    unlisted.find((m) => etcdOf(m) === undefined && m.hostname === member.hostname);
+    unlisted.find((m) => etcdOf(m) === undefined && reportedHostname(m) === member.hostname);
   const base = { id: member.id, name: member.hostname, isLearner: member.isLearner } as const;
   return machine === undefined
     ? { ...base, health: 'unknown' }

@@ -8,11 +8,8 @@ import { controlPlaneSet, livingMachines, type ClusterSnapshot, type MachineView
 import { step } from './cluster-step';
 import { unwipedMachines } from './plan-restore';
 
-/**
- * etcd starts some time after Talos took the call. A machine that still waits after this lost it (it rebooted in between)
- * and is asked again; Talos refuses a second start where there is data.
- */
-export const BOOTSTRAP_SETTLE_MS = 30_000;
+/** The shortest time between two calls. */
+export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
 /** With data it takes longer. */
 const RECOVERY_SETTLE_MS = 5 * 60_000;
 
@@ -55,11 +52,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
     return pin(machines, cluster.bootstrapMachineId ?? null);
   }
   const { restore } = cluster;
-  const settleMs = restore === undefined ? BOOTSTRAP_SETTLE_MS : RECOVERY_SETTLE_MS;
-  const isStarting =
-    cluster.bootstrapSentAt !== undefined &&
-    snapshot.now.getTime() - cluster.bootstrapSentAt.getTime() < settleMs;
-  return awaitsBootstrap(pinned) && !isStarting
+  return awaitsBootstrap(pinned) && !isStarting(snapshot, pinned)
     ? {
         steps: [
           step(
@@ -75,6 +68,25 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
         steps: [],
         waiting: [{ on: pinned.hostname, message: 'etcd starts on it as soon as it has booted' }],
       };
+}
+
+/**
+ * Talos restarts etcd for every Bootstrap call until the data directory is filled, so a second call kills a slow start.
+ * An accepted call is repeated only when it is known to be lost: the machine rebooted, or the service ended.
+ */
+function isStarting({ now, cluster }: ClusterSnapshot, { facts }: MachineView): boolean {
+  const { bootstrapSentAt, bootstrapBootId, restore } = cluster;
+  if (bootstrapSentAt === undefined) {
+    return false;
+  }
+  const settleMs = restore === undefined ? BOOTSTRAP_SETTLE_MS : RECOVERY_SETTLE_MS;
+  const state = facts?.services?.['etcd']?.state;
+  const isAccepted = bootstrapBootId !== undefined && bootstrapBootId === (facts?.bootId ?? bootstrapBootId);
+  return (
+    now.getTime() - bootstrapSentAt.getTime() < settleMs ||
+    state === 'Running' ||
+    (isAccepted && state !== 'Failed' && state !== 'Finished')
+  );
 }
 
 /** The choice is arbitrary; by hostname it is at least the same for everybody who looks. */

@@ -21,7 +21,7 @@ import { olderServer, planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, waitingFor, whyNoConfig } from './prepare-component';
 
 /** From the changed config to a component that runs and is ready. */
-export const COMPONENT_LIMIT_MS = 5 * 60_000;
+export const COMPONENT_LIMIT_MS = 10 * 60_000;
 
 export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeKubernetes(snapshot);

@@ -2,9 +2,17 @@ import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support
 import type { MachineFacts } from '../machine/machine-facts';
 import type { MachineView } from './cluster-snapshot';
 import { planCluster } from './plan-cluster';
-import { RESTART_AGAIN_MS } from './plan-node-return';
+import { REGISTRATION_GRACE_MS, RESTART_AGAIN_MS } from './plan-node-return';
 
-const lost: Partial<MachineFacts> = { ready: false, unmetConditions: ['nodeReady'] };
+const kubelet = { state: 'Running', healthy: true, since: 'first start' };
+const lost: Partial<MachineFacts> = { ready: false, unmetConditions: ['nodeReady'], services: { kubelet } };
+const stopped = {
+  unmetConditions: ['services', 'nodeReady'],
+  services: { kubelet: { state: 'Finished', healthy: false } },
+};
+const rebooted = (agoMs: number) => ({
+  history: { registeredKubelet: 'earlier boot', unhealthySince: later(-agoMs) },
+});
 /** So long ago its kubelet was told to start anew. */
 const asked = (agoMs: number): Pick<MachineView, 'kubernetes'> => ({
   kubernetes: { versions: {}, kubeletRestartedAt: later(-agoMs) },
@@ -19,7 +27,9 @@ function without(...names: readonly string[]): SnapshotBuilder {
     .machine('c', 'ready')
     .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 1 })
     .machine('w', 'ready', { setId: 'w' });
-  names.forEach((name) => given.seen(name, lost));
+  names.forEach((name) =>
+    given.seen(name, lost).marked(name, { history: { registeredKubelet: kubelet.since } }),
+  );
   return given;
 }
 
@@ -55,6 +65,31 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
   {
     name: 'without a Kubernetes API there is nothing to register with',
     given: ['a', 'b', 'c'].reduce((all, name) => all.seen(name, { kubernetesReady: false }), without('w')),
+    restarted: [],
+  },
+  {
+    name: 'a kubelet that never registered is not restarted',
+    given: without('w').marked('w', { history: { unhealthySince: later(-5 * REGISTRATION_GRACE_MS) } }),
+    restarted: [],
+  },
+  {
+    name: 'a new kubelet process gets time to register',
+    given: without('w').marked('w', rebooted(REGISTRATION_GRACE_MS - 1)),
+    restarted: [],
+  },
+  {
+    name: 'and is restarted after it',
+    given: without('w').marked('w', rebooted(REGISTRATION_GRACE_MS)),
+    restarted: ['w'],
+  },
+  {
+    name: 'a kubelet that an interrupted restart left stopped is started',
+    given: without('w').seen('w', stopped).marked('w', asked(RESTART_AGAIN_MS)),
+    restarted: ['w'],
+  },
+  {
+    name: 'a kubelet that someone else stopped stays stopped',
+    given: without('w').seen('w', stopped),
     restarted: [],
   },
   { name: 'a machine on its way out needs no Node', given: without('w').leaving('w'), restarted: [] },

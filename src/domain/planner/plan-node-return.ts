@@ -1,25 +1,27 @@
 /**
- * A kubelet registers its Node when it starts, and never again. Where the Node is gone and the machine is well otherwise
- * (somebody deleted it, or etcd went back to a backup that is older than it) the kubelet starts anew: without that the
- * machine would be given up as unhealthy, with everything that runs on it.
+ * A kubelet retries registration until it succeeds, and never registers again. If its Node is then deleted, or lost in a
+ * restore, only a restart brings the Node back. A kubelet that has not registered yet is left alone.
  */
 import type { Contribution } from './cluster-plan';
 import { livingMachines, type ClusterSnapshot, type MachineView } from './cluster-snapshot';
 import { step } from './cluster-step';
 
-/** A kubelet that has started goes on trying; this is for one that never heard of it. */
+/** A restart that had no effect is repeated after this time. */
 export const RESTART_AGAIN_MS = 60_000;
+/** Time for a new kubelet process to register. It is shorter than the time after which a machine is replaced. */
+export const REGISTRATION_GRACE_MS = 3 * 60_000;
 
 export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
-  const lost = livingMachines(snapshot).filter(isNodeLost);
-  const isAsked = ({ kubernetes: { kubeletRestartedAt: at } }: MachineView): boolean =>
+  const missing = livingMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
+  const lost = missing.filter((m) => wasLeftStopped(m) || hasRegistered(snapshot, m));
+  const wasJustRestarted = ({ kubernetes: { kubeletRestartedAt: at } }: MachineView): boolean =>
     at !== undefined && snapshot.now.getTime() - at.getTime() < RESTART_AGAIN_MS;
-  const members = lost.filter(({ role }) => role === 'control-plane');
-  // Of the control plane one at a time: if it does not do the first one good, the others keep what they have.
-  const next = members.some(isAsked) ? undefined : members[0];
+  const isControlPlane = ({ role }: MachineView): boolean => role === 'control-plane';
+  // One control-plane kubelet at a time.
+  const next = missing.filter(isControlPlane).some(wasJustRestarted) ? undefined : lost.find(isControlPlane);
   const peer = snapshot.machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
   const steps = lost
-    .filter((m) => m === next || (m.role === 'worker' && !isAsked(m)))
+    .filter((m) => m === next || (m.role === 'worker' && !wasJustRestarted(m)))
     .flatMap(({ id: machineId, hostname }) => {
       const because = 'its Node is gone, and a kubelet registers when it starts';
       return peer === undefined
@@ -29,9 +31,32 @@ export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
   return { steps, waiting: lost.map(({ hostname }) => ({ on: hostname, message: 'its Node is gone' })) };
 }
 
-/** Talos misses nothing else; a Node that is there and not ready would be told. */
-const isNodeLost = ({ facts }: MachineView): boolean =>
+const lacksOnlyNode = ({ facts }: MachineView): boolean =>
   facts?.contact === 'configured' &&
   facts.stage === 'running' &&
   facts.nodeReady === undefined &&
   facts.unmetConditions?.join() === 'nodeReady';
+
+/** Talos stops the service and then starts it. If the call is cancelled in between, the kubelet stays stopped. */
+const wasLeftStopped = ({ facts, kubernetes }: MachineView): boolean =>
+  kubernetes.kubeletRestartedAt !== undefined &&
+  facts?.stage === 'running' &&
+  facts.nodeReady === undefined &&
+  facts.services?.['kubelet']?.state === 'Finished';
+
+/** This kubelet process was seen with a Node, or the machine had one before and the kubelet has had time to register. */
+function hasRegistered(
+  { now, cluster }: ClusterSnapshot,
+  { facts, history, kubernetes }: MachineView,
+): boolean {
+  const { registeredKubelet, healthyAt, unhealthySince = now } = history;
+  if (registeredKubelet !== undefined && registeredKubelet === facts?.services?.['kubelet']?.since) {
+    return true;
+  }
+  return (
+    (registeredKubelet ?? healthyAt) !== undefined &&
+    [unhealthySince, cluster.availableSince, kubernetes.kubeletRestartedAt].every(
+      (at) => at === undefined || now.getTime() - at.getTime() >= REGISTRATION_GRACE_MS,
+    )
+  );
+}

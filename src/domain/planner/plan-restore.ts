@@ -9,6 +9,7 @@ import type { ClusterSnapshot, MachineView } from './cluster-snapshot';
 import { step } from './cluster-step';
 import { hasConfig } from './machine-health';
 import { stayingMachines } from './observe-departures';
+import { nodeNameOf } from '../machine/reported-names';
 
 /** A machine that has not gone down so long after its reset lost the call. */
 const RESET_AGAIN_MS = 5 * 60_000;
@@ -74,7 +75,7 @@ function planRestoreEnd({ machines, cluster }: ClusterSnapshot): Decision {
   const via = machines.find(
     (m) => !m.gone && m.role === 'control-plane' && m.facts?.kubernetesReady === true,
   );
-  const living = new Set(machines.filter((m) => !m.gone).map(({ hostname }) => hostname));
+  const living = new Set(machines.filter((m) => !m.gone).map(nodeNameOf));
   if (via === undefined) {
     return NOTHING;
   }

@@ -162,6 +162,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...given('deleteRequestedAt', r.deleteRequestedAt),
     ...given('bootstrapMachineId', r.bootstrapMachineId),
     ...given('bootstrapSentAt', r.bootstrapSentAt),
+    ...given('bootstrapBootId', r.bootstrapBootId),
     ...given('upgradeRetriedAt', r.upgradeRetriedAt),
     ...(r.pause !== null && { pause: holdFrom(r.pause) }),
     ...(r.upgradeHold !== null && { upgradeHold: upgradeHoldFrom(r.upgradeHold) }),

@@ -177,8 +177,13 @@ export class PrismaClusterStore extends ClusterStore {
     );
   }
 
-  recordBootstrapSent(lease: Lease, clusterId: string, bootstrapSentAt: Date | null): Promise<void> {
-    return this.changeCluster(lease, clusterId, { bootstrapSentAt });
+  recordBootstrapSent(
+    lease: Lease,
+    clusterId: string,
+    bootstrapSentAt: Date | null,
+    bootId?: string,
+  ): Promise<void> {
+    return this.changeCluster(lease, clusterId, { bootstrapSentAt, bootstrapBootId: bootId ?? null });
   }
 
   recordBootstrapped(lease: Lease, id: string, at: Date, made?: BootstrapManifests): Promise<void> {

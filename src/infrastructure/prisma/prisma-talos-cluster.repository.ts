@@ -8,19 +8,24 @@ import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
 import { CONFIG_MARKS, rowHasConfig } from './has-config';
 import type { SystemPrisma } from './prisma-clients';
 import { clientOf } from './prisma-tenant-unit-of-work';
+import { historyFrom } from './stored-marks';
 
 interface Named {
   readonly id: string;
   readonly requestId: string | null;
   readonly hostname: string | null;
   readonly addresses: unknown;
+  readonly history: unknown;
 }
 
-const NAMES = { id: true, requestId: true, hostname: true, addresses: true } as const;
+const NAMES = { id: true, requestId: true, hostname: true, addresses: true, history: true } as const;
 
 /** A machine is listed under the id of its request, where it has one. */
-const namesOf = ({ id, requestId, hostname, addresses }: Named): readonly string[] =>
-  [id, requestId, hostname, ...(addresses as string[])].flatMap((name) => name?.toLowerCase() ?? []);
+function namesOf({ id, requestId, hostname, addresses, history }: Named): readonly string[] {
+  const reported = historyFrom(history);
+  const names = [id, requestId, hostname, reported.hostname, reported.nodeName, ...(addresses as string[])];
+  return names.flatMap((name) => name?.toLowerCase() ?? []);
+}
 
 export class PrismaTalosClusterRepository extends TalosClusterRepository {
   async find(

@@ -27,10 +27,9 @@ const dated = (key: string, value: string | undefined): Record<string, Date> =>
   value === undefined ? {} : { [key]: new Date(value) };
 
 export function historyFrom(stored: unknown): MachineHistory {
-  const { memberId, schematicId, healthyAt, unhealthySince } = stored as Record<string, string | undefined>;
+  const { healthyAt, unhealthySince, ...texts } = stored as Record<string, string>;
   return {
-    ...(memberId !== undefined && { memberId }),
-    ...(schematicId !== undefined && { schematicId }),
+    ...texts,
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
   };

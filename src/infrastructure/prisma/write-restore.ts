@@ -8,6 +8,7 @@ import type { KnownBackup, RestoreRefusal } from '../../reconcile/cluster/cluste
 import { recountNewest } from './backup-standing';
 import { failOperations, putHappening } from './cluster-store-write';
 import { json } from './stored-marks';
+import { nodeNameOf } from '../../domain/machine/reported-names';
 
 type Tx = Prisma.TransactionClient;
 
@@ -35,7 +36,7 @@ export async function beginAskedRestore(
   begunAt: Date,
 ): Promise<void> {
   const set = sets.find(({ role }) => role === 'control-plane');
-  const formerNodes = machines.filter((m) => m.setId === set?.id).map(({ hostname }) => hostname);
+  const formerNodes = machines.filter((m) => m.setId === set?.id).map(nodeNameOf);
   if (cluster.restore !== undefined) {
     await beginRestore(tx, cluster, { ...cluster.restore, begunAt, formerNodes });
   }

@@ -1,54 +1,91 @@
-/** Which Kubernetes a machine runs, as its own Talos and kubelet tell: no Node and no mirror pod is needed for it. */
-import { Metadata } from '@grpc/grpc-js';
+/** Reads the Kubernetes components of a machine from Talos. This needs no Node and no mirror pod. */
+import { createHash } from 'node:crypto';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { COMPONENT_NAMES, COMPONENTS } from '../../domain/kubernetes/components';
-import type { MachineFacts } from '../../domain/machine/machine-facts';
+import type { ContainerFact, MachineFacts } from '../../domain/machine/machine-facts';
 import { versionOfImage } from '../../domain/machine-config/kubernetes-images';
-import { readResource } from './read-resource';
-import { collect, type TalosConnection } from './talos-connection';
+import { listResources, readResourceYaml } from './read-resource';
+import type { TalosConnection } from './talos-connection';
+
+export const STATIC_POD_STATUSES = ['k8s', 'StaticPodStatuses.kubernetes.talos.dev'] as const;
 
 const KubeletSpec = z.object({ image: z.string() });
+const ContainerStatus = z.object({
+  name: z.string(),
+  image: z.string(),
+  containerID: z.string().optional(),
+  restartCount: z.number().default(0),
+  state: z.object({ waiting: z.object({ reason: z.string().optional() }).optional() }).optional(),
+});
 const PodStatus = z.object({
   conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
-  containerStatuses: z.array(z.object({ name: z.string(), image: z.string() })).default([]),
+  containerStatuses: z.array(ContainerStatus).default([]),
 });
 
-/** What runs, not what its config says. */
+/** The control-plane pods as the kubelet last reported them. Other static pods are ignored. */
 export async function staticPods(
-  { state }: TalosConnection,
+  connection: TalosConnection,
   deadline: number,
-): Promise<Pick<MachineFacts, 'staticPods' | 'kubernetesVersions'>> {
-  const request = { namespace: 'k8s', type: 'StaticPodStatuses.kubernetes.talos.dev', options: undefined };
-  const found = await collect(state.list(request, new Metadata(), { deadline }));
-  const pods = found.flatMap(({ resource }) => {
-    // `kube-system/kube-apiserver-<node>`; a tenant's own static pods are its own affair.
-    const id = resource?.metadata?.id ?? '';
+): Promise<Pick<MachineFacts, 'staticPods' | 'containers' | 'kubernetesVersions'>> {
+  const pods = (await listResources(connection, STATIC_POD_STATUSES, deadline)).flatMap(({ id, yaml }) => {
     const component = COMPONENTS.find((one) => id.startsWith(`kube-system/${COMPONENT_NAMES[one]}-`));
-    const spec = PodStatus.parse(parse(resource?.spec?.yamlSpec ?? '') ?? {});
-    return component === undefined ? [] : [{ component, name: COMPONENT_NAMES[component], ...spec }];
+    if (component === undefined) {
+      return [];
+    }
+    const name = COMPONENT_NAMES[component];
+    const { conditions, containerStatuses } = PodStatus.parse(parse(yaml) ?? {});
+    const ready = conditions.some((c) => c.type === 'Ready' && c.status === 'True');
+    return [{ component, name, ready, container: containerStatuses.find((c) => c.name === name) }];
   });
   if (pods.length === 0) {
     return {};
   }
-  const isReady = ({ conditions }: z.output<typeof PodStatus>): boolean =>
-    conditions.some((c) => c.type === 'Ready' && c.status === 'True');
-  const versions = pods.flatMap(({ component, name, containerStatuses }) => {
-    const version = versionOfImage(containerStatuses.find((c) => c.name === name)?.image ?? '');
+  const versions = pods.flatMap(({ component, container }) => {
+    const version = versionOfImage(container?.image ?? '');
     return version === undefined ? [] : [[component, version] as const];
   });
+  const containers = pods.flatMap(({ name, container }) =>
+    container === undefined ? [] : [[name, containerFact(container)] as const],
+  );
   return {
-    staticPods: Object.fromEntries(pods.map((pod) => [pod.name, isReady(pod)])),
+    staticPods: Object.fromEntries(pods.map(({ name, ready }) => [name, ready])),
+    ...(containers.length > 0 && { containers: Object.fromEntries(containers) }),
     ...(versions.length > 0 && { kubernetesVersions: Object.fromEntries(versions) }),
   };
 }
 
-/** Of the kubelet that Talos keeps running; whether it is up with it, its service tells. */
-export async function kubeletVersion(
+const containerFact = ({
+  containerID,
+  restartCount,
+  state,
+}: z.output<typeof ContainerStatus>): ContainerFact => ({
+  ...(containerID !== undefined && { id: containerID.replace(/^\w+:\/\//, '').slice(0, 12) }),
+  restarts: restartCount,
+  ...(state?.waiting?.reason !== undefined && { waiting: state.waiting.reason }),
+});
+
+/** The pods that Talos offers to the kubelet. They change as soon as a config is applied. */
+export async function staticPodSpecs(
   connection: TalosConnection,
   deadline: number,
-): Promise<Pick<MachineFacts, 'kubernetesVersions'>> {
-  const id = ['k8s', 'KubeletSpecs.kubernetes.talos.dev', 'kubelet'] as const;
-  const kubelet = versionOfImage(KubeletSpec.parse(await readResource(connection, id, deadline)).image);
-  return kubelet === undefined ? {} : { kubernetesVersions: { kubelet } };
+): Promise<Pick<MachineFacts, 'staticPodSpecs'>> {
+  const found = await listResources(connection, ['k8s', 'StaticPods.kubernetes.talos.dev'], deadline);
+  const specs = found.filter(({ id }) => COMPONENTS.some((one) => COMPONENT_NAMES[one] === id));
+  return specs.length === 0
+    ? {}
+    : { staticPodSpecs: Object.fromEntries(specs.map(({ id, yaml }) => [id, digest(yaml)])) };
 }
+
+/** The kubelet that Talos wants to run. Its service status says whether it does. */
+export async function kubeletSpec(
+  connection: TalosConnection,
+  deadline: number,
+): Promise<Pick<MachineFacts, 'kubernetesVersions' | 'kubeletSpec'>> {
+  const id = ['k8s', 'KubeletSpecs.kubernetes.talos.dev', 'kubelet'] as const;
+  const yaml = await readResourceYaml(connection, id, deadline);
+  const kubelet = versionOfImage(KubeletSpec.parse(parse(yaml)).image);
+  return { kubeletSpec: digest(yaml), ...(kubelet !== undefined && { kubernetesVersions: { kubelet } }) };
+}
+
+const digest = (yaml: string): string => createHash('sha256').update(yaml).digest('hex').slice(0, 16);

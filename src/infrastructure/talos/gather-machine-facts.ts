@@ -14,8 +14,8 @@ import {
   type EtcdMemberStatus,
   type ServiceInfo,
 } from '../../generated/proto/talos/machine/machine';
-import { kubeletVersion, staticPods } from './gather-components';
-import { readResource } from './read-resource';
+import { kubeletSpec, staticPods, staticPodSpecs } from './gather-components';
+import { listResources, readResource } from './read-resource';
 import { collect, unary, type TalosConnection } from './talos-connection';
 
 const MachineStatus = z.object({
@@ -31,6 +31,7 @@ const Version = z.object({ version: z.string() });
 const Hardware = z.object({ uuid: z.string().min(1) });
 const Identity = z.object({ nodeId: z.string() });
 const Extension = z.object({ metadata: z.object({ name: z.string(), version: z.string().default('') }) });
+const Nodename = z.object({ nodename: z.string().min(1) });
 const NodeStatus = z.object({ nodeReady: z.boolean().default(false) });
 
 type Gathered = Omit<MachineFacts, 'contact' | 'error' | 'kubernetesReady'>;
@@ -51,8 +52,11 @@ export async function gatherMachineFacts(
       services(connection, deadline),
       nodeStatus(connection, deadline),
       schematic(connection, deadline),
-      kubeletVersion(connection, deadline),
-      ...(role === 'control-plane' ? [etcd(connection, deadline), staticPods(connection, deadline)] : []),
+      kubeletSpec(connection, deadline),
+      nodeName(connection, deadline),
+      ...(role === 'control-plane'
+        ? [etcd(connection, deadline), staticPods(connection, deadline), staticPodSpecs(connection, deadline)]
+        : []),
     ].map((part) => part.catch((): Gathered => ({}))),
   );
   return parts.reduce((all, part) => ({ ...all, ...part, ...versionsOf(all, part) }), {});
@@ -71,16 +75,28 @@ export async function talosVersion({ machine }: TalosConnection, deadline: numbe
   return tag === undefined || tag === '' ? {} : { talosVersion: tag.replace(/^v/, '') };
 }
 
-/** The same for those who may not call: in maintenance mode only resources are open before Talos 1.13. */
-export async function toldVersion(connection: TalosConnection, deadline: number): Promise<Gathered> {
-  const spec = await readResource(connection, ['runtime', 'Versions.runtime.talos.dev', 'version'], deadline);
-  return { talosVersion: Version.parse(spec).version.replace(/^v/, '') };
+/**
+ * In maintenance mode the Version call is closed before Talos 1.13, and the Version resource exists only from 1.10.
+ * Talos 1.9 is told from 1.8 by a resource type that it introduced.
+ */
+export async function maintenanceVersion(connection: TalosConnection, deadline: number): Promise<Gathered> {
+  try {
+    const spec = await readResource(
+      connection,
+      ['runtime', 'Versions.runtime.talos.dev', 'version'],
+      deadline,
+    );
+    return { talosVersion: Version.parse(spec).version.replace(/^v/, '') };
+  } catch {
+    const type = 'nodeaddresssortalgorithms.net.talos.dev';
+    await readResource(connection, ['meta', 'ResourceDefinitions.meta.cosi.dev', type], deadline);
+    return { minTalosVersion: '1.9.0' };
+  }
 }
 
 /** There is one as soon as Talos is installed. */
-export async function systemDisk({ state }: TalosConnection, deadline: number): Promise<Gathered> {
-  const request = { namespace: 'runtime', type: 'SystemDisks.block.talos.dev', options: undefined };
-  const found = await collect(state.list(request, new Metadata(), { deadline }));
+export async function systemDisk(connection: TalosConnection, deadline: number): Promise<Gathered> {
+  const found = await listResources(connection, ['runtime', 'SystemDisks.block.talos.dev'], deadline);
   return { isInstalled: found.length > 0 };
 }
 
@@ -131,18 +147,24 @@ function serviceFact({ state, health }: ServiceInfo): ServiceFact {
 }
 
 /** Named after the Kubernetes node, of which a machine has one at most: none when it does not register. */
-async function nodeStatus({ state }: TalosConnection, deadline: number): Promise<Gathered> {
-  const request = { namespace: 'k8s', type: 'NodeStatuses.kubernetes.talos.dev', options: undefined };
-  const [found] = await collect(state.list(request, new Metadata(), { deadline }));
-  const spec = found?.resource?.spec?.yamlSpec;
-  return spec === undefined ? {} : NodeStatus.parse(parse(spec));
+async function nodeStatus(connection: TalosConnection, deadline: number): Promise<Gathered> {
+  const [found] = await listResources(connection, ['k8s', 'NodeStatuses.kubernetes.talos.dev'], deadline);
+  return found === undefined ? {} : NodeStatus.parse(parse(found.yaml));
+}
+
+async function nodeName(connection: TalosConnection, deadline: number): Promise<Gathered> {
+  const spec = await readResource(
+    connection,
+    ['k8s', 'Nodenames.kubernetes.talos.dev', 'nodename'],
+    deadline,
+  );
+  return { nodeName: Nodename.parse(spec).nodename };
 }
 
 /** A factory writes the id of the schematic into the image as if it were one more extension. */
-export async function schematic({ state }: TalosConnection, deadline: number): Promise<Gathered> {
-  const request = { namespace: 'runtime', type: 'ExtensionStatuses.runtime.talos.dev', options: undefined };
-  const found = await collect(state.list(request, new Metadata(), { deadline }));
-  const extensions = found.map(({ resource: one }) => Extension.parse(parse(one?.spec?.yamlSpec ?? '')));
+export async function schematic(connection: TalosConnection, deadline: number): Promise<Gathered> {
+  const found = await listResources(connection, ['runtime', 'ExtensionStatuses.runtime.talos.dev'], deadline);
+  const extensions = found.map(({ yaml }) => Extension.parse(parse(yaml)));
   const own = extensions.find(({ metadata }) => metadata.name === 'schematic');
   return { schematicId: own?.metadata.version ?? '' };
 }

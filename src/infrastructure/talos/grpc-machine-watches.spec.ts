@@ -20,18 +20,21 @@ test.each([
   { stage: 'running', ready: true, alarm: NOSPACE, etcdAlarms: false, well: true },
   { stage: 'running', ready: false, alarm: NONE, etcdAlarms: true, well: false },
   { stage: 'rebooting', ready: true, alarm: NONE, etcdAlarms: true, well: false },
+  // Talos reports ready without static pod statuses, and no API server answers.
+  { stage: 'running', ready: true, alarm: NONE, etcdAlarms: true, hasPods: false, well: false },
 ])('$stage, ready $ready, alarm $alarm, asked for alarms $etcdAlarms: well $well', async (given) => {
-  const { stage, ready, alarm, etcdAlarms, well } = given;
+  const { stage, ready, alarm, etcdAlarms, hasPods = true, well } = given;
   const machine = await startFakeTalos({
     osCa: secrets.certs.os,
     answers: {
       'MachineStatuses.runtime.talos.dev': resourceOf(`stage: ${stage}\nstatus:\n    ready: ${ready}`),
+      ...(hasPods && { 'StaticPodStatuses.kubernetes.talos.dev': resourceOf('phase: Running') }),
       etcdAlarmList: { messages: [{ memberAlarms: [{ memberId: 2n, alarm }] }] },
     },
   });
   const target = {
     talosEndpoint: machine.endpoint,
-    kubernetesEndpoint: '',
+    kubernetesEndpoint: machine.endpoint,
     role: 'control-plane',
     secrets,
   } as const;

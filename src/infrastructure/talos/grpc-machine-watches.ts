@@ -5,9 +5,12 @@ import {
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import { MachineWatches, type WatchTerms } from '../../reconcile/ports/machine-watches';
 import type { ObjectWatch } from '../../reconcile/runtime/idle-watch';
+import { isKubernetesReady } from '../kubernetes/kubernetes-readiness';
 import type { ClientIdentities } from './client-identities';
 import { machineStatus } from './gather-machine-facts';
-import { TalosConnection, unary } from './talos-connection';
+import { STATIC_POD_STATUSES } from './gather-components';
+import { listResources } from './read-resource';
+import { splitEndpoint, TalosConnection, unary } from './talos-connection';
 
 const TIMEOUT_MS = 5_000;
 
@@ -17,22 +20,37 @@ export class GrpcMachineWatches extends MachineWatches {
     super();
   }
 
-  async watch(
-    { talosEndpoint, secrets }: ConfiguredTarget,
-    { etcdAlarms }: WatchTerms,
-  ): Promise<ObjectWatch> {
+  async watch(target: ConfiguredTarget, { etcdAlarms }: WatchTerms): Promise<ObjectWatch> {
     const connection = TalosConnection.authenticated(
-      talosEndpoint,
-      await this.identities.talosAdmin(secrets),
+      target.talosEndpoint,
+      await this.identities.talosAdmin(target.secrets),
     );
     return {
       isWell: async () => {
         const deadline = Date.now() + TIMEOUT_MS;
-        const looks = [isReady(connection, deadline), ...(etcdAlarms ? [isQuiet(connection, deadline)] : [])];
+        const looks = [
+          isReady(connection, deadline),
+          ...(target.role === 'control-plane' ? [this.runsKubernetes(target, connection, deadline)] : []),
+          ...(etcdAlarms ? [isQuiet(connection, deadline)] : []),
+        ];
         return (await Promise.all(looks.map((look) => look.catch(() => false)))).every(Boolean);
       },
       end: () => connection.close(),
     };
+  }
+
+  /** Talos's readiness covers the static pods only while it has their statuses. Without them, ask the API server. */
+  private async runsKubernetes(
+    { kubernetesEndpoint, secrets }: ConfiguredTarget,
+    connection: TalosConnection,
+    deadline: number,
+  ): Promise<boolean> {
+    const statuses = await listResources(connection, STATIC_POD_STATUSES, deadline);
+    if (statuses.length > 0) {
+      return true;
+    }
+    const identity = await this.identities.kubernetesAdmin(secrets);
+    return isKubernetesReady({ ...splitEndpoint(kubernetesEndpoint), identity }, deadline);
   }
 }
 

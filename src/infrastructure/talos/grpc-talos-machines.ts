@@ -45,9 +45,11 @@ export interface GrpcTalosMachinesOptions {
 
 const PROBE_TIMEOUT_MS = 5_000;
 /** Shorter than any step's deadline, so that the step ends by itself. */
-const COMMAND_TIMEOUT_MS = 20_000;
+const COMMAND_TIMEOUT_MS = 60_000;
+/** For calls that stop a service. Talos abandons them half-way when the deadline passes. */
+const SERVICE_TIMEOUT_MS = 3 * 60_000;
 /** The machine pulls the installer before it answers. */
-const UPGRADE_TIMEOUT_MS = 5 * 60_000;
+const UPGRADE_TIMEOUT_MS = 10 * 60_000;
 const CACHED_CONNECTIONS = 512;
 /** Certificates are renewed after twelve hours; connections made with the old ones must go then. */
 const CONNECTION_AGE_MS = 6 * 3_600_000;
@@ -125,7 +127,7 @@ export class GrpcTalosMachines extends TalosMachines {
     const request = { recoverEtcd: from === 'recover', recoverSkipHashCheck: false };
     try {
       await this.withIdentity(target, ({ machine }) =>
-        unary(machine, MachineServiceService.bootstrap, request, this.commandDeadline()),
+        unary(machine, MachineServiceService.bootstrap, request, this.commandDeadline(SERVICE_TIMEOUT_MS)),
       );
       return 'started';
     } catch (error) {
@@ -171,7 +173,12 @@ export class GrpcTalosMachines extends TalosMachines {
   async restartKubelet(target: ConfiguredTarget): Promise<void> {
     try {
       await this.withIdentity(target, ({ machine }) =>
-        unary(machine, MachineServiceService.serviceRestart, { id: 'kubelet' }, this.commandDeadline()),
+        unary(
+          machine,
+          MachineServiceService.serviceRestart,
+          { id: 'kubelet' },
+          this.commandDeadline(SERVICE_TIMEOUT_MS),
+        ),
       );
     } catch (error) {
       throw commandFailure(error);
@@ -191,7 +198,7 @@ export class GrpcTalosMachines extends TalosMachines {
   async leaveEtcd(target: ConfiguredTarget): Promise<void> {
     try {
       await this.withIdentity(target, ({ machine }) =>
-        unary(machine, MachineServiceService.etcdLeaveCluster, {}, this.commandDeadline()),
+        unary(machine, MachineServiceService.etcdLeaveCluster, {}, this.commandDeadline(SERVICE_TIMEOUT_MS)),
       );
     } catch (error) {
       throw commandFailure(error);
@@ -298,8 +305,8 @@ export class GrpcTalosMachines extends TalosMachines {
     return connection;
   }
 
-  private commandDeadline(): number {
-    return Date.now() + (this.options.commandTimeoutMs ?? COMMAND_TIMEOUT_MS);
+  private commandDeadline(timeoutMs: number = COMMAND_TIMEOUT_MS): number {
+    return Date.now() + (this.options.commandTimeoutMs ?? timeoutMs);
   }
 }
 

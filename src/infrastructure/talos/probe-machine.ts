@@ -11,7 +11,7 @@ import {
   schematic,
   systemDisk,
   talosVersion,
-  toldVersion,
+  maintenanceVersion,
 } from './gather-machine-facts';
 import { inspectTls } from './inspect-tls';
 import { splitEndpoint, TalosConnection, type ClientIdentity } from './talos-connection';
@@ -148,7 +148,7 @@ async function lookFromOutside(
 async function maintenanceFacts(endpoint: string, deadline: number): Promise<Omit<MachineFacts, 'contact'>> {
   const connection = TalosConnection.unauthenticated(endpoint);
   try {
-    const parts = [machineStatus, toldVersion, schematic, systemDisk, hardware].map((ask) =>
+    const parts = [machineStatus, maintenanceVersion, schematic, systemDisk, hardware].map((ask) =>
       ask(connection, deadline),
     );
     const told = await Promise.all(parts.map((part) => part.catch(() => ({}))));

@@ -16,6 +16,7 @@ export const hasNewServices = (talosVersion: string): boolean =>
 
 export const NAMESPACES = {
   system: { driver: ContainerDriver.CONTAINERD, namespace: ContainerdNamespace.NS_SYSTEM },
+  kubelet: { driver: ContainerDriver.CRI, namespace: ContainerdNamespace.NS_SYSTEM },
   cri: { driver: ContainerDriver.CRI, namespace: ContainerdNamespace.NS_CRI },
 } as const;
 

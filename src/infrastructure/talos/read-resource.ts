@@ -1,18 +1,40 @@
+/** Reads COSI resources of a machine. Talos sends each spec as YAML. */
+import { Metadata } from '@grpc/grpc-js';
 import { parse } from 'yaml';
 import { StateService } from '../../generated/proto/talos/cosi/state';
-import { unary, type TalosConnection } from './talos-connection';
+import { collect, unary, type TalosConnection } from './talos-connection';
 
-/** The spec of one resource of a machine, as it writes it in YAML. */
-export async function readResource(
+type ResourceType = readonly [namespace: string, type: string];
+type ResourceId = readonly [...ResourceType, id: string];
+
+export async function readResourceYaml(
   { state }: TalosConnection,
-  [namespace, type, id]: readonly [string, string, string],
+  [namespace, type, id]: ResourceId,
+  deadline: number,
+): Promise<string> {
+  const request = { namespace, type, id, options: undefined };
+  const { resource } = await unary(state, StateService.get, request, deadline);
+  return resource?.spec?.yamlSpec ?? '';
+}
+
+export async function readResource(
+  connection: TalosConnection,
+  id: ResourceId,
   deadline: number,
 ): Promise<unknown> {
-  const { resource } = await unary(
-    state,
-    StateService.get,
-    { namespace, type, id, options: undefined },
-    deadline,
+  return parse(await readResourceYaml(connection, id, deadline));
+}
+
+export async function listResources(
+  { state }: TalosConnection,
+  [namespace, type]: ResourceType,
+  deadline: number,
+): Promise<{ readonly id: string; readonly yaml: string }[]> {
+  const found = await collect(
+    state.list({ namespace, type, options: undefined }, new Metadata(), { deadline }),
   );
-  return parse(resource?.spec?.yamlSpec ?? '');
+  return found.map(({ resource }) => ({
+    id: resource?.metadata?.id ?? '',
+    yaml: resource?.spec?.yamlSpec ?? '',
+  }));
 }

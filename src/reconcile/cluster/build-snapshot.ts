@@ -28,6 +28,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       ...(cluster.deleteRequestedAt && { deleteRequestedAt: cluster.deleteRequestedAt }),
       ...(cluster.bootstrapMachineId !== undefined && { bootstrapMachineId: cluster.bootstrapMachineId }),
       ...(cluster.bootstrapSentAt && { bootstrapSentAt: cluster.bootstrapSentAt }),
+      ...(cluster.bootstrapBootId !== undefined && { bootstrapBootId: cluster.bootstrapBootId }),
       ...(cluster.upgradeRetriedAt && { upgradeRetriedAt: cluster.upgradeRetriedAt }),
       ...(cluster.pause && { pause: cluster.pause }),
       ...(cluster.freeze && { freeze: cluster.freeze }),

@@ -61,6 +61,7 @@ export interface ClusterRow {
   readonly deleteRequestedAt?: Date;
   readonly bootstrapMachineId?: string;
   readonly bootstrapSentAt?: Date;
+  readonly bootstrapBootId?: string;
   readonly bootstrappedAt?: Date;
   readonly membershipChange?: MembershipChange;
   readonly strays: readonly StrayMember[];

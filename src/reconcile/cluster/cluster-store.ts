@@ -127,8 +127,13 @@ export abstract class ClusterStore {
     insteadOf: string | null,
     at: Date,
   ): Promise<void>;
-  /** Before the call is sent; null when the machine did not take it. */
-  abstract recordBootstrapSent(lease: Lease, clusterId: string, at: Date | null): Promise<void>;
+  /** Before the call is sent; null when the machine did not take it. With `bootId`: it accepted the call. */
+  abstract recordBootstrapSent(
+    lease: Lease,
+    clusterId: string,
+    at: Date | null,
+    bootId?: string,
+  ): Promise<void>;
   /** `made`: what its Talos makes in a new Kubernetes; absent where a backup brings what is there. */
   abstract recordBootstrapped(
     lease: Lease,

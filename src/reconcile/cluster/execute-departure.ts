@@ -6,6 +6,7 @@ import type { ClusterRows, MachineRow } from './cluster-rows';
 import type { Happening } from './cluster-store';
 import type { StepTools } from './execute-step';
 import { findMachine, findSet, targetOf } from './step-target';
+import { nodeNameOf, reportedHostname } from '../../domain/machine/reported-names';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
@@ -108,7 +109,7 @@ export async function removeTraces(
   const machine = findMachine(rows, machineId);
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const left = [
-    await reasonToLeave(() => nodes.delete(via, machine.hostname), 'its Kubernetes Node'),
+    await reasonToLeave(() => nodes.delete(via, nodeNameOf(machine)), 'its Kubernetes Node'),
     await reasonToLeave(async () => {
       const { cluster } = await secrets.load(rows.cluster.id);
       const affiliates = await discovery.list(cluster.id, cluster.secret);
@@ -121,10 +122,12 @@ export async function removeTraces(
   }
 }
 
-/** By its node identity where it told one, else by name: no other machine of the cluster has the same. */
+/** By node identity where it is known: a patch may give its replacement the same hostname. */
 function isOf(machine: MachineRow, affiliate: { nodeId: string; hostname?: string }): boolean {
   const { nodeId } = machine.facts ?? {};
-  return affiliate.nodeId === nodeId || affiliate.hostname === machine.hostname;
+  return nodeId === undefined
+    ? affiliate.hostname === reportedHostname(machine)
+    : affiliate.nodeId === nodeId;
 }
 
 async function reasonToLeave(work: () => Promise<void>, what: string): Promise<string | undefined> {

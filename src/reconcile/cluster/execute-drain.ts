@@ -6,6 +6,7 @@ import type { Lease } from '../runtime/lease';
 import type { ClusterRows } from './cluster-rows';
 import type { StepTools } from './execute-step';
 import { findMachine, targetOf } from './step-target';
+import { nodeNameOf } from '../../domain/machine/reported-names';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
@@ -25,7 +26,8 @@ export async function drainNode(
   lease: Lease,
 ): Promise<void> {
   const { store, nodes, now } = tools;
-  const before = findMachine(rows, machineId).drain;
+  const machine = findMachine(rows, machineId);
+  const before = machine.drain;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const begun: Drain = { startedAt: now(), left: [], ...before, triedAt: now() };
   const told = {
@@ -34,7 +36,7 @@ export async function drainNode(
     message: `${hostname}: its pods move elsewhere`,
   } as const;
   await (before === undefined ? store.telling(told) : store).recordDrain(lease, machineId, begun);
-  const left = await nodes.drain(via, hostname).catch(reasonOf);
+  const left = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
   if (typeof left !== 'string') {
     const ended = left.length === 0 ? { endedAt: now() } : {};
     await store.recordDrain(lease, machineId, { ...begun, left, ...ended });
@@ -63,8 +65,9 @@ export async function uncordonNode(
   lease: Lease,
 ): Promise<void> {
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const failure = await tools.nodes.uncordon(via, hostname).then(() => undefined, reasonOf);
-  const message = `${hostname}: it takes no new pods, ${failure}; try: kubectl uncordon ${hostname}`;
+  const node = nodeNameOf(findMachine(rows, machineId));
+  const failure = await tools.nodes.uncordon(via, node).then(() => undefined, reasonOf);
+  const message = `${hostname}: it takes no new pods, ${failure}; try: kubectl uncordon ${node}`;
   const store =
     failure === undefined
       ? tools.store

@@ -73,7 +73,7 @@ async function findDropped(
 }
 
 const placed = ({ component, image }: ComponentImage): MachineImage => ({
-  namespace: component === 'kubelet' ? 'system' : 'cri',
+  namespace: component === 'kubelet' ? 'kubelet' : 'cri',
   image,
 });
 

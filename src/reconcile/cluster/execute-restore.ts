@@ -17,6 +17,8 @@ import type { ClusterRows } from './cluster-rows';
 import type { Happening, KnownBackup } from './cluster-store';
 import type { StepTools } from './execute-step';
 import { findMachine, targetOf } from './step-target';
+import { nodeNameOf } from '../../domain/machine/reported-names';
+import { bootstrap } from './execute-bootstrap';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
@@ -84,12 +86,12 @@ function requireBackups(backups: RestoreTools['backups']): NonNullable<RestoreTo
  * before that is sent, as a bootstrap is.
  */
 export async function recover(
-  { store, talos, now, ...tools }: StepTools,
+  tools: StepTools,
   { machineId }: StepOf<'Recover'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { id: clusterId, restore, bootstrapSentAt = null } = rows.cluster;
+  const { restore } = rows.cluster;
   if (restore === undefined) {
     return; // ended meanwhile
   }
@@ -99,7 +101,7 @@ export async function recover(
   const name = { clusterId: restore.clusterId, id: restore.backupId };
   let skipped: string | undefined;
   try {
-    const prepared = await bumpRevision(() => backups.archive.read(name, key), now());
+    const prepared = await bumpRevision(() => backups.archive.read(name, key), tools.now());
     skipped = prepared.skipped;
     await backups.snapshots.upload(target, prepared.snapshot);
   } catch (error) {
@@ -109,16 +111,12 @@ export async function recover(
       throw error;
     }
     // The next pass begins from that one.
-    return store.restoreOlder(lease, rows.cluster, broken, older);
+    return tools.store.restoreOlder(lease, rows.cluster, broken, older);
   }
-  await (skipped === undefined ? store : store.telling(notBumped(skipped))).recordBootstrapSent(
-    lease,
-    clusterId,
-    now(),
-  );
-  if ((await talos.bootstrap(target, 'recover')) === 'not-yet') {
-    await store.recordBootstrapSent(lease, clusterId, bootstrapSentAt);
+  if (skipped !== undefined) {
+    await tools.store.recordHappening(lease, notBumped(skipped));
   }
+  await bootstrap(tools, machineId, rows, lease, 'recover');
 }
 
 const notBumped = (why: string): Happening => ({
@@ -160,7 +158,7 @@ async function departedNodes(
   if (restore === undefined) {
     return [];
   }
-  const present = new Set(machines.map(({ hostname }) => hostname));
+  const present = new Set(machines.map(nodeNameOf));
   const isForeign = restore.clusterId !== id;
   return (await nodes.listOlder(via, restore.takenAt)).filter(
     (node) => !present.has(node) && (isForeign || isMachineHostname(name, node)),

@@ -93,7 +93,7 @@ test.each([
   const rows = {
     cluster: { id: 'c', name: 'demo', restore: { clusterId: 'c', takenAt: begunAt, begunAt } },
     sets: [{ id: 's', role: 'control-plane' }],
-    machines: [{ id: 'm', setId: 's', hostname: 'm' }],
+    machines: [{ id: 'm', setId: 's', hostname: 'm', history: {} }],
   } as unknown as ClusterRows;
   const step = { type: 'EndRestore', viaMachineId: 'm', staleNodes: ['old'] } as unknown as ClusterStep;
   const ended = executeStep(tools, step, rows, {} as Lease);

@@ -20,6 +20,7 @@ import {
   removeTraces,
 } from './execute-departure';
 import { restartSystemWorkloads, takeAuthorityTurn } from './execute-ca-rotation';
+import { bootstrap } from './execute-bootstrap';
 import { applyConfig, normal, oneLine, rebootIntoConfig } from './execute-config';
 import { cleanAffiliates, deleteAffiliates, lookAtAffiliates } from './execute-discovery';
 import { drainNode, giveUpDrain, uncordonNode } from './execute-drain';
@@ -189,24 +190,6 @@ async function registerSchematic(
   );
   const outdated = outdatedSchematics(rows, around.imageFactory);
   await store.recordSchematic(lease, rows.cluster.id, { [key]: answer }, outdated);
-}
-
-/**
- * Recorded before it is sent: from then on etcd may be there, whatever dies in between. `not-yet` is no failure: the plan
- * asks again as long as the machine waits. It says nothing of an earlier call, whose answer may have been lost.
- */
-async function bootstrap(
-  tools: StepTools,
-  machineId: string,
-  rows: ClusterRows,
-  lease: Lease,
-): Promise<void> {
-  const { store, talos, now } = tools;
-  const target = await targetOf(tools, rows, findMachine(rows, machineId));
-  await store.recordBootstrapSent(lease, rows.cluster.id, now());
-  if ((await talos.bootstrap(target)) === 'not-yet') {
-    await store.recordBootstrapSent(lease, rows.cluster.id, rows.cluster.bootstrapSentAt ?? null);
-  }
 }
 
 async function reset(tools: StepTools, machineId: string, rows: ClusterRows, lease: Lease): Promise<void> {

@@ -55,7 +55,11 @@ export async function upgradeTalos(
     await store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
   };
   const call = { observed: from, target: to, managed: rows.cluster.managed, image, beforeReboot };
-  await talos.upgrade(target, call).catch((error: unknown) => notSent(tools, machine, lease, error));
+  await talos.upgrade(target, call).then(
+    // Up to Talos 1.12 the call returns after the image pull, which must not count against the reboot.
+    () => store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() }),
+    (error: unknown) => notSent(tools, machine, lease, error),
+  );
 }
 
 /** The installer took minutes, and Talos will not count etcd's members: the rule by which it was planned is asked again. */

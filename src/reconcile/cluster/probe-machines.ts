@@ -9,6 +9,7 @@ import type { ClusterNodes } from '../ports/cluster-nodes';
 import type { TalosMachines } from '../ports/talos-machines';
 import type { ClusterRows, MachineRow } from './cluster-rows';
 import type { SeenFacts } from './cluster-store';
+import { nodeNameOf } from '../../domain/machine/reported-names';
 
 /** Kubernetes itself takes so long to give up a kubelet: before that its word says nothing. */
 const SILENT_MS = 60_000;
@@ -78,7 +79,7 @@ function withWordOfOthers(
         return one;
       }
       const via = { ...peer, role: 'control-plane', secrets } as const;
-      const nodeReady = await nodes.isReady(via, machine.hostname).catch(() => undefined);
+      const nodeReady = await nodes.isReady(via, nodeNameOf(machine)).catch(() => undefined);
       return nodeReady === undefined ? one : { ...one, facts: { ...facts, nodeReady } };
     }),
   );

@@ -51,8 +51,11 @@ export interface TalosUpgrade {
 }
 
 export interface MachineImage {
-  /** system: what Talos itself runs, kubelet included; cri: what the kubelet runs. */
-  readonly namespace: 'system' | 'cri';
+  /**
+   * `system`: the in-memory containerd, for installers. `kubelet`: the system namespace of the CRI containerd, from which
+   * Talos runs the kubelet. `cri`: the images of pods.
+   */
+  readonly namespace: 'system' | 'kubelet' | 'cri';
   readonly image: string;
 }
 

@@ -37,7 +37,7 @@ export function cosiService(server: Server, machine: SimulatedMachine): void {
   };
   const implementation: StateServer = {
     get: unary(machine, 'Get', async ({ type, namespace, id }, caller) => {
-      const found = find(type, namespace, caller);
+      const found = find(type, namespace, caller, machine.talosMinor);
       const view = (await found.view(machine)).find((one) => one.id === id);
       if (view === undefined) {
         throw new TalosError(status.NOT_FOUND, `resource ${type}(${namespace}/${id}) doesn't exist`);
@@ -45,7 +45,7 @@ export function cosiService(server: Server, machine: SimulatedMachine): void {
       return { resource: resource(type, found, view) };
     }),
     list: serverStream(machine, 'List', async ({ type, namespace, options }, caller) => {
-      const found = find(type, namespace, caller);
+      const found = find(type, namespace, caller, machine.talosMinor);
       const pattern = options?.idQuery?.regexp;
       const views = (await found.view(machine)).filter(
         (view) => !pattern || new RegExp(pattern).test(view.id),
@@ -56,9 +56,9 @@ export function cosiService(server: Server, machine: SimulatedMachine): void {
   server.addService(StateService, implementation);
 }
 
-function find(type: string, namespace: string, caller: Caller): ResourceType {
+function find(type: string, namespace: string, caller: Caller, talosMinor: number): ResourceType {
   const found = Object.hasOwn(RESOURCE_TYPES, type) ? RESOURCE_TYPES[type] : undefined;
-  if (found === undefined) {
+  if (found === undefined || talosMinor < (found.since ?? 0)) {
     throw new TalosError(status.PERMISSION_DENIED, `resource type "${type}" is not supported`);
   }
   if (found.namespace !== namespace) {

@@ -15,6 +15,8 @@ export interface ResourceView {
 export interface ResourceType {
   readonly namespace: string;
   readonly sensitive?: boolean;
+  /** The first Talos minor that has it. */
+  readonly since?: number;
   /** What `talosctl get` prints of its spec: titles, and where each is as a JSONPath. */
   readonly columns?: Readonly<Record<string, string>>;
   readonly view: (machine: SimulatedMachine) => Promise<ResourceView[]>;
@@ -137,14 +139,23 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
   'ResourceDefinitions.meta.cosi.dev': {
     namespace: 'meta',
     columns: { Aliases: '{.aliases[:]}' },
-    view: async () => Object.entries(RESOURCE_TYPES).map(defineResource),
+    view: async ({ talosMinor }) =>
+      Object.entries(RESOURCE_TYPES)
+        .filter(([, { since = 0 }]) => since <= talosMinor)
+        .map(defineResource),
   },
   'MachineStatuses.runtime.talos.dev': {
     namespace: 'runtime',
     columns: { Stage: '{.stage}', Ready: '{.status.ready}' },
     view: machineStatus,
   },
+  'NodeAddressSortAlgorithms.net.talos.dev': {
+    since: 9,
+    namespace: 'network',
+    view: async () => [{ id: 'default', spec: { addressSortAlgorithm: 'v1' } }],
+  },
   'Versions.runtime.talos.dev': {
+    since: 10,
     namespace: 'runtime',
     columns: { Name: '{.name}', Version: '{.version}' },
     view: async ({ talosVersion }) => [

@@ -21,7 +21,7 @@ export type EtcdState = 'Waiting' | 'Preparing' | 'Running' | 'Finished' | 'Fail
 export class EtcdService {
   state: EtcdState = 'Waiting';
   member: RunningEtcdMember | undefined;
-  private bootstrapAsked = false;
+  private bootstrapCalls = 0;
   private recovers = false;
   private crashes = 0;
 
@@ -51,13 +51,13 @@ export class EtcdService {
   }
 
   bootstrap(): void {
-    if (this.world.engine.hasData(this.seat) || this.bootstrapAsked || this.member !== undefined) {
+    if (this.world.engine.hasData(this.seat) || this.member !== undefined) {
       throw new TalosError(status.ALREADY_EXISTS, 'etcd data directory is not empty');
     }
     if (this.state !== 'Preparing') {
       throw failedPrecondition('bootstrap is not available yet');
     }
-    this.bootstrapAsked = true;
+    this.bootstrapCalls += 1;
     this.world.notifier.notify(clusterTopic(this.config));
   }
 
@@ -144,7 +144,8 @@ export class EtcdService {
     for (;;) {
       signal.throwIfAborted();
       const seen = notifier.version(clusterTopic(this.config));
-      if (this.bootstrapAsked) {
+      if (this.bootstrapCalls > 0) {
+        await this.awaitUninterruptedStart(signal);
         return this.guard(
           this.recovers ? engine.recover(this.seat, this.snapshotFile) : engine.bootstrap(this.seat),
         );
@@ -157,6 +158,14 @@ export class EtcdService {
     }
   }
 
+  /** Until etcd has written data, Talos answers each further Bootstrap call by restarting the service. */
+  private async awaitUninterruptedStart(signal: AbortSignal): Promise<void> {
+    for (let calls = 0; calls !== this.bootstrapCalls; ) {
+      calls = this.bootstrapCalls;
+      await pause(this.world.latencyMs, signal);
+    }
+  }
+
   /** One learner at a time: who is refused waits until the other one is promoted. */
   private async tryJoin(signal: AbortSignal): Promise<RunningEtcdMember | undefined> {
     for (const peer of this.world.controlPlanes(this.config, this.machine)) {
@@ -165,7 +174,7 @@ export class EtcdService {
         continue;
       }
       await pause(this.world.latencyMs, signal);
-      if (this.bootstrapAsked) {
+      if (this.bootstrapCalls > 0) {
         return undefined;
       }
       try {

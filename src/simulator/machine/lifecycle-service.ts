@@ -26,9 +26,9 @@ export function lifecycleService(server: Server, machine: SimulatedMachine): voi
     pull: serverStream(
       machine,
       'Pull',
-      async ({ imageRef }: ImageServicePullRequest): Promise<ImageServicePullResponse[]> => {
+      async ({ imageRef, containerd }: ImageServicePullRequest): Promise<ImageServicePullResponse[]> => {
         requireNewTalos('ImageService');
-        await pullImage(machine, imageRef);
+        await pullImage(machine, imageRef, containerd);
         return [{ response: { $case: 'name', value: imageRef } }];
       },
     ),
@@ -37,9 +37,12 @@ export function lifecycleService(server: Server, machine: SimulatedMachine): voi
     upgrade: serverStream(
       machine,
       'Upgrade',
-      async ({ source }: LifecycleServiceUpgradeRequest): Promise<LifecycleServiceUpgradeResponse[]> => {
+      async ({
+        source,
+        containerd,
+      }: LifecycleServiceUpgradeRequest): Promise<LifecycleServiceUpgradeResponse[]> => {
         requireNewTalos('LifecycleService');
-        const { messages, exitCode } = writeTalos(machine, source?.imageName ?? '');
+        const { messages, exitCode } = writeTalos(machine, source?.imageName ?? '', containerd);
         return [
           ...messages.map((value) => ({ progress: { response: { $case: 'message', value } as const } })),
           { progress: { response: { $case: 'exitCode', value: exitCode } } },

@@ -1,6 +1,7 @@
 /** machine.MachineService of one machine. */
 import { randomUUID } from 'node:crypto';
 import { status, type Server } from '@grpc/grpc-js';
+import { ContainerDriver } from '../../generated/proto/talos/common/common';
 import {
   MachineServiceService,
   type MachineServiceServer,
@@ -23,8 +24,8 @@ export function machineService(server: Server, machine: SimulatedMachine): void 
     applyConfiguration: unary(machine, 'ApplyConfiguration', (request) =>
       applyConfiguration(machine, request),
     ),
-    imagePull: unary(machine, 'ImagePull', async ({ reference }) => {
-      await pullImage(machine, reference);
+    imagePull: unary(machine, 'ImagePull', async ({ reference, namespace }) => {
+      await pullImage(machine, reference, { driver: ContainerDriver.CRI, namespace });
       return { messages: [{ metadata: undefined }] };
     }),
     read: serverStream(machine, 'Read', async ({ path }) => [

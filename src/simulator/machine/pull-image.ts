@@ -6,11 +6,24 @@ import { pause } from './notifier';
 import { pullInstaller } from './pull-installer';
 import type { SimulatedMachine } from './simulated-machine';
 import { TalosError } from './talos-error';
+import {
+  ContainerDriver,
+  ContainerdNamespace,
+  type ContainerdInstance,
+} from '../../generated/proto/talos/common/common';
 
 /** No minor of Kubernetes or Talos ever had as many. */
 const TOO_MANY_PATCHES = 30;
 
-export async function pullImage(machine: SimulatedMachine, image: string): Promise<void> {
+/** Talos runs two containerd instances, each with namespaces, and an image is present only where it was pulled. */
+export const imageKey = (image: string, containerd: ContainerdInstance | undefined): string =>
+  `${ContainerDriver[containerd?.driver ?? 0]} ${ContainerdNamespace[containerd?.namespace ?? 0]} ${image}`;
+
+export async function pullImage(
+  machine: SimulatedMachine,
+  image: string,
+  containerd: ContainerdInstance | undefined,
+): Promise<void> {
   const patch = Number(versionOfImage(image)?.split(/[.-]/)[2] ?? TOO_MANY_PATCHES);
   if (patch >= TOO_MANY_PATCHES) {
     throw new TalosError(status.NOT_FOUND, `failed to pull image "${image}": ${image}: not found`);
@@ -20,5 +33,5 @@ export async function pullImage(machine: SimulatedMachine, image: string): Promi
   }
   await machine.kube?.pull(image);
   await pause(machine.world.latencyMs, machine.alive);
-  machine.images.add(image);
+  machine.images.add(imageKey(image, containerd));
 }

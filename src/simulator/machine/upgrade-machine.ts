@@ -5,6 +5,8 @@ import { findInstallerFault, versionOfInstaller } from '../config/judge-installe
 import { pullInstaller } from './pull-installer';
 import type { SimulatedMachine } from './simulated-machine';
 import { failedPrecondition, invalidArgument, TalosError } from './talos-error';
+import { imageKey } from './pull-image';
+import type { ContainerdInstance } from '../../generated/proto/talos/common/common';
 
 /** First minor in which `preserve` skips the look at etcd, as `force` always did. */
 const PRESERVE_SKIPS = 12;
@@ -55,9 +57,10 @@ function requireInstaller({ record }: SimulatedMachine, image: string): string {
 export function writeTalos(
   machine: SimulatedMachine,
   image: string,
+  containerd: ContainerdInstance | undefined,
 ): { readonly messages: readonly string[]; readonly exitCode: number } {
   const target = requireInstaller(machine, image);
-  if (!machine.images.has(image)) {
+  if (!machine.images.has(imageKey(image, containerd))) {
     throw new TalosError(status.NOT_FOUND, `image "${image}": not found`);
   }
   const config = machine.world.files.readConfig(machine.record.ref) ?? '';
