@@ -47,6 +47,8 @@ export const A_SPEC: ClusterSpec = {
   machines: [],
 };
 
+export const A_CONFIG_CHANGE = { hash: 'hash', sentAt: T0, baseline: { passing: [], components: {} } };
+
 type MachineIs =
   | 'new'
   | 'maintenance'

@@ -55,6 +55,8 @@ async function startWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
 }
 
 export class ClusterWorld {
+  /** Of the machines that are created from now on. */
+  disks: Parameters<SimulatedDataCenter['put']>[1]['disks'];
   private busy = Promise.resolve();
   private provider: NodeJS.Timeout | undefined;
 
@@ -195,6 +197,16 @@ export class ClusterWorld {
       [clusterId, set],
     );
     return setId;
+  }
+
+  /** Replaces the tenant's patch of the cluster, or of one of its sets. */
+  async patch(clusterId: string, content: string, setId?: string): Promise<void> {
+    await this.sql.query(
+      `WITH removed AS (DELETE FROM config_patches WHERE cluster_id = $3 AND origin = 'tenant')
+       INSERT INTO config_patches (id, tenant_id, cluster_id, machine_set_id, name, weight, origin, content)
+       VALUES ($1::uuid, $2, $3, $4, $1::text, 100, 'tenant', $5)`,
+      [newId(), TENANT, clusterId, setId, content],
+    );
   }
 
   async delete(clusterId: string): Promise<void> {
@@ -424,6 +436,7 @@ export class ClusterWorld {
       site: 'lab',
       requestId: row.id,
       talosVersion: A_SPEC.talosVersion,
+      disks: this.disks,
     });
     await this.sql.query(
       `INSERT INTO machines (id, tenant_id, provider_id, request_id, provider_machine_ref, addresses, talos_endpoint, kubernetes_endpoint, cluster_id, machine_set_id, hostname)

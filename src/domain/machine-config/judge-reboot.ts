@@ -1,7 +1,8 @@
 /**
  * Which changed fields make a machine reboot. Talos compares the v1alpha1 document alone: every other kind is applied to
- * the running machine. Source: Talos's apply-config handling, the same from 1.8 to 1.14.
+ * the running machine. Source: `CanApplyImmediate` in Talos 1.13.
  */
+import { minorsUp } from '../version/parse-version';
 import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-document';
 
 const LIVE_TOP = ['debug', 'cluster'];
@@ -17,6 +18,9 @@ const LIVE_FEATURES = [
   'imageCache',
   'nodeAddressSortAlgorithm',
 ];
+
+/** From 1.14 Talos accepts every change without a reboot, although some fields still take effect only at boot. */
+export const rebootsByItself = (talosVersion: string): boolean => (minorsUp('1.14', talosVersion) ?? 0) < 0;
 
 /** Paths such as `machine.files`, sorted; none means that the change is applied without a reboot. */
 export function fieldsThatReboot(before: readonly ConfigMap[], after: readonly ConfigMap[]): string[] {

@@ -36,6 +36,17 @@ export function redactConfig(text: string): string {
   return redacted.replaceAll(COMMENTED, `$1${REDACTED}`);
 }
 
+/** The values that `redactConfig` hides, and those inside the files and manifests among them. */
+export function secretValues(text: string): readonly string[] {
+  const values = (readDocuments(text) ?? []).flatMap((document) =>
+    new SecretFinder(document).find().map(({ value }) => value),
+  );
+  return values.flatMap((value) => [
+    value,
+    ...(value.includes('\n') && value.length < text.length ? secretValues(value) : []),
+  ]);
+}
+
 /** A value that was commented out is as secret as one that was not. */
 const COMMENTED = /^(\s*#.*?(?:password|passphrase|secret|token|auth|key)["']?\s*[:=]\s*)\S.*$/gim;
 
@@ -53,6 +64,7 @@ interface Spot {
   readonly start: number;
   readonly end: number;
   readonly by: string;
+  readonly value: string;
 }
 
 type Path = readonly string[];
@@ -164,7 +176,7 @@ class SecretFinder {
     const [start, end] = node.range ?? [0, 0];
     // A block scalar ends with its line.
     const isBlock = node.type === 'BLOCK_LITERAL' || node.type === 'BLOCK_FOLDED';
-    this.spots.push({ start, end, by: isBlock ? `${by}\n` : by });
+    this.spots.push({ start, end, value: textOf(node) ?? '', by: isBlock ? `${by}\n` : by });
   }
 }
 

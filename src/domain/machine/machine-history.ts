@@ -14,6 +14,8 @@ export interface MachineHistory {
   readonly registeredKubelet?: string;
   /** When it was first seen healthy; absent: it never was. */
   readonly healthyAt?: Date;
+  /** When its Talos API last came back after a failed probe. */
+  readonly returnedAt?: Date;
   /** Since when it is not as it should be; absent while it is, and while nobody can tell. */
   readonly unhealthySince?: Date;
 }
@@ -24,12 +26,13 @@ const LONGEST_LOOK_MS = 90_000;
 /** What was known until now, and of when that is. */
 export interface Known {
   readonly history: MachineHistory;
+  readonly facts?: MachineFacts;
   readonly factsAt?: Date;
 }
 
 /** One missed probe changes nothing but the start of the clock: whoever acts on it waits for its own threshold. */
 export function remember(
-  { history, factsAt }: Known,
+  { history, factsAt, facts: previous }: Known,
   facts: MachineFacts,
   role: 'control-plane' | 'worker',
   at: Date,
@@ -41,7 +44,10 @@ export function remember(
   const began = status === 'False' ? at : undefined;
   const known = history.unhealthySince && leaveOutUnseen(history.unhealthySince, factsAt, at);
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
+  const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
+  const returnedAt = hasReturned ? at : history.returnedAt;
   return {
+    ...(returnedAt && { returnedAt }),
     ...(memberId !== undefined && { memberId }),
     ...(schematicId !== undefined && { schematicId }),
     ...rememberNode(history, facts),

@@ -2,6 +2,7 @@
 import type { ObjectFault } from '../manifest/object-error';
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import type { ComponentVersions, KubernetesComponent } from '../kubernetes/components';
+import type { ConfigChange } from '../machine/config-change';
 import type { MachineFacts } from '../machine/machine-facts';
 import type { MachineHistory } from '../machine/machine-history';
 import type { ProviderHealth } from '../provider/judge-heartbeat';
@@ -257,6 +258,7 @@ export interface MachineView {
   readonly awaitsImage?: true;
   readonly resetSentAt?: Date;
   readonly configRejection?: ConfigRejection;
+  readonly configChange?: ConfigChange;
   /** The template or an operator holds changes of it back. */
   readonly locked: boolean;
   /** It is never replaced by itself, whatever is wrong with it. */
@@ -345,6 +347,10 @@ export interface ConfigRejection {
   readonly at: Date;
   /** It would take it with a reboot: no refusal, a matter of turns. */
   readonly needsReboot?: true;
+  /** It accepted the config, became unhealthy, and was given its previous one. */
+  readonly rolledBack?: true;
+  /** How often it has returned to maintenance mode after accepting this config. */
+  readonly failedInstalls?: number;
 }
 
 /** A machine that was given up because it was unhealthy, and what became of its replacement. */

@@ -24,7 +24,21 @@ export type ClusterStep =
   /** Until so many of the set are alive. */
   | Of<'CreateRequests', { readonly setId: string; readonly requestSetId: string; readonly alive: number }>
   | Of<'AllocateMachine', { readonly machineId: string; readonly setId: string; readonly hostname: string }>
-  | Of<'ApplyConfig', { readonly machineId: string; readonly mode: 'maintenance' | 'live' }>
+  | Of<
+      'ApplyConfig',
+      {
+        readonly machineId: string;
+        /** `reboot` is for a machine that serves nothing; others get `RebootIntoConfig`. */
+        readonly mode: 'maintenance' | 'live' | 'reboot';
+        /** Record a `ConfigChange`, which holds the rollout until it is verified. */
+        readonly verify?: true;
+      }
+    >
+  | Of<'EndConfigChange', { readonly machineId: string }>
+  /** `component`: the one whose log may name the cause. */
+  | Of<'RollBackConfig', { readonly machineId: string; readonly component?: string }>
+  /** The machine is back in maintenance mode after accepting a config, for the `count`th time. */
+  | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
   | Of<'PinBootstrap', { readonly machineId: string; readonly insteadOf: string | null }>
   | Of<'Bootstrap', { readonly machineId: string }>
   /** The same on the data of the cluster's backup. */
@@ -175,6 +189,9 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   CreateRequests: 10 * SECOND,
   AllocateMachine: 10 * SECOND,
   ApplyConfig: 5 * MINUTE,
+  EndConfigChange: 10 * SECOND,
+  RollBackConfig: 5 * MINUTE,
+  RecordFailedInstall: 10 * SECOND,
   PinBootstrap: 10 * SECOND,
   Bootstrap: 4 * MINUTE,
   // Gigabytes may have to go there.
@@ -230,6 +247,8 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
 /** One machine each: they do not wait for one another. */
 const PARALLEL: readonly ClusterStepType[] = [
   'ApplyConfig',
+  'EndConfigChange',
+  'RollBackConfig',
   'DrainNode',
   'RestartKubelet',
   'ResetMachine',

@@ -1,8 +1,9 @@
 /**
  * Who may disrupt a control plane, highest rank first (behavior table 2). A cluster that is paused or being deleted never
- * comes here. What is not a row disrupts nothing: requests, secrets, configs without a reboot, status.
+ * comes here. What is not a row disrupts nothing: requests, secrets, first configs, status.
  */
 import { planConfigReboots } from './plan-config-reboots';
+import { planConfigRollout } from './plan-config-rollout';
 import type { DisruptionRow } from './choose-disruption';
 import { unlessHeld } from './hold-upgrades';
 import { planKubernetesUpgrade } from './plan-kubernetes-upgrade';
@@ -21,6 +22,7 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   // Below those that give it the machines it needs.
   { name: 'Restore', decide: planRestoreWipe },
   { name: 'Join', decide: planJoins },
+  { name: 'ConfigRollout', decide: planConfigRollout },
   { name: 'TalosUpgrade', decide: unlessHeld(planTalosUpgrade) },
   { name: 'ConfigReboot', decide: unlessHeld(planConfigReboots) },
   { name: 'KubernetesUpgrade', decide: unlessHeld(planKubernetesUpgrade) },

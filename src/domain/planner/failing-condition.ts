@@ -1,6 +1,7 @@
 /** A cluster on which every attempt fails says so: to its tenant, so without what only operators may know. */
 import type { ConditionDraft } from '../shared/condition';
 import { DomainError } from '../shared/errors';
+import { hideIpAddresses } from '../shared/hide-ip-addresses';
 
 export const FAILING = 'Reconciling';
 const LIMIT = 200;
@@ -9,8 +10,6 @@ const LIMIT = 200;
 const HIDDEN: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN[\s\S]*?(?:-----END[^-]*-----|$)/g, '(hidden)'],
   [/\b[a-z][a-z+.-]*:\/\/\S+/gi, '(address)'],
-  [/\[?(?:[0-9a-f]{0,4}:){2,}[0-9a-f.]*\]?(?::\d+)?/gi, '(address)'],
-  [/\b\d{1,3}(?:\.\d{1,3}){3}(?::\d+)?\b/g, '(address)'],
   [/\b[\w.-]+:\d{2,5}\b/g, '(address)'],
   [/\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/gi, '(id)'],
   [/[\w+/=-]{24,}/g, '(hidden)'],
@@ -31,6 +30,9 @@ export function failingCondition(error: unknown): ConditionDraft {
 }
 
 function redact(text: string): string {
-  const safe = HIDDEN.reduce((rest, [pattern, instead]) => rest.replace(pattern, instead), text);
+  const safe = HIDDEN.reduce(
+    (rest, [pattern, instead]) => rest.replace(pattern, instead),
+    hideIpAddresses(text),
+  );
   return safe.replace(/[\s\p{Cc}]+/gu, ' ').slice(0, LIMIT);
 }

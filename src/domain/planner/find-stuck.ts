@@ -12,7 +12,7 @@ import { observeKubernetes } from './observe-kubernetes';
 import { observeMembership } from './observe-membership';
 import { observeRollout } from './observe-talos-versions';
 import { isProviderAway } from './plan-machine-end';
-import { currentRejection } from './plan-machine-configs';
+import { currentRejection } from './config-status';
 import { planRemediation } from './plan-remediation';
 import { ailmentsOf } from './unhealthy-machines';
 

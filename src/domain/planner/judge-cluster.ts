@@ -16,9 +16,8 @@ import { judgeAffiliates } from './plan-affiliate-cleanup';
 import { judgeBootstrapManifests } from './plan-bootstrap-manifests';
 import { judgeManifests } from './plan-manifests';
 import { observeMembership } from './observe-membership';
-import { awaitsUpgrade, observeRollout, standingOf } from './observe-talos-versions';
-import { currentRejection, isHeldByLock, waitsForReboot } from './plan-machine-configs';
-import { isTakingConfig } from './take-config-turns';
+import { observeRollout, standingOf } from './observe-talos-versions';
+import { configAccepted, configUpToDate } from './config-conditions';
 
 const draft = (type: string, status: ConditionStatus, reason: string, message: string): ConditionDraft => ({
   type,
@@ -41,9 +40,9 @@ export function judgeCluster(snapshot: ClusterSnapshot): ConditionDraft[] {
     judgeAvailable(snapshot),
     ...parts,
     judgeWorkers(snapshot),
-    judgeAccepted(snapshot),
+    configAccepted(snapshot),
     judgeTalos(snapshot),
-    judgeConfigs(snapshot),
+    configUpToDate(snapshot),
     judgeKubernetesUpgrade(snapshot),
     ...judgeBootstrapManifests(snapshot),
     judgeSize(snapshot),
@@ -91,62 +90,6 @@ function judgeConfigured(snapshot: ClusterSnapshot): ConditionDraft {
   return configured >= replicas && replicas > 0
     ? draft('ConfigApplied', 'True', 'AllConfigured', message)
     : draft('ConfigApplied', 'False', 'WaitingForConfig', message);
-}
-
-/** Apart from Ready: a machine that refuses a changed config goes on with its last good one. */
-function judgeAccepted(snapshot: ClusterSnapshot): ConditionDraft {
-  const refusing = livingMachines(snapshot).flatMap((m) => {
-    const rejection = currentRejection(m);
-    return rejection === undefined ? [] : [`${m.hostname} refuses its config: ${rejection.message}`];
-  });
-  return refusing.length === 0
-    ? draft('ConfigAccepted', 'True', 'NoneRefused', 'no machine refuses its config')
-    : draft('ConfigAccepted', 'False', 'ConfigRejected', refusing.join('; '));
-}
-
-/** Without a reboot; what it refuses, or gets with another Talos, is told by other conditions. */
-function isChanging(snapshot: ClusterSnapshot, machine: MachineView): boolean {
-  const { configAppliedAt, configHash, desiredConfigHash } = machine;
-  const isBehind = configAppliedAt !== undefined && configHash !== desiredConfigHash;
-  return isBehind
-    ? currentRejection(machine) === undefined && !awaitsUpgrade(snapshot, machine)
-    : isTakingConfig(snapshot, machine);
-}
-
-/** Apart from Ready: what was changed last may wait for its turn to reboot. */
-function judgeConfigs(snapshot: ClusterSnapshot): ConditionDraft {
-  const type = 'ConfigUpToDate';
-  const away = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
-  const living = livingMachines(snapshot);
-  const locked = living.filter(isHeldByLock);
-  const waiting = living.filter((m) => waitsForReboot(m) && !locked.includes(m) && !away.includes(m));
-  if (away.length + waiting.length === 0 && locked.length > 0) {
-    const names = locked.map((m) => m.hostname).join(', ');
-    return draft(type, 'False', 'Locked', `${names} is locked and keeps an older config`);
-  }
-  const count = away.length + waiting.length;
-  const message = counted(
-    count,
-    'machine reboots into its changed config',
-    'machines reboot into their changed config, one after another',
-  );
-  const hold = upgradeHoldOf(snapshot);
-  if (hold !== undefined && away.length === 0 && count > 0) {
-    return draft(
-      type,
-      'False',
-      heldReason(hold),
-      `${counted(count, 'machine keeps', 'machines keep')} an older config: ${heldWords(hold)}`,
-    );
-  }
-  const changing = living.filter((m) => isChanging(snapshot, m)).length;
-  if (count === 0 && changing > 0) {
-    const words = counted(changing, 'machine has still to take', 'machines have still to take');
-    return draft(type, 'False', 'Applying', `${words} a changed config, and to be well with it`);
-  }
-  return count === 0
-    ? draft(type, 'True', 'AllApplied', 'every machine has its config')
-    : draft(type, 'False', away.length > 0 ? 'Rebooting' : 'WaitingForReboot', message);
 }
 
 /** Apart from Ready: a control plane serves while its machines are upgraded one by one. */

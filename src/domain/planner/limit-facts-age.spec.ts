@@ -1,10 +1,8 @@
-import { aCluster, later, T0 } from '../../../test/support/a-cluster';
+import { A_CONFIG_CHANGE, aCluster, later, T0 } from '../../../test/support/a-cluster';
 import type { MachineView } from './cluster-snapshot';
 import { limitFactsAge } from './limit-facts-age';
-import { CONFIG_SHOWS_MS } from './take-config-turns';
 
 const SEEN = later(60_000);
-const before = (ms: number): Date => new Date(SEEN.getTime() - ms);
 const upgrade = { kind: 'upgrade', target: '1.13.9', bootId: 'b', sentAt: T0 } as const;
 const kubernetes = { versions: {}, sent: { component: 'kubelet', target: '1.36.3', sentAt: T0 } } as const;
 
@@ -22,8 +20,7 @@ test.each<[string, MachineView, number, number]>([
   ['a worker that is well and left alone', worker(), 5_000, 20_000],
   ['one that is not well', worker({ facts: { contact: 'unreachable' } }), 500, 500],
   ['one that nobody has looked at', { ...worker(), facts: undefined }, 500, 500],
-  ['its config may still show', worker({ configAppliedAt: before(CONFIG_SHOWS_MS - 1) }), 500, 500],
-  ['its config has shown', worker({ configAppliedAt: before(CONFIG_SHOWS_MS) }), 5_000, 20_000],
+  ['its config is being verified', worker({ configChange: A_CONFIG_CHANGE }), 500, 500],
   ['it is drained', worker({ drain: { startedAt: T0, triedAt: T0, left: [] } }), 500, 500],
   ['its kubelet is replaced', worker({ kubernetes }), 500, 500],
   ['it was told to wipe itself', worker({ resetSentAt: T0 }), 500, 500],

@@ -5,7 +5,6 @@
  */
 import { judgeMachineHealth } from '../machine/judge-machine-health';
 import type { MachineView } from './cluster-snapshot';
-import { CONFIG_SHOWS_MS } from './take-config-turns';
 
 /** The next machine waits for the one that reboots. */
 const REBOOTING_MS = 50;
@@ -13,10 +12,9 @@ const MOVING_MS = 500;
 const STEADY_MS = 5_000;
 const SETTLED_MS = 20_000;
 
-type Known = Pick<
-  MachineView,
-  'facts' | 'factsAt' | 'upgrade' | 'configAppliedAt' | 'resetSentAt' | 'drain' | 'removal'
-> & { readonly kubernetes?: Pick<MachineView['kubernetes'], 'sent'> };
+type Known = Pick<MachineView, 'facts' | 'upgrade' | 'configChange' | 'resetSentAt' | 'drain' | 'removal'> & {
+  readonly kubernetes?: Pick<MachineView['kubernetes'], 'sent'>;
+};
 
 interface Terms {
   readonly role: MachineView['role'];
@@ -41,13 +39,13 @@ export function limitFactsAge(machine: Known, { role, isSettled }: Terms): numbe
 }
 
 /** It is well, and nothing was done to it that it may not bear. */
-function isSteady(
-  { facts, factsAt, configAppliedAt, ...machine }: Known,
-  role: MachineView['role'],
-): boolean {
-  const isTouched = [machine.kubernetes?.sent, machine.resetSentAt, machine.drain, machine.removal].some(
-    (mark) => mark !== undefined,
-  );
-  const hasShown = (factsAt?.getTime() ?? 0) - (configAppliedAt?.getTime() ?? 0) >= CONFIG_SHOWS_MS;
-  return !isTouched && hasShown && facts !== undefined && judgeMachineHealth(facts, role).status === 'True';
+function isSteady({ facts, ...machine }: Known, role: MachineView['role']): boolean {
+  const isTouched = [
+    machine.kubernetes?.sent,
+    machine.resetSentAt,
+    machine.drain,
+    machine.removal,
+    machine.configChange,
+  ].some((mark) => mark !== undefined);
+  return !isTouched && facts !== undefined && judgeMachineHealth(facts, role).status === 'True';
 }

@@ -3,7 +3,7 @@ import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support
 import { LOST_AFTER_MS } from './judge-loss';
 import { lookAhead } from './look-ahead';
 import { planCluster } from './plan-cluster';
-import { REJECTED_AGAIN_MS } from './plan-machine-configs';
+import { REJECTED_AGAIN_MS } from './config-status';
 import { RESET_DEADLINE_MS } from './plan-machine-end';
 import { UNHEALTHY_LIMIT_MS } from './unhealthy-machines';
 

@@ -11,7 +11,6 @@ import { heldReason, heldWords, upgradeHoldOf } from './hold-upgrades';
 import { isMachineReady } from './machine-health';
 import { standingOf } from './observe-talos-versions';
 import { waitingFor } from './prepare-component';
-import { isTakingConfig } from './take-config-turns';
 
 /** What fails is tried again after as long as it has been failing, but neither sooner nor later than this. */
 export const SOONEST_AGAIN_MS = 10_000;
@@ -68,7 +67,7 @@ function isUpToDate(snapshot: ClusterSnapshot, machine: MachineView): boolean {
     facts?.kubernetesReady === true &&
     isMachineReady(machine) &&
     configHash === desiredConfigHash &&
-    !isTakingConfig(snapshot, machine)
+    machine.configChange === undefined
   );
 }
 

@@ -104,7 +104,7 @@ it('configures workers after the control plane, which signs their certificates',
     planCluster(snapshot.build()).steps.map(({ target }) => target);
   expect(targets(given)).toEqual(['a']);
   expect(planCluster(given.build()).explain.summary).toBe(
-    'the control plane is ready; waiting for b, c, w and 1 more',
+    'the control plane is ready; waiting for demo, w, b and 1 more',
   );
   for (const name of ['a', 'b', 'c']) {
     given.marked(name, { configHash: 'next' });

@@ -11,7 +11,6 @@ import { livingMachines, type ClusterSnapshot, type MachineView } from './cluste
 import { step } from './cluster-step';
 import { findApiServer } from './find-api-server';
 import { isMachineReady } from './machine-health';
-import { isTakingConfig } from './take-config-turns';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
 
@@ -34,14 +33,14 @@ const graceWords = (until: Date): string =>
 function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
   const living = new Set(livingMachines(snapshot));
   return snapshot.machines
-    .filter((m) => !m.gone && !(living.has(m) && isSettled(snapshot, m)))
+    .filter((m) => !m.gone && !(living.has(m) && isSettled(m)))
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
 }
 
-const isSettled = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+const isSettled = (machine: MachineView): boolean =>
   machine.configHash === machine.desiredConfigHash &&
   isMachineReady(machine) &&
-  !isTakingConfig(snapshot, machine);
+  machine.configChange === undefined;
 
 export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
   const { name, caRotation } = snapshot.cluster;

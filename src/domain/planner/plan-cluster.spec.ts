@@ -1,6 +1,6 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import { BOOTSTRAP_SETTLE_MS } from './plan-bootstrap';
-import { CONFIG_SETTLE_MS, REJECTED_AGAIN_MS } from './plan-machine-configs';
+import { CONFIG_SETTLE_MS, REJECTED_AGAIN_MS } from './config-status';
 import { planCluster } from './plan-cluster';
 import { ASKING_LIMIT_MS, RESET_DEADLINE_MS } from './plan-machine-end';
 
@@ -75,9 +75,9 @@ describe('building a cluster', () => {
       steps: [],
     },
     {
-      name: 'a machine that still waits for a config after that gets it again',
+      name: 'a machine that still waits for a config after that has failed to install',
       given: aCluster(1).at(later(CONFIG_SETTLE_MS)).machine('a', 'wiped'),
-      steps: ['ApplyConfig a'],
+      steps: ['RecordFailedInstall a'],
     },
     {
       name: 'a changed config goes to the running machine',

@@ -16,10 +16,12 @@ import { chooseDisruption } from './choose-disruption';
 import { DISRUPTIONS } from './disruption-table';
 import { step, type ClusterStep } from './cluster-step';
 import { areWorkersComplete, judgeCluster } from './judge-cluster';
+import { CONFIG_HALTS } from './config-conditions';
 import { findStuck } from './find-stuck';
 import { isScaling } from './judge-size';
 import { withholdRecovered } from './judge-recovery';
 import { isMachineReady } from './machine-health';
+import { observeConfigChange } from './observe-config-change';
 import { observeDepartures } from './observe-departures';
 import { isUpgrading } from './observe-talos-versions';
 import type { Explain } from './plan';
@@ -28,7 +30,6 @@ import { awaitFinalBackup } from './plan-backup';
 import { planBootstrap } from './plan-bootstrap';
 import { awaitsManifests, planBootstrapManifests } from './plan-bootstrap-manifests';
 import { CA_ROTATION, planCaRotation } from './plan-ca-rotation';
-import { isTakingConfig } from './take-config-turns';
 import { planUncordon } from './plan-drain';
 import { planMachineConfigs } from './plan-machine-configs';
 import { planMachineSupply } from './plan-machine-supply';
@@ -172,8 +173,8 @@ export const HALTS: readonly string[] = [
 const hasHalted = (conditions: readonly ConditionDraft[]): boolean =>
   conditions.some(({ reason }) => HALTS.includes(reason));
 
-/** Nothing is left of it but what somebody holds. */
-const HELD: readonly string[] = ['Aborted', 'Paused', 'Locked'];
+/** Nothing is left of it but what somebody holds, or a halted config rollout. */
+const HELD: readonly string[] = ['Aborted', 'Paused', 'Locked', ...CONFIG_HALTS];
 export const isDone = (conditions: readonly ConditionDraft[], type: string): boolean =>
   conditions.some((c) => c.type === type && (c.status === 'True' || HELD.includes(c.reason)));
 
@@ -192,6 +193,12 @@ const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
     ({ gone, kubernetes: { sent } }) => !gone && sent !== undefined && sent.failure === undefined,
   );
 
+/** Only a machine whose config is being verified is not ready: its components are restarting. */
+function isReconfiguring(snapshot: ClusterSnapshot): boolean {
+  const unready = snapshot.machines.filter((m) => m.role === 'control-plane' && !isMachineReady(m));
+  return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending');
+}
+
 /** A cluster that was complete once is Degraded, never Provisioning again. */
 function stateOf(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): ClusterState {
   const { cluster, requests, machines } = snapshot;
@@ -204,6 +211,9 @@ function stateOf(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[
   }
   if (away !== undefined || isRestarting(snapshot) || (isTrue(conditions, 'Ready') && isRolling)) {
     return 'Upgrading';
+  }
+  if (isReconfiguring(snapshot) && !isTrue(conditions, 'Ready')) {
+    return 'Updating';
   }
   if (isScaling(snapshot)) {
     return 'Scaling';
@@ -245,7 +255,7 @@ function requeueAfter(
   conditions: readonly ConditionDraft[],
   waiting: Explain['waiting'],
 ): number {
-  const isChanging = snapshot.machines.some((m) => isTakingConfig(snapshot, m));
+  const isChanging = snapshot.machines.some((m) => !m.gone && m.configChange !== undefined);
   if (isTrue(conditions, 'Ready') && waiting.length === 0 && !isChanging) {
     return SETTLED_MS;
   }

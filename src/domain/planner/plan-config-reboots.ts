@@ -16,8 +16,9 @@ import { byHostname, illFirst, leaderLast, whyNotInterrupt } from './judge-inter
 import { isLeader, isMachineReady } from './machine-health';
 import { awaitsUpgrade, isUpgrading } from './observe-talos-versions';
 import { begunFirst, drainFirst } from './plan-drain';
-import { waitsForReboot } from './plan-machine-configs';
+import { haltedRollouts, waitsForReboot } from './config-status';
 import { isCurable } from './unhealthy-machines';
+import { isStuckBooting } from './plan-machine-configs';
 
 const waitingFor = ({ hostname }: MachineView, message: string): Contribution => ({
   steps: [],
@@ -26,7 +27,13 @@ const waitingFor = ({ hostname }: MachineView, message: string): Contribution =>
 
 export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
   const open = livingMachines(snapshot).filter(
-    (m) => waitsForReboot(m) && !m.locked && !awaitsUpgrade(snapshot, m),
+    (m) =>
+      waitsForReboot(m) &&
+      !m.locked &&
+      !awaitsUpgrade(snapshot, m) &&
+      !haltedRollouts(snapshot).has(m.setId) &&
+      !isStuckBooting(snapshot, m) &&
+      m.configChange === undefined,
   );
   const [next] = open
     .filter((m) => m.role === 'control-plane')
@@ -55,7 +62,9 @@ function ofWorkers(
 ): Contribution {
   const living = livingMachines(snapshot).filter((m) => m.setId === set.id);
   const waiting = open.filter((m) => m.setId === set.id && (isMachineReady(m) || isCurable(snapshot, m)));
-  const away = living.filter((m) => isUpgrading(m) || (!isMachineReady(m) && !waiting.includes(m))).length;
+  const away = living.filter(
+    (m) => isUpgrading(m) || m.configChange !== undefined || (!isMachineReady(m) && !waiting.includes(m)),
+  ).length;
   const free = Math.max(0, set.updateParallelism - away);
   return joinContributions(
     waiting

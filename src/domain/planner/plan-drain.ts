@@ -11,7 +11,7 @@ import { step } from './cluster-step';
 import { findApiServer } from './find-api-server';
 import { upgradeHoldOf } from './hold-upgrades';
 import { hasReturned, isUpgrading, observeRollout } from './observe-talos-versions';
-import { waitsForReboot } from './plan-machine-configs';
+import { haltedRollouts, waitsForReboot } from './config-status';
 
 /** After this a machine goes down with whatever is still on it. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -91,7 +91,8 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const set = snapshot.sets.find(({ id }) => id === machine.setId);
   const isDropped = set?.sourceKind === 'machines' && !set.wantedMachineIds.includes(machine.id);
   const isNextToReboot =
-    (waitsForReboot(machine) || isNextToUpgrade(snapshot, machine)) &&
+    ((waitsForReboot(machine) && !haltedRollouts(snapshot).has(machine.setId)) ||
+      isNextToUpgrade(snapshot, machine)) &&
     !machine.locked &&
     upgradeHoldOf(snapshot) === undefined;
   return (

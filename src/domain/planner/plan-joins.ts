@@ -7,12 +7,12 @@ import { mayAdd } from '../quorum/judge-membership-change';
 import type { Decision } from './choose-disruption';
 import { NOTHING } from './cluster-plan';
 import { isLiving, type ClusterSnapshot, type MachineView } from './cluster-snapshot';
-import { step } from './cluster-step';
 import { QUORUM_WORDS, refusalOf } from './membership-change';
 import { isVoter, stayingMachines } from './observe-departures';
 import { observeMembership } from './observe-membership';
-import { currentRejection, isSettling, mayTryConfig } from './plan-machine-configs';
+import { currentRejection, isSettling, mayTryConfig } from './config-status';
 import { STARTUP_LIMIT_MS } from './unhealthy-machines';
+import { installStep } from './plan-install';
 
 /** It has its config and is not a voter yet; what takes too long is no joining any more. */
 export function joiningMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
@@ -53,7 +53,7 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
   if (next === undefined) {
     return NOTHING;
   }
-  const { id: machineId, hostname } = next;
+  const { hostname } = next;
   const verdict = mayAdd(observeMembership(snapshot), { now: snapshot.now, changeInFlight: false });
   const holds = `${hostname} is to join the control plane`;
   if (!verdict.allowed) {
@@ -65,9 +65,6 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
       refused: [refusalOf('ApplyConfig', hostname, verdict)],
     };
   }
-  const config = step('ApplyConfig', hostname, 'it joins the control plane; one machine at a time', {
-    machineId,
-    mode: 'maintenance',
-  });
+  const config = installStep(snapshot, next, 'it joins the control plane; one machine at a time');
   return { steps: [{ ...config, disruptive: true }], holds, waiting: [] };
 }

@@ -1,53 +1,33 @@
 /**
- * Which machines get their config now. The first config goes to a machine that waits in maintenance mode; a changed one
- * goes to a running machine without a reboot. The same config is never sent twice, unless the machine still waits for it.
+ * Sends the configs that disrupt nothing: first configs, and changes to machines that do not serve yet. Changes to a serving
+ * cluster go through `plan-config-rollout.ts` and `plan-config-reboots.ts`.
  */
 import { whyNotJoin } from '../machine/judge-join';
-import { step } from './cluster-step';
-import { NOTHING, type Contribution } from './cluster-plan';
-import { awaitsUpgrade } from './observe-talos-versions';
-import { takeConfigTurns } from './take-config-turns';
-import { unwipedMachines } from './plan-restore';
+import { joinContributions, NOTHING, type Contribution } from './cluster-plan';
 import {
   isLiving,
   livingMachines,
   unnamedWorkers,
   type ClusterSnapshot,
-  type ConfigRejection,
   type MachineView,
 } from './cluster-snapshot';
+import { step } from './cluster-step';
+import {
+  currentRejection,
+  describeRejection,
+  haltedRollouts,
+  isHeldByLock,
+  isSettling,
+  mayTryConfig,
+  needsLiveConfig,
+  waitsForReboot,
+} from './config-status';
+import { awaitsUpgrade } from './observe-talos-versions';
+import { installStep } from './plan-install';
+import { unwipedMachines } from './plan-restore';
 
-/** A machine that still shows maintenance this long after an accepted config did not get it: sent again. */
-export const CONFIG_SETTLE_MS = 30_000;
-
-/** A machine that refused a config gets another one at once, and the same one after this: its Talos may be newer then. */
-export const REJECTED_AGAIN_MS = 10 * 60_000;
-
-/** Of the config that the machine should have now; that of an older one says nothing any more. */
-export function currentRejection(machine: MachineView): ConfigRejection | undefined {
-  const { configRejection, configHash, desiredConfigHash } = machine;
-  const isCurrent = configRejection?.hash === desiredConfigHash && configHash !== desiredConfigHash;
-  return isCurrent && configRejection.needsReboot !== true ? configRejection : undefined;
-}
-
-/** The template holds changes back from it; its first config it got all the same. */
-export function isHeldByLock({
-  locked,
-  configAppliedAt,
-  configHash,
-  desiredConfigHash,
-}: MachineView): boolean {
-  return locked && configAppliedAt !== undefined && configHash !== desiredConfigHash;
-}
-
-/** The config that it should have waits for its turn to reboot. */
-export function waitsForReboot({ configRejection, configHash, desiredConfigHash }: MachineView): boolean {
-  return (
-    configRejection?.needsReboot === true &&
-    configRejection.hash === desiredConfigHash &&
-    configHash !== desiredConfigHash
-  );
-}
+/** A boot that has not started the machine's main service after this time is taken to be stuck. */
+export const BOOT_STUCK_MS = 2 * 60_000;
 
 export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
   if (!snapshot.cluster.hasSecrets) {
@@ -58,11 +38,11 @@ export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
     ...unwipedMachines(snapshot),
     ...snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set)),
   ]);
-  const alone = livingMachines(snapshot)
-    .filter((machine) => !joinsLivingControlPlane(snapshot, machine) && !barred.has(machine))
-    .map((machine) => planOne(snapshot, machine));
-  const parts = takeConfigTurns(snapshot, alone);
-  return { steps: parts.flatMap((p) => p.steps), waiting: parts.flatMap((p) => p.waiting) };
+  return joinContributions(
+    livingMachines(snapshot)
+      .filter((machine) => !joinsLivingControlPlane(snapshot, machine) && !barred.has(machine))
+      .map((machine) => planOne(snapshot, machine)),
+  );
 }
 
 /** Its first config makes it a member of a serving etcd: that is decided where one at a time is kept. Why it gets none, here. */
@@ -75,18 +55,12 @@ function joinsLivingControlPlane(snapshot: ClusterSnapshot, machine: MachineView
   );
 }
 
-/** Not while it holds on to the refusal of the very same config. */
-export function mayTryConfig({ now }: ClusterSnapshot, machine: MachineView): boolean {
-  const rejection = currentRejection(machine);
-  return rejection === undefined || now.getTime() - rejection.at.getTime() >= REJECTED_AGAIN_MS;
-}
-
 function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
   const contact = machine.facts?.contact;
-  const { id: machineId, hostname } = machine;
+  const { hostname } = machine;
   const rejection = currentRejection(machine);
   if (rejection !== undefined && !mayTryConfig(snapshot, machine)) {
-    return { steps: [], waiting: [{ on: hostname, message: `it refuses its config: ${rejection.message}` }] };
+    return { steps: [], waiting: [{ on: hostname, message: `it ${describeRejection(rejection)}` }] };
   }
   if (machine.awaitsImage === true) {
     return { steps: [], waiting: [{ on: hostname, message: 'its image cannot be made yet' }] };
@@ -99,35 +73,40 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
     const because =
       machine.configAppliedAt === undefined ? 'it waits for its config' : 'it still waits for its config';
     return {
-      steps: [step('ApplyConfig', hostname, because, { machineId, mode: 'maintenance' })],
+      steps: [installStep(snapshot, machine, because)],
       waiting: [],
     };
   }
   if (isHeldByLock(machine)) {
     return { steps: [], waiting: [{ on: hostname, message: 'it is locked and keeps its config' }] };
   }
-  if (awaitsUpgrade(snapshot, machine) || waitsForReboot(machine)) {
-    return NOTHING;
-  }
-  if (
-    contact === 'configured' &&
-    machine.facts?.stage === 'running' &&
-    machine.configHash !== machine.desiredConfigHash
-  ) {
-    return {
-      steps: [step('ApplyConfig', hostname, 'its config changed', { machineId, mode: 'live' })],
-      waiting: [],
-    };
-  }
-  return { steps: [], waiting: waitingFor(machine) };
+  return awaitsUpgrade(snapshot, machine) ? NOTHING : planChange(snapshot, machine);
 }
 
-/** One that was wiped since does not have that config any more: it is not waited for. */
-export function isSettling({ now }: ClusterSnapshot, { configAppliedAt, resetSentAt }: MachineView): boolean {
+function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
+  const { id: machineId, hostname, setId } = machine;
+  const apply = (mode: 'live' | 'reboot', because: string): Contribution => ({
+    steps: [step('ApplyConfig', hostname, because, { machineId, mode })],
+    waiting: [],
+  });
+  if (waitsForReboot(machine)) {
+    return isStuckBooting(snapshot, machine) && !haltedRollouts(snapshot).has(setId)
+      ? apply('reboot', 'it cannot finish booting, and its changed config needs a reboot')
+      : NOTHING;
+  }
+  return !isLiving(snapshot) && needsLiveConfig(snapshot, machine)
+    ? apply('live', 'its config changed')
+    : { steps: [], waiting: waitingFor(machine) };
+}
+
+/** It runs no etcd, or as a worker no kubelet, so a reboot disrupts nothing. */
+export function isStuckBooting({ now }: ClusterSnapshot, { facts, history, role }: MachineView): boolean {
+  const { unhealthySince = now, returnedAt = unhealthySince } = history;
   return (
-    resetSentAt === undefined &&
-    configAppliedAt !== undefined &&
-    now.getTime() - configAppliedAt.getTime() < CONFIG_SETTLE_MS
+    facts?.stage === 'booting' &&
+    facts.services !== undefined &&
+    facts.services[role === 'worker' ? 'kubelet' : 'etcd']?.state !== 'Running' &&
+    now.getTime() - Math.max(unhealthySince.getTime(), returnedAt.getTime()) >= BOOT_STUCK_MS
   );
 }
 

@@ -6,7 +6,7 @@ import type { Contribution } from './cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from './cluster-snapshot';
 import { step, type GateReason } from './cluster-step';
 import { hasConfig } from './machine-health';
-import { CONFIG_SETTLE_MS } from './plan-machine-configs';
+import { CONFIG_SETTLE_MS } from './config-status';
 
 /** How long an unreachable machine, or a reset that is not confirmed, holds the gate shut. */
 export const RESET_DEADLINE_MS = 5 * 60_000;

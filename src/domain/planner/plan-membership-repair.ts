@@ -13,7 +13,7 @@ import { step, type ClusterStep } from './cluster-step';
 import { hasConfig } from './machine-health';
 import { findPeer, pendingChange, QUORUM_WORDS, refusalOf } from './membership-change';
 import { knownMemberId, observeMembership } from './observe-membership';
-import { CONFIG_SETTLE_MS } from './plan-machine-configs';
+import { CONFIG_SETTLE_MS } from './config-status';
 
 /** A member is a stray only after having been seen without a machine for this long. */
 export const STRAY_AFTER_MS = 60_000;

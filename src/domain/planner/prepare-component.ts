@@ -5,7 +5,7 @@ import { NOTHING, type Contribution } from './cluster-plan';
 import { livingMachines, type ClusterSnapshot, type MachineView } from './cluster-snapshot';
 import { step } from './cluster-step';
 import type { OpenComponent } from './observe-kubernetes';
-import { currentRejection, waitsForReboot } from './plan-machine-configs';
+import { currentRejection, waitsForReboot } from './config-status';
 
 /** Images that could not be had are asked for again after this. */
 export const PULL_AGAIN_MS = 60_000;
@@ -65,12 +65,16 @@ export function pullImages(
   return { ...NOTHING, steps: [step('PullImages', hostname, because, { machineId, version })] };
 }
 
-/** A refused config, or one that waits for a reboot, would be sent along. */
+/** An upgrade sends the whole config, so every other change must be applied and verified first. */
 export function whyNoConfig(machine: MachineView): string | undefined {
   if (currentRejection(machine) !== undefined) {
     return 'it refuses its config';
   }
-  return waitsForReboot(machine) ? 'its changed config waits for a reboot' : undefined;
+  if (waitsForReboot(machine)) {
+    return 'its changed config waits for a reboot';
+  }
+  const isVerified = machine.configHash === machine.desiredConfigHash && machine.configChange === undefined;
+  return isVerified ? undefined : 'its changed config comes first';
 }
 
 export function changeComponent(

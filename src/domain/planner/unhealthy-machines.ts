@@ -1,9 +1,10 @@
 /** Which machines have been unhealthy for longer than anything passes by itself, and what is wrong with each. */
 import { judgeMachineHealth } from '../machine/judge-machine-health';
 import type { ClusterSnapshot, MachineSetView, MachineView } from './cluster-snapshot';
+import { isChangeInFlight } from './observe-config-change';
 import { isIllByKubernetes } from './observe-kubernetes';
 import { isUpgrading } from './observe-talos-versions';
-import { currentRejection } from './plan-machine-configs';
+import { currentRejection } from './config-status';
 
 /** How long a machine that was healthy once may be unhealthy. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
@@ -53,14 +54,20 @@ function askedFor(machine: MachineView, ailment: Ailment | undefined): Ailment |
   return { machine, since: asked.at, reason: 'AskedFor', message, ...ailment, ripe: true };
 }
 
-function ailmentOf({ now, cluster }: ClusterSnapshot, machine: MachineView): Ailment | undefined {
+function ailmentOf(snapshot: ClusterSnapshot, machine: MachineView): Ailment | undefined {
+  const { now, cluster } = snapshot;
   const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
   const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
   if (machine.gone) {
     // Its provider says so twice before it counts: there is nothing to wait for.
     return { machine, since, ripe: true, reason: 'MachineGone', message: 'its provider no longer has it' };
   }
-  if (facts === undefined || isWaiting(machine) || isIllByKubernetes(machine)) {
+  if (
+    facts === undefined ||
+    isWaiting(machine) ||
+    isIllByKubernetes(machine) ||
+    isChangeInFlight(snapshot, machine)
+  ) {
     return undefined;
   }
   const { status, reason, message } = judgeMachineHealth(facts, role);

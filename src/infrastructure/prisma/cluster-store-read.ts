@@ -1,6 +1,7 @@
 /** Everything about one cluster, whoever owns the rows, in the words of the domain. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MarkKind } from '../../domain/machine/machine-marks';
 import { judgeHeartbeat, type ProviderHealth } from '../../domain/provider/judge-heartbeat';
 import { findSizeTier, type MachineShape } from '../../domain/tiers/size-tiers';
@@ -305,9 +306,10 @@ function machineOf(m: MachineRecord, requests: readonly RequestRecord[]): Machin
     ...given('configHash', m.configHash),
     ...given('configAppliedAt', m.configAppliedAt),
     ...given('resetSentAt', m.resetSentAt),
-    ...(m.upgrade !== null && { upgrade: upgradeFrom(m.upgrade) }),
+    ...(m.upgrade !== null && { upgrade: withSentAt(m.upgrade) as SentUpgrade }),
     ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
     ...(m.configRejection !== null && { configRejection: rejectionOf(m.configRejection) }),
+    ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),
     firstSeenAt: m.firstSeenAt,
     history: historyFrom(m.history),
     ...(m.removal !== null && { removal: removalFrom(m.removal) }),
@@ -320,9 +322,9 @@ function rejectionOf(stored: unknown): ConfigRejection {
   return { ...rejection, at: new Date(at) };
 }
 
-function upgradeFrom(stored: unknown): SentUpgrade {
-  const { sentAt, ...upgrade } = stored as Omit<SentUpgrade, 'sentAt'> & { sentAt: string };
-  return { ...upgrade, sentAt: new Date(sentAt) };
+function withSentAt(stored: unknown): { readonly sentAt: Date } {
+  const { sentAt, ...rest } = stored as { sentAt: string };
+  return { ...rest, sentAt: new Date(sentAt) };
 }
 
 function remediationOf(r: ClusterRecords['remediations'][number]): RemediationView {

@@ -96,6 +96,7 @@ export async function releaseMachineRow(tx: Tx, clusterId: string, machineId: st
     configHash: null,
     configAppliedAt: null,
     configRejection: Prisma.DbNull,
+    configChange: Prisma.DbNull,
     upgrade: Prisma.DbNull,
     kubernetes: Prisma.DbNull,
     removal: Prisma.DbNull,

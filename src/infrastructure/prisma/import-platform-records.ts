@@ -21,7 +21,7 @@ const NEW_EPOCH: readonly string[] = [
   `UPDATE machine_requests SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = '9999-12-31Z'`,
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
   // What the machines were told since is not known: all are sent their config again, and an equal one changes nothing.
-  `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
+  `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
   // Logins and visits that were ended since would live again.
   `UPDATE api_tokens SET revoked_at = now() WHERE subject IS NOT NULL AND revoked_at IS NULL`,
   `DELETE FROM browser_sessions`,

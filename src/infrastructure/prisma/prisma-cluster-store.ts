@@ -16,6 +16,7 @@ import { newId } from '../../platform/ids';
 import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-rows';
 import {
   ClusterStore,
+  type ConfigState,
   type Happening,
   type KubernetesChange,
   type KnownBackup,
@@ -232,17 +233,16 @@ export class PrismaClusterStore extends ClusterStore {
     );
   }
 
-  forgetConfig(lease: Lease, machineId: string): Promise<void> {
-    return this.changeMachine(lease, machineId, { configHash: null });
-  }
-
-  recordConfigRejection(
+  recordConfigState(
     lease: Lease,
     machineId: string,
-    { at, ...rejection }: ConfigRejection,
+    { hash, change, rejection }: ConfigState,
   ): Promise<void> {
-    const configRejection = { ...rejection, at: at.toISOString() };
-    return this.changeMachine(lease, machineId, { configRejection });
+    return this.changeMachine(lease, machineId, {
+      ...(hash !== undefined && { configHash: hash }),
+      ...(change !== undefined && { configChange: change === null ? Prisma.DbNull : json(change) }),
+      ...(rejection && { configRejection: json(rejection) }),
+    });
   }
 
   markRemoval(lease: Lease, machineId: string, at: Date): Promise<void> {
@@ -363,11 +363,12 @@ export class PrismaClusterStore extends ClusterStore {
   recordUpgradeEnd(lease: Lease, machineId: string, failure: SentUpgrade['failure'] | null): Promise<void> {
     return this.write(lease, async (tx) => {
       const where = { id: machineId, clusterId: lease.id };
-      const found = await tx.machine.findFirst({ where, select: { upgrade: true } });
+      const found = await tx.machine.findFirst({ where, select: { upgrade: true, configRejection: true } });
       const sent = found?.upgrade as Prisma.InputJsonObject | null | undefined;
       const upgrade = failure === null ? Prisma.DbNull : { ...sent, failure: failure ?? null };
       // Back from a reboot into its config, it may have it although its answer was lost: it is asked anew whether it needs one.
-      const isAnswered = failure === null && sent?.['kind'] === 'config';
+      const rejection = found?.configRejection as Pick<ConfigRejection, 'needsReboot'> | null | undefined;
+      const isAnswered = failure === null && sent?.['kind'] === 'config' && rejection?.needsReboot === true;
       const data = { upgrade, ...(isAnswered && { configRejection: Prisma.DbNull }) };
       await tx.machine.updateMany({ where, data });
     });

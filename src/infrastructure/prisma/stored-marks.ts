@@ -27,9 +27,10 @@ const dated = (key: string, value: string | undefined): Record<string, Date> =>
   value === undefined ? {} : { [key]: new Date(value) };
 
 export function historyFrom(stored: unknown): MachineHistory {
-  const { healthyAt, unhealthySince, ...texts } = stored as Record<string, string>;
+  const { healthyAt, unhealthySince, returnedAt, ...texts } = stored as Record<string, string>;
   return {
     ...texts,
+    ...dated('returnedAt', returnedAt),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
   };

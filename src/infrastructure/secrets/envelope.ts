@@ -1,11 +1,9 @@
-import { createCipheriv, createDecipheriv, createHash, randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { DomainError } from '../../domain/shared/errors';
+import { BOX_OVERHEAD, openBox, sealBox } from '../../platform/sealed-box';
 
 const FORMAT = 1;
 const KEY_BYTES = 32;
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
-const BOX_OVERHEAD = NONCE_BYTES + TAG_BYTES;
 const WRAPPED_KEY_BYTES = KEY_BYTES + BOX_OVERHEAD;
 
 /** The installation's key that wraps the data keys of secrets. */
@@ -56,22 +54,6 @@ export class WrappingKey {
   private context(part: 'key' | 'data', rowId: string): Buffer {
     return Buffer.from(`quorate/secret/${FORMAT}/${this.id}/${part}/${rowId}`);
   }
-}
-
-/** nonce, ciphertext, tag. */
-function sealBox(key: Uint8Array, plain: Uint8Array, context: Uint8Array): Buffer {
-  const nonce = randomBytes(NONCE_BYTES);
-  const cipher = createCipheriv('aes-256-gcm', key, nonce).setAAD(context);
-  return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
-}
-
-function openBox(key: Uint8Array, box: Uint8Array, context: Uint8Array): Buffer {
-  const end = box.length - TAG_BYTES;
-  const decipher = createDecipheriv('aes-256-gcm', key, box.subarray(0, NONCE_BYTES), {
-    authTagLength: TAG_BYTES,
-  });
-  decipher.setAAD(context).setAuthTag(box.subarray(end));
-  return Buffer.concat([decipher.update(box.subarray(NONCE_BYTES, end)), decipher.final()]);
 }
 
 function unreadable(why: string, cause?: unknown): DomainError {

@@ -13,7 +13,7 @@ export function isTransportFailure(error: unknown): boolean {
   );
 }
 
-/** Talos's own words, which never carry keys. */
+/** Talos's own words. Those about a config may quote its secrets. */
 export const wordsOf = (error: unknown): string => (isServiceError(error) ? error.details : String(error));
 
 /** What a failed command means to its caller. */

@@ -4,10 +4,13 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { setTimeout } from 'node:timers/promises';
 import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
+import { whyNotJoin } from '../../domain/machine/judge-join';
+import { ContainerDriver, ContainerdNamespace } from '../../generated/proto/talos/common/common';
 import {
   EtcdMemberAlarm_AlarmType,
   EtcdMemberListResponse,
   EtcdStatusResponse,
+  VersionResponse,
 } from '../../generated/proto/talos/machine/machine';
 import { CertificateAuthority } from '../pki/certificate-authority';
 import { generateSecretsBundle } from '../pki/generate-secrets-bundle';
@@ -311,7 +314,34 @@ describe('GrpcTalosMachines', () => {
     });
   });
 
+  it('pulls the kubelet into the system namespace of the CRI containerd', async () => {
+    const { endpoint, received } = await cluster({});
+    await talos.pullImages(target(endpoint), '1.13.9', [{ namespace: 'kubelet', image: 'kubelet:v1.34.3' }]);
+    expect(received[0]?.request).toMatchObject({
+      containerd: { driver: ContainerDriver.CRI, namespace: ContainerdNamespace.NS_SYSTEM },
+    });
+  });
+
+  it.each(['version: v1alpha1\n---\nkind: A\n', '|\n  version: v1alpha1\n  ---\n  kind: A\n'])(
+    'reads the running config from %j',
+    async (spec) => {
+      const { endpoint } = await cluster({ 'MachineConfigs.config.talos.dev': resourceOf(spec) });
+      expect(await talos.readConfig(target(endpoint))).toBe('version: v1alpha1\n---\nkind: A\n');
+    },
+  );
+
+  it('keeps an installed Talos 1.9, which reports no version, out of a 1.8 cluster', async () => {
+    const answers = {
+      'ResourceDefinitions.meta.cosi.dev': resourceOf('{}'),
+      'SystemDisks.block.talos.dev': resourceOf('diskID: vda'),
+    };
+    const facts = await talos.probe(target((await machine({ answers })).endpoint));
+    expect(whyNotJoin(facts, '1.8.4')).toContain('Talos 1.9.0 or later is on its disk');
+    expect(whyNotJoin(facts, '1.9.5')).toBeUndefined();
+  });
+
   describe('applyConfig', () => {
+    const version = VersionResponse.fromPartial({ messages: [{ version: { tag: 'v1.13.9' } }] });
     const applied = {
       messages: [{ warnings: ['careful'], mode: 2, modeDetails: 'Applied configuration without a reboot' }],
     };
@@ -321,13 +351,15 @@ describe('GrpcTalosMachines', () => {
       ['live', 2],
     ] as const)('sends the config to a %s machine', async (mode, wanted) => {
       const answers = { applyConfiguration: applied };
-      const { endpoint, received } = await (mode === 'maintenance' ? machine({ answers }) : cluster(answers));
+      const { endpoint, received } = await (mode === 'maintenance'
+        ? machine({ answers })
+        : cluster({ ...answers, version }));
       const verdict = await talos.applyConfig(target(endpoint), 'machine: {}\n', mode);
       expect(verdict).toEqual({
         outcome: 'applied',
         message: 'Applied configuration without a reboot\ncareful',
       });
-      expect(received[0]?.request).toMatchObject({
+      expect(received.at(-1)?.request).toMatchObject({
         data: Buffer.from('machine: {}\n'),
         mode: wanted,
         dryRun: false,
@@ -357,7 +389,7 @@ describe('GrpcTalosMachines', () => {
       const answers = {
         applyConfiguration: new Refusal(status.INVALID_ARGUMENT, 'unknown keys found:\nmachine:\n  a: 1'),
       };
-      const { endpoint } = await cluster(answers);
+      const { endpoint } = await cluster({ ...answers, version });
       expect(await talos.applyConfig(target(endpoint), 'x', 'live')).toEqual({
         outcome: 'rejected',
         message: 'unknown keys found:\nmachine:\n  a: 1',
@@ -373,7 +405,7 @@ describe('GrpcTalosMachines', () => {
       ],
       ['a machine that refuses us', status.PERMISSION_DENIED, { kind: 'refused', code: 'MACHINE_REFUSED' }],
     ])('tells of %s', async (_, code, expected) => {
-      const { endpoint } = await cluster({ applyConfiguration: new Refusal(code, 'no') });
+      const { endpoint } = await cluster({ version, applyConfiguration: new Refusal(code, 'no') });
       await expect(talos.applyConfig(target(endpoint), 'x', 'live')).rejects.toMatchObject(expected);
     });
 

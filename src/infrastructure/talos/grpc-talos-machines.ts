@@ -1,23 +1,18 @@
 import { createHash } from 'node:crypto';
 import { status } from '@grpc/grpc-js';
-import type { Disk } from '../../domain/disk/disk-selector';
+import type { MachineDisk } from '../../domain/disk/choose-install-disk';
 import { trustedBundle } from '../../domain/machine-config/rotate-authorities';
 import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
 import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import { refuseIllegalUpgrade } from '../../domain/version/judge-upgrade-call';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
-import {
-  ApplyConfigurationRequest_Mode,
-  ResetRequest_WipeMode,
-  type ApplyConfiguration,
-  type ApplyConfigurationResponse,
-  MachineServiceService,
-} from '../../generated/proto/talos/machine/machine';
+import { ResetRequest_WipeMode, MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import {
   TalosMachines,
   type ConfiguredTarget,
   type ConfigMode,
   type ConfigVerdict,
+  type LogSource,
   type MachineImage,
   type ResetOptions,
   type TalosUpgrade,
@@ -30,8 +25,10 @@ import { reboot, upgradeAtOnce, writeTalos } from './install-talos';
 import { listBootstrapManifests } from './list-bootstrap-manifests';
 import { listDedicatedVolumes } from './list-dedicated-volumes';
 import { listDisks } from './list-disks';
+import { applyConfig, readConfig } from './machine-config-calls';
 import { probeMachine } from './probe-machine';
 import { hasNewServices, pullFailure, pullImage } from './pull-image';
+import { readLog } from './read-log';
 import { refuseStranger } from './refuse-stranger';
 import { TalosConnection, unary } from './talos-connection';
 
@@ -75,49 +72,24 @@ export class GrpcTalosMachines extends TalosMachines {
     });
   }
 
-  async listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly Disk[]> {
-    const call = (connection: TalosConnection): Promise<readonly Disk[]> =>
-      listDisks(connection, this.commandDeadline());
-    try {
-      return await (mode === 'maintenance'
-        ? this.withoutIdentity(target, call)
-        : this.withIdentity(target, call));
-    } catch (error) {
-      throw commandFailure(error);
-    }
+  listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly MachineDisk[]> {
+    return this.command(target, (connection) => listDisks(connection, this.commandDeadline()), mode);
   }
 
-  async applyConfig(target: TalosTarget, yaml: string, mode: ConfigMode): Promise<ConfigVerdict> {
-    const send = (
-      wanted: ApplyConfigurationRequest_Mode,
-      dryRun: boolean,
-    ): Promise<ApplyConfigurationResponse> => {
-      const request = { data: Buffer.from(yaml), mode: wanted, dryRun, tryModeTimeout: undefined };
-      const call = ({ machine }: TalosConnection): Promise<ApplyConfigurationResponse> =>
-        unary(machine, MachineServiceService.applyConfiguration, request, this.commandDeadline());
-      return mode === 'maintenance'
-        ? this.withoutIdentity(target, async (connection) => {
-            await refuseStranger(connection, target, this.commandDeadline());
-            return call(connection);
-          })
-        : this.withIdentity(target, call);
-    };
-    const { AUTO, NO_REBOOT, REBOOT } = ApplyConfigurationRequest_Mode;
-    try {
-      const { messages } = await send(mode === 'live' ? NO_REBOOT : AUTO, false);
-      return { outcome: 'applied', message: describe(messages[0]) };
-    } catch (error) {
-      if (!isServiceError(error) || error.code !== status.INVALID_ARGUMENT) {
-        throw commandFailure(error);
-      }
-      const refused = { outcome: 'rejected', message: wordsOf(error) } as const;
-      if (mode !== 'live') {
-        return refused;
-      }
-      // Talos says "invalid" for both: asked what it would do if it were let, it tells them apart.
-      const trial = await send(AUTO, true).catch(() => undefined);
-      return trial?.messages[0]?.mode === REBOOT ? { ...refused, outcome: 'needs-reboot' } : refused;
-    }
+  applyConfig(target: TalosTarget, yaml: string, mode: ConfigMode): Promise<ConfigVerdict> {
+    return this.command(
+      target,
+      (connection) => applyConfig(connection, yaml, mode, this.commandDeadline()),
+      mode,
+    );
+  }
+
+  readConfig(target: ConfiguredTarget): Promise<string> {
+    return this.command(target, (connection) => readConfig(connection, this.commandDeadline()));
+  }
+
+  readLog(target: ConfiguredTarget, source: LogSource): Promise<string> {
+    return this.command(target, (connection) => readLog(connection, source, this.commandDeadline()));
   }
 
   async bootstrap(
@@ -160,49 +132,31 @@ export class GrpcTalosMachines extends TalosMachines {
     }
   }
 
-  async bootstrapManifests(target: ConfiguredTarget): Promise<readonly KubernetesObject[]> {
-    try {
-      return await this.withIdentity(target, (connection) =>
-        listBootstrapManifests(connection, this.commandDeadline()),
-      );
-    } catch (error) {
-      throw commandFailure(error);
-    }
+  bootstrapManifests(target: ConfiguredTarget): Promise<readonly KubernetesObject[]> {
+    return this.command(target, (connection) => listBootstrapManifests(connection, this.commandDeadline()));
   }
 
   async restartKubelet(target: ConfiguredTarget): Promise<void> {
-    try {
-      await this.withIdentity(target, ({ machine }) =>
-        unary(
-          machine,
-          MachineServiceService.serviceRestart,
-          { id: 'kubelet' },
-          this.commandDeadline(SERVICE_TIMEOUT_MS),
-        ),
-      );
-    } catch (error) {
-      throw commandFailure(error);
-    }
+    await this.command(target, ({ machine }) =>
+      unary(
+        machine,
+        MachineServiceService.serviceRestart,
+        { id: 'kubelet' },
+        this.commandDeadline(SERVICE_TIMEOUT_MS),
+      ),
+    );
   }
 
   async forfeitLeadership(target: ConfiguredTarget): Promise<void> {
-    try {
-      await this.withIdentity(target, ({ machine }) =>
-        unary(machine, MachineServiceService.etcdForfeitLeadership, {}, this.commandDeadline()),
-      );
-    } catch (error) {
-      throw commandFailure(error);
-    }
+    await this.command(target, ({ machine }) =>
+      unary(machine, MachineServiceService.etcdForfeitLeadership, {}, this.commandDeadline()),
+    );
   }
 
   async leaveEtcd(target: ConfiguredTarget): Promise<void> {
-    try {
-      await this.withIdentity(target, ({ machine }) =>
-        unary(machine, MachineServiceService.etcdLeaveCluster, {}, this.commandDeadline(SERVICE_TIMEOUT_MS)),
-      );
-    } catch (error) {
-      throw commandFailure(error);
-    }
+    await this.command(target, ({ machine }) =>
+      unary(machine, MachineServiceService.etcdLeaveCluster, {}, this.commandDeadline(SERVICE_TIMEOUT_MS)),
+    );
   }
 
   async removeMember(via: ConfiguredTarget, memberId: string): Promise<void> {
@@ -247,28 +201,39 @@ export class GrpcTalosMachines extends TalosMachines {
       userDisksToWipe: [],
       mode: ResetRequest_WipeMode.ALL,
     };
-    try {
-      await this.withIdentity(target, async (connection) => {
-        const deadline = this.commandDeadline();
-        const dedicated = await listDedicatedVolumes(connection, deadline);
-        // These go first: once STATE is wiped, an interrupted reset cannot be sent again.
-        const labels = [...wipeIfDedicated.filter((label) => dedicated.includes(label)), ...wipeLabels];
-        const systemPartitionsToWipe = labels.map((label) => ({ label, wipe: true }));
-        await unary(
-          connection.machine,
-          MachineServiceService.reset,
-          { ...request, systemPartitionsToWipe },
-          deadline,
-        );
-      });
-    } catch (error) {
-      throw commandFailure(error);
-    }
+    await this.command(target, async (connection) => {
+      const deadline = this.commandDeadline();
+      const dedicated = await listDedicatedVolumes(connection, deadline);
+      // These go first: once STATE is wiped, an interrupted reset cannot be sent again.
+      const labels = [...wipeIfDedicated.filter((label) => dedicated.includes(label)), ...wipeLabels];
+      const systemPartitionsToWipe = labels.map((label) => ({ label, wipe: true }));
+      await unary(
+        connection.machine,
+        MachineServiceService.reset,
+        { ...request, systemPartitionsToWipe },
+        deadline,
+      );
+    });
   }
 
   /** Ends all connections; a later call makes new ones. */
   close(): void {
     this.connections.clear();
+  }
+
+  /** Makes a call and translates its failure. A machine in maintenance mode is called without a client certificate. */
+  private async command<T>(
+    target: TalosTarget,
+    call: (connection: TalosConnection) => Promise<T>,
+    mode?: ConfigMode,
+  ): Promise<T> {
+    try {
+      return await (mode === 'maintenance'
+        ? this.withoutIdentity(target, call)
+        : this.withIdentity(target, call));
+    } catch (error) {
+      throw commandFailure(error);
+    }
   }
 
   private async withIdentity<T>(
@@ -282,11 +247,12 @@ export class GrpcTalosMachines extends TalosMachines {
   }
 
   private async withoutIdentity<T>(
-    { talosEndpoint }: TalosTarget,
+    target: TalosTarget,
     call: (connection: TalosConnection) => Promise<T>,
   ): Promise<T> {
-    const connection = TalosConnection.unauthenticated(talosEndpoint);
+    const connection = TalosConnection.unauthenticated(target.talosEndpoint);
     try {
+      await refuseStranger(connection, target, this.commandDeadline());
       return await call(connection);
     } finally {
       connection.close();
@@ -313,7 +279,3 @@ export class GrpcTalosMachines extends TalosMachines {
 /** By endpoint and cluster: a machine that moved to another cluster is another peer. */
 const connectionKey = (endpoint: string, secrets: SecretsBundle): string =>
   `${endpoint} ${createHash('sha256').update(trustedBundle(secrets, 'os')).digest('hex')}`;
-
-function describe(answer: ApplyConfiguration | undefined): string {
-  return [answer?.modeDetails ?? '', ...(answer?.warnings ?? [])].filter((line) => line !== '').join('\n');
-}

@@ -1,6 +1,7 @@
 /** Where the run of upgrades and reboots of a cluster stands, from what its row says. */
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { UpgradeHold } from '../../domain/planner/cluster-snapshot';
+import { CONFIG_HALTS } from '../../domain/planner/config-conditions';
 import { upgradeHoldOf as holdOf } from '../../domain/planner/hold-upgrades';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterRow } from './cluster.repository';
@@ -8,7 +9,14 @@ import type { ClusterRow } from './cluster.repository';
 /** Conditions that tell how far a run is. */
 const RUN = ['TalosUpToDate', 'ConfigUpToDate', 'KubernetesUpToDate'];
 /** Reasons at which a run halts until it is asked for again. */
-const HALTED = ['RolledBack', 'UpgradeTimedOut', 'ComponentTimedOut', 'ComponentRefused', 'DroppedApisInUse'];
+const HALTED = [
+  'RolledBack',
+  'UpgradeTimedOut',
+  'ComponentTimedOut',
+  'ComponentRefused',
+  'DroppedApisInUse',
+  ...CONFIG_HALTS,
+];
 
 export const RUN_STATES = ['Idle', 'Running', 'Paused', 'Aborted', 'Halted'] as const;
 export type RunState = (typeof RUN_STATES)[number];

@@ -2,6 +2,7 @@
 import { machineHostname } from '../../domain/cluster/machine-hostname';
 import type { MarkKind } from '../../domain/machine/machine-marks';
 import type { ClusterSnapshot, MachineView } from '../../domain/planner/cluster-snapshot';
+import { isRetried } from '../../domain/planner/config-status';
 import { AVAILABLE } from '../../domain/planner/judge-available';
 import type { Hold } from '../../domain/shared/hold';
 import { inputHash, machineConfigInput, type ConfigSurroundings } from './machine-config-inputs';
@@ -80,9 +81,11 @@ function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundin
     rows.marks.find((m) => m.machineId === (machine.requestId ?? machine.id) && m.kind === kind);
   const [lock, kept, replacementAsked] = [marked('lock'), marked('keep'), marked('replace')];
   const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
+  const { configRejection, ...rest } = machine;
   return [
     {
-      ...machine,
+      ...rest,
+      ...(configRejection && !isRetried(configRejection, rows.cluster) && { configRejection }),
       role: set.role,
       kubernetes: kubernetesOf(rows, set.role, machine),
       // The first thing that is written down of a config.

@@ -1,5 +1,6 @@
 /** What the store reads of one cluster, at one point in time. */
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { MachineMark } from '../../domain/machine/machine-marks';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
@@ -97,6 +98,7 @@ export interface MachineRow {
   readonly factsAt?: Date;
   readonly configHash?: string;
   readonly configRejection?: ConfigRejection;
+  readonly configChange?: ConfigChange;
   readonly configAppliedAt?: Date;
   readonly resetSentAt?: Date;
   readonly upgrade?: SentUpgrade;

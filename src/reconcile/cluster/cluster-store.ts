@@ -1,4 +1,5 @@
 /** Everything that the cluster reconciler reads and writes in the database. Writes are fenced, idempotent, one transaction each. */
+import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { MachineHistory } from '../../domain/machine/machine-history';
 import type { StuckObject } from '../../domain/planner/find-stuck';
@@ -80,6 +81,14 @@ export type KubernetesChange = Partial<
   readonly sent?: SentComponent | null;
 };
 
+/** Each given field replaces the stored one. */
+export interface ConfigState {
+  /** null: the machine's config is unknown, so it will be sent the desired one. */
+  readonly hash?: string | null;
+  readonly change?: ConfigChange | null;
+  readonly rejection?: ConfigRejection;
+}
+
 export abstract class ClusterStore {
   /**
    * This store, writing the event in the same transaction as the effect: whoever sees the one sees the other, wherever
@@ -116,9 +125,7 @@ export abstract class ClusterStore {
     hostname: string,
   ): Promise<void>;
   abstract recordConfig(lease: Lease, machineId: string, configHash: string, at: Date): Promise<void>;
-  /** It is not sure any more which one it has: it gets the one that it should have. */
-  abstract forgetConfig(lease: Lease, machineId: string): Promise<void>;
-  abstract recordConfigRejection(lease: Lease, machineId: string, rejection: ConfigRejection): Promise<void>;
+  abstract recordConfigState(lease: Lease, machineId: string, state: ConfigState): Promise<void>;
   /** Only where the pin is still `insteadOf`. */
   abstract pinBootstrap(
     lease: Lease,

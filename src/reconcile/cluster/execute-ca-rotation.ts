@@ -25,7 +25,7 @@ export async function takeAuthorityTurn(
     const understood = await Promise.all(machines.map((one) => understands(tools, rows, one, next)));
     const deaf = machines.filter((_, index) => understood[index] !== true);
     for (const { id: machineId } of deaf) {
-      await store.forgetConfig(lease, machineId);
+      await store.recordConfigState(lease, machineId, { hash: null });
     }
     return deaf.length === 0;
   });

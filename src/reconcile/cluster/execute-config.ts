@@ -1,84 +1,129 @@
-/** Configs on their way to machines: rendered, judged, sent, and what became of them written down. */
+/** Renders configs, sends them to machines, and records the outcome. */
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterStep } from '../../domain/planner/cluster-step';
+import { baselineOf } from '../../domain/machine/config-change';
+import type { ClusterStep, ClusterStepType } from '../../domain/planner/cluster-step';
+import type { ConfigVerdict } from '../ports/talos-machines';
 import type { Lease } from '../runtime/lease';
 import type { ClusterRows, MachineRow } from './cluster-rows';
 import type { Happening } from './cluster-store';
 import type { StepTools } from './execute-step';
 import { kubernetesOf } from './machine-kubernetes';
-import { renderForMachine } from './render-for-machine';
+import { renderForMachine, type RenderedConfig } from './render-for-machine';
+import { sealConfig } from './seal-config';
+import { sendConfig } from './send-config';
 import { findMachine, findSet } from './step-target';
+
+type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
 export async function applyConfig(
   tools: StepTools,
-  { machineId, mode }: Extract<ClusterStep, { type: 'ApplyConfig' }>,
-  rows: ClusterRows,
-  lease: Lease,
-): Promise<void> {
-  const machine = findMachine(rows, machineId);
-  const { versions } = kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
-  if (!isDeepStrictEqual(versions, machine.kubernetes?.versions)) {
-    await tools.store.recordKubernetes(lease, machineId, { versions });
-  }
-  const { target, hash, text, faults } = await renderForMachine(tools, rows, machine, mode);
-  const { outcome, message } =
-    faults.length > 0
-      ? ({ outcome: 'rejected', message: faults.join('; ') } as const)
-      : await tools.talos.applyConfig(target, text, mode);
-  switch (outcome) {
-    case 'applied': {
-      const told = mode === 'maintenance' ? 'it has its config and installs' : 'its config was changed';
-      return tools.store
-        .telling(normal('ConfigApplied', `${machine.hostname}: ${told}`))
-        .recordConfig(lease, machineId, hash, tools.now());
-    }
-    case 'needs-reboot':
-      // No refusal: it waits for its turn.
-      return tools.store.recordConfigRejection(lease, machineId, {
-        hash,
-        message: oneLine(message),
-        at: tools.now(),
-        needsReboot: true,
-      });
-    case 'rejected':
-      return recordRejection(tools, lease, { machine, hash, message });
-  }
-}
-
-/** A fact about this one config, no failure of the pass: the other machines are worked on. */
-function recordRejection(
-  { store, now }: StepTools,
-  lease: Lease,
-  { machine, hash, message }: { machine: MachineRow; hash: string; message: string },
-): Promise<void> {
-  const told = oneLine(message);
-  return store
-    .telling({ type: 'Warning', reason: 'ConfigRejected', message: `${machine.hostname}: ${told}` })
-    .recordConfigRejection(lease, machine.id, { hash, message: told, at: now() });
-}
-
-/** As an upgrade: written before it is sent, so that nobody else of the control plane is touched. */
-export async function rebootIntoConfig(
-  tools: StepTools,
-  { machineId, version, bootId, forfeitLeadership }: Extract<ClusterStep, { type: 'RebootIntoConfig' }>,
+  { machineId, mode, verify }: StepOf<'ApplyConfig'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const { store, talos, now } = tools;
   const machine = findMachine(rows, machineId);
-  const { target, hash, text } = await renderForMachine(tools, rows, machine, 'reboot');
+  const { versions } = kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
+  if (!isDeepStrictEqual(versions, machine.kubernetes?.versions)) {
+    await store.recordKubernetes(lease, machineId, { versions });
+  }
+  const config = await renderForMachine(tools, rows, machine, mode);
+  if (verify === true) {
+    await beginChange(tools, lease, machine, config);
+  } else if (machine.configChange !== undefined) {
+    await store.recordConfigState(lease, machineId, { change: null });
+  }
+  const verdict = await sendConfig(talos, config, mode);
+  if (verdict.outcome !== 'applied') {
+    return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
+  }
+  const message =
+    mode === 'maintenance'
+      ? `config applied; installing Talos to ${config.installDisk}`
+      : 'its config was changed';
+  await store
+    .telling(normal('ConfigApplied', `${machine.hostname}: ${message}`))
+    .recordConfig(lease, machineId, config.hash, now());
+}
+
+/** The reboot is recorded first, like an upgrade, so that no other control-plane machine is disrupted meanwhile. */
+export async function rebootIntoConfig(
+  tools: StepTools,
+  { machineId, version, bootId, forfeitLeadership }: StepOf<'RebootIntoConfig'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, now } = tools;
+  const machine = findMachine(rows, machineId);
+  const config = await renderForMachine(tools, rows, machine, 'reboot');
   if (forfeitLeadership) {
-    await talos.forfeitLeadership(target);
+    await talos.forfeitLeadership(config.target);
   }
-  const sent = { kind: 'config', target: version, bootId, sentAt: now() } as const;
-  await store.recordUpgradeSent(lease, machineId, sent);
-  const { outcome, message } = await talos.applyConfig(target, text, 'reboot');
-  if (outcome !== 'applied') {
+  await beginChange(tools, lease, machine, config);
+  await store.recordUpgradeSent(lease, machineId, { kind: 'config', target: version, bootId, sentAt: now() });
+  const verdict = await sendConfig(talos, config, 'reboot');
+  if (verdict.outcome !== 'applied') {
     await store.recordUpgradeEnd(lease, machineId, null);
-    return recordRejection(tools, lease, { machine, hash, message });
+    return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
   }
-  const told = `${machine.hostname}: it reboots into its changed config`;
-  return store.telling(normal('ConfigApplied', told)).recordConfig(lease, machineId, hash, now());
+  const message = `${machine.hostname}: it reboots into its changed config`;
+  return store.telling(normal('ConfigApplied', message)).recordConfig(lease, machineId, config.hash, now());
+}
+
+/**
+ * Records what verification and rollback need. The machine's config counts as unknown until it acknowledges the new one.
+ * An unverified config never becomes the last good one.
+ */
+async function beginChange(
+  { store, talos, now }: StepTools,
+  lease: Lease,
+  { id, facts, kubernetes, configHash = 'unknown', configChange: earlier }: MachineRow,
+  { target, hash }: RenderedConfig,
+): Promise<void> {
+  const current = baselineOf(facts, target.role);
+  const baseline =
+    earlier?.hash === hash
+      ? earlier.baseline
+      : { ...current, passing: earlier?.baseline.passing ?? current.passing };
+  const previous =
+    earlier !== undefined || kubernetes?.sent !== undefined
+      ? earlier?.previous
+      : { hash: configHash, sealed: sealConfig(await talos.readConfig(target), target.secrets, id) };
+  const change = { hash, sentAt: now(), baseline, ...(previous && { previous }) };
+  await store.recordConfigState(lease, id, { hash: null, change });
+}
+
+/** The machine kept its config. This does not fail the reconcile, which goes on with the other machines. */
+function recordRejection(
+  { store, now }: StepTools,
+  lease: Lease,
+  { id, hostname, configHash, configChange }: MachineRow,
+  { hash, outcome, message }: ConfigVerdict & { readonly hash: string },
+): Promise<void> {
+  const unchanged = {
+    hash: configHash ?? null,
+    change: configChange?.hash === hash ? null : (configChange ?? null),
+  };
+  const rejection = { hash, message: oneLine(message), at: now() };
+  return outcome === 'needs-reboot'
+    ? store.recordConfigState(lease, id, { ...unchanged, rejection: { ...rejection, needsReboot: true } })
+    : store
+        .telling({ type: 'Warning', reason: 'ConfigRejected', message: `${hostname}: ${rejection.message}` })
+        .recordConfigState(lease, id, { ...unchanged, rejection });
+}
+
+export function recordFailedInstall(
+  { store, now }: StepTools,
+  { machineId, count }: StepOf<'RecordFailedInstall'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { hostname, configHash = '' } = findMachine(rows, machineId);
+  const message = `returned to maintenance mode after accepting its config (attempt ${count}). Check its install disk, installer image and boot order.`;
+  const rejection = { hash: configHash, message, at: now(), failedInstalls: count };
+  return store
+    .telling({ type: 'Warning', reason: 'ReturnedToMaintenance', message: `${hostname} ${message}` })
+    .recordConfigState(lease, machineId, { hash: null, rejection });
 }
 
 export const normal = (reason: string, message: string): Happening => ({ type: 'Normal', reason, message });

@@ -13,6 +13,7 @@ import { normal, oneLine } from './execute-config';
 import type { StepTools } from './execute-step';
 import { kubernetesOf } from './machine-kubernetes';
 import { renderForMachine } from './render-for-machine';
+import { sendConfig } from './send-config';
 import { findMachine, findSet, targetOf } from './step-target';
 
 type StepOf<T extends ClusterStep['type']> = Extract<ClusterStep, { type: T }>;
@@ -101,10 +102,7 @@ export async function upgradeComponent(
     .telling(normal('UpgradeStarted', `${machine.hostname}: ${name} ${from} to ${to}`))
     .recordKubernetes(lease, machineId, { versions, sent }, to);
   const next = await renderForMachine(tools, rows, withVersions(machine, versions), 'live');
-  const { outcome, message } =
-    next.faults.length > 0
-      ? ({ outcome: 'rejected', message: next.faults.join('; ') } as const)
-      : await talos.applyConfig(next.target, next.text, 'live');
+  const { outcome, message } = await sendConfig(talos, next, 'live');
   if (outcome === 'applied') {
     return store.recordConfig(lease, machineId, next.hash, now());
   }

@@ -21,7 +21,7 @@ import {
 } from './execute-departure';
 import { restartSystemWorkloads, takeAuthorityTurn } from './execute-ca-rotation';
 import { bootstrap } from './execute-bootstrap';
-import { applyConfig, normal, oneLine, rebootIntoConfig } from './execute-config';
+import { applyConfig, normal, oneLine, rebootIntoConfig, recordFailedInstall } from './execute-config';
 import { cleanAffiliates, deleteAffiliates, lookAtAffiliates } from './execute-discovery';
 import { drainNode, giveUpDrain, uncordonNode } from './execute-drain';
 import { restartKubelet } from './execute-node-return';
@@ -29,6 +29,7 @@ import { endComponent, pullImages, upgradeComponent, upgradeKubeProxy } from './
 import { applyManifest, removeManifest } from './execute-manifest';
 import { recordBootstrapped, syncBootstrapManifests } from './execute-bootstrap-manifests';
 import { beginRestore, createSecrets, endRestore, recover, type RestoreTools } from './execute-restore';
+import { rollBackConfig } from './execute-rollback';
 import { endUpgrade, upgradeTalos } from './execute-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import type { ClusterStore } from './cluster-store';
@@ -76,6 +77,12 @@ export async function executeStep(
       return store.allocateMachine(lease, cluster, step.machineId, step.setId, step.hostname);
     case 'ApplyConfig':
       return applyConfig(tools, step, rows, lease);
+    case 'EndConfigChange':
+      return store.recordConfigState(lease, step.machineId, { change: null });
+    case 'RollBackConfig':
+      return rollBackConfig(tools, step, rows, lease);
+    case 'RecordFailedInstall':
+      return recordFailedInstall(tools, step, rows, lease);
     case 'PinBootstrap':
       return store.pinBootstrap(lease, cluster.id, step.machineId, step.insteadOf, now());
     case 'Bootstrap':

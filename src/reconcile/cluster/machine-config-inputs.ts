@@ -1,5 +1,6 @@
 /** What goes into one machine's config, from the rows; and a hash of it that needs no secret to compute. */
 import { createHash } from 'node:crypto';
+import { DEFAULT_INSTALL_DISK } from '../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../domain/machine-config/machine-config-input';
 import { managedPatches } from '../../domain/patch/managed-patches';
 import type { MachineSetView } from '../../domain/planner/cluster-snapshot';
@@ -7,8 +8,6 @@ import { sortKeys } from '../../domain/shared/sort-keys';
 import type { ClusterRows, MachineRow } from './cluster-rows';
 import { configVersions, kubernetesOf } from './machine-kubernetes';
 import { schematicIdFor } from './wanted-image';
-
-const DEFAULT_INSTALL_DISK = '/dev/vda';
 
 export interface ConfigSurroundings {
   readonly gatewayPort: number;
@@ -41,6 +40,7 @@ export function machineConfigInput(
     talosVersion,
     contractVersion: cluster.createdWithTalos,
     ...configVersions(kubernetesOf(rows, set.role, machine).versions, kubernetesVersion),
+    // The disk is chosen when the config is sent. In the hash, the default stands for that choice.
     installDisk: own?.installDisk ?? DEFAULT_INSTALL_DISK,
     ...(own?.installDiskSelector !== undefined && { installDiskSelector: own.installDiskSelector }),
     schematicId: schematicIdFor(rows, around.imageFactory, machine),

@@ -1,5 +1,6 @@
 /** The config that one machine is sent now: its inputs from the rows, and what only the machine can tell. */
-import { chooseDisk } from '../../domain/disk/disk-selector';
+import { chooseInstallDisk } from '../../domain/disk/choose-install-disk';
+import { parseConfigDocuments, valueAt } from '../../domain/machine-config/config-document';
 import { renderMachineConfig } from '../../domain/machine-config/render-machine-config';
 import { validateMachineConfig } from '../../domain/machine-config/validate-machine-config';
 import type { ClusterSecrets } from '../ports/cluster-secrets';
@@ -12,6 +13,8 @@ export interface RenderedConfig {
   readonly target: ConfiguredTarget;
   readonly hash: string;
   readonly text: string;
+  /** Where Talos is installed, for messages. */
+  readonly installDisk: string;
   /** What Talos would refuse, found before it is asked. */
   readonly faults: readonly string[];
 }
@@ -29,22 +32,22 @@ export async function renderForMachine(
   mode: ConfigMode,
 ): Promise<RenderedConfig> {
   const target = await targetOf(tools, rows, machine);
-  const wanted = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.around);
-  const hash = inputHash(wanted);
-  const { installDiskSelector, secretsRevision: _, ...input } = wanted;
-  const disks = installDiskSelector === undefined ? [] : await tools.talos.listDisks(target, mode);
-  const chosen = installDiskSelector && (await chooseDisk(installDiskSelector, disks));
-  const text = renderMachineConfig({
-    ...input,
-    ...(chosen && { installDisk: chosen.dev_path }),
-    secrets: target.secrets,
-  });
+  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.around);
+  const own = rows.cluster.spec.machines.find((m) => m.machineId === machine.id);
+  const disk = await chooseInstallDisk(await tools.talos.listDisks(target, mode), own ?? {});
+  const text = renderMachineConfig({ ...input, installDisk: disk.path, secrets: target.secrets });
   const faults = validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`);
-  // A machine that runs is installed already: its disk is not chosen again.
-  return installDiskSelector !== undefined && chosen === undefined && mode === 'maintenance'
-    ? { target, hash, text, faults: [...faults, noDisk(installDiskSelector, disks)] }
-    : { target, hash, text, faults };
+  const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path };
+  if (hasDiskSelector(text)) {
+    return { ...config, installDisk: 'the disk that machine.install.diskSelector matches' };
+  }
+  // A running machine is installed already.
+  return disk.fault !== undefined && mode === 'maintenance'
+    ? { ...config, faults: [...faults, disk.fault] }
+    : config;
 }
 
-const noDisk = (selector: string, disks: readonly { readonly dev_path: string }[]): string =>
-  `install.diskSelector: none of ${disks.map((disk) => disk.dev_path).join(', ') || 'its disks'} matches ${selector}`;
+/** A patch may set Talos's own selector, which takes precedence over `install.disk`. */
+const hasDiskSelector = (text: string): boolean =>
+  text.includes('diskSelector') &&
+  parseConfigDocuments(text).some((document) => Boolean(valueAt(document, 'machine.install.diskSelector')));

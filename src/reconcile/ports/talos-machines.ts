@@ -1,5 +1,5 @@
 import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
-import type { Disk } from '../../domain/disk/disk-selector';
+import type { MachineDisk } from '../../domain/disk/choose-install-disk';
 import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 
@@ -59,6 +59,13 @@ export interface MachineImage {
   readonly image: string;
 }
 
+export interface LogSource {
+  /** `kubelet`, or a static pod such as `kube-apiserver`. */
+  readonly component: string;
+  readonly nodeName: string;
+  readonly containerId: string | undefined;
+}
+
 /** The Talos API of machines. Each call ends within its own deadline. */
 export abstract class TalosMachines {
   /** Never throws for a machine that does not answer: that is a fact too. */
@@ -68,7 +75,7 @@ export abstract class TalosMachines {
    * The disks that it shows, in its order. `maintenance`: asked without authentication.
    * @throws DomainError `unavailable` when the machine does not answer.
    */
-  abstract listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly Disk[]>;
+  abstract listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly MachineDisk[]>;
 
   /**
    * Sends a whole config. `maintenance` sends it without authentication to a machine that has none; `live` changes a
@@ -76,6 +83,18 @@ export abstract class TalosMachines {
    * @throws DomainError `unavailable` when the machine does not answer or is busy: send it again.
    */
   abstract applyConfig(target: TalosTarget, yaml: string, mode: ConfigMode): Promise<ConfigVerdict>;
+
+  /**
+   * The config that the machine runs with, secrets included.
+   * @throws DomainError `unavailable` when the machine does not answer.
+   */
+  abstract readConfig(target: ConfiguredTarget): Promise<string>;
+
+  /**
+   * The last lines of a Kubernetes component's log.
+   * @throws DomainError `unavailable` when the machine does not answer; `refused` when the container is gone.
+   */
+  abstract readLog(target: ConfiguredTarget, source: LogSource): Promise<string>;
 
   /**
    * Starts etcd on the one machine chosen for it; `recover` on the snapshot that was uploaded there. `not-yet`: Talos waits for its own preconditions, ask again.

@@ -1,4 +1,5 @@
 /** ApplyConfiguration: judged first, then installed, taken over live, or taken over by a reboot. */
+import { createPatch } from 'diff';
 import { ConfigRefused } from '../config/parse-config';
 import { judgeConfig, type Judgement } from '../config/validate-config';
 import {
@@ -80,9 +81,15 @@ async function onNode(
     throw unimplemented('the simulator has no try mode');
   }
   const wantsNothing = machine.config?.text === config.text;
-  const reboot = machine.wantsReboot(config);
+  const neverReboots = machine.talosMinor >= 14;
+  if (neverReboots && mode === Mode.REBOOT) {
+    throw unimplemented('the REBOOT mode is not supported, please use AUTO or NO_REBOOT modes instead');
+  }
+  const reboot = !neverReboots && machine.wantsReboot(config);
   if (reboot && mode === Mode.NO_REBOOT) {
-    throw invalidArgument("this config change can't be applied in immediate mode: a reboot is required");
+    // Talos appends a diff, secrets included.
+    const diff = createPatch('config', machine.config?.text ?? '', config.text);
+    throw invalidArgument(`this config change can't be applied in immediate mode\ndiff:\n${diff}`);
   }
   const chosen = mode === Mode.AUTO ? (reboot ? Mode.REBOOT : Mode.NO_REBOOT) : mode;
   const answer = (modeDetails: string): ApplyConfigurationResponse => ({

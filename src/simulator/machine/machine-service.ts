@@ -9,6 +9,7 @@ import {
 import { applyConfiguration } from './apply-configuration';
 import { etcdCalls } from './etcd-calls';
 import { reportServices } from './machine-health';
+import { readLog } from './read-log';
 import { resetMachine } from './reset-machine';
 import { serverStream, unary } from './serve-call';
 import type { SimulatedMachine } from './simulated-machine';
@@ -31,13 +32,7 @@ export function machineService(server: Server, machine: SimulatedMachine): void 
     read: serverStream(machine, 'Read', async ({ path }) => [
       { metadata: undefined, bytes: readFile(machine, path) },
     ]),
-    logs: serverStream(machine, 'Logs', async ({ id }) => {
-      const service = (await reportServices(machine)).find((one) => one.id === id);
-      if (service === undefined) {
-        throw new TalosError(status.NOT_FOUND, `log "${id}" was not registered`);
-      }
-      return [line(`${id} is ${service.state}, and writes no log: this machine is simulated`)];
-    }),
+    logs: serverStream(machine, 'Logs', async (request) => (await readLog(machine, request)).map(line)),
     dmesg: serverStream(machine, 'Dmesg', async () => [
       line('no kernel runs here: this machine is simulated'),
     ]),

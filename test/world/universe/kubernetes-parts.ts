@@ -41,12 +41,17 @@ export class KubernetesParts {
   facts(
     now: number,
     role: 'control-plane' | 'worker',
-  ): Pick<MachineFacts, 'kubernetesVersions' | 'staticPods'> {
+  ): Pick<MachineFacts, 'kubernetesVersions' | 'staticPods' | 'staticPodSpecs' | 'containers'> {
     const { proxy: _proxy, ...kubernetesVersions } = this.versions;
-    const staticPods = STATIC_PODS.map((one) => [COMPONENT_NAMES[one], this.isReady(one, now)] as const);
+    const byPod = <T>(value: (one: KubernetesComponent) => T): Record<string, T> =>
+      Object.fromEntries(STATIC_PODS.map((one) => [COMPONENT_NAMES[one], value(one)]));
     return {
       kubernetesVersions,
-      ...(role === 'control-plane' && { staticPods: Object.fromEntries(staticPods) }),
+      ...(role === 'control-plane' && {
+        staticPods: byPod((one) => this.isReady(one, now)),
+        staticPodSpecs: byPod((one) => this.versions[one] ?? ''),
+        containers: byPod((one) => ({ id: `${this.readyAt.get(one)}`, restarts: 0 })),
+      }),
     };
   }
 

@@ -18,6 +18,8 @@ import type { DataCenter } from './data-center';
 import type { Dice } from './dice';
 import type { Etcd } from './etcd';
 import type { Config, Machine } from './machine';
+import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
+import { aDisk } from '../../support/a-disk';
 
 export const DEEDS = [
   'ApplyConfig',
@@ -219,9 +221,23 @@ export class TalosDoor extends TalosMachines {
     }
   }
 
-  async listDisks(): Promise<readonly never[]> {
+  async listDisks(): Promise<readonly MachineDisk[]> {
     await this.travel();
-    return [];
+    return [aDisk('vda')];
+  }
+
+  async readConfig({ talosEndpoint }: ConfiguredTarget): Promise<string> {
+    await this.travel();
+    const machine = this.world.center.byEndpoint(talosEndpoint);
+    if (machine?.answersPlatform !== true || machine.config === undefined) {
+      throw unavailable('it does not answer');
+    }
+    return machine.config.text;
+  }
+
+  async readLog(): Promise<string> {
+    await this.travel();
+    return '';
   }
 
   async bootstrapManifests({ talosEndpoint }: ConfiguredTarget): Promise<readonly KubernetesObject[]> {

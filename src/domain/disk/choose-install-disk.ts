@@ -1,0 +1,80 @@
+/**
+ * Chooses the disk that Talos is installed to. Talos accepts any path, overwrites that disk, and reboots into maintenance
+ * mode if it does not exist. Without a choice in the template, only an empty internal disk is used.
+ */
+import { chooseDisk, type Disk } from './disk-selector';
+
+/** Preferred among empty disks: hypervisors boot from the first virtio disk. */
+export const DEFAULT_INSTALL_DISK = '/dev/vda';
+/** Talos's own minimum. */
+const MIN_BYTES = 6 * 2 ** 30;
+const VIRTUAL = /^\/dev\/(?:loop|ram|zram|nbd|dm-|md|mmcblk\d+(?:boot|rpmb))/;
+const EXTERNAL = ['usb', 'iscsi'];
+
+export interface MachineDisk extends Disk {
+  /** `unknown`: Talos has not probed it. */
+  readonly content: 'empty' | 'talos' | 'boot medium' | 'data' | 'unknown';
+}
+
+/** From the `install` section of a Machine document. */
+export interface DiskRequest {
+  readonly installDisk?: string;
+  readonly installDiskSelector?: string;
+}
+
+export interface DiskChoice {
+  readonly path: string;
+  /** Why Talos must not be installed there, and how to fix it. */
+  readonly fault?: string;
+}
+
+export async function chooseInstallDisk(
+  disks: readonly MachineDisk[],
+  { installDisk, installDiskSelector }: DiskRequest,
+): Promise<DiskChoice> {
+  const usable = disks.filter((d) => !d.readonly && !d.cdrom && d.content !== 'boot medium');
+  const system = disks.find(({ content }) => content === 'talos');
+  const listed =
+    disks
+      .filter((d) => !VIRTUAL.test(d.dev_path) && !d.cdrom)
+      .map(describe)
+      .join(', ') || 'none';
+  const fail = (fault: string): DiskChoice => ({ path: installDisk ?? DEFAULT_INSTALL_DISK, fault });
+  if (installDiskSelector !== undefined) {
+    const chosen = await chooseDisk(installDiskSelector, usable);
+    return chosen === undefined
+      ? fail(`install.diskSelector: no usable disk matches ${installDiskSelector}. Disks: ${listed}`)
+      : { path: chosen.dev_path };
+  }
+  if (installDisk !== undefined) {
+    // Older Talos versions report no symlinks. An installed Talos ignores the field.
+    const isUnverifiable =
+      installDisk.startsWith('/dev/disk/') && disks.every((d) => d.symlinks.length === 0);
+    const exists = usable.some((d) => d.dev_path === installDisk || d.symlinks.includes(installDisk));
+    return exists || isUnverifiable || system !== undefined
+      ? { path: installDisk }
+      : fail(`install.disk: ${installDisk} is not a usable disk of this machine. Disks: ${listed}`);
+  }
+  const chosen = system ?? firstEmpty(usable);
+  return chosen === undefined
+    ? fail(
+        `install.disk: no empty internal disk of at least 6 GiB. Wipe one, or name the disk to overwrite in a Machine document. Disks: ${listed}`,
+      )
+    : { path: chosen.dev_path };
+}
+
+/** The smallest, which leaves the large disks for data. */
+function firstEmpty(disks: readonly MachineDisk[]): MachineDisk | undefined {
+  const empty = disks.filter(
+    (d) => d.content === 'empty' && !VIRTUAL.test(d.dev_path) && !EXTERNAL.includes(d.transport),
+  );
+  return (
+    empty.find((d) => d.dev_path === DEFAULT_INSTALL_DISK) ??
+    empty
+      .filter(({ size }) => size >= MIN_BYTES)
+      .sort((a, b) => a.size - b.size || a.dev_path.localeCompare(b.dev_path))[0]
+  );
+}
+
+const describe = ({ dev_path, size, content }: MachineDisk): string =>
+  `${dev_path} (${Math.round(size / 2 ** 30)} GiB, ${content})`;

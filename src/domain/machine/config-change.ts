@@ -1,0 +1,137 @@
+/**
+ * Verifies a config change on one machine. Talos's readiness is no evidence: the kubelet fetches static pods every 20 seconds
+ * and Talos reads their status every 15, so it describes the old pods for up to 35 seconds. A change is verified when every
+ * component whose spec changed runs as a new process, and every check that passed before the change passes again.
+ */
+import type { ConditionDraft } from '../shared/condition';
+import { judgeMachineConditions, type MachineRole } from './judge-machine-health';
+import type { MachineFacts } from './machine-facts';
+
+/** Time for Talos to derive the component specs from a new config. */
+export const SPEC_DELAY_MS = 5_000;
+/** The wait when there is no evidence, for example because Talos cannot read pod statuses from the kubelet. */
+export const NO_EVIDENCE_WAIT_MS = 90_000;
+
+const API_SERVER = 'kube-apiserver';
+const API_CHECK = 'APIServerReady';
+const API_SERVER_CRASHES = 2;
+/** The controller manager and scheduler also exit a few times while their API server restarts. */
+const CLIENT_CRASHES = 5;
+
+interface Component {
+  /** Digest of what Talos wants to run. */
+  readonly spec: string;
+  /** Identifies the running process. */
+  readonly instance: string;
+  readonly ready: boolean;
+}
+
+/** The state of a machine just before a change. */
+export interface Baseline {
+  readonly bootId?: string;
+  /** Types of the checks that passed. */
+  readonly passing: readonly string[];
+  readonly components: Readonly<Record<string, Component>>;
+}
+
+/** A config that was sent to a running machine and is not verified yet. Recorded before it is sent. */
+export interface ConfigChange {
+  readonly hash: string;
+  readonly sentAt: Date;
+  readonly baseline: Baseline;
+  /** The last good config, encrypted. Absent when going back would downgrade Kubernetes. */
+  readonly previous?: { readonly hash: string; readonly sealed: string };
+  /** This change puts `previous` back. */
+  readonly isRollback?: true;
+}
+
+export interface ChangeProblem {
+  readonly message: string;
+  readonly component?: string;
+  /** Waiting longer will not help. */
+  readonly isFinal?: true;
+}
+
+export const baselineOf = (facts: MachineFacts | undefined, role: MachineRole): Baseline => ({
+  ...(facts?.bootId !== undefined && { bootId: facts.bootId }),
+  passing: checksOf(facts, role)
+    .filter(({ status }) => status === 'True')
+    .map(({ type }) => type),
+  components: componentsOf(facts),
+});
+
+/**
+ * What keeps the change from being verified; undefined when it is.
+ * @param ageMs the time from sending the config to the probe that gave `facts`.
+ */
+export function findChangeProblem(
+  { baseline, isRollback }: ConfigChange,
+  facts: MachineFacts | undefined,
+  role: MachineRole,
+  ageMs: number,
+): ChangeProblem | undefined {
+  const current = componentsOf(facts);
+  const watched = Object.entries(baseline.components).filter(([, { ready }]) => ready);
+  const problems = watched.flatMap(([name, before]): ChangeProblem[] => {
+    const after = current[name];
+    if (facts === undefined || after === undefined || after.spec === before.spec) {
+      return [];
+    }
+    if (after.instance === before.instance) {
+      return [{ message: `${name} has not restarted with the new config` }];
+    }
+    return after.ready ? [] : [describeUnready(name, facts, baseline)];
+  });
+  const failing = checksOf(facts, role).find(
+    ({ type, status }) => baseline.passing.includes(type) && status !== 'True',
+  );
+  const problem =
+    problems.find(({ isFinal }) => isFinal) ?? problems[0] ?? (failing && { message: failing.message });
+  const lacksEvidence =
+    watched.some(([name]) => current[name] === undefined) ||
+    (isRollback !== true &&
+      baseline.passing.includes(API_CHECK) &&
+      baseline.components[API_SERVER]?.ready !== true);
+  const isEarly = ageMs < (lacksEvidence ? NO_EVIDENCE_WAIT_MS : SPEC_DELAY_MS);
+  return problem ?? (isEarly ? { message: 'the new config may not be in effect yet' } : undefined);
+}
+
+function describeUnready(component: string, facts: MachineFacts, { bootId }: Baseline): ChangeProblem {
+  const { restarts = 0, waiting } = facts.containers?.[component] ?? {};
+  // Crashes count only while the component's own dependency works.
+  const keepsCrashing =
+    component === API_SERVER
+      ? restarts >= API_SERVER_CRASHES && facts.etcd?.leaderId !== undefined
+      : restarts >= CLIENT_CRASHES && facts.kubernetesReady === true;
+  // The kubelet carries restart counts over a reboot.
+  return keepsCrashing && waiting === 'CrashLoopBackOff' && facts.bootId === bootId
+    ? { component, message: `${component} keeps crashing`, isFinal: true }
+    : { component, message: `${component} is not ready${waiting === undefined ? '' : ` (${waiting})`}` };
+}
+
+function checksOf(
+  facts: MachineFacts | undefined,
+  role: MachineRole,
+): readonly Omit<ConditionDraft, 'reason'>[] {
+  const status = facts?.kubernetesReady === true ? 'True' : 'False';
+  return [
+    ...judgeMachineConditions(facts, role),
+    { type: API_CHECK, status, message: 'the API server does not pass /readyz' },
+  ];
+}
+
+function componentsOf(facts: MachineFacts | undefined): Baseline['components'] {
+  const { staticPodSpecs = {}, staticPods, containers, kubeletSpec, services } = facts ?? {};
+  const pods = Object.entries(staticPodSpecs).flatMap(([name, spec]): [string, Component][] => {
+    const container = containers?.[name];
+    return container === undefined
+      ? []
+      : [[name, { spec, instance: container.id ?? '', ready: staticPods?.[name] === true }]];
+  });
+  const { since, healthy } = services?.['kubelet'] ?? {};
+  return {
+    ...Object.fromEntries(pods),
+    ...(kubeletSpec !== undefined &&
+      since !== undefined && { kubelet: { spec: kubeletSpec, instance: since, ready: healthy === true } }),
+  };
+}

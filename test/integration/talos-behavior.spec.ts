@@ -1,0 +1,123 @@
+/** The reconciler against behavior of real Talos that the simulator reproduces. */
+import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { eventually } from '../support/reconcile-world';
+
+let world: ClusterWorld;
+beforeAll(async () => {
+  world = await ClusterWorld.start();
+}, LIMIT_MS);
+afterAll(() => world.stop(), LIMIT_MS);
+afterEach(() => {
+  world.disks = undefined;
+  world.cloud.podSyncMs = 0;
+});
+jest.setTimeout(3 * LIMIT_MS);
+
+async function outcome(id: string, kind: string): Promise<string | undefined> {
+  const hasEnded = async () => ['Succeeded', 'Failed'].includes((await world.operation(id, kind)) ?? '');
+  await eventually(`the ${kind} ends`, hasEnded, LIMIT_MS);
+  return world.operation(id, kind);
+}
+
+async function update(id: string, patch: string, setId?: string): Promise<string | undefined> {
+  await world.patch(id, patch, setId);
+  await world.operate(id, 'update');
+  return outcome(id, 'update');
+}
+
+async function column(id: string, expression: string): Promise<(string | null)[]> {
+  const text = `SELECT (${expression})::text AS value FROM machines WHERE cluster_id = $1 ORDER BY hostname`;
+  return (await world.sql.query<{ value: string | null }>(text, [id])).rows.map(({ value }) => value);
+}
+
+test('a config that crashes the API server is rolled back on the first machine and reaches no other', async () => {
+  const id = await world.create('gated', 'm', 3);
+  expect(await outcome(id, 'create')).toBe('Succeeded');
+  const apiServers = () => column(id, `facts #>> '{containers,kube-apiserver,id}'`);
+  const [before, hashes] = [await apiServers(), await column(id, 'config_hash')];
+  // The old pod stays ready for longer than the shortest verification.
+  world.cloud.podSyncMs = 7_000;
+
+  expect(await update(id, 'cluster: {apiServer: {extraArgs: {feature-gates: NoSuchGate=true}}}')).toBe(
+    'Failed',
+  );
+  await eventually(
+    'the rollback is verified',
+    async () => (await world.explain(id)).includes('ConfigRolledBack'),
+    LIMIT_MS,
+  );
+
+  expect(await world.state(id)).toBe('Ready');
+  expect(await world.explain(id)).toMatch(/kube-apiserver keeps crashing: .*NoSuchGate/);
+  expect((await apiServers()).slice(1)).toEqual(before.slice(1));
+  expect(await column(id, 'config_hash')).toEqual(hashes);
+
+  world.cloud.podSyncMs = 0;
+  await world.sql.query('UPDATE clusters SET upgrade_retried_at = now() WHERE id = $1', [id]);
+  await world.operate(id, 'upgrade');
+  expect(await outcome(id, 'upgrade')).toBe('Failed');
+  expect(await world.disruptions(id)).toEqual(['ApplyConfig', 'ApplyConfig']);
+
+  expect(await update(id, 'cluster: {apiServer: {extraArgs: {event-ttl: 2h}}}')).toBe('Succeeded');
+  expect((await apiServers()).filter((container) => before.includes(container))).toEqual([]);
+});
+
+test('a machine that a bad config holds in booting gets the corrected one', async () => {
+  const id = await world.create('held', 's', 1);
+  await world.patch(id, 'machine: {time: {servers: [ntp.invalid]}}');
+  await eventually('it is held', async () => (await world.explain(id)).includes('it is booting'), LIMIT_MS);
+  expect(await update(id, 'machine: {time: {servers: [ntp.example.com]}}')).toBe('Succeeded');
+});
+
+test('Talos is installed to the empty NVMe disk, and never over data', async () => {
+  const stick = { name: 'sda', size: 16e9, transport: 'usb', filesystem: 'iso9660' };
+  const nvme = { name: 'nvme0n1', size: 100e9, transport: 'nvme' };
+  world.disks = [stick, nvme];
+  const empty = await world.create('nvme', 's', 1);
+  expect(await outcome(empty, 'create')).toBe('Succeeded');
+  expect((await world.events(empty, 'ConfigApplied')).join()).toContain('installing Talos to /dev/nvme0n1');
+
+  world.disks = [stick, { ...nvme, filesystem: 'xfs' }];
+  const used = await world.create('used', 's', 1);
+  expect(await outcome(used, 'create')).toBe('Failed');
+  expect(await world.explain(used)).toContain('/dev/sda (15 GiB, boot medium), /dev/nvme0n1 (93 GiB, data)');
+  expect(await world.events(used, 'ConfigApplied')).toEqual([]);
+});
+
+test.each(['1.13.9', '1.14.0'])(
+  'on Talos %s a worker with a patched hostname is drained, rebooted and removed',
+  async (talosVersion) => {
+    const id = await world.create(`named-${talosVersion.replaceAll('.', '')}`, 's', 1, 0, undefined, {
+      talosVersion,
+    });
+    const setId = await world.addWorker(id, 'spare');
+    await world.patch(id, 'machine: {network: {hostname: kitchen}}', setId);
+    expect(await outcome(id, 'create')).toBe('Succeeded');
+    const node = () => world.kubernetes(id, '/api/v1/nodes/kitchen');
+    const boots = await column(id, `facts ->> 'bootId'`);
+    let wasCordoned = false;
+    let stored = '';
+
+    await world.patch(id, 'machine: {network: {hostname: kitchen}, env: {API_TOKEN: hunter2}}', setId);
+    await world.operate(id, 'update');
+    await eventually(
+      'the update ends',
+      async () => {
+        wasCordoned ||= JSON.stringify(await node()).includes('"unschedulable":true');
+        stored += (await column(id, 'config_rejection')).join();
+        return (await world.operation(id, 'update')) === 'Succeeded';
+      },
+      LIMIT_MS,
+    );
+
+    expect(wasCordoned).toBe(true);
+    expect(stored).toContain('needsReboot');
+    expect(stored).not.toContain('hunter2');
+    expect((await column(id, `facts ->> 'bootId'`)).filter((boot) => !boots.includes(boot))).toHaveLength(1);
+
+    await world.sql.query('UPDATE machine_sets SET replicas = 0 WHERE id = $1', [setId]);
+    await world.hint(id);
+    await eventually('the worker is gone', async () => (await world.machines(id)).length === 1, LIMIT_MS);
+    expect(await node()).toBeUndefined();
+  },
+);
