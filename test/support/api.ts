@@ -71,7 +71,7 @@ export async function createTestApi(environment: Readonly<Record<string, string>
   sql.on('error', () => undefined);
   await sql.connect();
   const tenantIds = await seed(sql);
-  const app = await start(database, environment);
+  const app = await startApi(database, environment);
   return {
     app,
     database,
@@ -96,7 +96,7 @@ export async function createTestApi(environment: Readonly<Record<string, string>
   };
 }
 
-async function start(
+export async function startApi(
   database: TestDatabase,
   environment: Readonly<Record<string, string>>,
 ): Promise<NestFastifyApplication> {

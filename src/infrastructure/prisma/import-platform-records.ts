@@ -5,7 +5,8 @@
 import { Client } from 'pg';
 import { DomainError } from '../../domain/shared/errors';
 import type { RestoredRecords } from '../../reconcile/ports/platform-records';
-import { readLines, type RecordsHead } from './platform-records-format';
+import { readLines, type RecordLine, type RecordsHead } from './platform-records-format';
+import { MIGRATIONS_DIR, MigrationReplay } from './replay-migrations';
 
 const ROWS_AT_ONCE = 500;
 const BYTES_AT_ONCE = 4 * 1024 * 1024;
@@ -33,56 +34,64 @@ const NEW_EPOCH: readonly string[] = [
 export interface ImportTarget {
   /** Of the login that owns the schema, as for migrations. */
   readonly ownerUrl: string;
+  /** Defaults to the migrations of this release. */
+  readonly migrationsDir?: string;
 }
 
-/** @throws DomainError `refused` when the database is of another schema, is not empty, or is in use. */
+/** @throws DomainError `refused` when the database is older than the backup, is not empty, or is in use. */
 export async function importPlatformRecords(
-  { ownerUrl }: ImportTarget,
+  { ownerUrl, migrationsDir = MIGRATIONS_DIR }: ImportTarget,
   source: AsyncIterable<Uint8Array>,
 ): Promise<RestoredRecords> {
   const client = new Client({ connectionString: ownerUrl, application_name: 'quorate-restore' });
   await client.connect();
+  const lines = readLines(source);
   try {
     await client.query('BEGIN');
     await refuseInUse(client);
-    // Row-level security is forced on the owner, too: lifted for this transaction.
-    const forced = await forcedTables(client);
-    await alter(client, forced, 'NO FORCE ROW LEVEL SECURITY');
-    const { head, rows } = await fill(client, source);
-    for (const statement of NEW_EPOCH) {
-      await client.query(statement, statement.includes('$1') ? [head.at] : []);
-    }
+    await withoutRowSecurity(client, () => refuseFilled(client));
+    const head = await readHead(lines);
+    const migrations = new MigrationReplay(client, migrationsDir);
+    const later = await migrations.rewindTo(head.migrations);
+    const rows = await withoutRowSecurity(client, () => fill(client, lines));
+    await migrations.apply(later);
+    await withoutRowSecurity(client, async () => {
+      for (const statement of NEW_EPOCH) {
+        await client.query(statement, statement.includes('$1') ? [head.at] : []);
+      }
+    });
     // Watches of the platform that was are told to list anew.
     await client.query(
       `SELECT setval('outbox_published_seq', $1::bigint + ${EPOCH}), setval('outbox_pruned_seq', $1::bigint + ${EPOCH})`,
       [head.published],
     );
-    await alter(client, forced, 'FORCE ROW LEVEL SECURITY');
     await client.query('COMMIT');
     return { backupAt: new Date(head.at), rows };
   } finally {
     await client.end();
+    await lines.return(undefined);
   }
 }
 
-async function fill(
-  client: Client,
-  source: AsyncIterable<Uint8Array>,
-): Promise<{ readonly head: RecordsHead; readonly rows: number }> {
-  let head: RecordsHead | undefined;
+async function readHead(lines: AsyncGenerator<RecordLine>): Promise<RecordsHead> {
+  const first = await lines.next();
+  if (first.done === true || first.value.is !== 'head') {
+    throw new DomainError('refused', 'RECORDS_UNREADABLE', 'the backup has no header');
+  }
+  return first.value.head;
+}
+
+/** @returns the number of rows. */
+async function fill(client: Client, lines: AsyncIterable<RecordLine>): Promise<number> {
   let rows = 0;
   const batch = new Batch(client);
-  for await (const line of readLines(source)) {
-    if (line.is === 'head') {
-      head = line.head;
-      await refuseOtherSchema(client, head);
-      await refuseFilled(client);
-    } else if (line.is === 'row') {
+  for await (const line of lines) {
+    if (line.is === 'row') {
       rows += 1;
       await batch.add(line.table, line.row);
-    } else if (head !== undefined && line.rows === rows) {
+    } else if (line.is === 'end' && line.rows === rows) {
       await batch.write();
-      return { head, rows };
+      return rows;
     }
   }
   throw new DomainError('refused', 'RECORDS_CUT', 'the backup has no end: it is not complete');
@@ -128,21 +137,6 @@ async function refuseInUse(client: Client): Promise<void> {
   }
 }
 
-async function refuseOtherSchema(client: Client, { migrations }: RecordsHead): Promise<void> {
-  const { rows } = await client.query<{ name: string }>(
-    'SELECT migration_name AS name FROM _prisma_migrations WHERE finished_at IS NOT NULL ORDER BY 1',
-  );
-  const here = rows.map(({ name }) => name);
-  if (here.join() !== migrations.join()) {
-    const last = migrations.at(-1) ?? 'none';
-    throw new DomainError(
-      'refused',
-      'OTHER_SCHEMA',
-      `the backup was made by a Quorate whose last migration is ${last}, this database has ${here.at(-1) ?? 'none'}: restore it with that version, and upgrade then`,
-    );
-  }
-}
-
 async function refuseFilled(client: Client): Promise<void> {
   const { rows } = await client.query<{ count: number }>('SELECT count(*)::int AS count FROM tenants');
   if (rows[0]?.count !== 0) {
@@ -152,6 +146,15 @@ async function refuseFilled(client: Client): Promise<void> {
       'the database has tenants already: restore into a new one, migrated and not seeded',
     );
   }
+}
+
+/** Row-level security is forced on the owner too. If `work` fails, the rollback forces it again. */
+async function withoutRowSecurity<T>(client: Client, work: () => Promise<T>): Promise<T> {
+  const forced = await forcedTables(client);
+  await alter(client, forced, 'NO FORCE ROW LEVEL SECURITY');
+  const result = await work();
+  await alter(client, forced, 'FORCE ROW LEVEL SECURITY');
+  return result;
 }
 
 async function forcedTables(client: Client): Promise<string[]> {
