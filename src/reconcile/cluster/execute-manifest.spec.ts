@@ -13,7 +13,12 @@ interface Outcome {
   data?: unknown;
 }
 
-async function apply(before: ManifestRecord | undefined, minute = 0, fault?: ObjectFault): Promise<Outcome> {
+async function apply(
+  before: ManifestRecord | undefined,
+  minute = 0,
+  fault?: ObjectFault,
+  text = content,
+): Promise<Outcome> {
   const outcome: Outcome = {};
   const tools = {
     now: () => new Date(minute * 60_000),
@@ -36,7 +41,7 @@ async function apply(before: ManifestRecord | undefined, minute = 0, fault?: Obj
   const rows = {
     cluster: {
       id: 'c',
-      spec: { manifests: [{ name: 'm', mode: 'full', content }] },
+      spec: { manifests: [{ name: 'm', mode: 'full', content: text }] },
       manifests: { m: before },
     },
     sets: [{ id: 's', role: 'control-plane' }],
@@ -70,4 +75,12 @@ test.each<[ObjectFault, number, boolean]>([
 ])('a %s failure after %i minutes is final: %s', async (fault, minute, final) => {
   const { record } = await apply(undefined, 0, fault);
   expect((await apply(record, minute, fault)).record?.failure).toMatchObject({ final, fault });
+});
+
+test('an empty file does not prune the objects that the manifest had', async () => {
+  const { record } = await apply(undefined);
+  expect((await apply(record, 0, undefined, '\n')).record).toMatchObject({
+    objects: [{ name: 'a' }],
+    failure: { final: true, message: expect.stringContaining('is empty') },
+  });
 });

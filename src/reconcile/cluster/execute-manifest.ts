@@ -49,6 +49,11 @@ export async function applyManifest(
     if (fault !== undefined) {
       throw new DomainError('refused', 'KUBERNETES_REFUSED', fault.reason);
     }
+    // A failed `helm template > file` leaves an empty file.
+    if (content.trim() === '' && dropped.length > 0) {
+      const message = `manifest ${name} is empty; to delete its objects, remove it from the template`;
+      throw new DomainError('refused', 'KUBERNETES_REFUSED', message);
+    }
     const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
     await kubernetes.apply(via, objects, mode);
     await kubernetes.delete(via, dropped, dropped.length === 0 ? [] : namedBy(spec));
