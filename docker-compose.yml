@@ -15,6 +15,7 @@ x-server: &server
     HTTP_PORT: '8080'
     PROVIDER_PORT: '8081'
     KUBE_GATEWAY_PORT: '8443'
+    KUBE_GATEWAY_CLUSTER_PORTS: ${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}
     TALOS_PROXY_PORT: '50000'
     PUBLIC_URL: ${PUBLIC_URL:-http://127.0.0.1:8080}
     # What comes from this host has the address of its bridge.
@@ -127,7 +128,9 @@ services:
   kube-gateway:
     <<: *server
     environment: { <<: *server-environment, ROLES: kube-gateway }
-    ports: ['${PUBLISH_ON:-127.0.0.1}:8443:8443']
+    ports:
+      - '${PUBLISH_ON:-127.0.0.1}:8443:8443'
+      - '${PUBLISH_ON:-127.0.0.1}:${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}:${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}'
 
   talos-proxy:
     <<: *server

@@ -5,6 +5,7 @@ import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { PrismaEndpointDirectory } from '../infrastructure/prisma/prisma-endpoint-directory';
 import { Config } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { createJsonLogger } from '../platform/logging/json-logger';
 
 const MAX_CONNECTIONS = 20_000;
 const CONNECTIONS_PER_CLUSTER = 4_000;
@@ -19,9 +20,11 @@ export class KubeGatewayModule implements OnModuleInit {
 
   onModuleInit(): void {
     const { LISTEN_HOST: host, KUBE_GATEWAY_PORT: port } = this.config.values;
+    const log = createJsonLogger({ level: this.config.values.LOG_LEVEL });
     const gateway = new KubeGateway(new PrismaEndpointDirectory(this.prisma), {
       host,
       port,
+      warn: (message) => log.warn(message),
       maxConnections: MAX_CONNECTIONS,
       connectionsPerCluster: CONNECTIONS_PER_CLUSTER,
     });

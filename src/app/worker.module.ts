@@ -196,6 +196,7 @@ export class WorkerModule implements OnModuleInit {
       schematics: new HttpSchematics(url === undefined ? undefined : { url }),
       around: {
         gatewayPort: portOf(KUBE_GATEWAY_ADDRESS),
+        clusterPorts: this.config.values.KUBE_GATEWAY_CLUSTER_PORTS,
         discoveryUrl: DISCOVERY_URL,
         ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),
       },

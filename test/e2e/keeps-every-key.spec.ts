@@ -3,7 +3,6 @@
  * etcd, while somebody writes all the time: what was acknowledged is still there, and etcd always had its quorum.
  */
 import { quorumOf } from '../../src/domain/quorum/etcd-membership';
-import { findEtcd } from '../../src/simulator/etcd/real-etcd';
 import { KubeconfigClient } from '../support/kubeconfig-client';
 import { EtcdWatch } from './support/etcd-watch';
 import { Installation, READY_MS, until } from './support/installation';
@@ -13,7 +12,6 @@ const NAME = 'kept';
 const FAILURES = rounds(20);
 const LIMIT_MS = 20 * 60_000;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
-const etcd = findEtcd(process.env['ETCD_BIN']);
 
 /** Seeded, so that a failing run can be repeated: E2E_SEED. */
 const seed = Number(process.env['E2E_SEED'] ?? Date.now() % 100_000);
@@ -59,12 +57,7 @@ let watch: EtcdWatch;
 let client: KubeconfigClient;
 let writer: Writer;
 beforeAll(async () => {
-  if (etcd === undefined) {
-    console.warn(
-      'There is no etcd on the PATH (or in ETCD_BIN): this ran on modelled etcd, real etcd was NOT tested.',
-    );
-  }
-  installation = await Installation.start({ SIMULATOR_ETCD: etcd === undefined ? 'modelled' : 'real' });
+  installation = await Installation.start({ SIMULATOR_ETCD: 'real' });
   watch = new EtcdWatch(installation.dir);
 }, READY_MS);
 afterAll(async () => {
@@ -147,7 +140,7 @@ test(
       await until('all of etcd is back', READY_MS, async () => {
         const cloud = await installation.cloudMachines('platform');
         const runs = cloud.find((m) => m.ref === ref)?.stage === 'running';
-        return runs && (etcd === undefined || watch.isWholeSince(since)) ? true : undefined;
+        return runs && watch.isWholeSince(since) ? true : undefined;
       });
     }
     await settled(3);
@@ -193,9 +186,7 @@ test(
     const there = new Set(listed);
     expect([...writer.acknowledged].filter((name) => !there.has(name))).toEqual([]);
     expect(writer.acknowledged.size).toBeGreaterThan(500);
-    if (etcd !== undefined) {
-      expect(watch.samples.length).toBeGreaterThan(100);
-    }
+    expect(watch.samples.length).toBeGreaterThan(100);
     expect(watch.samples.filter(({ voters, healthy }) => healthy < quorumOf(voters))).toEqual([]);
   },
   LIMIT_MS,

@@ -74,7 +74,7 @@ export class ClusterWorld {
     return this.connection;
   }
 
-  static async start(): Promise<ClusterWorld> {
+  static async start(settings: Readonly<Record<string, string>> = {}): Promise<ClusterWorld> {
     const database = await createTestDatabase();
     const sql = new Client(database.adminUrl);
     await sql.connect();
@@ -105,6 +105,7 @@ export class ClusterWorld {
       BACKUP_DIR: join(dir, 'backups'),
       BACKUP_DRILLS: 'false',
       ...queueBackend(),
+      ...settings,
     };
     const world = new ClusterWorld(database, sql, dir, cloud, env, await startWorker(env));
     world.startProvider();

@@ -37,6 +37,7 @@ export function serverEnv({ ports, secrets, databaseUrl, dir, place = LOOPBACK }
     HTTP_PORT: String(ports.http),
     PROVIDER_PORT: String(ports.providers),
     KUBE_GATEWAY_PORT: String(ports.kube),
+    KUBE_GATEWAY_CLUSTER_PORTS: process.env.KUBE_GATEWAY_CLUSTER_PORTS || ports.clusters,
     TALOS_PROXY_PORT: String(ports.talos),
     PUBLIC_URL: `http://${host}:${ports.http}`,
     KUBE_GATEWAY_ADDRESS: `${host}:${ports.kube}`,

@@ -24,6 +24,8 @@ export function portsFrom(text) {
     discovery: base + 4,
     postgres: base + 5,
     talos: base + 6,
+    // One for each cluster, opened when it is needed.
+    clusters: base + 199 <= 65_535 ? `${base + 100}-${base + 199}` : `${base - 100}-${base - 1}`,
   };
 }
 

@@ -40,5 +40,9 @@ export interface MachineConfigBase {
 }
 
 export interface MachineConfigInput extends MachineConfigBase {
+  /** Replaces `endpoint` on machines that run KubePrism. It needs no SNI. */
+  readonly kubePrismEndpoint?: string;
+  /** The service-account issuer, where it differs from `endpoint`. */
+  readonly issuer?: string;
   readonly patches: readonly WeightedPatch[];
 }

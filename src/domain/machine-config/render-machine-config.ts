@@ -6,6 +6,7 @@ import { DomainError } from '../shared/errors';
 import { applyPatch } from './apply-patch';
 import { baseClusterSection } from './base-cluster-section';
 import { baseMachineSection } from './base-machine-section';
+import { withEndpoint } from './cluster-endpoint';
 import { identityOf, isV1Alpha1, printConfigDocuments, valueAt, type ConfigMap } from './config-document';
 import { installerImage } from './installer-image';
 import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from './machine-config-input';
@@ -27,7 +28,10 @@ export function installerOf(input: MachineConfigInput): string {
 
 function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
-  return withOneHostname(withInstallerTag(documents, input.talosVersion), input.hostname);
+  return withOneHostname(
+    withInstallerTag(withEndpoint(documents, input), input.talosVersion),
+    input.hostname,
+  );
 }
 
 /** Before any patch. */

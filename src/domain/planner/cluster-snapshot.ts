@@ -24,6 +24,7 @@ export interface ClusterView {
   readonly bootstrapBootId?: string;
   readonly bootstrappedAt?: Date;
   readonly hasSecrets: boolean;
+  readonly needsGatewayPort?: true;
   /** Somebody accepted that a control plane of one machine is upgraded without a verified backup. */
   readonly unprotectedUpgrade: boolean;
   /** Failed upgrades from before it count no more: somebody asked for another attempt. */

@@ -9,6 +9,7 @@ type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fiel
 
 export type ClusterStep =
   | Of<'CreateSecrets'>
+  | Of<'AssignGatewayPort'>
   | Of<'RegisterSchematic', Pick<UnregisteredSchematic, 'key' | 'text'>>
   | Of<'CreateRequestSet', { readonly setId: string }>
   | Of<
@@ -183,6 +184,7 @@ const MINUTE = 60 * SECOND;
 /** A step that calls Talos outlasts the deadlines of its calls, so that none is still running when the lease is released. */
 const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   CreateSecrets: 60 * SECOND,
+  AssignGatewayPort: 30 * SECOND,
   RegisterSchematic: 30 * SECOND,
   CreateRequestSet: 10 * SECOND,
   ResizeRequestSet: 10 * SECOND,

@@ -31,6 +31,7 @@ import { planBootstrap } from './plan-bootstrap';
 import { awaitsManifests, planBootstrapManifests } from './plan-bootstrap-manifests';
 import { CA_ROTATION, planCaRotation } from './plan-ca-rotation';
 import { planUncordon } from './plan-drain';
+import { planGatewayPort } from './plan-gateway-port';
 import { planMachineConfigs } from './plan-machine-configs';
 import { planMachineSupply } from './plan-machine-supply';
 import { planManifests } from './plan-manifests';
@@ -83,6 +84,7 @@ function planLife(snapshot: ClusterSnapshot): Unjudged {
   const parts = [
     planSchematics(snapshot),
     planMachineSupply(snapshot),
+    planGatewayPort(snapshot),
     planSecrets(snapshot),
     planMachineConfigs(snapshot),
     planBootstrap(snapshot),

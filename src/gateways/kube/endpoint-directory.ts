@@ -5,4 +5,6 @@ export abstract class EndpointDirectory {
    * then the others. Empty for a name that no cluster has.
    */
   abstract resolve(endpointHost: string): Promise<readonly string[]>;
+  /** The endpoint host of each port that is assigned to a cluster. */
+  abstract ports(): Promise<ReadonlyMap<number, string>>;
 }

@@ -1,10 +1,10 @@
 /**
- * The stable door to all tenants' Kubernetes APIs: reads the name that the client asks for (SNI) and passes the TLS stream
- * through to a control-plane machine of that cluster. It holds no key and sees no plaintext; who may do what is decided
- * by the cluster's own certificates.
+ * Passes TLS connections through to a control-plane machine. The shared port finds the cluster by SNI; a cluster's own port
+ * needs none. The gateway holds no key and sees no plaintext.
  */
 import { createServer, connect, type Server, type Socket } from 'node:net';
 import { Places } from '../../platform/places';
+import { ClusterListeners } from './cluster-listeners';
 import { EndpointDirectory } from './endpoint-directory';
 import { joinSockets } from './join-sockets';
 import { isTls, MAX_HELLO_BYTES, readServerName } from './read-server-name';
@@ -28,32 +28,34 @@ export interface GatewayOptions {
   /** To one cluster, so that none takes the door from the others. */
   readonly connectionsPerCluster: number;
   readonly strangerMs?: number;
+  readonly warn?: (message: string) => void;
 }
 
 export class KubeGateway {
   private server: Server | undefined;
   private readonly open = new Set<Socket>();
   private readonly perCluster: Places;
+  private readonly clusterListeners: ClusterListeners;
+  /** On all ports together. */
+  private clients = 0;
 
   constructor(
     private readonly directory: EndpointDirectory,
     private readonly options: GatewayOptions,
   ) {
     this.perCluster = new Places(options.connectionsPerCluster);
+    this.clusterListeners = new ClusterListeners({
+      loadPorts: () => directory.ports(),
+      listen: (port, host) => this.listen(port, host),
+      warn: (message) => options.warn?.(message),
+    });
   }
 
   /** Resolves with the port, once it listens. */
   async start(): Promise<number> {
-    const server = createServer({ highWaterMark: HELD_BYTES }, (socket) => {
-      this.accept(socket);
-    });
-    server.maxConnections = this.options.maxConnections;
-    this.server = server;
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(this.options.port, this.options.host, resolve);
-    });
-    const address = server.address();
+    this.server = await this.listen(this.options.port);
+    await this.clusterListeners.start();
+    const address = this.server.address();
     return typeof address === 'object' && address !== null ? address.port : this.options.port;
   }
 
@@ -63,6 +65,7 @@ export class KubeGateway {
     if (server === undefined) {
       return;
     }
+    await this.clusterListeners.stop();
     const closed = new Promise<void>((resolve) => {
       server.close(() => {
         resolve();
@@ -74,9 +77,27 @@ export class KubeGateway {
     await closed;
   }
 
-  private accept(client: Socket): void {
+  private async listen(port: number, endpointHost?: string): Promise<Server> {
+    const server = createServer({ highWaterMark: HELD_BYTES }, (socket) => this.accept(socket, endpointHost));
+    await new Promise<void>((resolve, reject) => {
+      server.on('error', reject);
+      server.listen(port, this.options.host, resolve);
+    });
+    return server;
+  }
+
+  /** A cluster's own port waits for the ClientHello too, so that KubePrism's health checks reach no API server. */
+  private accept(client: Socket, endpointHost: string | undefined): void {
+    if (this.clients >= this.options.maxConnections) {
+      client.destroy();
+      return;
+    }
+    this.clients += 1;
     this.open.add(client);
-    client.once('close', () => this.open.delete(client));
+    client.once('close', () => {
+      this.clients -= 1;
+      this.open.delete(client);
+    });
     client.on('error', () => client.destroy());
     const isNamed = this.cutSoon(client);
     let received = Buffer.alloc(0);
@@ -89,7 +110,9 @@ export class KubeGateway {
       client.off('data', onData);
       client.pause();
       isNamed();
-      if (name.kind === 'name') {
+      if (endpointHost !== undefined && isTls(received)) {
+        void this.route(client, endpointHost, received);
+      } else if (name.kind === 'name') {
         void this.route(client, name.host, received);
       } else if (isTls(received)) {
         this.refuse(client, UNRECOGNIZED_NAME); // kubectl --server forgets the name of the cluster

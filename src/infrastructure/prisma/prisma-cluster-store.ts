@@ -17,6 +17,7 @@ import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-ro
 import {
   ClusterStore,
   type ConfigState,
+  type GatewayPortRequest,
   type Happening,
   type KubernetesChange,
   type KnownBackup,
@@ -30,6 +31,7 @@ import type { FencedWrites } from '../../reconcile/runtime/fenced-writes';
 import type { BackupReason } from '../../reconcile/backup/backup-book';
 import type { Lease } from '../../reconcile/runtime/lease';
 import { addRequests } from './add-machine-requests';
+import { assignGatewayPort } from './assign-gateway-port';
 import { rowsOf } from './cluster-store-read';
 import {
   deleteClusterRows,
@@ -103,6 +105,10 @@ export class PrismaClusterStore extends ClusterStore {
 
   writeStatus(lease: Lease, status: StatusWrite): Promise<void> {
     return writeClusterStatus(this.prisma, lease, status);
+  }
+
+  assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void> {
+    return this.write(lease, (tx) => assignGatewayPort(tx, lease, request));
   }
 
   /** Lives with the provider's owner: the platform for managed sets, the tenant itself for its own classes. */

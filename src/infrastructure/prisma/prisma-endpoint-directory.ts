@@ -39,8 +39,19 @@ export class PrismaEndpointDirectory extends EndpointDirectory {
     return [...shuffled(ready), ...shuffled(others)];
   }
 
+  async ports(): Promise<ReadonlyMap<number, string>> {
+    const clusters = await this.inTime(() =>
+      this.prisma.cluster.findMany({ select: { gatewayPort: true, endpointHost: true } }),
+    );
+    return new Map(
+      clusters.flatMap(({ gatewayPort, endpointHost }) =>
+        gatewayPort === null ? [] : [[gatewayPort, endpointHost]],
+      ),
+    );
+  }
+
   private ask(endpointHost: string): Promise<Endpoints> {
-    const asked = this.lookInTime(endpointHost).then(
+    const asked = this.inTime(() => this.look(endpointHost)).then(
       (found) => {
         // Names that nobody has are for strangers to make up, without end.
         if (found.ready.length + found.others.length > 0) {
@@ -63,14 +74,14 @@ export class PrismaEndpointDirectory extends EndpointDirectory {
     return asked;
   }
 
-  private async lookInTime(endpointHost: string): Promise<Endpoints> {
+  private async inTime<T>(query: () => Promise<T>): Promise<T> {
     if (this.looks >= MOST_LOOKS) {
       throw new Error('the database answers nothing');
     }
     this.looks += 1;
     return within(
       ANSWER_MS,
-      this.look(endpointHost).finally(() => (this.looks -= 1)),
+      query().finally(() => (this.looks -= 1)),
     );
   }
 

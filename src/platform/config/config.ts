@@ -21,6 +21,17 @@ const text = z
   .transform((v) => (v === '' ? undefined : v));
 const flag = z.enum(['true', 'false']).transform((v) => v === 'true');
 
+const portRange = z
+  .string()
+  .transform((text) => {
+    const [, first, last] = /^\s*(\d+)\s*-\s*(\d+)\s*$/.exec(text) ?? [];
+    return { first: Number(first), last: Number(last) };
+  })
+  .refine(
+    ({ first, last }) => first >= 1 && first <= last && last <= 65_535,
+    'must be a port range, such as 20000-21999',
+  );
+
 function isNetwork(text: string): boolean {
   const [address = '', bits = ''] = text.split('/');
   return /^\d{1,3}$/.test(bits) && Number(bits) <= ({ 4: 32, 6: 128 }[isIP(address)] ?? -1);
@@ -39,6 +50,8 @@ const Schema = z.object({
   HTTP_PORT: port.default(8080),
   PROVIDER_PORT: port.default(8081),
   KUBE_GATEWAY_PORT: port.default(8443),
+  /** Each cluster gets one of these, for KubePrism. Machines must reach the gateway on the same port numbers. */
+  KUBE_GATEWAY_CLUSTER_PORTS: portRange.prefault('20000-21999'),
   /** Talos's own: an endpoint without a port means it. */
   TALOS_PROXY_PORT: port.default(50000),
   /** URL under which people reach the API. */

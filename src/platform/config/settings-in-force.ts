@@ -28,6 +28,7 @@ const SHOWN: Shown = {
   HTTP_PORT: plain,
   PROVIDER_PORT: plain,
   KUBE_GATEWAY_PORT: plain,
+  KUBE_GATEWAY_CLUSTER_PORTS: ({ first, last }) => plain(`${first}-${last}`),
   TALOS_PROXY_PORT: plain,
   PUBLIC_URL: address,
   SIGN_IN_LINKS: plain,

@@ -1,4 +1,5 @@
 /** Turns rows and fresh facts into what the planner looks at. */
+import { needsGatewayPort } from '../../domain/cluster/gateway-ports';
 import { machineHostname } from '../../domain/cluster/machine-hostname';
 import type { MarkKind } from '../../domain/machine/machine-marks';
 import type { ClusterSnapshot, MachineView } from '../../domain/planner/cluster-snapshot';
@@ -26,6 +27,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       wasReady: wasReady(cluster),
       strays: cluster.strays,
       ...availableSince(cluster),
+      ...(needsGatewayPort(cluster, around.clusterPorts, now) && { needsGatewayPort: true }),
       ...(cluster.deleteRequestedAt && { deleteRequestedAt: cluster.deleteRequestedAt }),
       ...(cluster.bootstrapMachineId !== undefined && { bootstrapMachineId: cluster.bootstrapMachineId }),
       ...(cluster.bootstrapSentAt && { bootstrapSentAt: cluster.bootstrapSentAt }),

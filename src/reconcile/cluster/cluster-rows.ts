@@ -55,6 +55,10 @@ export interface ClusterRow {
   readonly explain: Explain | undefined;
   readonly stuck: readonly StuckObject[];
   readonly endpointHost: string;
+  readonly gatewayPort?: number;
+  readonly gatewayPortTriedAt?: Date;
+  /** Of its service-account tokens. */
+  readonly issuer?: string;
   readonly hasSecrets: boolean;
   /** How often the bundle was replaced. */
   readonly secretsRevision: number;

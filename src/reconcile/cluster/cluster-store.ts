@@ -1,4 +1,5 @@
 /** Everything that the cluster reconciler reads and writes in the database. Writes are fenced, idempotent, one transaction each. */
+import type { PortRange } from '../../domain/cluster/gateway-ports';
 import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { MachineHistory } from '../../domain/machine/machine-history';
@@ -89,6 +90,12 @@ export interface ConfigState {
   readonly rejection?: ConfigRejection;
 }
 
+export interface GatewayPortRequest {
+  readonly range: PortRange;
+  readonly issuer: string;
+  readonly at: Date;
+}
+
 export abstract class ClusterStore {
   /**
    * This store, writing the event in the same transaction as the effect: whoever sees the one sees the other, wherever
@@ -102,6 +109,8 @@ export abstract class ClusterStore {
   abstract putCondition(lease: Lease, draft: ConditionDraft, at: Date): Promise<void>;
   abstract writeStatus(lease: Lease, status: StatusWrite): Promise<void>;
 
+  /** Stores the issuer and takes a free port. When the range is full, the cluster gets none and a warning event. */
+  abstract assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void>;
   /** With its first requests, in one transaction. */
   abstract createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void>;
   abstract resizeRequestSet(

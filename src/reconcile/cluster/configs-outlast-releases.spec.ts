@@ -28,7 +28,11 @@ const machine = {
   hostname: 'orders-a',
   history: { schematicId: 'f00d' },
 } as MachineRow;
-const around = { gatewayPort: 6443, discoveryUrl: 'https://discovery.example/' };
+const around = {
+  gatewayPort: 6443,
+  clusterPorts: { first: 20_000, last: 20_099 },
+  discoveryUrl: 'https://discovery.example/',
+};
 
 function inputOf(role: Role, createdWithTalos: string, over: Partial<ClusterRow> = {}): SecretlessInput {
   const set = { id: 'set', name: 'set', role } as ClusterRows['sets'][number];

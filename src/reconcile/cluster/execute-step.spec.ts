@@ -50,7 +50,12 @@ test.each([
     store,
     secrets: { load: () => Promise.resolve(PLACEHOLDER_SECRETS) },
     talos: { upgrade: async (_target: unknown, { image }: { image: string }) => void images.push(image) },
-    around: { gatewayPort: 1, discoveryUrl: 'https://discovery', imageFactory: 'factory.test' },
+    around: {
+      gatewayPort: 1,
+      clusterPorts: { first: 20_000, last: 20_099 },
+      discoveryUrl: 'https://discovery',
+      imageFactory: 'factory.test',
+    },
     now: () => NOW,
   } as unknown as StepTools;
   const content = `machine: {install: {image: ${patched}}}`;

@@ -33,7 +33,7 @@ import { rollBackConfig } from './execute-rollback';
 import { endUpgrade, upgradeTalos } from './execute-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import type { ClusterStore } from './cluster-store';
-import type { ConfigSurroundings } from './machine-config-inputs';
+import { endpointUrl, type ConfigSurroundings } from './machine-config-inputs';
 import { findMachine, findSet, targetOf } from './step-target';
 import { outdatedSchematics } from './wanted-image';
 
@@ -65,6 +65,10 @@ export async function executeStep(
   switch (step.type) {
     case 'CreateSecrets':
       return createSecrets(tools, rows);
+    case 'AssignGatewayPort': {
+      const { issuer = endpointUrl(cluster, tools.around.gatewayPort) } = cluster;
+      return store.assignGatewayPort(lease, { range: tools.around.clusterPorts, issuer, at: now() });
+    }
     case 'RegisterSchematic':
       return registerSchematic(tools, step, rows, lease);
     case 'CreateRequestSet':

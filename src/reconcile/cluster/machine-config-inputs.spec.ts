@@ -5,7 +5,11 @@ import { machineConfigInput } from './machine-config-inputs';
 
 const set = { id: 'cps', name: 'control-planes', role: 'control-plane' } as ClusterRows['sets'][number];
 const machine = { id: 'a', setId: 'cps', hostname: 'a', history: {} } as MachineRow;
-const around = { gatewayPort: 1, discoveryUrl: 'https://discovery' };
+const around = {
+  gatewayPort: 1,
+  clusterPorts: { first: 20_000, last: 20_099 },
+  discoveryUrl: 'https://discovery',
+};
 
 function inputOf(patches: readonly Partial<PatchRow>[], row: Partial<MachineRow> = {}) {
   const cluster = { name: 'demo', spec: A_SPEC, createdWithTalos: '1.13.9', schematics: {} };

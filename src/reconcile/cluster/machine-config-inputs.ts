@@ -1,16 +1,19 @@
 /** What goes into one machine's config, from the rows; and a hash of it that needs no secret to compute. */
 import { createHash } from 'node:crypto';
+import type { PortRange } from '../../domain/cluster/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../domain/machine-config/machine-config-input';
 import { managedPatches } from '../../domain/patch/managed-patches';
 import type { MachineSetView } from '../../domain/planner/cluster-snapshot';
 import { sortKeys } from '../../domain/shared/sort-keys';
-import type { ClusterRows, MachineRow } from './cluster-rows';
+import type { ClusterRow, ClusterRows, MachineRow } from './cluster-rows';
 import { configVersions, kubernetesOf } from './machine-kubernetes';
 import { schematicIdFor } from './wanted-image';
 
 export interface ConfigSurroundings {
+  /** The port that all clusters share, routed by SNI. */
   readonly gatewayPort: number;
+  readonly clusterPorts: PortRange;
   readonly discoveryUrl: string;
   /** host[:port], unless it is the public one. */
   readonly imageFactory?: string;
@@ -23,6 +26,9 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
   readonly secretsRevision?: number;
 }
 
+export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
+  `https://${endpointHost}:${port}`;
+
 export function machineConfigInput(
   rows: ClusterRows,
   set: MachineSetView,
@@ -32,11 +38,16 @@ export function machineConfigInput(
   const { cluster } = rows;
   const own = cluster.spec.machines.find((m) => m.machineId === machine.id);
   const { talosVersion, kubernetesVersion } = cluster.spec;
+  const endpoint = endpointUrl(cluster, around.gatewayPort);
   return {
     clusterName: cluster.name,
     role: set.role,
     hostname: machine.hostname,
-    endpoint: `https://${cluster.endpointHost}:${around.gatewayPort}`,
+    endpoint,
+    ...(cluster.gatewayPort !== undefined && {
+      kubePrismEndpoint: endpointUrl(cluster, cluster.gatewayPort),
+    }),
+    ...(cluster.issuer !== undefined && cluster.issuer !== endpoint && { issuer: cluster.issuer }),
     talosVersion,
     contractVersion: cluster.createdWithTalos,
     ...configVersions(kubernetesOf(rows, set.role, machine).versions, kubernetesVersion),

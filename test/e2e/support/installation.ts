@@ -42,6 +42,9 @@ export async function freeBasePort(): Promise<number> {
   throw new Error('no seven neighboring ports are free');
 }
 
+/** Ten ports of its own, below those of simulated machines. The default would overlap other test installations. */
+const clusterPorts = (base: number): string => `${base - 20_000}-${base - 19_991}`;
+
 function isFree(port: number): Promise<boolean> {
   return new Promise((answer) => {
     const server = createServer();
@@ -105,6 +108,7 @@ export class Installation {
       // Each takes seconds of a processor, and whoever kills the server throws them away.
       KEY_POOL_SIZE: '1',
       SIMULATOR_KUBERNETES: 'simulated',
+      KUBE_GATEWAY_CLUSTER_PORTS: clusterPorts(this.port),
       ...NO_DOWNLOADS,
       ...this.env,
       QUORATE_DATA_DIR: this.dir,

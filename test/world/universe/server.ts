@@ -91,7 +91,11 @@ export class Server {
       discovery: this.frail(discovery),
       backups,
       schematics: { register: async (text) => createHash('sha256').update(text).digest('hex') },
-      around: { gatewayPort: 8443, discoveryUrl: 'https://discovery.test' },
+      around: {
+        gatewayPort: 8443,
+        clusterPorts: { first: 20_000, last: 20_099 },
+        discoveryUrl: 'https://discovery.test',
+      },
       now,
     });
     this.loop = new ReconcileLoop(

@@ -1,0 +1,137 @@
+/** Connections through KubePrism carry no SNI. They reach their cluster at the endpoint that its machines were given. */
+import { once } from 'node:events';
+import { connect } from 'node:tls';
+import { Test, type TestingModule } from '@nestjs/testing';
+import { KubeGatewayModule } from '../../src/app/kube-gateway.module';
+import { PlatformModule } from '../../src/app/platform.module';
+import { parseConfigDocuments, valueAt } from '../../src/domain/machine-config/config-document';
+import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
+import { splitEndpoint } from '../../src/infrastructure/talos/talos-connection';
+import { loadConfig } from '../../src/platform/config/config';
+import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
+import { Metrics } from '../../src/platform/metrics/metrics';
+import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { freePort } from '../support/free-port';
+import { startKubePrism } from '../support/kube-prism';
+import { eventually } from '../support/reconcile-world';
+
+const now = () => new Date();
+const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now), now });
+let world: ClusterWorld;
+let gateway: TestingModule;
+let sharedPort: number;
+/** The range has one port: `first` gets it, and `second` has the config of a cluster without one. */
+let first: string;
+let second: string;
+
+const succeeds = (id: string, kind: string) =>
+  eventually(kind, async () => (await world.operation(id, kind)) === 'Succeeded', LIMIT_MS);
+
+beforeAll(async () => {
+  sharedPort = await freePort();
+  const ownPort = await freePort();
+  world = await ClusterWorld.start({
+    KUBE_GATEWAY_PORT: `${sharedPort}`,
+    KUBE_GATEWAY_ADDRESS: `127.0.0.1:${sharedPort}`,
+    KUBE_GATEWAY_CLUSTER_PORTS: `${ownPort}-${ownPort}`,
+  });
+  gateway = await Test.createTestingModule({
+    imports: [PlatformModule.withConfig(loadConfig(world.env), new Metrics()), KubeGatewayModule],
+  }).compile();
+  await gateway.init();
+  await gateway.get(Lifecycle).start();
+  await succeeds((first = await world.create('first', 's', 1)), 'create');
+  await succeeds((second = await world.create('second', 's', 1)), 'create');
+}, 2 * LIMIT_MS);
+afterAll(async () => {
+  talos.close();
+  await gateway.get(Lifecycle).stop();
+  await gateway.close();
+  await world.stop();
+}, LIMIT_MS);
+
+/** What the cluster's machine runs with. Talos derives issuer and audience from the endpoint unless flags set them. */
+async function running(id: string) {
+  const [hostname] = await world.machines(id);
+  const { talosEndpoint = '', kubernetesEndpoint = '' } =
+    world.cloud.list().find(({ ref }) => ref === hostname) ?? {};
+  const text = await talos.readConfig({
+    talosEndpoint,
+    kubernetesEndpoint,
+    role: 'control-plane',
+    secrets: await world.secrets(id),
+  });
+  const [config = {}] = parseConfigDocuments(text);
+  const endpoint = valueAt(config, 'cluster.controlPlane.endpoint') as string;
+  const tokens = ['service-account-issuer', 'api-audiences'].map(
+    (flag) => valueAt(config, `cluster.apiServer.extraArgs.${flag}`) ?? endpoint,
+  );
+  return {
+    endpointPort: Number(new URL(endpoint).port),
+    directPort: splitEndpoint(kubernetesEndpoint).port,
+    tokens,
+  };
+}
+
+/** How many handshakes reach an API server with a certificate from that cluster's CA. */
+async function handshakes(id: string, upstreams: number[], attempts: number, servername?: string) {
+  const ca = (await world.secrets(id)).certs.k8s.crt;
+  const balancer = await startKubePrism(upstreams);
+  let succeeded = 0;
+  for (let attempt = 0; attempt < attempts; attempt += 1) {
+    const socket = connect({ host: '127.0.0.1', port: balancer.port, ca, servername });
+    succeeded += await once(socket, 'secureConnect').then(
+      () => 1,
+      () => 0,
+    );
+    socket.destroy();
+  }
+  balancer.close();
+  return succeeded;
+}
+
+const opens = (id: string, port: number) =>
+  eventually('the port opens', async () => (await handshakes(id, [port], 1)) === 1);
+
+test('200 of 200 connections succeed, with the gateway alone and beside a direct route', async () => {
+  const { endpointPort, directPort } = await running(first);
+  await opens(first, endpointPort);
+  expect(await handshakes(first, [endpointPort], 200)).toBe(200);
+  expect(await handshakes(first, [endpointPort, directPort], 200)).toBe(200);
+  expect(await handshakes(first, [sharedPort], 5)).toBe(0);
+});
+
+test("a cluster's port leads to that cluster whatever the SNI says", async () => {
+  const { endpointPort } = await running(first);
+  expect(await handshakes(first, [endpointPort], 1, 'localhost')).toBe(1);
+  expect(await handshakes(second, [endpointPort], 1, 'second.clusters.test')).toBe(0);
+  expect(await handshakes(second, [sharedPort], 1, 'second.clusters.test')).toBe(1);
+});
+
+test(
+  'a running cluster moves to its own port, and to another shared port, with the same issuer',
+  async () => {
+    const before = await running(second);
+    expect(before.endpointPort).toBe(sharedPort);
+    expect(await world.events(second, 'NoGatewayPort')).toHaveLength(1);
+    const { endpointPort } = await running(first);
+    await world.delete(first);
+    await eventually('the port is free', async () => (await world.state(first)) === undefined, LIMIT_MS);
+
+    // As the migration leaves an existing cluster.
+    await world.sql.query('UPDATE clusters SET gateway_port_tried_at = NULL, issuer = NULL');
+    await world.operate(second, 'update');
+    await succeeds(second, 'update');
+    expect(await running(second)).toEqual({ ...before, endpointPort });
+    await opens(second, endpointPort);
+
+    world.env = { ...world.env, KUBE_GATEWAY_ADDRESS: '127.0.0.1:6443' };
+    await world.patch(second, 'machine: {features: {kubePrism: {enabled: false}}}');
+    await world.restartWorker();
+    await world.operate(second, 'update');
+    await succeeds(second, 'update');
+    expect(await running(second)).toEqual({ ...before, endpointPort: 6443 });
+  },
+  3 * LIMIT_MS,
+);
