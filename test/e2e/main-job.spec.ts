@@ -1,5 +1,5 @@
 /** The main job as a tenant does it: the CLI, a template, a kubeconfig, a Kubernetes client; and what a tenant must not see. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -78,6 +78,8 @@ test.each([
     const servers = pods.body.items.filter((pod) => pod.metadata.name.startsWith('kube-apiserver-'));
     expect(servers).toHaveLength(machines);
 
+    const { stderr } = spawnSync('kubectl', ['--kubeconfig', file, 'get', 'nodes'], { encoding: 'utf8' });
+    expect(stderr).toMatch(/Warning: .*simulated Kubernetes API.*SIMULATOR_KUBERNETES/);
     const table = kubectl(file, 'get', 'nodes', '-o', 'wide');
     expect(table.match(/\bReady\b.*control-plane/g)).toHaveLength(machines);
     expect(kubectl(file, 'get', 'pods', '-n', 'kube-system')).toContain('kube-apiserver-');

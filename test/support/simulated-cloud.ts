@@ -12,6 +12,7 @@ import { GetRequest, ListResponse, StateClient } from '../../src/generated/proto
 import {
   ApplyConfigurationRequest,
   ApplyConfigurationRequest_Mode as Mode,
+  ImagePullRequest,
   MachineServiceClient,
   RebootRequest_Mode,
   ResetRequest_WipeMode,
@@ -222,6 +223,12 @@ export class TalosCaller {
 
   leave(): Promise<EtcdLeaveClusterResponse> {
     return this.call((client, done) => client.etcdLeaveCluster({}, deadline(40_000), done));
+  }
+
+  pull(reference: string): Promise<unknown> {
+    return this.call((client, done) =>
+      client.imagePull(ImagePullRequest.create({ reference }), deadline(), done),
+    );
   }
 
   reboot(): Promise<RebootResponse> {

@@ -221,7 +221,8 @@ export class EtcdService {
   }
 
   private async becomeVoter(member: RunningEtcdMember, signal: AbortSignal): Promise<void> {
-    while (await this.isLearner(member)) {
+    // A status call that times out on a busy host must not end the boot.
+    while (await this.isLearner(member).catch(() => this.member === member)) {
       try {
         const promoter = this.promoter(member);
         if (promoter !== undefined) {

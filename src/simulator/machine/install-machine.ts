@@ -14,7 +14,6 @@ export function installMachine(machine: SimulatedMachine, config: NodeConfig): v
       const disk = findInstallDisk(record, config);
       if (disk === undefined) {
         machine.log(`install failed: no writable disk ${config.machine.install?.disk ?? ''}`);
-        world.memory.release(record.ref);
         return;
       }
       record.installedSchematic = pullInstaller(world, config.installImage);

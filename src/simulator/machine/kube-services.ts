@@ -134,7 +134,6 @@ export class KubeServices {
     const { kubelet } = this;
     this.kubelet = undefined;
     await Promise.all([kubelet?.stop(), ...[...this.pods.values()].map((pod) => pod.stop(how))]);
-    this.world.memory.release(this.machine.record.ref);
   }
 
   private renderPods(): void {

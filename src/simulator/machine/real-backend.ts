@@ -86,7 +86,7 @@ export class RealBackend implements KubeBackend {
   /** Creates missing objects at each start and after each config change. */
   private async maintainManifests(client: ApiClient, running: AbortSignal): Promise<void> {
     let applied: NodeConfig | undefined;
-    for (let failed = 0; ; await pause(Math.min(1_000 * 2 ** failed, 30_000), running)) {
+    for (let failed = 0; ; ) {
       const { config } = this.machine;
       if (config !== undefined && config !== applied) {
         const failures = await createManifests(client, Object.values(this.manifests(config)).flat());
@@ -94,6 +94,7 @@ export class RealBackend implements KubeBackend {
         failed = failures.length === 0 ? 0 : failed + 1;
         applied = failed === 0 ? config : undefined;
       }
+      await pause(Math.min(1_000 * 2 ** failed, 30_000), running);
     }
   }
 

@@ -297,6 +297,7 @@ export class SimulatedMachine {
     const text = this.world.files.readConfig(this.record.ref);
     if (text === undefined) {
       this.config = undefined;
+      this.world.memory.release(this.record.ref);
       await this.openDoor(signal);
       this.stage = 'maintenance';
       return;
