@@ -6,12 +6,12 @@ import type {
   ClusterSnapshot,
   ClusterView,
   MachineRequestView,
-  ManifestView,
   MachineSetView,
   MachineView,
   RemediationView,
   WantedMachineView,
 } from '../../src/domain/planner/cluster-snapshot';
+import type { ManifestView } from '../../src/domain/planner/manifest-view';
 import type { UnregisteredSchematic } from '../../src/domain/schematic/schematic';
 
 export const T0 = new Date('2026-01-01T00:00:00Z');

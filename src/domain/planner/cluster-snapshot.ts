@@ -1,5 +1,6 @@
 /** What the cluster planner looks at: one cluster, everything that belongs to it, at one moment. Plain values. */
-import type { ObjectFault } from '../manifest/object-error';
+import type { CaRotationView } from './ca-rotation-view';
+import type { ManifestView } from './manifest-view';
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import type { ComponentVersions, KubernetesComponent } from '../kubernetes/components';
 import type { ConfigChange } from '../machine/config-change';
@@ -55,24 +56,6 @@ export interface ClusterView {
   readonly bootstrapManifests?: BootstrapManifests;
 }
 
-export interface CaRotationView extends Hold {
-  /** Of `ROTATION_TURNS`; absent: it has not begun. */
-  readonly turnsLeft?: number;
-  /** End of the grace period, in which users can fetch kubeconfigs that trust both CAs. */
-  readonly issueAfter?: Date;
-  /** Absent until the first attempt. */
-  readonly restart?: WorkloadRestart;
-}
-
-/** The restart of the kube-system workloads during a CA rotation. */
-export interface WorkloadRestart {
-  readonly since: Date;
-  readonly triedAt: Date;
-  /** Succeeded, or was given up. */
-  readonly done: boolean;
-  readonly failure?: string;
-}
-
 export interface RecoveryView {
   readonly at: Date;
   /** What the rows say is what was so then. */
@@ -101,22 +84,6 @@ export interface RestoreView extends Hold {
   readonly begunAt?: Date;
   /** Hostnames of the control plane as it was: the backup still has their Nodes. */
   readonly formerNodes: readonly string[];
-}
-
-/** One manifest that the template has, or had. */
-export interface ManifestView {
-  readonly name: string;
-  readonly mode: 'full' | 'one-time';
-  readonly need: 'application' | 'removal' | 'nothing';
-  readonly appliedAt?: Date;
-  /** Of the last attempt; all since then have failed. `final`: the API will not have it as it is. */
-  readonly failure?: Readonly<{
-    at: Date;
-    since?: Date;
-    message: string;
-    final: boolean;
-    fault?: ObjectFault;
-  }>;
 }
 
 /** What Talos once made in its Kubernetes (CoreDNS, flannel, kube-proxy, roles), as it was brought up to date last. */

@@ -1,5 +1,5 @@
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
-import type { ManifestView } from './cluster-snapshot';
+import type { ManifestView } from './manifest-view';
 import { planCluster } from './plan-cluster';
 import { MANIFEST_AGAIN_MS, MANIFEST_LATEST_MS, MANIFEST_STEP_MS } from './plan-manifests';
 

@@ -2,7 +2,8 @@
 import type { ConditionDraft } from '../shared/condition';
 import { counted } from '../shared/counted';
 import { NOTHING, type Contribution } from './cluster-plan';
-import { controlPlaneSet, livingMachines, type ClusterSnapshot, type ManifestView } from './cluster-snapshot';
+import { controlPlaneSet, livingMachines, type ClusterSnapshot } from './cluster-snapshot';
+import type { ManifestView } from './manifest-view';
 import { step } from './cluster-step';
 
 /**

@@ -36,3 +36,30 @@ export async function addRequests(
 function requestName(cluster: ClusterRow, set: MachineSetView, id: string): string {
   return machineHostname([cluster.name, set.role === 'control-plane' ? 'cp' : set.name], id);
 }
+
+/** Lives with the provider's owner: the platform for managed sets, the tenant itself for its own classes. */
+export async function addRequestSet(
+  tx: Prisma.TransactionClient,
+  cluster: ClusterRow,
+  set: MachineSetView,
+): Promise<void> {
+  const { supply } = set;
+  const provider = supply && (await tx.provider.findUnique({ where: { id: supply.providerId } }));
+  const exists = await tx.machineRequestSet.count({ where: { machineSetId: set.id } });
+  if (!supply || !provider || exists > 0) {
+    return;
+  }
+  await tx.machineRequestSet.create({
+    data: {
+      id: newId(),
+      tenantId: provider.tenantId,
+      clusterId: cluster.id,
+      machineSetId: set.id,
+      providerId: provider.id,
+      name: set.name,
+      replicas: set.replicas,
+      shape: supply.shape as unknown as Prisma.InputJsonValue,
+    },
+  });
+  await addRequests(tx, cluster, set, set.replicas);
+}

@@ -8,8 +8,8 @@ import type {
   Drain,
   MembershipChange,
   SentUpgrade,
-  WorkloadRestart,
 } from '../../domain/planner/cluster-snapshot';
+import type { WorkloadRestart } from '../../domain/planner/ca-rotation-view';
 import type { ConditionDraft } from '../../domain/shared/condition';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
 import { newId } from '../../platform/ids';
@@ -30,7 +30,7 @@ import type { ManifestRecord } from '../../reconcile/cluster/manifest-records';
 import type { FencedWrites } from '../../reconcile/runtime/fenced-writes';
 import type { BackupReason } from '../../reconcile/backup/backup-book';
 import type { Lease } from '../../reconcile/runtime/lease';
-import { addRequests } from './add-machine-requests';
+import { addRequests, addRequestSet } from './add-machine-requests';
 import { assignGatewayPort } from './assign-gateway-port';
 import { rowsOf } from './cluster-store-read';
 import {
@@ -111,29 +111,8 @@ export class PrismaClusterStore extends ClusterStore {
     return this.write(lease, (tx) => assignGatewayPort(tx, lease, request));
   }
 
-  /** Lives with the provider's owner: the platform for managed sets, the tenant itself for its own classes. */
   createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void> {
-    return this.write(lease, async (tx) => {
-      const { supply } = set;
-      const provider = supply && (await tx.provider.findUnique({ where: { id: supply.providerId } }));
-      const exists = await tx.machineRequestSet.count({ where: { machineSetId: set.id } });
-      if (!supply || !provider || exists > 0) {
-        return;
-      }
-      await tx.machineRequestSet.create({
-        data: {
-          id: newId(),
-          tenantId: provider.tenantId,
-          clusterId: cluster.id,
-          machineSetId: set.id,
-          providerId: provider.id,
-          name: set.name,
-          replicas: set.replicas,
-          shape: supply.shape as unknown as Prisma.InputJsonValue,
-        },
-      });
-      await addRequests(tx, cluster, set, set.replicas);
-    });
+    return this.write(lease, (tx) => addRequestSet(tx, cluster, set));
   }
 
   resizeRequestSet(lease: Lease, requestSetId: string, replicas: number, shape: MachineShape): Promise<void> {

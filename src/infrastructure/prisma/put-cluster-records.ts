@@ -1,6 +1,6 @@
 /** What is remembered of a cluster by a key of its own: one entry of a JSON column is written, the others stay. */
 import type { Prisma } from '../../generated/prisma/client';
-import type { WorkloadRestart } from '../../domain/planner/cluster-snapshot';
+import type { WorkloadRestart } from '../../domain/planner/ca-rotation-view';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
 import type { ManifestRecord } from '../../reconcile/cluster/manifest-records';
 import { json } from './stored-marks';

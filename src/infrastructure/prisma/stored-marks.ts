@@ -4,7 +4,6 @@ import type { MachineHistory } from '../../domain/machine/machine-history';
 import type {
   BackupView,
   BootstrapManifests,
-  CaRotationView,
   DiscoveryLook,
   Drain,
   MembershipChange,
@@ -14,6 +13,7 @@ import type {
   StrayMember,
   UpgradeHold,
 } from '../../domain/planner/cluster-snapshot';
+import type { CaRotationView } from '../../domain/planner/ca-rotation-view';
 import type { StuckObject } from '../../domain/planner/find-stuck';
 import type { Hold } from '../../domain/shared/hold';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';

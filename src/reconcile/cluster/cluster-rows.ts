@@ -10,7 +10,6 @@ import type { MachineHistory } from '../../domain/machine/machine-history';
 import type {
   BackupView,
   BootstrapManifests,
-  CaRotationView,
   ConfigRejection,
   DiscoveryLook,
   Drain,
@@ -26,6 +25,7 @@ import type {
   StrayMember,
   UpgradeHold,
 } from '../../domain/planner/cluster-snapshot';
+import type { CaRotationView } from '../../domain/planner/ca-rotation-view';
 import type { TimedRung } from '../../domain/planner/merge-ladder';
 import type { Explain } from '../../domain/planner/plan';
 import type { Condition } from '../../domain/shared/condition';

@@ -16,8 +16,8 @@ import type {
   MembershipChange,
   SentComponent,
   SentUpgrade,
-  WorkloadRestart,
 } from '../../domain/planner/cluster-snapshot';
+import type { WorkloadRestart } from '../../domain/planner/ca-rotation-view';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
 import type { Explain } from '../../domain/planner/plan';
 import type { Condition, ConditionDraft } from '../../domain/shared/condition';

@@ -1,4 +1,4 @@
-import type { WorkloadRestart } from '../../domain/planner/cluster-snapshot';
+import type { WorkloadRestart } from '../../domain/planner/ca-rotation-view';
 import { step } from '../../domain/planner/cluster-step';
 import { DomainError } from '../../domain/shared/errors';
 import type { Lease } from '../runtime/lease';

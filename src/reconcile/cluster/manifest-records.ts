@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { ManifestSpec } from '../../domain/cluster/cluster-spec';
 import type { YamlVersion } from '../../domain/manifest/manifest-json';
 import type { ObjectRef } from '../../domain/manifest/read-manifest';
-import type { ManifestView } from '../../domain/planner/cluster-snapshot';
+import type { ManifestView } from '../../domain/planner/manifest-view';
 import type { ClusterRow } from './cluster-rows';
 
 export interface ManifestRecord {
