@@ -76,7 +76,7 @@ export function declareClusterCommands(program: Command, context: ProgramContext
   declareUpgradeCommands(cluster, context);
   leaf(cluster, {
     usage: 'retry-upgrade <name>',
-    about: 'Try an upgrade again that halted at a machine or was aborted',
+    about: 'Retry a halted or aborted upgrade or config rollout',
     examples: ['quorate cluster retry-upgrade shop --wait'],
     options: WAIT(),
     run: ([name = ''], flags: FlagsOf<'retryUpgrade'>) => load().retryUpgrade(terminal, name, flags),
