@@ -83,7 +83,7 @@ export class ClusterWorld {
       [PLATFORM, TENANT],
     );
     await sql.query(
-      `INSERT INTO providers (id, tenant_id, name, alias, hidden) VALUES ($1, $2, 'metal', 'default', true)`,
+      `INSERT INTO providers (id, tenant_id, name, alias, hidden, supports_power) VALUES ($1, $2, 'metal', 'default', true, true)`,
       [PROVIDER, PLATFORM],
     );
     const dir = mkdtempSync(join(tmpdir(), 'cluster-world-'));
@@ -415,6 +415,7 @@ export class ClusterWorld {
 
   /** What agents do, without their protocol. */
   private async provide(): Promise<void> {
+    await this.reportPower();
     const { rows } = await this.sql.query<RequestRow>(
       `SELECT r.id, r.name, r.cluster_id, s.machine_set_id, r.gate_opened_at AS gate
        FROM machine_requests r JOIN machine_request_sets s ON s.id = r.request_set_id
@@ -428,6 +429,19 @@ export class ClusterWorld {
       } else {
         await this.make(row);
       }
+      await this.hint(row.cluster_id, 'MachineRequest', row.id);
+    }
+  }
+
+  /** Every machine that exists is running, and power operations have no effect. */
+  private async reportPower(): Promise<void> {
+    const { rows } = await this.sql.query<RequestRow>(
+      `UPDATE machine_requests SET power_action = NULL, power_state_at = power_asked_at,
+         power_state = CASE WHEN name = ANY($1) THEN 'running' ELSE 'absent' END
+       WHERE power_action IS NOT NULL RETURNING id, cluster_id`,
+      [this.cloud.list().map(({ ref }) => ref)],
+    );
+    for (const row of rows) {
       await this.hint(row.cluster_id, 'MachineRequest', row.id);
     }
   }

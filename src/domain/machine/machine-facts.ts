@@ -91,6 +91,8 @@ export interface MachineFacts {
   readonly kubeletSpec?: string;
   /** The Kubernetes API on this machine answers /readyz with ok; control planes only. */
   readonly kubernetesReady?: boolean;
+  /** Its Talos API does not answer, but its API server does, ready or not. */
+  readonly kubernetesAnswers?: true;
   /** What runs of Kubernetes, as opposed to what its config says; also of a machine without a Node. */
   readonly kubernetesVersions?: ComponentVersions;
   /** Kubernetes says that the Node is Ready; absent when it does not register. */

@@ -87,7 +87,7 @@ describe('what is remembered', () => {
     const back = remember({ history: still, factsAt: at(2) }, healthy, 'control-plane', at(3));
     expect([seen, still, back]).toEqual([
       { memberId: 'aa', healthyAt: at(0) },
-      { memberId: 'aa', healthyAt: at(0), unhealthySince: at(1) },
+      { memberId: 'aa', healthyAt: at(0), unhealthySince: at(1), silentSince: at(1) },
       { memberId: 'aa', healthyAt: at(0) },
     ]);
   });

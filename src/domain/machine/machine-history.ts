@@ -16,6 +16,8 @@ export interface MachineHistory {
   readonly healthyAt?: Date;
   /** When its Talos API last came back after a failed probe. */
   readonly returnedAt?: Date;
+  /** Since when neither its Talos API nor its Kubernetes API has answered. */
+  readonly silentSince?: Date;
   /** Since when it is not as it should be; absent while it is, and while nobody can tell. */
   readonly unhealthySince?: Date;
 }
@@ -47,6 +49,7 @@ export function remember(
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
   const returnedAt = hasReturned ? at : history.returnedAt;
   return {
+    ...(isSilent(facts) && { silentSince: history.silentSince ?? at }),
     ...(returnedAt && { returnedAt }),
     ...(memberId !== undefined && { memberId }),
     ...(schematicId !== undefined && { schematicId }),
@@ -55,6 +58,10 @@ export function remember(
     ...(unhealthySince && { unhealthySince }),
   };
 }
+
+/** A machine of another cluster at its address is no answer. */
+const isSilent = ({ contact, kubernetesAnswers }: MachineFacts): boolean =>
+  (contact === 'unreachable' || contact === 'foreign') && kubernetesAnswers !== true;
 
 /** Early in a boot and during a reset a machine may report a default name, which must not replace the known one. */
 function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHistory {

@@ -5,7 +5,8 @@ import type { ClusterSpec } from '../cluster/cluster-spec';
 import type { ComponentVersions, KubernetesComponent } from '../kubernetes/components';
 import type { ConfigChange } from '../machine/config-change';
 import type { MachineFacts } from '../machine/machine-facts';
-import type { MachineHistory } from '../machine/machine-history';
+import type { Presence } from '../machine/machine-presence';
+import type { Repair } from '../machine/repair';
 import type { ProviderHealth } from '../provider/judge-heartbeat';
 import type { Hold } from '../shared/hold';
 import type { MachineShape } from '../tiers/size-tiers';
@@ -84,6 +85,10 @@ export interface RestoreView extends Hold {
   readonly begunAt?: Date;
   /** Hostnames of the control plane as it was: the backup still has their Nodes. */
   readonly formerNodes: readonly string[];
+  /** Of an automatic rebuild: the request of the lost machine, which is fenced before the restore begins. */
+  readonly replaces?: string;
+  /** The automatic rebuild that this restore took over from, as stored. It resumes if this one is refused. */
+  readonly superseded?: object;
 }
 
 /** What Talos once made in its Kubernetes (CoreDNS, flannel, kube-proxy, roles), as it was brought up to date last. */
@@ -201,7 +206,7 @@ export interface MachineRequestView {
   readonly outdated: boolean;
 }
 
-export interface MachineView {
+export interface MachineView extends Presence {
   readonly id: string;
   readonly setId: string;
   readonly role: 'control-plane' | 'worker';
@@ -209,7 +214,7 @@ export interface MachineView {
   readonly requestId?: string;
   /** What it shares its failures with, where its provider has several. */
   readonly failureDomain?: string;
-  /** The provider says that it no longer exists. */
+  /** It no longer exists; see `isGone`. */
   readonly gone: boolean;
   readonly facts?: MachineFacts;
   readonly factsAt?: Date;
@@ -236,7 +241,7 @@ export interface MachineView {
   readonly upgrade?: SentUpgrade;
   readonly kubernetes: MachineKubernetes;
   readonly firstSeenAt: Date;
-  readonly history: MachineHistory;
+  readonly repair?: Repair;
   readonly removal?: Removal;
   readonly drain?: Drain;
 }

@@ -1,5 +1,6 @@
 /** The actions on a cluster. Each is idempotent and safe to repeat after a crash: what to do next is always derived from what is seen. */
 import type { KubernetesComponent } from '../kubernetes/components';
+import type { RepairAction } from '../machine/repair';
 import type { MachineShape } from '../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../schematic/schematic';
 import type { ComponentFailure } from './cluster-snapshot';
@@ -45,7 +46,7 @@ export type ClusterStep =
   /** The same on the data of the cluster's backup. */
   | Of<'Recover', { readonly machineId: string }>
   | Of<'RecordBootstrapped'>
-  | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' }>
+  | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' | 'request' }>
   /** What was known of the etcd that is given up is forgotten. */
   | Of<'BeginRestore'>
   | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>
@@ -68,6 +69,10 @@ export type ClusterStep =
   /** Of a member that cannot leave by itself; the machine that is asked keeps its own. */
   | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string }>
   | Of<'RecordLeft', { readonly machineId: string }>
+  | Of<'CheckPower', { readonly requestId: string }>
+  | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction }>
+  /** The lost machine is back before its provider destroyed it. */
+  | Of<'CancelRebuild'>
   /** Gives an unhealthy machine up and asks for another one, in one transaction. */
   | Of<
       'Remediate',
@@ -80,6 +85,8 @@ export type ClusterStep =
         readonly arithmetic: Readonly<Record<string, unknown>>;
         /** It held all of etcd: the machine in its place begins from this backup. */
         readonly restoreFrom?: { readonly id: string; readonly takenAt: Date };
+        /** Someone asked for this rebuild, so it goes on even if the machine returns. */
+        readonly isRequested?: true;
       }
     >
   /** A replacement that somebody asked for is not made, and nobody waits for it any more. */
@@ -214,6 +221,9 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   LeaveEtcd: 5 * MINUTE,
   RemoveMember: 2 * MINUTE,
   RecordLeft: 10 * SECOND,
+  CheckPower: 10 * SECOND,
+  RepairMachine: 4 * MINUTE,
+  CancelRebuild: 10 * SECOND,
   Remediate: 10 * SECOND,
   RefuseReplacement: 10 * SECOND,
   EndRemediation: 10 * SECOND,
@@ -251,6 +261,7 @@ const PARALLEL: readonly ClusterStepType[] = [
   'ApplyConfig',
   'EndConfigChange',
   'RollBackConfig',
+  'CheckPower',
   'DrainNode',
   'RestartKubelet',
   'ResetMachine',

@@ -3,6 +3,7 @@
  * tenant may not know: requests and machines by the names of its own list.
  */
 import type { ConditionDraft } from '../shared/condition';
+import { saidAt } from '../shared/said-at';
 import type { ClusterSnapshot, MachineRequestView } from './cluster-snapshot';
 import { toldOf } from './judge-kubernetes-upgrade';
 import { judgeLoss, lossWords } from './judge-loss';
@@ -12,7 +13,7 @@ import { observeKubernetes } from './observe-kubernetes';
 import { observeMembership } from './observe-membership';
 import { observeRollout } from './observe-talos-versions';
 import { isProviderAway } from './plan-machine-end';
-import { currentRejection } from './config-status';
+import { currentRejection, describeRejection } from './config-status';
 import { planRemediation } from './plan-remediation';
 import { ailmentsOf } from './unhealthy-machines';
 
@@ -44,6 +45,7 @@ export function findStuck(
   const drafts = [
     ...held(snapshot, conditions),
     ...lost(snapshot),
+    ...restoring(snapshot),
     ...halted(snapshot),
     ...refusing(snapshot),
     ...resetting(snapshot),
@@ -99,9 +101,37 @@ function lost(snapshot: ClusterSnapshot): Draft[] {
           waitsFor: 'Restore',
           since: loss.since,
           message: lossWords(loss),
-          action: `Bring machines back if you can; else: quorate backup list --cluster ${name}, and quorate backup restore`,
+          action: rebuildAction(snapshot),
         },
       ];
+}
+
+function rebuildAction({ cluster: { name, backup } }: ClusterSnapshot): string {
+  const { newest } = backup ?? {};
+  return newest === undefined
+    ? `Bring machines back if you can; else: quorate backup list --cluster ${name}, and quorate backup restore`
+    : `Bring the machines back if you can. To rebuild, and lose the changes since ${saidAt(newest.takenAt)}: quorate backup restore ${name} ${newest.id} --reason rebuild`;
+}
+
+function restoring({ cluster: { name, restore, deleteRequestedAt }, now }: ClusterSnapshot): Draft[] {
+  if (
+    restore === undefined ||
+    deleteRequestedAt !== undefined ||
+    now.getTime() - restore.at.getTime() < PROVIDER_LIMIT_MS
+  ) {
+    return [];
+  }
+  const action = `quorate cluster explain ${name} shows what it waits for.`;
+  return [
+    {
+      kind: 'Cluster',
+      name,
+      waitsFor: 'RestoreRunning',
+      since: restore.at,
+      message: 'its restore has not finished',
+      action,
+    },
+  ];
 }
 
 function halted(snapshot: ClusterSnapshot): Draft[] {
@@ -151,7 +181,7 @@ function refusing({ machines }: ClusterSnapshot): Draft[] {
             name: machine.hostname,
             waitsFor: 'ConfigRejected',
             since: rejection.at,
-            message: `it refuses its config: ${rejection.message}`,
+            message: `it ${describeRejection(rejection)}`,
             action: 'Mend the patch that it names, and sync the template.',
           } as const,
         ];
@@ -217,7 +247,8 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
             since,
             message: words,
             action:
-              ACTIONS[no.reason] ?? `quorate cluster explain ${snapshot.cluster.name} shows the arithmetic.`,
+              (no.reason === 'NotLost' ? rebuildAction(snapshot) : ACTIONS[no.reason]) ??
+              `quorate cluster explain ${snapshot.cluster.name} shows the arithmetic.`,
           } as const,
         ];
   });

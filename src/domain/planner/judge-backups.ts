@@ -3,8 +3,7 @@ import { coversLoss, judgeBackupAge, type BackupAge, type BackupStanding } from 
 import { TOLD_DRILLS } from '../backup/schedule-inspection';
 import type { ConditionDraft } from '../shared/condition';
 import { saidAt } from '../shared/said-at';
-import type { BackupView, ClusterSnapshot } from './cluster-snapshot';
-import { judgeLoss } from './judge-loss';
+import type { BackupView, ClusterSnapshot, MachineView } from './cluster-snapshot';
 
 function ageOf({ now, cluster }: ClusterSnapshot): BackupAge {
   const newestAt = cluster.backup?.newest?.takenAt;
@@ -21,16 +20,14 @@ export const isCovered = (snapshot: ClusterSnapshot): boolean => coversLoss(ageO
 
 /**
  * From which backup a lost control plane of one machine is rebuilt by itself. A machine that is gone has nothing that could
- * still be saved; one that is only silent is given up for a backup that was fresh when it fell silent, and for no older one.
+ * still be saved; one that is only stopped is given up for a backup that was fresh when it fell silent, and for no older one.
  */
-export function rebuildSource(snapshot: ClusterSnapshot): BackupView['newest'] {
-  const newest = snapshot.cluster.backup?.newest;
-  const loss = judgeLoss(snapshot);
-  if (newest === undefined || loss === undefined) {
-    return undefined;
-  }
-  const isGone = snapshot.machines.every((m) => m.role === 'worker' || m.gone);
-  return isGone || coversLoss({ ...ageOf(snapshot), now: loss.since }) ? newest : undefined;
+export function rebuildSource(
+  snapshot: ClusterSnapshot,
+  { gone, history: { silentSince } }: MachineView,
+): BackupView['newest'] {
+  const isCurrent = silentSince !== undefined && coversLoss({ ...ageOf(snapshot), now: silentSince });
+  return gone || isCurrent ? snapshot.cluster.backup?.newest : undefined;
 }
 
 const REASONS: Readonly<Record<Exclude<BackupStanding, 'Off'>, readonly [ConditionDraft['status'], string]>> =

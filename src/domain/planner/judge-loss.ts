@@ -44,7 +44,7 @@ function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): 
   if (machine === undefined || machine.gone) {
     return since;
   }
-  const isSilent = machine.facts?.contact === 'unreachable';
+  const isSilent = machine.facts?.contact === 'unreachable' && machine.facts.kubernetesAnswers !== true;
   return isSilent && now.getTime() - since >= LOST_AFTER_MS ? since : undefined;
 }
 

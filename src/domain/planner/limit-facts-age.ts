@@ -12,7 +12,10 @@ const MOVING_MS = 500;
 const STEADY_MS = 5_000;
 const SETTLED_MS = 20_000;
 
-type Known = Pick<MachineView, 'facts' | 'upgrade' | 'configChange' | 'resetSentAt' | 'drain' | 'removal'> & {
+type Known = Pick<
+  MachineView,
+  'facts' | 'upgrade' | 'configChange' | 'unlisted' | 'history' | 'resetSentAt' | 'drain' | 'removal'
+> & {
   readonly kubernetes?: Pick<MachineView['kubernetes'], 'sent'>;
 };
 
@@ -24,6 +27,10 @@ interface Terms {
 
 /** In milliseconds. */
 export function limitFactsAge(machine: Known, { role, isSettled }: Terms): number {
+  // Its provider's word is checked against the machine at once.
+  if (machine.unlisted === true && machine.history.silentSince === undefined) {
+    return 0;
+  }
   if (machine.upgrade !== undefined && machine.upgrade.failure === undefined) {
     return REBOOTING_MS;
   }

@@ -10,7 +10,7 @@ const ASK_AGAIN_MS = 10 * 60_000;
 
 const FINAL_LIMIT_MS = 3 * 60_000;
 
-type BackupOccasion = 'upgrade' | 'deletion';
+type BackupOccasion = 'upgrade' | 'deletion' | 'request';
 
 /** Before an upgrade. Undefined: there is a fresh one, nobody takes any, or somebody has accepted to do without. */
 export const awaitCover = (snapshot: ClusterSnapshot): Contribution | undefined =>
@@ -27,6 +27,14 @@ export function awaitFinalBackup(snapshot: ClusterSnapshot): Contribution | unde
   return cluster.managed && canTell && !isTooLate ? awaitBackup(snapshot, 'deletion', since) : undefined;
 }
 
+/** Before the only etcd member is restarted, in case it does not come back. `since`: when it became unhealthy. */
+export function awaitLastSnapshot(snapshot: ClusterSnapshot, since: Date): Contribution | undefined {
+  const { askedAt, failures = 0 } = snapshot.cluster.backup ?? {};
+  const wasTried =
+    askedAt !== undefined && askedAt >= since && snapshot.now.getTime() - askedAt.getTime() >= FINAL_LIMIT_MS;
+  return wasTried || failures > 0 ? undefined : awaitBackup(snapshot, 'request', since);
+}
+
 /** `since`: an older one does not do. */
 function awaitBackup(
   { cluster, now }: ClusterSnapshot,
@@ -41,7 +49,7 @@ function awaitBackup(
   const { askedAt, failures } = backup;
   const wasAsked =
     askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() < ASK_AGAIN_MS;
-  const because = `its etcd is backed up before its ${occasion}`;
+  const because = `its etcd is backed up before its ${occasion === 'request' ? 'repair' : occasion}`;
   const tried = failures > 0 ? `; ${counted(failures, 'attempt has', 'attempts have')} failed` : '';
   return {
     steps: wasAsked ? [] : [step('AskForBackup', name, because, { occasion })],

@@ -23,7 +23,8 @@ export function awaitsBootstrap({ facts }: MachineView): boolean {
 export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   const { cluster } = snapshot;
   const set = controlPlaneSet(snapshot);
-  if (cluster.bootstrappedAt !== undefined || set === undefined) {
+  const awaitsRestore = cluster.restore !== undefined && cluster.restore.begunAt === undefined;
+  if (cluster.bootstrappedAt !== undefined || set === undefined || awaitsRestore) {
     return NOTHING;
   }
   const machines = livingMachines(snapshot).filter((m) => m.setId === set.id);

@@ -5,6 +5,7 @@
 import { counted } from '../shared/counted';
 import { firstFew } from '../shared/first-few';
 import {
+  joinContributions,
   NOTHING,
   type ClusterPlan,
   type ClusterState,
@@ -20,6 +21,7 @@ import { CONFIG_HALTS } from './config-conditions';
 import { findStuck } from './find-stuck';
 import { isScaling } from './judge-size';
 import { withholdRecovered } from './judge-recovery';
+import { withoutDataLoss } from './last-copy';
 import { isMachineReady } from './machine-health';
 import { observeConfigChange } from './observe-config-change';
 import { observeDepartures } from './observe-departures';
@@ -36,6 +38,7 @@ import { planMachineConfigs } from './plan-machine-configs';
 import { planMachineSupply } from './plan-machine-supply';
 import { planManifests } from './plan-manifests';
 import { planNodeReturn } from './plan-node-return';
+import { planPowerChecks } from './plan-power-checks';
 import { planSchematics } from './plan-schematics';
 import { planSurplusEnd } from './plan-surplus-end';
 import { planTeardown } from './plan-teardown';
@@ -82,6 +85,7 @@ type Unjudged = Omit<ClusterPlan, 'stuck'>;
 function planLife(snapshot: ClusterSnapshot): Unjudged {
   // Secrets cost seconds: the machines are asked for first, and made meanwhile.
   const parts = [
+    planPowerChecks(snapshot),
     planSchematics(snapshot),
     planMachineSupply(snapshot),
     planGatewayPort(snapshot),
@@ -97,7 +101,12 @@ function planLife(snapshot: ClusterSnapshot): Unjudged {
     planCaRotation(snapshot),
     chooseDisruption(snapshot, DISRUPTIONS),
   ];
-  const steps = withoutVainStarts(parts.flatMap((p) => p.steps));
+  const steps = withoutVainStarts(
+    withoutDataLoss(
+      snapshot,
+      parts.flatMap((p) => p.steps),
+    ),
+  );
   const waiting = parts.flatMap((p) => p.waiting);
   const refused = parts.flatMap((p) => p.refused ?? []);
   const conditions = judgeCluster(snapshot);
@@ -145,7 +154,10 @@ function planSecrets({ cluster }: ClusterSnapshot): Contribution {
 
 function planDeath(snapshot: ClusterSnapshot): Unjudged {
   const { ladder, ...teardown } = planTeardown(snapshot);
-  const { steps, waiting } = awaitFinalBackup(snapshot) ?? teardown;
+  const { steps, waiting } = joinContributions([
+    planPowerChecks(snapshot),
+    awaitFinalBackup(snapshot) ?? teardown,
+  ]);
   const left = snapshot.machines.filter((m) => !m.gone).length;
   const message = `${counted(left, 'machine')} and ${counted(snapshot.requests.length, 'machine request')} left`;
   return {

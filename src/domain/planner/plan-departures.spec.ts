@@ -7,7 +7,7 @@ import { planCluster } from './plan-cluster';
 import { RESET_DEADLINE_MS } from './plan-machine-end';
 import { LEAVE_LIMIT_MS, SILENCE_MS } from './plan-machine-removal';
 import { CHANGE_LIMIT_MS } from './membership-change';
-import { MIN_HEALTHY_MS, RETRY_PERIOD_MS } from './plan-remediation';
+import { MIN_HEALTHY_MS, RETRY_PERIOD_MS } from './replacement-rules';
 import { STARTUP_LIMIT_MS, UNHEALTHY_LIMIT_MS } from './unhealthy-machines';
 
 const LATE = later(3_600_000);

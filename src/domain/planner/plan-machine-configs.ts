@@ -24,7 +24,7 @@ import {
 } from './config-status';
 import { awaitsUpgrade } from './observe-talos-versions';
 import { installStep } from './plan-install';
-import { unwipedMachines } from './plan-restore';
+import { isUnfenced } from './plan-restore';
 
 /** A boot that has not started the machine's main service after this time is taken to be stuck. */
 export const BOOT_STUCK_MS = 2 * 60_000;
@@ -35,7 +35,7 @@ export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
   }
   // One that is given back waits in maintenance mode, too: with a config it would join the cluster again, as nobody's.
   const barred = new Set([
-    ...unwipedMachines(snapshot),
+    ...(isUnfenced(snapshot) ? snapshot.machines.filter(({ role }) => role === 'control-plane') : []),
     ...snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set)),
   ]);
   return joinContributions(

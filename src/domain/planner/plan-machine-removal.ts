@@ -53,7 +53,8 @@ function isStillIn(
   { machine, handedOver }: Departure,
 ): boolean {
   // From the call on that starts it there may be one, also before anybody has noted that.
-  const hasEtcd = cluster.bootstrappedAt !== undefined || cluster.bootstrapSentAt !== undefined;
+  const hasEtcd =
+    cluster.bootstrappedAt !== undefined || (cluster.bootstrapSentAt !== undefined && !machine.gone);
   if (handedOver || !hasEtcd || !hasConfig(machine)) {
     return false;
   }

@@ -16,42 +16,11 @@ const served = (replicas: number): SnapshotBuilder =>
   aCluster(replicas).at(NOW).with({ spec: hourly, bootstrappedAt: T0, wasReady: true });
 const steps = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`);
-const refusals = (given: SnapshotBuilder): string[] =>
-  planCluster(given.build()).explain.refused.map((r) => r.reason);
 const silent = (ms: number): object => ({
   history: { healthyAt: T0, unhealthySince: new Date(NOW.getTime() - ms) },
 });
 
 describe('the one machine of a control plane', () => {
-  test.each([
-    { what: 'gone, with a backup', is: 'gone', silentMs: 0, backup: backedUp(30), rebuilt: true },
-    { what: 'gone, with an old backup', is: 'gone', silentMs: 0, backup: backedUp(900), rebuilt: true },
-    { what: 'gone, without one', is: 'gone', silentMs: 0, backup: {}, refused: 'BackupRequired' },
-    {
-      what: 'silent for a while',
-      is: 'down',
-      silentMs: 6 * MINUTE,
-      backup: backedUp(30),
-      refused: 'NotLost',
-    },
-    { what: 'silent for good', is: 'down', silentMs: LOST_AFTER_MS, backup: backedUp(30), rebuilt: true },
-    {
-      what: 'silent for good, its backup old already then',
-      is: 'down',
-      silentMs: LOST_AFTER_MS,
-      backup: backedUp(300),
-      refused: 'NotLost',
-    },
-  ] as const)('$what', ({ is, silentMs, backup, ...expected }) => {
-    const given = served(1).with(backup).machine('a', is, silent(silentMs));
-    const plan = planCluster(given.build());
-    const rebuild = plan.steps.find((s) => s.type === 'Remediate');
-    expect(rebuild?.restoreFrom?.id).toBe('rebuilt' in expected ? 'newest' : undefined);
-    if ('refused' in expected) {
-      expect(refusals(given)).toContain(expected.refused);
-    }
-  });
-
   test('a machine of three is replaced without any backup', () => {
     const given = served(3)
       .with(backedUp(30))
@@ -118,21 +87,21 @@ describe('a restore', () => {
       .machine('c', 'waiting', {
         configAppliedAt: ago(1),
       });
-    expect(steps(given)).toEqual(['ApplyConfig b', 'ResetMachine a']);
+    expect(steps(given)).toEqual(['ResetMachine a']);
     given.marked('a', { resetSentAt: ago(1) });
-    expect(steps(given)).toEqual(['ApplyConfig b']);
+    expect(steps(given)).toEqual([]);
   });
 
   test('wipes one whose config was never answered for: its etcd is the one that is given up', () => {
     const given = begun(2).machine('a', 'wiped').machine('b', 'ready', { configAppliedAt: undefined });
-    expect(steps(given)).toEqual(['ApplyConfig a', 'ResetMachine b']);
+    expect(steps(given)).toEqual(['ResetMachine b']);
   });
 
   test('wipes one that took a changed config in the very moment in which it began', () => {
     const given = begun(2)
       .machine('a', 'wiped')
       .machine('b', 'ready', { configAppliedAt: ago(9) });
-    expect(steps(given)).toEqual(['ApplyConfig a', 'ResetMachine b']);
+    expect(steps(given)).toEqual(['ResetMachine b']);
   });
 
   test('costs no worker its place: without a control plane none is well', () => {

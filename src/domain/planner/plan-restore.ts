@@ -2,6 +2,7 @@
  * Begins the etcd of a cluster anew from a backup: its control plane is wiped first, all of it, since two etcds with one
  * name would tear the cluster apart. Then it is bootstrapped as a new one is, on the data of the backup.
  */
+import { confirmedPower } from '../machine/machine-presence';
 import { saidAt } from '../shared/said-at';
 import type { Decision } from './choose-disruption';
 import { NOTHING } from './cluster-plan';
@@ -11,17 +12,44 @@ import { hasConfig } from './machine-health';
 import { stayingMachines } from './observe-departures';
 import { nodeNameOf } from '../machine/reported-names';
 
+/** `by` of a restore that remediation started. */
+export const REBUILD_ACTOR = 'platform';
+
 /** A machine that has not gone down so long after its reset lost the call. */
 const RESET_AGAIN_MS = 5 * 60_000;
 
 /** Before everything else: what is planned for the etcd that is given up is void. */
-export function planRestoreStart({ cluster }: ClusterSnapshot): Decision {
+export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decision {
   const { restore, name } = cluster;
   if (restore === undefined || restore.begunAt !== undefined) {
     return NOTHING;
   }
+  const lost = machines.find(
+    (m) => restore.replaces !== undefined && m.requestId === restore.replaces && m.destroyed !== true,
+  );
+  if (lost !== undefined) {
+    return awaitFence(lost);
+  }
   const because = `its etcd is restored to what it was at ${saidAt(restore.takenAt)}`;
   return { steps: [{ ...step('BeginRestore', name, because, {}), disruptive: true }], waiting: [] };
+}
+
+/** An automatic rebuild can be cancelled until the provider has destroyed the lost machine. */
+function awaitFence(lost: MachineView): Decision {
+  const { hostname, history } = lost;
+  const isBack = history.silentSince === undefined || confirmedPower(lost) === 'running';
+  return {
+    steps: [],
+    followUps: isBack ? [step('CancelRebuild', hostname, 'it is running again', {})] : [],
+    holds: `${hostname} is being fenced for a rebuild`,
+    waiting: [{ on: hostname, message: 'the rebuild waits for its provider to remove it' }],
+  };
+}
+
+/** The old etcd may still run. A control-plane machine that got its config now would join it. */
+export function isUnfenced(snapshot: ClusterSnapshot): boolean {
+  const { restore } = snapshot.cluster;
+  return restore !== undefined && (restore.begunAt === undefined || unwipedMachines(snapshot).length > 0);
 }
 
 /** Machines that may still run the etcd that is given up, those on their way out among them. */

@@ -106,9 +106,9 @@ describe('the control plane', () => {
       steps: [],
     },
     {
-      name: 'one that Quorate can replace is replaced instead',
+      name: 'one that Quorate can replace is remediated instead',
       given: three('a', 'b', 'c').seen('c', { ready: false }).marked('c', ill),
-      steps: ['Remediate c !'],
+      steps: ['RepairMachine c !'],
     },
     {
       name: 'not while an API server is silent',

@@ -62,12 +62,12 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
   {
     name: 'etcd has stopped on one machine, and nobody marked it (control-plane-provider-talos 262)',
     given: living(3, 'ab').machine('c', 'waiting', ill).members(also('c')),
-    steps: ['Remediate c'],
+    steps: ['RepairMachine c'],
   },
   {
     name: 'the same, and its member is gone from the list (cluster-api 4365)',
     given: living(3, 'ab').machine('c', 'waiting', ill),
-    steps: ['Remediate c'],
+    steps: ['RepairMachine c'],
   },
   {
     name: 'the cluster is deleted while a machine leaves it: etcd is asked for nothing any more (cluster-api-k3s 125)',
@@ -93,7 +93,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
   {
     name: 'but when it stays ill under one that serves',
     given: withWorkers(living(1, 'a'), ago(UNHEALTHY_LIMIT_MS)),
-    steps: ['Remediate w3'],
+    steps: ['RepairMachine w3'],
   },
   {
     name: 'nor while no API server answers',
@@ -178,7 +178,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     given: withWorkers(living(1, 'a'), T0)
       .marked('w1', { history: { healthyAt: T0, unhealthySince: ago(1000) } })
       .seen('w1', { nodeReady: false }),
-    steps: ['Remediate w3'],
+    steps: ['RepairMachine w3'],
   },
 ])('$name', ({ given, steps }) => {
   expect(planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`)).toEqual(steps);

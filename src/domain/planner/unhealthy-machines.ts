@@ -5,6 +5,7 @@ import { isChangeInFlight } from './observe-config-change';
 import { isIllByKubernetes } from './observe-kubernetes';
 import { isUpgrading } from './observe-talos-versions';
 import { currentRejection } from './config-status';
+import { BRIEF_SILENCE_MS } from './plan-power-checks';
 
 /** How long a machine that was healthy once may be unhealthy. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
@@ -59,8 +60,13 @@ function ailmentOf(snapshot: ClusterSnapshot, machine: MachineView): Ailment | u
   const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
   const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
   if (machine.gone) {
-    // Its provider says so twice before it counts: there is nothing to wait for.
-    return { machine, since, ripe: true, reason: 'MachineGone', message: 'its provider no longer has it' };
+    // An inventory alone may be wrong about a machine that is rebooting.
+    const { silentSince } = history;
+    const ripe =
+      machine.power !== undefined ||
+      silentSince === undefined ||
+      now.getTime() - silentSince.getTime() >= BRIEF_SILENCE_MS;
+    return { machine, since, ripe, reason: 'MachineGone', message: 'its provider no longer has it' };
   }
   if (
     facts === undefined ||
@@ -75,7 +81,12 @@ function ailmentOf(snapshot: ClusterSnapshot, machine: MachineView): Ailment | u
     return undefined;
   }
   // Wiped for a restore, it starts up anew: what it was before says nothing.
-  const restartedAt = role === 'control-plane' ? cluster.restore?.begunAt : undefined;
+  const { begunAt = now } = cluster.restore ?? {};
+  const wasUnreachable =
+    facts.contact === 'unreachable' &&
+    machine.resetSentAt === undefined &&
+    (configAppliedAt ?? now) < begunAt;
+  const restartedAt = role === 'control-plane' && !wasUnreachable ? cluster.restore?.begunAt : undefined;
   const isNew = history.healthyAt === undefined || restartedAt !== undefined;
   const from = history.healthyAt === undefined ? (configAppliedAt ?? firstSeenAt) : since;
   // Without a control plane no worker is well: its time runs from when there was one again.

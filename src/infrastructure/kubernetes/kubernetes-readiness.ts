@@ -9,3 +9,10 @@ export async function isKubernetesReady(target: KubernetesTarget, deadline: numb
     return false;
   }
 }
+
+/** Whether an API server of this cluster answers there at all. The request needs no etcd. */
+export const doesKubernetesAnswer = (target: KubernetesTarget, deadline: number): Promise<boolean> =>
+  callKubernetes(target, { method: 'GET', path: '/version' }, deadline).then(
+    () => true,
+    () => false,
+  );

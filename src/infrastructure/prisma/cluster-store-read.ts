@@ -1,43 +1,37 @@
 /** Everything about one cluster, whoever owns the rows, in the words of the domain. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
-import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MarkKind } from '../../domain/machine/machine-marks';
 import { judgeHeartbeat, type ProviderHealth } from '../../domain/provider/judge-heartbeat';
 import { findSizeTier, type MachineShape } from '../../domain/tiers/size-tiers';
 import type {
-  ConfigRejection,
   MachineRequestView,
   MachineSetView,
   RemediationView,
   RequestPhase,
-  SentUpgrade,
   SetSupply,
 } from '../../domain/planner/cluster-snapshot';
 import type {
   ClusterRow,
   ClusterRows,
-  MachineRow,
   MarkRow,
   NamedMachineRow,
   OperationRow,
   PatchRow,
   ProjectionRow,
 } from '../../reconcile/cluster/cluster-rows';
-import { kubernetesFrom } from './machine-kubernetes-statements';
+import { machineOf } from './machine-row';
 import type { ClusterRecords } from './read-cluster-records';
 import {
   backupFrom,
   caRotationFrom,
   changeFrom,
-  drainFrom,
-  historyFrom,
+  given,
   holdFrom,
   lookFrom,
   madeFrom,
   manifestsFrom,
   recoveryFrom,
-  removalFrom,
   schematicsFrom,
   restoreFrom,
   straysFrom,
@@ -48,11 +42,6 @@ import {
 type ClusterRecord = ClusterRecords['cluster'];
 type SetRecord = ClusterRecords['sets'][number];
 type RequestRecord = ClusterRecords['requests'][number];
-type MachineRecord = ClusterRecords['machines'][number];
-
-/** Drops the keys that are null in the database: absent is `undefined` in the domain. */
-const given = <K extends string, V>(key: K, value: V | null): Partial<Record<K, V>> =>
-  value === null ? {} : ({ [key]: value } as Record<K, V>);
 
 export function rowsOf(records: ClusterRecords): ClusterRows {
   const {
@@ -102,7 +91,7 @@ export function rowsOf(records: ClusterRecords): ClusterRows {
         ...(endForced && { endForced }),
       };
     }),
-    machines: machines.map((m) => machineOf(m, requests)),
+    machines: machines.map((m) => machineOf(m, records)),
     named: namedOf(records),
     remediations: records.remediations.map(remediationOf),
     marks,
@@ -287,47 +276,6 @@ function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineR
     ...given('gateOpenedAt', r.gateOpenedAt),
     ...(lastError !== undefined && { lastError }),
   };
-}
-
-function machineOf(m: MachineRecord, requests: readonly RequestRecord[]): MachineRow {
-  const request = requests.find((r) => r.id === m.requestId);
-  return {
-    id: m.id,
-    tenantId: m.tenantId,
-    setId: m.machineSetId ?? '',
-    hostname: m.hostname ?? request?.name ?? m.id,
-    gone: m.goneAt !== null || request?.phase === 'Deprovisioned',
-    talosEndpoint: m.talosEndpoint,
-    kubernetesEndpoint: m.kubernetesEndpoint,
-    addresses: m.addresses as string[],
-    ...given('requestId', m.requestId),
-    ...given('failureDomain', m.failureDomain),
-    ...(m.factsAt !== null && {
-      facts: m.facts as unknown as NonNullable<MachineRow['facts']>,
-      factsAt: m.factsAt,
-    }),
-    ...given('configHash', m.configHash),
-    ...given('configAppliedAt', m.configAppliedAt),
-    ...given('resetSentAt', m.resetSentAt),
-    ...(m.upgrade !== null && { upgrade: withSentAt(m.upgrade) as SentUpgrade }),
-    ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
-    ...(m.configRejection !== null && { configRejection: rejectionOf(m.configRejection) }),
-    ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),
-    firstSeenAt: m.firstSeenAt,
-    history: historyFrom(m.history),
-    ...(m.removal !== null && { removal: removalFrom(m.removal) }),
-    ...(m.drain !== null && { drain: drainFrom(m.drain) }),
-  };
-}
-
-function rejectionOf(stored: unknown): ConfigRejection {
-  const { at, ...rejection } = stored as Omit<ConfigRejection, 'at'> & { at: string };
-  return { ...rejection, at: new Date(at) };
-}
-
-function withSentAt(stored: unknown): { readonly sentAt: Date } {
-  const { sentAt, ...rest } = stored as { sentAt: string };
-  return { ...rest, sentAt: new Date(sentAt) };
 }
 
 function remediationOf(r: ClusterRecords['remediations'][number]): RemediationView {

@@ -1,4 +1,5 @@
 import type { MachineFacts } from '../../domain/machine/machine-facts';
+import { isGone } from '../../domain/machine/machine-presence';
 import { hasConfig } from '../../domain/planner/machine-health';
 import { historyFrom } from './stored-marks';
 
@@ -17,3 +18,12 @@ export const rowHasConfig = ({ configAppliedAt, kubernetes, facts, history }: Ma
     facts: facts as MachineFacts,
     history: historyFrom(history),
   });
+
+/** A machine that its provider no longer lists stays routable for as long as it answers. */
+export const mayExist = ({
+  goneAt,
+  history,
+}: {
+  readonly goneAt: Date | null;
+  readonly history: unknown;
+}): boolean => !isGone({ history: historyFrom(history), ...(goneAt !== null && { unlisted: true }) });

@@ -94,7 +94,7 @@ export class PrismaBackupBook extends BackupBook {
     const schedule = await this.prisma.backupSchedule.findUniqueOrThrow({ where: { clusterId } });
     const sets = await this.prisma.machineSet.findMany({ where: { clusterId, role: 'control-plane' } });
     const machines = await this.prisma.machine.findMany({
-      where: { clusterId, goneAt: null, machineSetId: { in: sets.map(({ id }) => id) } },
+      where: { clusterId, machineSetId: { in: sets.map(({ id }) => id) } },
     });
     const spec = cluster.spec as unknown as ClusterSpec;
     return {

@@ -12,8 +12,8 @@ import type {
 import type { WorkloadRestart } from '../../domain/planner/ca-rotation-view';
 import type { ConditionDraft } from '../../domain/shared/condition';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
-import { newId } from '../../platform/ids';
-import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-rows';
+import type { Repair } from '../../domain/machine/repair';
+import type { ClusterRow, ClusterRows, MachineRow } from '../../reconcile/cluster/cluster-rows';
 import {
   ClusterStore,
   type ConfigState,
@@ -49,8 +49,9 @@ import type { SystemPrisma } from './prisma-clients';
 import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-records';
 import { readClusterRecords } from './read-cluster-records';
 import { json, straysFrom } from './stored-marks';
-import { askForBackup, beginAskedRestore, beginRestore, refuseRestore, restoreOlder } from './write-restore';
+import { askForBackup, beginRestore, refuseRestore, replaceRestore, restoreOlder } from './write-restore';
 import { systemClientOf } from './reconcile-fenced-writes';
+import { cancelRebuild, recordRepair, remediate, requestPower } from './write-remediation';
 
 type Tx = Prisma.TransactionClient;
 
@@ -182,11 +183,11 @@ export class PrismaClusterStore extends ClusterStore {
   }
 
   beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void> {
-    return this.write(lease, (tx) => beginAskedRestore(tx, rows, at));
+    return this.write(lease, (tx) => beginRestore(tx, rows, at));
   }
 
-  endRestore(lease: Lease, clusterId: string): Promise<void> {
-    return this.changeCluster(lease, clusterId, { restore: Prisma.DbNull });
+  endRestore(lease: Lease, cluster: ClusterRow): Promise<void> {
+    return this.write(lease, (tx) => replaceRestore(tx, cluster, undefined));
   }
 
   beginCaRotation(lease: Lease, { id, caRotation }: ClusterRow, toRevision: number): Promise<void> {
@@ -267,38 +268,20 @@ export class PrismaClusterStore extends ClusterStore {
     });
   }
 
-  remediate(
-    lease: Lease,
-    cluster: ClusterRow,
-    set: MachineSetView,
-    { requestId, at, arithmetic, restoreFrom, ...start }: RemediationStart,
-  ): Promise<void> {
-    return this.write(lease, async (tx) => {
-      const { count } = await tx.machineRequest.updateMany({
-        where: { id: requestId, deprovisionRequestedAt: null },
-        data: { deprovisionRequestedAt: at, version: { increment: 1 } },
-      });
-      if (count === 0) {
-        return;
-      }
-      const [replacementRequestId] = await addRequests(tx, cluster, set, set.replicas);
-      const { tenantId, id: clusterId } = cluster;
-      const row = { id: newId(), tenantId, clusterId, machineSetId: set.id, requestId, startedAt: at };
-      const rest = {
-        ...start,
-        arithmetic: json(arithmetic),
-        replacementRequestId: replacementRequestId ?? null,
-      };
-      await tx.remediation.create({ data: { ...row, ...rest } });
-      if (restoreFrom !== undefined) {
-        const { id: backupId, takenAt } = restoreFrom;
-        const from = { backupId, clusterId, takenAt, formerNodes: [start.hostname] };
-        const why = { by: 'platform', reason: start.message, at, begunAt: at };
-        await beginRestore(tx, cluster, { ...from, ...why });
-      }
-      // What was asked for is begun: the mark is answered.
-      await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId, kind: 'replace' } });
-    });
+  checkPower(lease: Lease, requestId: string, at: Date): Promise<void> {
+    return this.write(lease, (tx) => requestPower(tx, requestId, 'status', at));
+  }
+
+  recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void> {
+    return this.write(lease, (tx) => recordRepair(tx, lease.id, machine, repair));
+  }
+
+  remediate(lease: Lease, cluster: ClusterRow, set: MachineSetView, start: RemediationStart): Promise<void> {
+    return this.write(lease, (tx) => remediate(tx, cluster, set, start));
+  }
+
+  cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void> {
+    return this.write(lease, (tx) => cancelRebuild(tx, cluster, at));
   }
 
   refuseReplacement(lease: Lease, cluster: ClusterRow, machineId: string, message: string): Promise<void> {

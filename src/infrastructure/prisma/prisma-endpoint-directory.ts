@@ -2,7 +2,7 @@ import type { MachineFacts } from '../../domain/machine/machine-facts';
 import { EndpointDirectory } from '../../gateways/kube/endpoint-directory';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { within } from '../../platform/within';
-import { CONFIG_MARKS, rowHasConfig } from './has-config';
+import { CONFIG_MARKS, mayExist, rowHasConfig } from './has-config';
 import type { SystemPrisma } from './prisma-clients';
 
 /** A name is looked up at most this often per process; machines change rarely and a dead one is skipped by dialling. */
@@ -95,10 +95,10 @@ export class PrismaEndpointDirectory extends EndpointDirectory {
       select: { id: true },
     });
     const found = await this.prisma.machine.findMany({
-      where: { clusterId: cluster.id, machineSetId: { in: sets.map((s) => s.id) }, goneAt: null },
-      select: { ...CONFIG_MARKS, kubernetesEndpoint: true },
+      where: { clusterId: cluster.id, machineSetId: { in: sets.map((s) => s.id) } },
+      select: { ...CONFIG_MARKS, kubernetesEndpoint: true, goneAt: true },
     });
-    const machines = found.filter(rowHasConfig);
+    const machines = found.filter(mayExist).filter(rowHasConfig);
     const answers = (m: { facts: unknown }): boolean =>
       (m.facts as Partial<MachineFacts>).kubernetesReady === true;
     const endpoints = (which: boolean): string[] =>

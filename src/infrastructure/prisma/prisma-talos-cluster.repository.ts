@@ -5,7 +5,7 @@ import {
   type TalosMachine,
 } from '../../modules/talos-access/talos-cluster.repository';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
-import { CONFIG_MARKS, rowHasConfig } from './has-config';
+import { CONFIG_MARKS, mayExist, rowHasConfig } from './has-config';
 import type { SystemPrisma } from './prisma-clients';
 import { clientOf } from './prisma-tenant-unit-of-work';
 import { historyFrom } from './stored-marks';
@@ -40,12 +40,12 @@ export class PrismaTalosClusterRepository extends TalosClusterRepository {
     const where = { clusterId: cluster.id };
     const sets = await client.machineSet.findMany({ where, select: { id: true, role: true } });
     const machines = await client.machine.findMany({
-      where: { ...where, goneAt: null },
-      select: { ...NAMES, ...CONFIG_MARKS, machineSetId: true, talosEndpoint: true },
+      where,
+      select: { ...NAMES, ...CONFIG_MARKS, machineSetId: true, talosEndpoint: true, goneAt: true },
       orderBy: { hostname: 'asc' },
     });
     const controlPlanes = new Set(sets.filter((set) => set.role === 'control-plane').map((set) => set.id));
-    const nodes = machines.map((machine) => ({
+    const nodes = machines.filter(mayExist).map((machine) => ({
       clusterId: cluster.id,
       names: namesOf(machine),
       hostname: machine.hostname ?? machine.id,
@@ -65,7 +65,7 @@ export class PrismaManagedMachineNames extends ManagedMachineNames {
 
   async of(clusterId: string, tenantId: string): Promise<readonly TalosMachine[]> {
     const machines = await this.prisma.machine.findMany({
-      where: { clusterId, goneAt: null, tenantId: { not: tenantId } },
+      where: { clusterId, tenantId: { not: tenantId } },
       select: NAMES,
     });
     return machines.map((machine) => ({

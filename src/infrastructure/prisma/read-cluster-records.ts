@@ -18,7 +18,10 @@ export interface ClusterRecords {
   /** The newest ones, oldest first. */
   readonly remediations: readonly Prisma.RemediationGetPayload<object>[];
   /** Those that a set names by alias, and those that supply one. */
-  readonly providers: readonly Pick<Prisma.ProviderGetPayload<object>, 'id' | 'alias' | 'lastHeartbeatAt'>[];
+  readonly providers: readonly Pick<
+    Prisma.ProviderGetPayload<object>,
+    'id' | 'alias' | 'lastHeartbeatAt' | 'supportsPower'
+  >[];
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
   /** Of the installation: one, or none. */
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
@@ -75,7 +78,7 @@ export async function readClusterRecords(
         ) r
       ),
       'providers', (
-        SELECT json_agg(json_build_object('id', id, 'alias', alias, 'last_heartbeat_at', last_heartbeat_at))
+        SELECT json_agg(json_build_object('id', id, 'alias', alias, 'last_heartbeat_at', last_heartbeat_at, 'supports_power', supports_power))
         FROM providers
         WHERE id IN (SELECT provider_id FROM request_sets) OR alias IN (SELECT source ->> 'provider' FROM sets)
       ),

@@ -27,9 +27,10 @@ const dated = (key: string, value: string | undefined): Record<string, Date> =>
   value === undefined ? {} : { [key]: new Date(value) };
 
 export function historyFrom(stored: unknown): MachineHistory {
-  const { healthyAt, unhealthySince, returnedAt, ...texts } = stored as Record<string, string>;
+  const { healthyAt, unhealthySince, returnedAt, silentSince, ...texts } = stored as Record<string, string>;
   return {
     ...texts,
+    ...dated('silentSince', silentSince),
     ...dated('returnedAt', returnedAt),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
@@ -192,3 +193,7 @@ export function recoveryFrom(stored: unknown): RecoveryView {
   const { at, backupAt } = stored as { at: string; backupAt: string };
   return { at: new Date(at), backupAt: new Date(backupAt) };
 }
+
+/** Drops the keys that are null in the database: absent is `undefined` in the domain. */
+export const given = <K extends string, V>(key: K, value: V | null): Partial<Record<K, V>> =>
+  value === null ? {} : ({ [key]: value } as Record<K, V>);

@@ -1,13 +1,13 @@
 /** What asking for a backup, and beginning etcd anew from one, writes into the rows of a cluster. */
 import { Prisma } from '../../generated/prisma/client';
-import type { RestoreView } from '../../domain/planner/cluster-snapshot';
+import { DomainError } from '../../domain/shared/errors';
 import { saidAt } from '../../domain/shared/said-at';
 import type { BackupReason } from '../../reconcile/backup/backup-book';
 import type { ClusterRow, ClusterRows } from '../../reconcile/cluster/cluster-rows';
 import type { KnownBackup, RestoreRefusal } from '../../reconcile/cluster/cluster-store';
 import { recountNewest } from './backup-standing';
 import { failOperations, putHappening } from './cluster-store-write';
-import { json } from './stored-marks';
+import { json, restoreFrom } from './stored-marks';
 import { nodeNameOf } from '../../domain/machine/reported-names';
 
 type Tx = Prisma.TransactionClient;
@@ -29,29 +29,52 @@ export async function askForBackup(
     WHERE id = ${clusterId}::uuid`;
 }
 
-/** Its machines are remembered by name: the backup still has their Nodes. */
-export async function beginAskedRestore(
+/**
+ * Replaces the restore that the plan was based on.
+ * @throws DomainError `stale` when someone has asked for another restore since.
+ */
+export async function replaceRestore(
+  tx: Tx,
+  { id, restore }: ClusterRow,
+  next: object | undefined,
+): Promise<void> {
+  // The update changes nothing, but locks the row.
+  const row = await tx.cluster.update({
+    where: { id },
+    data: { version: { increment: 0 } },
+    select: { restore: true },
+  });
+  const stored = row.restore === null ? undefined : restoreFrom(row.restore);
+  if (stored?.at.getTime() !== restore?.at.getTime()) {
+    throw new DomainError('stale', 'SPEC_CHANGED', 'another restore was requested meanwhile');
+  }
+  await tx.cluster.update({
+    where: { id },
+    data: { restore: next === undefined ? Prisma.DbNull : json(next) },
+    select: { id: true },
+  });
+}
+
+/** Forgets everything about the old etcd, except the names of its machines: the backup still has their Nodes. */
+export async function beginRestore(
   tx: Tx,
   { cluster, machines, sets }: ClusterRows,
   begunAt: Date,
 ): Promise<void> {
-  const set = sets.find(({ role }) => role === 'control-plane');
-  const formerNodes = machines.filter((m) => m.setId === set?.id).map(nodeNameOf);
-  if (cluster.restore !== undefined) {
-    await beginRestore(tx, cluster, { ...cluster.restore, begunAt, formerNodes });
+  const { id, manifests, restore } = cluster;
+  if (restore === undefined) {
+    return;
   }
-}
-
-/** Every mark that spoke of the old etcd goes in the same write. */
-export async function beginRestore(
-  tx: Tx,
-  { id, manifests }: Pick<ClusterRow, 'id' | 'manifests'>,
-  restore: RestoreView,
-): Promise<void> {
+  const set = sets.find(({ role }) => role === 'control-plane');
+  const names = machines.filter((m) => m.setId === set?.id).map(nodeNameOf);
+  await replaceRestore(tx, cluster, {
+    ...restore,
+    begunAt,
+    formerNodes: [...new Set([...restore.formerNodes, ...names])],
+  });
   await tx.cluster.update({
     where: { id },
     data: {
-      restore: json(restore),
       manifests: json(manifestsAt(manifests, restore.takenAt)),
       bootstrapMachineId: null,
       bootstrapPinnedAt: null,
@@ -90,7 +113,7 @@ export async function refuseRestore(
   { broken, message }: RestoreRefusal,
 ): Promise<void> {
   await markBroken(tx, cluster, broken);
-  await tx.cluster.update({ where: { id: cluster.id }, data: { restore: Prisma.DbNull } });
+  await replaceRestore(tx, cluster, cluster.restore?.superseded);
   await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
 }
 
@@ -105,9 +128,9 @@ export async function restoreOlder(
     return;
   }
   await markBroken(tx, cluster, broken);
-  const next = json({ ...restore, backupId, takenAt });
+  await replaceRestore(tx, cluster, { ...restore, backupId, takenAt });
   const manifests = json(manifestsAt(cluster.manifests, takenAt));
-  await tx.cluster.update({ where: { id: cluster.id }, data: { restore: next, manifests } });
+  await tx.cluster.update({ where: { id: cluster.id }, data: { manifests } });
   const message = `the backup of ${saidAt(restore.takenAt)} cannot be restored: ${broken}; that of ${saidAt(takenAt)} takes its place`;
   await putHappening(tx, cluster, { type: 'Warning', reason: 'BackupBroken', message });
 }

@@ -147,6 +147,10 @@ export class GrpcTalosMachines extends TalosMachines {
     );
   }
 
+  reboot(target: ConfiguredTarget): Promise<void> {
+    return this.command(target, (connection) => reboot(connection, this.commandDeadline()));
+  }
+
   async forfeitLeadership(target: ConfiguredTarget): Promise<void> {
     await this.command(target, ({ machine }) =>
       unary(machine, MachineServiceService.etcdForfeitLeadership, {}, this.commandDeadline()),

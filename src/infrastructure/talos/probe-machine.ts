@@ -2,7 +2,7 @@ import { trustedBundle } from '../../domain/machine-config/rotate-authorities';
 import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { ConfiguredTarget, TalosTarget } from '../../reconcile/ports/talos-machines';
-import { isKubernetesReady } from '../kubernetes/kubernetes-readiness';
+import { doesKubernetesAnswer, isKubernetesReady } from '../kubernetes/kubernetes-readiness';
 import { isTransportFailure, wordsOf } from './call-failures';
 import {
   gatherMachineFacts,
@@ -78,13 +78,31 @@ async function probe(target: TalosTarget, timeoutMs: number, tools: ProbeTools):
   if (first.facts !== undefined) {
     return first.facts;
   }
-  const seen = await lookFromOutside(target, Date.now() + timeoutMs * (1 - CONTACT_SHARE));
+  const deadline = Date.now() + timeoutMs * (1 - CONTACT_SHARE);
+  const [seen, kubernetes] = await Promise.all([
+    lookFromOutside(target, deadline),
+    signOfLife({ ...target, secrets }, deadline, tools),
+  ]);
   if (seen.contact !== 'unreachable' || !seen.isOurs) {
-    return withoutOwnership(seen, first.error);
+    return { ...withoutOwnership(seen, first.error), ...kubernetes };
   }
   // It is ours and listens: the connection at hand was a stale one, from before a restart.
   const second = await probeAsCluster({ ...target, secrets }, timeoutMs, tools);
-  return second.facts ?? { contact: 'unreachable', error: second.error };
+  return second.facts ?? { contact: 'unreachable', error: second.error, ...kubernetes };
+}
+
+/** A machine whose Talos API hangs may still serve Kubernetes. */
+async function signOfLife(
+  { role, kubernetesEndpoint, secrets }: ConfiguredTarget,
+  deadline: number,
+  tools: ProbeTools,
+): Promise<Pick<MachineFacts, 'kubernetesAnswers'>> {
+  if (role !== 'control-plane') {
+    return {};
+  }
+  const identity = await tools.kubernetesIdentity(secrets);
+  const answers = await doesKubernetesAnswer({ ...splitEndpoint(kubernetesEndpoint), identity }, deadline);
+  return answers ? { kubernetesAnswers: true } : {};
 }
 
 type Attempt = { readonly facts: MachineFacts } | { readonly facts?: undefined; readonly error: string };

@@ -53,6 +53,8 @@ export interface StoredRestore extends StoredHold {
   readonly takenAt: string;
   readonly begunAt?: string;
   readonly formerNodes: readonly string[];
+  /** The automatic rebuild that this restore takes over from. */
+  readonly superseded?: object;
 }
 /** `at` is ISO 8601. */
 export type StoredHold = Omit<Hold, 'at'> & { readonly at: string };

@@ -6,7 +6,8 @@ import type { MachineMark } from '../../domain/machine/machine-marks';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
 import type { MachineProjection } from '../../domain/planner/cluster-plan';
 import type { StuckObject } from '../../domain/planner/find-stuck';
-import type { MachineHistory } from '../../domain/machine/machine-history';
+import type { Presence } from '../../domain/machine/machine-presence';
+import type { Repair } from '../../domain/machine/repair';
 import type {
   BackupView,
   BootstrapManifests,
@@ -87,7 +88,7 @@ type SchematicAnswer =
   | { readonly id: string }
   | { readonly failure: { readonly at: Date; readonly message: string } };
 
-export interface MachineRow {
+export interface MachineRow extends Presence {
   readonly id: string;
   readonly tenantId: string;
   readonly setId: string;
@@ -109,7 +110,7 @@ export interface MachineRow {
   /** Absent before its first config. */
   readonly kubernetes?: MachineKubernetes;
   readonly firstSeenAt: Date;
-  readonly history: MachineHistory;
+  readonly repair?: Repair;
   readonly removal?: Removal;
   readonly drain?: Drain;
 }

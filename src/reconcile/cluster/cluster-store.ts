@@ -3,6 +3,7 @@ import type { PortRange } from '../../domain/cluster/gateway-ports';
 import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { MachineHistory } from '../../domain/machine/machine-history';
+import type { Repair } from '../../domain/machine/repair';
 import type { StuckObject } from '../../domain/planner/find-stuck';
 import type { GateReason, RemediationOutcome } from '../../domain/planner/cluster-step';
 import type {
@@ -24,7 +25,7 @@ import type { Condition, ConditionDraft } from '../../domain/shared/condition';
 import type { Lease } from '../runtime/lease';
 import type { BackupReason } from '../backup/backup-book';
 import type { ManifestRecord } from './manifest-records';
-import type { ClusterRow, ClusterRows, OperationRow, ProjectionRow } from './cluster-rows';
+import type { ClusterRow, ClusterRows, MachineRow, OperationRow, ProjectionRow } from './cluster-rows';
 
 /** For the tenant's timeline; names no hidden object. */
 export interface Happening {
@@ -64,6 +65,8 @@ export interface RemediationStart {
   readonly at: Date;
   /** It held all of etcd: the machine in its place begins from this backup. */
   readonly restoreFrom?: KnownBackup;
+  /** Someone asked for this rebuild, so it goes on even if the machine returns. */
+  readonly isRequested?: boolean;
 }
 
 export type KnownBackup = NonNullable<BackupView['newest']>;
@@ -161,7 +164,7 @@ export abstract class ClusterStore {
   abstract askForBackup(lease: Lease, cluster: ClusterRow, reason: BackupReason, at: Date): Promise<void>;
   /** Its etcd was never started, as far as anybody knows from now on. */
   abstract beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void>;
-  abstract endRestore(lease: Lease, clusterId: string): Promise<void>;
+  abstract endRestore(lease: Lease, cluster: ClusterRow): Promise<void>;
   /** Before it has begun: the backup is marked, the operation fails, and the cluster stays as it is. */
   abstract refuseRestore(lease: Lease, cluster: ClusterRow, refusal: RestoreRefusal): Promise<void>;
   /** Nothing else is left of its etcd: `older` takes the place of a broken one. */
@@ -183,6 +186,12 @@ export abstract class ClusterStore {
     leaving?: string,
   ): Promise<void>;
   abstract recordLeft(lease: Lease, machineId: string, at: Date): Promise<void>;
+  /** Asks the provider for the power state of the request's machine. */
+  abstract checkPower(lease: Lease, requestId: string, at: Date): Promise<void>;
+  /** A power action is handed to the provider in the same transaction. */
+  abstract recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void>;
+  /** @throws DomainError `unavailable` while an agent holds the lost machine's request. */
+  abstract cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void>;
   /** Gives the request up and makes another in its place, with a row that says why; nothing when it was given up before. */
   abstract remediate(
     lease: Lease,

@@ -67,7 +67,7 @@ export function remediate(
     .telling(warning('Remediating', told))
     .remediate(lease, rows.cluster, findSet(rows, step.setId), {
       ...start,
-      ...(restoreFrom && { restoreFrom }),
+      ...(restoreFrom && { restoreFrom, isRequested: step.isRequested === true }),
     });
 }
 

@@ -19,6 +19,7 @@ import type { StepTools } from './execute-step';
 import { findMachine, targetOf } from './step-target';
 import { nodeNameOf } from '../../domain/machine/reported-names';
 import { bootstrap } from './execute-bootstrap';
+import { REBUILD_ACTOR } from '../../domain/planner/plan-restore';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
@@ -45,11 +46,14 @@ export async function beginRestore(
   const { archive, keys } = requireBackups(tools.backups);
   try {
     const name = { clusterId: restore.clusterId, id: restore.backupId };
-    await archive.verify(name, await keys.load(restore.clusterId));
+    // A rebuild has nothing left to protect, and falls back to an older backup later.
+    if (restore.by !== REBUILD_ACTOR) {
+      await archive.verify(name, await keys.load(restore.clusterId));
+    }
   } catch (error) {
     const broken = damageOf(error);
     // A new cluster waits: without its backup it would begin empty.
-    if (broken === undefined || rows.cluster.bootstrappedAt === undefined) {
+    if (broken === undefined || (rows.cluster.bootstrappedAt ?? restore.superseded) === undefined) {
       throw error;
     }
     const message = `the backup of ${saidAt(restore.takenAt)} cannot be restored: ${broken}; nothing was changed`;
@@ -190,5 +194,5 @@ export async function endRestore(
   }
   const others = left.length === 0 ? '' : `; still there: ${firstFew(left)}`;
   const message = `etcd is what it was at ${saidAt(takenAt)}; what was written until ${saidAt(begunAt)} is lost${others}`;
-  await store.telling({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster.id);
+  await store.telling({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
 }

@@ -29,6 +29,7 @@ import { endComponent, pullImages, upgradeComponent, upgradeKubeProxy } from './
 import { applyManifest, removeManifest } from './execute-manifest';
 import { recordBootstrapped, syncBootstrapManifests } from './execute-bootstrap-manifests';
 import { beginRestore, createSecrets, endRestore, recover, type RestoreTools } from './execute-restore';
+import { repairMachine } from './execute-repair';
 import { rollBackConfig } from './execute-rollback';
 import { endUpgrade, upgradeTalos } from './execute-upgrade';
 import type { ClusterRows } from './cluster-rows';
@@ -123,6 +124,14 @@ export async function executeStep(
       return removeMember(tools, step, rows, lease);
     case 'RecordLeft':
       return store.recordLeft(lease, step.machineId, now());
+    case 'CheckPower':
+      return store.checkPower(lease, step.requestId, now());
+    case 'RepairMachine':
+      return repairMachine(tools, step, rows, lease);
+    case 'CancelRebuild':
+      return store
+        .telling(normal('RebuildCancelled', `${step.target} is running again; the cluster keeps its data`))
+        .cancelRebuild(lease, cluster, now());
     case 'Remediate':
       return remediate(tools, step, rows, lease);
     case 'RefuseReplacement':

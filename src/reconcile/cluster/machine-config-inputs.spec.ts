@@ -13,7 +13,12 @@ const around = {
 
 function inputOf(patches: readonly Partial<PatchRow>[], row: Partial<MachineRow> = {}) {
   const cluster = { name: 'demo', spec: A_SPEC, createdWithTalos: '1.13.9', schematics: {} };
-  const rows = { cluster: cluster as unknown as ClusterRow, sets: [set], patches } as unknown as ClusterRows;
+  const rows = {
+    machines: [],
+    cluster: cluster as unknown as ClusterRow,
+    sets: [set],
+    patches,
+  } as unknown as ClusterRows;
   return machineConfigInput(rows, set, { ...machine, ...row }, around);
 }
 
@@ -46,7 +51,7 @@ it.each([
   { role: 'worker', hiddenNodes: true, hidden: false },
 ] as const)('a $role of a cluster with hidden nodes ($hiddenNodes) is hidden: $hidden', (one) => {
   const cluster = { spec: A_SPEC, schematics: {}, hiddenNodes: one.hiddenNodes } as unknown as ClusterRow;
-  const rows = { cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+  const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
   const input = machineConfigInput(rows, { ...set, role: one.role }, machine, around);
   expect(input.skipNodeRegistration).toBe(one.hidden);
 });

@@ -22,9 +22,13 @@ export function kubernetesOf(rows: ClusterRows, role: Role, machine: MachineRow)
   return isJoining ? { versions: allAt(role, versionToJoin(rows, machine)) } : kubernetes;
 }
 
+/** Once a machine may have a config, all others start with its version. A newer one in the spec follows as an upgrade. */
 function versionToStart({ cluster: { restore, spec }, machines }: ClusterRows): string {
-  const former =
-    restore === undefined ? [] : machines.flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
+  const former = machines
+    .filter(
+      (m) => restore !== undefined || m.configAppliedAt !== undefined || m.configRejection === undefined,
+    )
+    .flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
   return restartingVersion(former, spec.kubernetesVersion);
 }
 

@@ -1,6 +1,7 @@
 /** Looks at the machines of one cluster before its snapshot is built. A machine that does not answer is a fact, not an error. */
 import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
 import { remember } from '../../domain/machine/machine-history';
+import { isGone } from '../../domain/machine/machine-presence';
 import { refuseImpostor } from '../../domain/machine/refuse-impostor';
 import type { MachineView } from '../../domain/planner/cluster-snapshot';
 import { limitFactsAge } from '../../domain/planner/limit-facts-age';
@@ -86,17 +87,21 @@ function withWordOfOthers(
 }
 
 /** What is of later than now was seen by another clock, or by this one before it was set: nobody knows how old it is. */
-function isDue({ gone, factsAt }: MachineRow, now: Date, maxAgeMs: number): boolean {
-  return !gone && (factsAt === undefined || Math.abs(now.getTime() - factsAt.getTime()) >= maxAgeMs);
+function isDue({ destroyed, factsAt }: MachineRow, now: Date, maxAgeMs: number): boolean {
+  return (
+    destroyed !== true && (factsAt === undefined || Math.abs(now.getTime() - factsAt.getTime()) >= maxAgeMs)
+  );
 }
 
 /** The rows as they are with what was just seen. */
 export function withFacts(rows: ClusterRows, seen: readonly SeenFacts[]): ClusterRows {
   const machines = rows.machines.map((machine) => {
     const fresh = seen.find((s) => s.machineId === machine.id);
-    return fresh === undefined
-      ? machine
-      : { ...machine, facts: fresh.facts, history: fresh.history, factsAt: fresh.at };
+    if (fresh === undefined) {
+      return machine;
+    }
+    const next = { ...machine, facts: fresh.facts, history: fresh.history, factsAt: fresh.at };
+    return { ...next, gone: isGone(next) };
   });
   return { ...rows, machines };
 }

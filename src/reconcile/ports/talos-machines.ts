@@ -136,6 +136,9 @@ export abstract class TalosMachines {
    */
   abstract restartKubelet(target: ConfiguredTarget): Promise<void>;
 
+  /** @throws DomainError `unavailable` when the machine does not answer. */
+  abstract reboot(target: ConfiguredTarget): Promise<void>;
+
   /**
    * Moves etcd's leadership to another member; nothing when this machine does not lead.
    * @throws DomainError `unavailable` when the machine does not answer.

@@ -30,6 +30,13 @@ export class Machine {
   exists = true;
   /** It has power and answers nobody. */
   isHung = false;
+  isOff = false;
+  /** It cannot be powered on. */
+  isBroken = false;
+  /** Its Talos API hangs, while etcd and Kubernetes serve. */
+  talosHangsUntil = 0;
+  /** Its provider's inventory omits it. */
+  unlistedUntil = 0;
   awayUntil = 0;
   /** Who took it away last: a reboot that we asked for, or bad luck. */
   awayBecause: 'asked' | 'fate' | undefined;
@@ -61,16 +68,20 @@ export class Machine {
   }
 
   get isUp(): boolean {
-    return this.exists && !this.isHung && this.clock.now >= this.awayUntil;
+    return this.exists && !this.isOff && !this.isHung && this.clock.now >= this.awayUntil;
   }
 
   get answersPlatform(): boolean {
+    return this.isReachable && this.clock.now >= this.talosHangsUntil;
+  }
+
+  get isReachable(): boolean {
     return this.isUp && this.clock.now >= this.cutFromPlatformUntil;
   }
 
   /** Since when it answers, if it does. */
   get silentUntil(): number {
-    return Math.max(this.awayUntil, this.cutFromPlatformUntil);
+    return Math.max(this.awayUntil, this.cutFromPlatformUntil, this.talosHangsUntil);
   }
 
   get isCutFromPeers(): boolean {
@@ -97,8 +108,16 @@ export class Machine {
     this.awayUntil = this.clock.now + ms;
     this.awayBecause = because;
     this.isHung = false;
+    this.talosHangsUntil = 0;
     this.boots += 1;
     this.etcdEnded = this.etcdEnded === 'removed' ? 'removed' : undefined;
+  }
+
+  powerOn(): void {
+    if (this.isOff && !this.isBroken) {
+      this.isOff = false;
+      this.reboot('fate');
+    }
   }
 
   wipe(): void {

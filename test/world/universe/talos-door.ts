@@ -26,6 +26,7 @@ export const DEEDS = [
   'Bootstrap',
   'Recover',
   'Upgrade',
+  'Reboot',
   'LeaveEtcd',
   'RemoveMember',
   'Reset',
@@ -94,7 +95,8 @@ export class TalosDoor extends TalosMachines {
     const { center } = this.world;
     const machine = center.byEndpoint(talosEndpoint);
     if (machine?.answersPlatform !== true) {
-      return { contact: 'unreachable' };
+      const serves = machine?.isReachable === true && machine.memberId !== undefined;
+      return { contact: 'unreachable', ...(serves && { kubernetesAnswers: true }) };
     }
     return machine.facts(secrets, center.etcdOf(machine));
   }
@@ -171,6 +173,10 @@ export class TalosDoor extends TalosMachines {
   /** Nobody deletes Nodes here. */
   restartKubelet(): Promise<void> {
     return this.travel();
+  }
+
+  reboot(target: ConfiguredTarget): Promise<void> {
+    return this.call(target, 'Reboot', {}, (machine) => machine.reboot('asked'));
   }
 
   async forfeitLeadership(target: ConfiguredTarget): Promise<void> {

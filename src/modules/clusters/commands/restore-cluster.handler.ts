@@ -9,6 +9,7 @@ import { ClusterRepository } from '../cluster.repository';
 import { existing } from '../existing-cluster';
 import { judgeSource, restoreOf } from '../restore-source';
 import { RestoreCluster } from './restore-cluster.command';
+import { REBUILD_ACTOR } from '../../../domain/planner/plan-restore';
 
 /** In place: the reconciler wipes the control plane and begins its etcd from the backup. */
 @CommandHandler(RestoreCluster)
@@ -27,7 +28,7 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
       if (cluster.deleteRequestedAt !== null) {
         throw new DomainError('refused', 'CLUSTER_DELETING', `cluster ${name} is being deleted`);
       }
-      if (cluster.restore !== null) {
+      if (cluster.restore !== null && cluster.restore.by !== REBUILD_ACTOR) {
         throw new DomainError('refused', 'RESTORE_RUNNING', `cluster ${name} is being restored already`);
       }
       const target = { ...cluster.spec, clusterId: cluster.id };
@@ -39,7 +40,10 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
       if (refusal !== undefined) {
         throw new DomainError('refused', 'RESTORE_REFUSED', refusal.message, { help: refusal.remedy });
       }
-      await this.clusters.restore(tx, cluster.id, restoreOf(backup, invocation, wish.reason, new Date()));
+      await this.clusters.restore(tx, cluster.id, {
+        ...restoreOf(backup, invocation, wish.reason, new Date()),
+        ...(cluster.restore && { superseded: cluster.restore, formerNodes: cluster.restore.formerNodes }),
+      });
       const operation = await this.operations.start(tx, cluster, 'restore', invocation.actor);
       await this.audit.append(tx, {
         ...invocation,

@@ -1,0 +1,208 @@
+/** When an unhealthy machine may be replaced. The conditions are tested in order, and the first that fails is the reason given. */
+import { headcount, isQuorate, quorumOf, type Membership } from '../quorum/etcd-membership';
+import { mayAdd, mayRemove } from '../quorum/judge-membership-change';
+import { counted } from '../shared/counted';
+import type {
+  ClusterSnapshot,
+  MachineRequestView,
+  MachineSetView,
+  MachineView,
+  RemediationView,
+} from './cluster-snapshot';
+import { isAvailable } from './judge-available';
+import { rebuildSource } from './judge-backups';
+import { whyKeepData } from './last-copy';
+import { QUORUM_WORDS, refusalOf } from './membership-change';
+import { departureUnderWay, memberOf } from './observe-departures';
+import type { Refusal } from './plan';
+import { joiningMachines } from './plan-joins';
+import type { Ailment } from './unhealthy-machines';
+
+/** Replacements of one line within `MIN_HEALTHY_MS`: the first, and so many more. */
+export const MAX_RETRIES = 3;
+/** A replacement that lived this long begins a new line. */
+export const MIN_HEALTHY_MS = 60 * 60_000;
+/** Between a replacement and the next of the same line; doubles each time. */
+export const RETRY_PERIOD_MS = 10 * 60_000;
+/** Of a worker set that may be unhealthy before it looks like something bigger than machines. */
+const MAX_UNHEALTHY_WORKERS = 0.4;
+
+/** How many of a set may be unhealthy at one time: of a control plane as many as the quorum of its voters can bear. */
+export function maxUnhealthy(set: MachineSetView, membership: Membership): number {
+  if (set.role === 'worker') {
+    return Math.max(1, Math.floor(set.replicas * MAX_UNHEALTHY_WORKERS));
+  }
+  const voters = membership.known ? headcount(membership.members).n : set.replicas;
+  return Math.max(1, voters - quorumOf(voters));
+}
+
+export interface No {
+  readonly refusal: Refusal;
+  readonly words: string;
+}
+
+export function refuseReplacement(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  membership: Membership,
+  { machine }: Ailment,
+  unhealthy: number,
+): No | undefined {
+  const no = (reason: string, words: string, arithmetic?: Refusal['arithmetic']): No => ({
+    words,
+    refusal: { action: 'Remediate', target: machine.hostname, reason, ...(arithmetic && { arithmetic }) },
+  });
+  const request = requestOf(snapshot, machine.requestId);
+  if (machine.kept !== undefined) {
+    return no('Kept', `it carries the mark that it is not replaced: ${machine.kept.reason}`);
+  }
+  if (machine.locked) {
+    return no('Locked', 'it is locked');
+  }
+  if (request === undefined) {
+    return no('NotOwned', 'nobody but its owner can replace a named machine');
+  }
+  const { contact, nodeReady } = machine.facts ?? {};
+  if (contact === 'unreachable' && nodeReady === true && machine.replacementAsked === undefined) {
+    return no('NodeStillReady', 'it is silent to us alone: Kubernetes hears of it');
+  }
+  const max = maxUnhealthy(set, membership);
+  if (unhealthy > max) {
+    const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
+    return no('TooManyUnhealthy', `${unhealthy} are unhealthy, and not more than ${max} may be`, arithmetic);
+  }
+  // What has no vote is nobody's disruption; it may be the very thing that keeps the replacement from joining.
+  const isFree =
+    set.role === 'control-plane' &&
+    (memberOf(membership, machine.id)?.isLearner !== false || shutsOut(snapshot, membership, machine.id));
+  const open = isFree ? undefined : unfinished(snapshot, set, request);
+  if (open !== undefined) {
+    return no('RemediationInProgress', `the replacement of ${open.hostname} is not healthy yet`);
+  }
+  const leaving = departureUnderWay(snapshot, membership);
+  if (leaving !== undefined) {
+    return no('MachineBeingDeleted', `${leaving.machine.hostname} is leaving the control plane`);
+  }
+  return refuseRetry(snapshot, request, no) ?? refuseLoss(snapshot, set, membership, machine, no);
+}
+
+/** Etcd lets nobody in while this voter is away: whoever waits for a newcomer first would wait for ever. */
+function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: string): boolean {
+  const admission = mayAdd(membership, { now, changeInFlight: false });
+  return (
+    !admission.allowed &&
+    admission.reason === 'VoterAway' &&
+    memberOf(membership, machineId)?.health !== 'healthy'
+  );
+}
+
+const unfinished = (
+  { remediations }: ClusterSnapshot,
+  set: MachineSetView,
+  request: MachineRequestView,
+): RemediationView | undefined =>
+  remediations.find(
+    (r) => r.setId === set.id && r.endedAt === undefined && r.replacementRequestId !== request.id,
+  );
+
+type Say = (reason: string, words: string, arithmetic?: Refusal['arithmetic']) => No;
+
+/** The line of replacements goes from a request to the one that was made in its place. */
+export function previousOf(
+  snapshot: ClusterSnapshot,
+  request: MachineRequestView,
+): RemediationView | undefined {
+  const previous = snapshot.remediations.find((r) => r.replacementRequestId === request.id);
+  const isOver =
+    previous !== undefined && snapshot.now.getTime() - previous.startedAt.getTime() >= MIN_HEALTHY_MS;
+  return isOver ? undefined : previous;
+}
+
+function refuseRetry(snapshot: ClusterSnapshot, request: MachineRequestView, no: Say): No | undefined {
+  const previous = previousOf(snapshot, request);
+  if (previous === undefined) {
+    return undefined;
+  }
+  const { attempt, startedAt } = previous;
+  if (attempt > MAX_RETRIES) {
+    return no('RetriesExhausted', `${counted(attempt, 'replacement')} in a row failed`, {
+      attempt,
+      maxRetry: MAX_RETRIES,
+    });
+  }
+  const pause = RETRY_PERIOD_MS * 2 ** (attempt - 1);
+  return snapshot.now.getTime() - startedAt.getTime() < pause
+    ? no('RetryTooSoon', `the next attempt is made ${pause / 60_000} minutes after the last`, { attempt })
+    : undefined;
+}
+
+function refuseLoss(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  membership: Membership,
+  machine: MachineView,
+  no: Say,
+): No | undefined {
+  const machineId = machine.id;
+  if (set.role === 'worker') {
+    return isAvailable(snapshot) ? undefined : no('ControlPlaneAway', 'its control plane does not serve');
+  }
+  if (snapshot.cluster.bootstrappedAt === undefined) {
+    return isStartingEtcd(snapshot, machineId)
+      ? no('MembershipStarting', 'etcd is being started on it')
+      : refuseDataLoss(snapshot, machine, no);
+  }
+  if (snapshot.machines.filter((m) => m.setId === set.id).length < 2) {
+    return refuseRebuild(snapshot, machine, no);
+  }
+  const member = memberOf(membership, machineId);
+  const terms = { now: snapshot.now, changeInFlight: false };
+  const joining = joiningMachines(snapshot).find((m) => m.id !== machineId);
+  if (joining !== undefined && member?.isLearner === false && !shutsOut(snapshot, membership, machineId)) {
+    return no('MachineJoining', `${joining.hostname} is joining the control plane`);
+  }
+  if (membership.known && member === undefined) {
+    return isQuorate(membership.members)
+      ? undefined
+      : no('QuorumLost', QUORUM_WORDS.QuorumLost, { ...headcount(membership.members) });
+  }
+  const verdict = mayRemove(membership, member?.id ?? '', terms);
+  return verdict.allowed
+    ? undefined
+    : {
+        refusal: refusalOf('Remediate', machine.hostname, verdict),
+        words: QUORUM_WORDS[verdict.reason],
+      };
+}
+
+/** All of etcd is on it from the moment that it is told to start it; one that does not answer has nothing to lose yet. */
+const isStartingEtcd = ({ cluster, machines }: ClusterSnapshot, machineId: string): boolean =>
+  machines.some(
+    (m) =>
+      m.id === machineId &&
+      m.id === cluster.bootstrapMachineId &&
+      m.replacementAsked !== undefined &&
+      m.facts?.contact === 'configured',
+  );
+
+/** All of etcd was on it: another machine takes its place only with a backup, and only when it is lost for certain. */
+function refuseRebuild(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
+  if (snapshot.cluster.backup?.newest === undefined) {
+    return no('BackupRequired', QUORUM_WORDS.BackupRequired, { machines: 1 });
+  }
+  const isCovered = rebuildSource(snapshot, machine) !== undefined;
+  return (
+    refuseDataLoss(snapshot, machine, no) ??
+    (isCovered ? undefined : no('NotLost', 'its disk may hold much more than the newest backup'))
+  );
+}
+
+function refuseDataLoss(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
+  const why = whyKeepData(snapshot, machine);
+  return why === undefined ? undefined : no('NotLost', `it holds the only copy of etcd, and ${why}`);
+}
+
+export const requestOf = (
+  snapshot: ClusterSnapshot,
+  id: string | undefined,
+): MachineRequestView | undefined => snapshot.requests.find((r) => r.id === id);
