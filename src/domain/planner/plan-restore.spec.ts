@@ -16,6 +16,8 @@ const served = (replicas: number): SnapshotBuilder =>
   aCluster(replicas).at(NOW).with({ spec: hourly, bootstrappedAt: T0, wasReady: true });
 const steps = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`);
+const refusals = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).explain.refused.map((r) => r.reason);
 const silent = (ms: number): object => ({
   history: { healthyAt: T0, unhealthySince: new Date(NOW.getTime() - ms) },
 });
