@@ -7,11 +7,11 @@ import { KubeconfigClient } from '../support/kubeconfig-client';
 import { EtcdWatch } from './support/etcd-watch';
 import { Installation, READY_MS, until } from './support/installation';
 import { rounds } from './support/rounds';
+import { CONFIG_MAPS, Writer } from './support/writer';
 
 const NAME = 'kept';
 const FAILURES = rounds(20);
 const LIMIT_MS = 20 * 60_000;
-const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
 /** Seeded, so that a failing run can be repeated: E2E_SEED. */
 const seed = Number(process.env['E2E_SEED'] ?? Date.now() % 100_000);
@@ -21,36 +21,6 @@ function random(): number {
   return state / 2_147_483_648;
 }
 const pause = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
-
-/** Writes one key after another until it is stopped. */
-class Writer {
-  readonly acknowledged = new Set<string>();
-  private stopped = false;
-  private readonly done: Promise<void>;
-
-  constructor(private readonly client: KubeconfigClient) {
-    this.done = this.write();
-  }
-
-  async stop(): Promise<void> {
-    this.stopped = true;
-    await this.done;
-  }
-
-  private async write(): Promise<void> {
-    for (let n = 0; !this.stopped; n += 1) {
-      const name = `key-${n}`;
-      const answer = await this.client.call('POST', CONFIG_MAPS, {
-        metadata: { name },
-        data: { n: String(n) },
-      });
-      if (answer?.status === 201) {
-        this.acknowledged.add(name);
-      }
-      await pause(20);
-    }
-  }
-}
 
 let installation: Installation;
 let watch: EtcdWatch;
