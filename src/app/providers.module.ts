@@ -8,11 +8,14 @@ import { PrismaMachineRequestRepository } from '../infrastructure/prisma/prisma-
 import { PrismaProviderAgentRepository } from '../infrastructure/prisma/prisma-provider-agent.repository';
 import { PrismaProviderDirectory } from '../infrastructure/prisma/prisma-provider-directory';
 import { PrismaProviderMachineRepository } from '../infrastructure/prisma/prisma-provider-machine.repository';
+import { PrismaPowerOperationRepository } from '../infrastructure/prisma/prisma-power-operation.repository';
+import { AgentPower } from '../modules/providers/agent-power';
 import { AgentRegistration } from '../modules/providers/agent-registration';
 import { AgentReports } from '../modules/providers/agent-reports';
 import { AgentLeaseSettings, AgentWork } from '../modules/providers/agent-work';
 import { MachineNetworks } from '../modules/providers/machine-networks';
 import { MachineRequestRepository } from '../modules/providers/machine-request.repository';
+import { PowerOperationRepository } from '../modules/providers/power-operation.repository';
 import { ProviderAgentRepository } from '../modules/providers/provider-agent.repository';
 import { ProviderCa } from '../modules/providers/provider-ca';
 import { ProviderDirectory } from '../modules/providers/provider-directory';
@@ -36,6 +39,8 @@ const providers: Provider[] = [
     useFactory: ({ values }: Config) => new PgProviderWorkSignal(values.DATABASE_URL),
   },
   { provide: ProviderWorkSignal, useExisting: PgProviderWorkSignal },
+  { provide: PowerOperationRepository, useClass: PrismaPowerOperationRepository },
+  AgentPower,
   AgentLeaseSettings,
   AgentRegistration,
   AgentWork,
@@ -60,10 +65,11 @@ export class ProvidersRoleModule implements OnModuleInit {
     @Inject(AgentRegistration) private readonly registration: AgentRegistration,
     @Inject(AgentWork) private readonly agentWork: AgentWork,
     @Inject(AgentReports) private readonly reports: AgentReports,
+    @Inject(AgentPower) private readonly power: AgentPower,
   ) {}
 
   onModuleInit(): void {
-    const { ca, directory, signal, registration, agentWork, reports } = this;
+    const { ca, directory, signal, registration, agentWork, reports, power } = this;
     const { LISTEN_HOST: host, PROVIDER_PORT: port, PROVIDER_NAMES: names } = this.config.values;
     const gateway = new ProviderGateway({
       host,
@@ -71,6 +77,7 @@ export class ProvidersRoleModule implements OnModuleInit {
       registration,
       agentWork,
       reports,
+      power,
       caPem: () => ca.caPem(),
       certificate: () => ca.issueServerCertificate(names),
       authenticate: async (call) => authenticateAgent(call, await ca.caPem(), directory, new Date()),

@@ -10,7 +10,9 @@ import { FACTORY_PATH, startControlApi, type RunningControlApi } from './control
 import type {
   MachineState,
   MachineView,
+  PowerSwitch,
   PutMachineBody,
+  RemovalTerms,
   SimulatorInfo,
 } from './control-api/control-api-types';
 import { PortChooser } from './choose-ports';
@@ -21,10 +23,12 @@ import { EngineChooser, type EtcdChoice } from './etcd/choose-engine';
 import type { EtcdEngine, RunningEtcdMember } from './etcd/etcd-engine';
 import { EMPTY_SCHEMATIC, ImageFactory } from './image-factory/image-factory';
 import type { Fault } from './machine/faults';
+import { KeptDisks } from './machine/kept-disks';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
 import type { MachineWorld } from './machine/machine-world';
 import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
+import { switchPower } from './machine/switch-power';
 
 const GIB = 1024 ** 3;
 const REPEAT_WARNING_MS = 10 * 60_000;
@@ -57,6 +61,7 @@ export interface DataCenterOptions {
 
 export class SimulatedDataCenter implements MachineWorld {
   readonly files: MachineFiles;
+  readonly keptDisks: KeptDisks;
   readonly engine: EtcdEngine;
   readonly discovery = new AffiliateRegistry();
   readonly notifier = new Notifier();
@@ -77,6 +82,7 @@ export class SimulatedDataCenter implements MachineWorld {
   constructor(private readonly options: DataCenterOptions) {
     mkdirSync(options.stateDir, { recursive: true, mode: 0o700 });
     this.files = new MachineFiles(path.join(options.stateDir, 'machines'));
+    this.keptDisks = new KeptDisks(path.join(options.stateDir, 'kept-disks'));
     this.imageFactory = new ImageFactory(path.join(options.stateDir, 'schematics.json'));
     this.binaries = new BinaryResolver(
       options.binaries ?? readBinarySettings({ KUBERNETES_DOWNLOAD_URL: 'off', ETCD_DOWNLOAD_URL: 'off' }),
@@ -186,18 +192,33 @@ export class SimulatedDataCenter implements MachineWorld {
     });
   }
 
-  remove(ref: string): Promise<void> {
+  switchPower(ref: string, action: PowerSwitch): Promise<void> {
+    return this.inTurn(ref, async () => {
+      const machine = this.machines.get(ref);
+      return machine && switchPower(machine, action);
+    });
+  }
+
+  /** False when the terms forbid it. */
+  remove(ref: string, { onlyIfStopped = false, keepDiskSeconds = 0 }: RemovalTerms = {}): Promise<boolean> {
     return this.inTurn(ref, async () => {
       const machine = this.machines.get(ref);
       if (machine === undefined) {
-        return;
+        return true;
+      }
+      if (onlyIfStopped && stateOf(machine) !== 'stopped') {
+        return false;
       }
       machine.disposed = true;
       this.machines.delete(ref);
       await machine.dispose('kill');
       this.memory.release(ref);
+      if (keepDiskSeconds > 0) {
+        this.keptDisks.keep(this.files.dir(ref), keepDiskSeconds);
+      }
       this.files.remove(ref);
       this.ports.release(machine.record.ports);
+      return true;
     });
   }
 

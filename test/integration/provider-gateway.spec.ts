@@ -92,7 +92,11 @@ describe('what is offered', () => {
       }
     }
     const offered = await world.work.run(provider.tenantId, (tx) =>
-      world.requests.listClaimable(tx, provider.id, 1_000),
+      world.requests.listClaimable(
+        tx,
+        { providerId: provider.id, agentId: newId(), supportsPower: false },
+        1_000,
+      ),
     );
     expect(new Map(offered.map((work) => [work.requestId, work.action]))).toEqual(expected);
   });

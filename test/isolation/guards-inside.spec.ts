@@ -146,10 +146,10 @@ describe('at the door of the providers, without its guard', () => {
     jest.spyOn(PrismaMachineRequestRepository.prototype, 'claim').mockImplementation(function (
       this: PrismaMachineRequestRepository,
       tx,
-      _providerId,
+      claimant,
       ...rest
     ) {
-      return claim.call(this, tx, victim.id, ...rest);
+      return claim.call(this, tx, { ...claimant, providerId: victim.id }, ...rest);
     });
     expect((await stranger.claim(requestId)).lease).toBeDefined();
   });

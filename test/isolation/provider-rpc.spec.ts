@@ -21,6 +21,7 @@ const ABOUT_A_REQUEST = [
   'reportProvisioned',
   'reportFailure',
   'reportDeprovisioned',
+  'reportPowerState',
 ] as const satisfies readonly Rpc[];
 const WITH_CERTIFICATE = RPCS.filter((rpc) => rpc !== 'register');
 
@@ -33,7 +34,11 @@ describe('isolation at the providers’ door', () => {
     world = await createProviderWorld();
     victim = await world.provider(await world.tenant('tenant'));
     const owner = await world.join(victim);
-    requestId = await world.request(victim);
+    requestId = await world.request(victim, {
+      provider_machine_ref: 'vm-1',
+      power_action: 'cycle',
+      power_asked_at: new Date(Date.now() + 3_600_000),
+    });
     await owner.claim(requestId);
     await owner.call('reportInventory', { machines: [machine('secret-vm', newId())] });
     pem = (await createCertificateRequest('x')).certificateRequestPem;
@@ -60,6 +65,8 @@ describe('isolation at the providers’ door', () => {
       reportProvisioned: { ...held, machine: machine('vm', newId()), patches: [] },
       reportFailure: { ...held, code: 7, message: '', retryable: true, retryAfterSeconds: 0 },
       reportDeprovisioned: held,
+      pollPowerOperations: { waitSeconds: 0, maxOperations: 50 },
+      reportPowerState: { requestId, askedAt: new Date(1), state: 3 },
       reportInventory: { machines: [] },
     };
     return bodies[rpc] as never;
@@ -102,7 +109,7 @@ describe('isolation at the providers’ door', () => {
   }
 
   it('walks all calls of the contract', () => {
-    expect(RPCS).toHaveLength(11);
+    expect(RPCS).toHaveLength(13);
   });
 
   it('refuses callers without a certificate', async () => {
@@ -183,6 +190,9 @@ describe('isolation at the providers’ door', () => {
       }
       expect(answers).toEqual(ABOUT_A_REQUEST.map((rpc) => `${rpc}: NOT_FOUND`));
       expect(await stranger.offered()).toEqual([]);
+      expect(await stranger.call('pollPowerOperations', body('pollPowerOperations'))).toEqual({
+        operations: [],
+      });
       await stranger.call('reportInventory', { machines: [] });
       expect(await everything()).toEqual(before);
     },

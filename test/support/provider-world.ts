@@ -31,6 +31,8 @@ import { PrismaTenantUnitOfWork } from '../../src/infrastructure/prisma/prisma-t
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
 import { PrismaSecretStore } from '../../src/infrastructure/secrets/prisma-secret-store';
 import { hashToken } from '../../src/modules/access/api-token';
+import { PrismaPowerOperationRepository } from '../../src/infrastructure/prisma/prisma-power-operation.repository';
+import { AgentPower } from '../../src/modules/providers/agent-power';
 import { AgentRegistration } from '../../src/modules/providers/agent-registration';
 import { AgentReports } from '../../src/modules/providers/agent-reports';
 import { AgentLeaseSettings, AgentWork } from '../../src/modules/providers/agent-work';
@@ -163,6 +165,7 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
       outbox,
     ),
     agentWork: new AgentWork(work, requests, signal, new AgentLeaseSettings()),
+    power: new AgentPower(work, new PrismaPowerOperationRepository(), requests, signal, outbox),
     reports: new AgentReports(
       work,
       requests,

@@ -22,6 +22,7 @@ import {
   type ReportProgressRequest,
 } from '../../generated/proto/quorate/provider/v1/provider';
 import { LocalAuthority, type ServerPair } from './local-authority';
+import { LocalPowerQueue } from './local-power-queue';
 
 const CONTRACT_VERSION = 'v1';
 const TALOS_VERSION = '1.13.9';
@@ -60,6 +61,7 @@ export interface StaleCall {
 
 export class LocalProviderService {
   readonly joinToken = 'join-token-of-the-check';
+  readonly power = new LocalPowerQueue();
   leaseSeconds = 30;
   certificateTtlMs = 3_600_000;
   registrations = 0;
@@ -339,7 +341,8 @@ export class LocalProviderService {
         this.renewals += 1;
         return { ...signed, caPem: this.caPem };
       }),
-      heartbeat: this.answer(({ inFlight }) => {
+      heartbeat: this.answer(({ inFlight, supportsPower = false }) => {
+        this.power.isSupported = supportsPower;
         this.heartbeats.push(inFlight);
         return { serverTime: new Date(), nextHeartbeatSeconds: 1 };
       }),
@@ -377,6 +380,13 @@ export class LocalProviderService {
       reportDeprovisioned: this.answer(({ requestId, fencingToken }) => {
         this.finish(requestId, fencingToken, 'deprovisioned');
         this.deprovisioned.push(requestId);
+        return {};
+      }),
+      pollPowerOperations: this.answer(async (poll, call) => ({
+        operations: await this.power.take(poll, call),
+      })),
+      reportPowerState: this.answer((report) => {
+        this.power.reports.push(report);
         return {};
       }),
       reportInventory: this.answer(({ machines }) => {

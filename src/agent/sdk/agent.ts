@@ -11,6 +11,7 @@ import { BackOff } from './back-off';
 import { HeldLease } from './held-lease';
 import { IdentityStore } from './identity-store';
 import type { InfraProvider } from './infra-provider';
+import { PowerOperations } from './power-operations';
 import { isPassing, statusOf, wordsOf, type CallLimits } from './provider-connection';
 import { runWork, toMachine } from './run-work';
 import { isAborted, limitTime, pause, unlessAborted } from './wait';
@@ -20,6 +21,7 @@ const POLL_SECONDS = 20;
 const INVENTORY_MS = 60_000;
 /** When the server does not say; three of them are missed before the provider counts as offline. */
 const HEARTBEAT_SECONDS = 10;
+const DISK_SWEEP_MS = 10 * 60_000;
 const DRAIN_MS = 10_000;
 /** Longer than any machine takes that comes at all. */
 const WORK_LIMIT_MS = 2 * 3_600_000;
@@ -55,6 +57,8 @@ export class Agent {
   private readonly ending = new AbortController();
   private readonly inFlight = new Map<string, Promise<void>>();
   private readonly maxInFlight: number;
+  private readonly power: PowerOperations | undefined;
+  private readonly supportsPower: boolean;
   private loops: Promise<unknown>[] = [];
   private stopped: Promise<void> | undefined;
 
@@ -71,6 +75,10 @@ export class Agent {
       log: options.log,
       signal: this.ending.signal,
     });
+    const { powerControl } = options.provider;
+    this.power =
+      powerControl && new PowerOperations(powerControl, this.session, this.log, this.ending.signal);
+    this.supportsPower = powerControl !== undefined;
   }
 
   /** Returns at once; the server may be away for as long as it likes. */
@@ -83,7 +91,14 @@ export class Agent {
       // Until the end: a draining agent is alive, and its leases need a valid certificate.
       this.repeat(ending, { firstMs: 1_000, maxMs: 5_000 }, () => this.sendHeartbeat()),
       this.session.keepCertificate(),
+      this.repeat(stopping, { firstMs: 2_000, maxMs: 30_000 }, () => this.removeExpiredDisks()),
     ];
+    const { power } = this;
+    if (power !== undefined) {
+      // A separate poll, so that slow provisioning never delays a power operation.
+      const poll = (): Promise<number> => power.poll(this.options.pollSeconds ?? POLL_SECONDS, stopping);
+      this.loops.push(this.repeat(stopping, { firstMs: 500, maxMs: 5_000 }, poll));
+    }
   }
 
   /** Takes no new work and waits for what is in flight, though not for long: the next holder adopts what is left. */
@@ -105,7 +120,7 @@ export class Agent {
     const settled = new AbortController();
     // The loops of polls and inventories first: what is just being claimed joins the work in flight.
     void Promise.all(this.loops.slice(0, 2))
-      .then(() => Promise.all(this.inFlight.values()))
+      .then(() => Promise.all([...this.inFlight.values(), ...(this.power?.inFlight ?? [])]))
       .then(() => {
         settled.abort();
       });
@@ -145,7 +160,7 @@ export class Agent {
     }
     const waitSeconds = this.options.pollSeconds ?? POLL_SECONDS;
     const limits = { timeoutMs: waitSeconds * 1000 + CALL_MS, signal: this.stopping.signal };
-    const request = { waitSeconds, maxRequests: free };
+    const request = { waitSeconds, maxRequests: free, supportsPower: this.supportsPower };
     const { work } = await this.session.call(ProviderServiceService.pollMachineRequests, request, limits);
     const fresh = work.filter(({ requestId }) => !this.inFlight.has(requestId)).slice(0, free);
     const claims = await Promise.all(fresh.map((pending) => this.claim(pending)));
@@ -162,7 +177,7 @@ export class Agent {
       // Not ended by a stop: the server may have granted the lease already, and then the work should be done.
       const claim = await this.session.call(
         ProviderServiceService.claimMachineRequest,
-        { requestId },
+        { requestId, supportsPower: this.supportsPower },
         this.limits(),
       );
       if (claim.lease === undefined || claim.request === undefined) {
@@ -191,7 +206,11 @@ export class Agent {
   }
 
   private async sendHeartbeat(): Promise<number> {
-    const request = { softwareVersion: this.options.softwareVersion, inFlight: this.inFlight.size };
+    const request = {
+      softwareVersion: this.options.softwareVersion,
+      inFlight: this.inFlight.size,
+      supportsPower: this.supportsPower,
+    };
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
     const seconds = answer.nextHeartbeatSeconds > 0 ? answer.nextHeartbeatSeconds : HEARTBEAT_SECONDS;
     return seconds * 1000;
@@ -215,6 +234,20 @@ export class Agent {
     const limits = { timeoutMs: CALL_MS, signal };
     await this.session.call(ProviderServiceService.reportInventory, { machines }, limits);
     return this.options.inventoryMs ?? INVENTORY_MS;
+  }
+
+  private async removeExpiredDisks(): Promise<number> {
+    const { signal, end } = limitTime(DISK_SWEEP_MS, [this.stopping.signal], new Error('timed out'));
+    try {
+      await unlessAborted(Promise.resolve(this.options.provider.removeExpiredDisks?.(signal)), signal);
+    } catch (error) {
+      if (!this.stopping.signal.aborted) {
+        this.log.warn('cannot remove expired disks', { reason: wordsOf(error) });
+      }
+    } finally {
+      end();
+    }
+    return DISK_SWEEP_MS;
   }
 
   private limits(): CallLimits {

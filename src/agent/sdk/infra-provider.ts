@@ -19,6 +19,13 @@ export interface WorkRequest {
   /** Of the other machines of its set; `leastUsedDomain` says where to make this one. */
   readonly peerFailureDomains: readonly string[];
   readonly ordinal: number;
+  /**
+   * Deprovision: never stop the machine. The SDK has just checked that it is stopped or absent; if your infrastructure has a
+   * conditional delete, use it too.
+   */
+  readonly onlyIfStopped?: boolean;
+  /** Deprovision: keep the disk for this long if you can. The machine itself must never run again. */
+  readonly keepDiskSeconds?: number;
 }
 
 export interface Work {
@@ -65,6 +72,23 @@ export interface ProvisionedMachine extends InventoryMachine {
   readonly patches?: readonly MachinePatch[];
 }
 
+/** A paused or hung machine is `running`. `stopped` and `absent` let Quorate destroy the machine. */
+export type PowerState = 'running' | 'stopped' | 'absent' | 'unknown';
+
+export interface PowerTarget {
+  readonly requestId: string;
+  readonly machineRef: string;
+}
+
+export interface PowerControl {
+  /** Look up this one machine; use no list or cache. Throw when unsure: any error is reported as `unknown`. */
+  state(machine: PowerTarget, signal: AbortSignal): Promise<PowerState>;
+  /** Starts the machine if it is stopped. */
+  on(machine: PowerTarget, signal: AbortSignal): Promise<void>;
+  /** Cuts the power, then starts the machine. */
+  cycle(machine: PowerTarget, signal: AbortSignal): Promise<void>;
+}
+
 /** Calls may be repeated at any time, also after a crash half-way: each looks at what exists before it acts. */
 export interface InfraProvider {
   /** Resolves when the machine exists and its Talos API can be reached. */
@@ -73,6 +97,10 @@ export interface InfraProvider {
   deprovision(work: Work): Promise<void>;
   /** Every machine of this provider, whoever asked for it. */
   list(signal: AbortSignal): Promise<readonly InventoryMachine[]>;
+  /** Lets Quorate power-cycle a hung machine, and confirm that a machine is down before replacing it. */
+  readonly powerControl?: PowerControl;
+  /** Deletes disks whose `keepDiskSeconds` have passed. Called at start and every ten minutes. */
+  removeExpiredDisks?(signal: AbortSignal): Promise<void>;
 }
 
 export const PROVIDER_ERROR_CODES = [

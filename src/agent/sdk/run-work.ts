@@ -19,6 +19,7 @@ import {
   type WorkRequest,
 } from './infra-provider';
 import { statusOf, wordsOf, type Method } from './provider-connection';
+import { requireStopped } from './require-stopped';
 import { limitTime, throwIfAborted, unlessAborted } from './wait';
 
 const REPORT_CALL_MS = 10_000;
@@ -96,6 +97,10 @@ async function perform(context: WorkContext, request: MachineRequest, signal: Ab
       return;
     }
     case Action.ACTION_DEPROVISION:
+      if (request.onlyIfStopped === true) {
+        await requireStopped(provider, work);
+        throwIfAborted(signal);
+      }
       await unlessAborted(provider.deprovision(work), signal);
       throwIfAborted(signal);
       await send(context, ProviderServiceService.reportDeprovisioned, { requestId, fencingToken });
@@ -190,7 +195,7 @@ function isRefusedLease(error: unknown): boolean {
 
 function toWorkRequest(request: MachineRequest): WorkRequest {
   const { requestId, name, shape, talosVersion, schematicId, machineRef, attempt } = request;
-  const { peerFailureDomains, ordinal } = request;
+  const { peerFailureDomains, ordinal, onlyIfStopped, keepDiskSeconds = 0 } = request;
   return {
     id: requestId,
     name,
@@ -205,6 +210,8 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     attempt,
     peerFailureDomains,
     ordinal,
+    ...(onlyIfStopped === true && { onlyIfStopped }),
+    ...(keepDiskSeconds > 0 && { keepDiskSeconds }),
   };
 }
 

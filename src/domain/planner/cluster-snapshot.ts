@@ -195,6 +195,8 @@ export interface MachineRequestView {
   readonly machineId?: string;
   readonly deprovisionRequestedAt?: Date;
   readonly gateOpenedAt?: Date;
+  /** Its provider refuses to destroy the machine while it may be running. */
+  readonly onlyIfStopped?: true;
   /** Of the provider that it was asked of. */
   readonly providerHealth?: ProviderHealth;
   /** Somebody does not wait for an offline provider any more. */

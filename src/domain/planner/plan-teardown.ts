@@ -5,7 +5,12 @@
  */
 import { counted } from '../shared/counted';
 import type { Contribution, LadderRung } from './cluster-plan';
-import { machinesByRequest, type ClusterSnapshot, type MachineView } from './cluster-snapshot';
+import {
+  machinesByRequest,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from './cluster-snapshot';
 import { step, type ClusterStep } from './cluster-step';
 import { isWiped, planMachineEnd, planRequestEnd } from './plan-machine-end';
 
@@ -22,7 +27,9 @@ export function planTeardown(
     planMachineEnd(snapshot, m, requestOf.get(m.requestId ?? ''), since),
   );
   const withMachine = machinesByRequest(snapshot);
-  const requests = snapshot.requests.map((r) => planRequestEnd(r, withMachine.has(r.id)));
+  const requests = snapshot.requests.map((r) =>
+    r.onlyIfStopped === true ? liftCondition(r) : planRequestEnd(r, withMachine.has(r.id)),
+  );
   const steps = [...parts, ...requests].flatMap((p) => p.steps);
   const waiting = [...parts, ...requests].flatMap((p) => p.waiting);
   const isEmpty = snapshot.machines.length === 0 && snapshot.requests.length === 0;
@@ -41,6 +48,12 @@ export function planTeardown(
     ],
   };
 }
+
+/** Requested again during deletion, a deprovision no longer depends on the machine being stopped. */
+const liftCondition = ({ id: requestId, name }: MachineRequestView): Contribution => ({
+  steps: [step('RequestDeprovision', name, 'its cluster is being deleted', { requestId })],
+  waiting: [],
+});
 
 const rung = (name: string, done: boolean, message: string): LadderRung => ({
   name,

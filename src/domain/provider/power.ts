@@ -14,3 +14,9 @@ export interface MachinePower {
   /** `at` is when it was asked for, so the state is no older than that. */
   readonly report?: { readonly state: PowerState; readonly at: Date };
 }
+
+/**
+ * A provider supports power operations while an agent that declared them has sent a heartbeat within this time. It is long
+ * because without them weaker evidence is enough to replace a machine, and an outage must not lower that bar.
+ */
+export const POWER_SUPPORT_TTL_MS = 24 * 3_600_000;

@@ -9,7 +9,9 @@ import {
 } from '../../generated/proto/quorate/provider/v1/provider';
 import { DomainError } from '../../domain/shared/errors';
 import type { RequestAction } from '../../domain/provider/choose-action';
+import { KEEP_DISK_SECONDS } from '../../domain/provider/deprovision-terms';
 import { newId } from '../../platform/ids';
+import type { AgentPower } from '../../modules/providers/agent-power';
 import type { AgentRegistration } from '../../modules/providers/agent-registration';
 import type { AgentReports, Held } from '../../modules/providers/agent-reports';
 import type { AgentWork } from '../../modules/providers/agent-work';
@@ -17,6 +19,7 @@ import type { ClaimedRequest } from '../../modules/providers/machine-request.rep
 import type { AgentCall, ProviderAgent } from '../../modules/providers/provider-agent';
 import { Places } from '../../platform/places';
 import { toServiceError } from '../grpc-status';
+import { describeOperation, readPowerReport } from './power-messages';
 import {
   readAtMost,
   readFencingToken,
@@ -33,7 +36,7 @@ import {
 
 const MAX_WAIT_SECONDS = 50;
 const MAX_WORK = 100;
-/** One is what an agent needs; those of broken connections take a while to be noticed. */
+/** An agent needs two; those of broken connections take a while to be noticed. */
 const POLLS_PER_AGENT = 8;
 const NEXT_HEARTBEAT_SECONDS = 10;
 const MAX_PEM = 16_384;
@@ -44,6 +47,7 @@ export interface ProviderServiceParts {
   readonly registration: AgentRegistration;
   readonly agentWork: AgentWork;
   readonly reports: AgentReports;
+  readonly power: AgentPower;
   readonly caPem: () => Promise<string>;
   /** Aborted when the door closes: polls answer at once, so that agents ask the next server. */
   readonly closing: AbortSignal;
@@ -58,7 +62,7 @@ const ACTIONS: Readonly<Record<RequestAction, Action>> = {
 };
 
 export function createProviderService(parts: ProviderServiceParts): ProviderServiceServer {
-  const { registration, agentWork, reports, caPem, closing } = parts;
+  const { registration, agentWork, reports, power, caPem, closing } = parts;
   const polls = new Places(POLLS_PER_AGENT);
 
   const answer =
@@ -88,6 +92,30 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       return work(request, { agent, callId: newId() }, call);
     });
 
+  const holdOpen = <T>(
+    { agent }: AgentCall,
+    call: ServerUnaryCall<{ waitSeconds: number }, unknown>,
+    poll: (waitMs: number, gone: AbortSignal) => Promise<T>,
+  ): Promise<T> => {
+    const leave = polls.take(agent.agentId);
+    if (leave === undefined) {
+      throw new DomainError('limited', 'POLL_LIMIT', `this agent has ${POLLS_PER_AGENT} polls open already`);
+    }
+    const waitMs = Math.min(call.request.waitSeconds, MAX_WAIT_SECONDS) * 1000;
+    const over = new AbortController();
+    const end = (): void => over.abort();
+    call.on('cancelled', end);
+    // Not AbortSignal.any: what a signal for the life of the process is asked to remember, it never forgets.
+    closing.addEventListener('abort', end);
+    if (call.cancelled || closing.aborted) {
+      end();
+    }
+    return poll(waitMs, over.signal).finally(() => {
+      closing.removeEventListener('abort', end);
+      leave();
+    });
+  };
+
   return {
     register: answer('Register', async (q) => {
       const registered = await registration.register({
@@ -105,37 +133,25 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       return { ...(await registration.renewCertificate(agent, pem)), caPem: await caPem() };
     }),
     heartbeat: known('Heartbeat', async (q, agent) => {
-      await registration.heartbeat(agent, readText('software_version', q.softwareVersion, 100));
+      await registration.heartbeat(
+        { ...agent, supportsPower: q.supportsPower },
+        readText('software_version', q.softwareVersion, 100),
+      );
       return { serverTime: new Date(), nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS };
     }),
     pollMachineRequests: known('PollMachineRequests', async (q, agent, call) => {
-      const limit = Math.min(Math.max(q.maxRequests, 1), MAX_WORK);
-      const leave = polls.take(agent.agent.agentId);
-      if (leave === undefined) {
-        throw new DomainError(
-          'limited',
-          'POLL_LIMIT',
-          `this agent has ${POLLS_PER_AGENT} polls open already`,
-        );
-      }
-      const waitMs = Math.min(q.waitSeconds, MAX_WAIT_SECONDS) * 1000;
-      const over = new AbortController();
-      const end = (): void => over.abort();
-      call.on('cancelled', end);
-      // Not AbortSignal.any: what a signal for the life of the process is asked to remember, it never forgets.
-      closing.addEventListener('abort', end);
-      if (call.cancelled || closing.aborted) {
-        end();
-      }
-      const found = await agentWork.poll(agent, limit, waitMs, over.signal).finally(() => {
-        closing.removeEventListener('abort', end);
-        leave();
-      });
+      const caller = { ...agent, supportsPower: q.supportsPower };
+      const found = await holdOpen(agent, call, (waitMs, gone) =>
+        agentWork.poll(caller, limitOf(q.maxRequests), waitMs, gone),
+      );
       return { work: found.map(({ requestId, action }) => ({ requestId, action: ACTIONS[action] })) };
     }),
     claimMachineRequest: known('ClaimMachineRequest', async (q, agent) =>
       describeClaim(
-        await agentWork.claim(agent, readUuid('request_id', q.requestId)),
+        await agentWork.claim(
+          { ...agent, supportsPower: q.supportsPower },
+          readUuid('request_id', q.requestId),
+        ),
         agentWork.leaseSeconds,
       ),
     ),
@@ -178,12 +194,24 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       await reports.deprovisioned(agent, heldOf(q));
       return {};
     }),
+    pollPowerOperations: known('PollPowerOperations', async (q, agent, call) => {
+      const taken = await holdOpen(agent, call, (waitMs, gone) =>
+        power.poll(agent, limitOf(q.maxOperations), waitMs, gone),
+      );
+      return { operations: taken.map(describeOperation) };
+    }),
+    reportPowerState: known('ReportPowerState', async (q, agent) => {
+      await power.report(agent, readPowerReport(q));
+      return {};
+    }),
     reportInventory: known('ReportInventory', async (q, agent) => {
       await reports.inventory(agent, readInventory(q.machines));
       return {};
     }),
   };
 }
+
+const limitOf = (asked: number): number => Math.min(Math.max(asked, 1), MAX_WORK);
 
 const heldOf = (q: { requestId: string; fencingToken: bigint }): Held => ({
   requestId: readUuid('request_id', q.requestId),
@@ -209,6 +237,8 @@ function describeClaim(claimed: ClaimedRequest, leaseSeconds: number): ClaimMach
       attempt,
       peerFailureDomains: [...claimed.peerFailureDomains],
       ordinal: claimed.ordinal,
+      ...(claimed.onlyIfStopped && { onlyIfStopped: true }),
+      ...(claimed.keepDisk && { keepDiskSeconds: KEEP_DISK_SECONDS }),
     },
   };
 }

@@ -37,6 +37,12 @@ export function readUuid(path: string, value: string): string {
     : refuse(path, 'It is no UUID.', 'Send the UUID in its 36-character form.');
 }
 
+export function readTime(path: string, value: Date | undefined): Date {
+  return value !== undefined && value.getTime() > 0 && value.getUTCFullYear() <= 9999
+    ? value
+    : refuse(path, 'It is missing or out of range.', 'Send the timestamp that the server sent.');
+}
+
 /** Name of an agent: a DNS label or several. */
 export function readName(path: string, value: string): string {
   return NAME.test(value)

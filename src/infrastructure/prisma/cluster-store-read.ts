@@ -273,6 +273,7 @@ function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineR
     outdated,
     ...given('machineId', r.machineId),
     ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),
+    ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
     ...given('gateOpenedAt', r.gateOpenedAt),
     ...(lastError !== undefined && { lastError }),
   };

@@ -29,3 +29,8 @@ export const CLAIM = Prisma.sql`
   fencing_token = fencing_token + 1, next_attempt_at = NULL, step = NULL, updated_at = now(), version = version + 1`;
 
 export const inMs = (ms: number): Prisma.Sql => Prisma.sql`now() + ${ms}::float8 * interval '1 millisecond'`;
+
+/** An agent without power operations would ignore `only_if_stopped`. */
+export const fitsAgent = (supportsPower: boolean): Prisma.Sql => Prisma.sql`
+  (${supportsPower}::boolean OR NOT only_if_stopped
+    OR NOT (SELECT p.supports_power FROM providers p WHERE p.id = machine_requests.provider_id))`;

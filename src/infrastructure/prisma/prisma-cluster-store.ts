@@ -50,6 +50,7 @@ import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-rec
 import { readClusterRecords } from './read-cluster-records';
 import { json, straysFrom } from './stored-marks';
 import { askForBackup, beginRestore, refuseRestore, replaceRestore, restoreOlder } from './write-restore';
+import { openGate, requestDeprovision } from './write-deprovision';
 import { systemClientOf } from './reconcile-fenced-writes';
 import { cancelRebuild, recordRepair, remediate, requestPower } from './write-remediation';
 
@@ -211,12 +212,7 @@ export class PrismaClusterStore extends ClusterStore {
   }
 
   requestDeprovision(lease: Lease, requestId: string, at: Date): Promise<void> {
-    return this.write(lease, (tx) =>
-      tx.machineRequest.updateMany({
-        where: { id: requestId, deprovisionRequestedAt: null },
-        data: { deprovisionRequestedAt: at, version: { increment: 1 } },
-      }),
-    );
+    return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at));
   }
 
   recordConfigState(
@@ -346,13 +342,8 @@ export class PrismaClusterStore extends ClusterStore {
     return this.write(lease, (tx) => writeKubernetes(tx, lease.id, machineId, change, asked));
   }
 
-  openGate(lease: Lease, requestId: string, gateReason: GateReason, gateOpenedAt: Date): Promise<void> {
-    return this.write(lease, (tx) =>
-      tx.machineRequest.updateMany({
-        where: { id: requestId, gateOpenedAt: null },
-        data: { gateOpenedAt, gateReason, version: { increment: 1 } },
-      }),
-    );
+  openGate(lease: Lease, requestId: string, reason: GateReason, at: Date): Promise<void> {
+    return this.write(lease, (tx) => openGate(tx, lease.id, requestId, reason, at));
   }
 
   forgetRequest(lease: Lease, requestId: string, forced: boolean): Promise<void> {

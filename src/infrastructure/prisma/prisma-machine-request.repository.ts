@@ -3,6 +3,7 @@ import type { RequestPhase } from '../../domain/planner/cluster-snapshot';
 import { PLAIN_SCHEMATIC } from '../../domain/schematic/schematic';
 import {
   MachineRequestRepository,
+  type Claimant,
   type ClaimedRequest,
   type HeldRequest,
   type PendingWork,
@@ -11,7 +12,7 @@ import {
   type RequestRow,
 } from '../../modules/providers/machine-request.repository';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
-import { ACTION, CLAIM, CLAIMABLE, HELD, inMs, TURN } from './machine-request-statements';
+import { ACTION, CLAIM, CLAIMABLE, fitsAgent, HELD, inMs, TURN } from './machine-request-statements';
 import { clientOf } from './prisma-tenant-unit-of-work';
 
 interface ClaimedRow {
@@ -27,6 +28,8 @@ interface ClaimedRow {
   readonly lease_expires_at: Date;
   readonly peer_domains: readonly string[];
   readonly ordinal: number;
+  readonly only_if_stopped: boolean;
+  readonly keep_disk: boolean;
 }
 
 /** The others of its set that are to stay. */
@@ -36,26 +39,29 @@ const PEERS = Prisma.sql`machine_requests p WHERE p.request_set_id = machine_req
 const ENDED = { leaseHolder: null, leaseExpiresAt: null, step: Prisma.DbNull } as const;
 
 export class PrismaMachineRequestRepository extends MachineRequestRepository {
-  listClaimable(tx: TenantTx, providerId: string, limit: number): Promise<readonly PendingWork[]> {
+  listClaimable(
+    tx: TenantTx,
+    { providerId, supportsPower }: Claimant,
+    limit: number,
+  ): Promise<readonly PendingWork[]> {
     return clientOf(tx).$queryRaw<PendingWork[]>`
       SELECT id::text AS "requestId", action FROM (
         SELECT id, ${ACTION} AS action, ${CLAIMABLE} AS claimable, ${TURN} AS turn FROM machine_requests
-        WHERE provider_id = ${providerId}::uuid AND (${CLAIMABLE} OR ${HELD})) line
+        WHERE provider_id = ${providerId}::uuid AND (${CLAIMABLE} OR ${HELD}) AND ${fitsAgent(supportsPower)}) line
       WHERE claimable ORDER BY turn, id LIMIT ${limit}`;
   }
 
   async claim(
     tx: TenantTx,
-    providerId: string,
+    { providerId, agentId, supportsPower }: Claimant,
     requestId: string,
-    agentId: string,
     leaseMs: number,
   ): Promise<ClaimedRequest | undefined> {
     const [row] = await clientOf(tx).$queryRaw<ClaimedRow[]>`
       UPDATE machine_requests SET lease_holder = ${agentId}::uuid, lease_expires_at = ${inMs(leaseMs)}, ${CLAIM}
-      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE}
+      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower)}
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
-                fencing_token, lease_expires_at,
+                fencing_token, lease_expires_at, only_if_stopped, keep_disk,
                 (SELECT count(*)::int FROM ${PEERS} AND p.id < machine_requests.id) AS ordinal,
                 ARRAY(SELECT m.failure_domain FROM machines m
                       WHERE m.gone_at IS NULL AND m.failure_domain IS NOT NULL AND m.request_id <> machine_requests.id
@@ -165,6 +171,8 @@ function claimedOf(row: ClaimedRow): ClaimedRequest {
     attempt: row.attempt,
     peerFailureDomains: row.peer_domains,
     ordinal: row.ordinal,
+    onlyIfStopped: row.only_if_stopped,
+    keepDisk: row.keep_disk,
     fencingToken: row.fencing_token,
     leaseExpiresAt: row.lease_expires_at,
   };

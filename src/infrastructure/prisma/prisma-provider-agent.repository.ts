@@ -1,3 +1,4 @@
+import { POWER_SUPPORT_TTL_MS } from '../../domain/provider/power';
 import { ProviderAgentRepository, type NewAgent } from '../../modules/providers/provider-agent.repository';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
 import { newId } from '../../platform/ids';
@@ -21,18 +22,30 @@ export class PrismaProviderAgentRepository extends ProviderAgentRepository {
     providerId: string,
     agentId: string,
     softwareVersion: string,
+    supportsPower: boolean,
   ): Promise<Date | null> {
     const client = clientOf(tx);
     const now = new Date();
     await client.providerAgent.updateMany({
       where: { id: agentId },
-      data: { lastHeartbeatAt: now, softwareVersion },
+      data: { lastHeartbeatAt: now, softwareVersion, supportsPower },
     });
     const before = await client.provider.findUnique({
       where: { id: providerId },
       select: { lastHeartbeatAt: true },
     });
-    await client.provider.updateMany({ where: { id: providerId }, data: { lastHeartbeatAt: now } });
+    const recently = { gte: new Date(now.getTime() - POWER_SUPPORT_TTL_MS) };
+    const capable = {
+      providerId,
+      supportsPower: true,
+      revokedAt: null,
+      OR: [{ lastHeartbeatAt: recently }, { registeredAt: recently }],
+    };
+    const hasCapableAgent = supportsPower || (await client.providerAgent.count({ where: capable })) > 0;
+    await client.provider.updateMany({
+      where: { id: providerId },
+      data: { lastHeartbeatAt: now, supportsPower: hasCapableAgent },
+    });
     return before?.lastHeartbeatAt ?? null;
   }
 }

@@ -8,6 +8,7 @@ import type { KnownBackup, RestoreRefusal } from '../../reconcile/cluster/cluste
 import { recountNewest } from './backup-standing';
 import { failOperations, putHappening } from './cluster-store-write';
 import { json, restoreFrom } from './stored-marks';
+import { syncDeprovisionTerms } from './write-deprovision';
 import { nodeNameOf } from '../../domain/machine/reported-names';
 
 type Tx = Prisma.TransactionClient;
@@ -53,6 +54,7 @@ export async function replaceRestore(
     data: { restore: next === undefined ? Prisma.DbNull : json(next) },
     select: { id: true },
   });
+  await syncDeprovisionTerms(tx, id);
 }
 
 /** Forgets everything about the old etcd, except the names of its machines: the backup still has their Nodes. */

@@ -85,9 +85,15 @@ export class AgentRegistration {
   }
 
   /** A provider that comes back is news for those who watch; one that is simply alive is not. */
-  heartbeat({ agent }: AgentCall, softwareVersion: string): Promise<void> {
+  heartbeat({ agent, supportsPower = false }: AgentCall, softwareVersion: string): Promise<void> {
     return this.work.run(agent.tenantId, async (tx) => {
-      const before = await this.agents.recordHeartbeat(tx, agent.providerId, agent.agentId, softwareVersion);
+      const before = await this.agents.recordHeartbeat(
+        tx,
+        agent.providerId,
+        agent.agentId,
+        softwareVersion,
+        supportsPower,
+      );
       if (judgeHeartbeat(before, new Date()) !== 'Healthy') {
         await this.outbox.append(tx, { kind: 'Provider', objectId: agent.providerId, change: 'updated' });
       }

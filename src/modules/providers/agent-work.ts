@@ -1,18 +1,17 @@
 import { Injectable } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { longPoll } from './long-poll';
 import {
   MachineRequestRepository,
   type ClaimedRequest,
   type PendingWork,
 } from './machine-request.repository';
-import type { AgentCall, ProviderAgent } from './provider-agent';
+import type { AgentCall } from './provider-agent';
 import { ProviderWorkSignal } from './provider-work-signal';
 
 /** Long enough for a machine's API to be slow, short enough that a dead agent is not missed for long. */
 export const LEASE_MS = 60_000;
-/** A lease that runs out and a back-off that ends signal nobody. */
-const LOOK_EVERY_MS = 3_000;
 
 export interface LeaseSettings {
   readonly leaseMs: number;
@@ -38,38 +37,28 @@ export class AgentWork {
   }
 
   /** Answers as soon as there is work, or empty after `waitMs` or when the caller goes away. */
-  async poll(
-    { agent }: AgentCall,
+  poll(
+    { agent, supportsPower = false }: AgentCall,
     limit: number,
     waitMs: number,
     gone: AbortSignal,
   ): Promise<readonly PendingWork[]> {
-    const end = performance.now() + waitMs;
-    // Subscribed before the first look: what comes in between is not missed.
-    const bell = new Bell();
-    const unsubscribe = this.signal.subscribe(agent.providerId, () => bell.ring());
-    try {
-      for (;;) {
-        const found = await this.look(agent, limit);
-        const left = end - performance.now();
-        if (found.length > 0 || left <= 0 || gone.aborted) {
-          return found;
-        }
-        await bell.wait(Math.min(left, LOOK_EVERY_MS), gone);
-      }
-    } finally {
-      unsubscribe();
-    }
+    return longPoll(this.signal, agent.providerId, waitMs, gone, () =>
+      this.work.run(agent.tenantId, (tx) =>
+        this.requests.listClaimable(tx, { ...agent, supportsPower }, limit),
+      ),
+    );
   }
 
-  private look(agent: ProviderAgent, limit: number): Promise<readonly PendingWork[]> {
-    return this.work.run(agent.tenantId, (tx) => this.requests.listClaimable(tx, agent.providerId, limit));
-  }
-
-  claim({ agent }: AgentCall, requestId: string): Promise<ClaimedRequest> {
+  claim({ agent, supportsPower = false }: AgentCall, requestId: string): Promise<ClaimedRequest> {
     const { providerId, agentId } = agent;
     return this.work.run(agent.tenantId, async (tx) => {
-      const claimed = await this.requests.claim(tx, providerId, requestId, agentId, this.settings.leaseMs);
+      const claimed = await this.requests.claim(
+        tx,
+        { providerId, agentId, supportsPower },
+        requestId,
+        this.settings.leaseMs,
+      );
       if (claimed !== undefined) {
         return claimed;
       }
@@ -109,29 +98,3 @@ export const leaseStale = (): DomainError =>
 /** The same words for a request of another provider and for one that never was. */
 export const requestNotFound = (): DomainError =>
   new DomainError('not-found', 'MACHINE_REQUEST_NOT_FOUND', 'there is no such machine request');
-
-/** Remembers a ring that comes while nobody waits. */
-class Bell {
-  private rung = false;
-  private wake: () => void = () => undefined;
-
-  ring(): void {
-    this.rung = true;
-    this.wake();
-  }
-
-  async wait(ms: number, gone: AbortSignal): Promise<void> {
-    if (!this.rung && !gone.aborted) {
-      await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, ms);
-        this.wake = () => {
-          clearTimeout(timer);
-          resolve();
-        };
-        gone.addEventListener('abort', this.wake, { once: true });
-      });
-      gone.removeEventListener('abort', this.wake);
-    }
-    this.rung = false;
-  }
-}

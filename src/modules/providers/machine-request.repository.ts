@@ -1,4 +1,5 @@
 import type { RequestAction } from '../../domain/provider/choose-action';
+import type { DeprovisionTerms } from '../../domain/provider/deprovision-terms';
 import type { HeldView, Holder } from '../../domain/provider/judge-report';
 import type { RequestPhase } from '../../domain/planner/cluster-snapshot';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
@@ -9,7 +10,7 @@ export interface PendingWork {
   readonly action: RequestAction;
 }
 
-export interface ClaimedRequest extends PendingWork {
+export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
   readonly name: string;
   readonly clusterId: string;
   readonly phase: RequestPhase;
@@ -24,6 +25,13 @@ export interface ClaimedRequest extends PendingWork {
   readonly ordinal: number;
   readonly fencingToken: bigint;
   readonly leaseExpiresAt: Date;
+}
+
+/** While its provider has agents with power operations, an agent without them gets no conditional deprovision. */
+export interface Claimant {
+  readonly providerId: string;
+  readonly agentId: string;
+  readonly supportsPower: boolean;
 }
 
 export interface RequestRow extends HeldView {
@@ -58,13 +66,12 @@ export interface RequestFailure {
 /** What agents do to the requests of their provider; `false` and `undefined` mean that the lease was not theirs. */
 export abstract class MachineRequestRepository {
   /** What an agent of this provider may claim now, oldest first. */
-  abstract listClaimable(tx: TenantTx, providerId: string, limit: number): Promise<readonly PendingWork[]>;
+  abstract listClaimable(tx: TenantTx, claimant: Claimant, limit: number): Promise<readonly PendingWork[]>;
   /** One statement: of several agents that claim at once, one gets it. */
   abstract claim(
     tx: TenantTx,
-    providerId: string,
+    claimant: Claimant,
     requestId: string,
-    agentId: string,
     leaseMs: number,
   ): Promise<ClaimedRequest | undefined>;
   /** The new end of a lease that has not run out yet. */

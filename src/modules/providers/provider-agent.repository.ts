@@ -16,5 +16,6 @@ export abstract class ProviderAgentRepository {
     providerId: string,
     agentId: string,
     softwareVersion: string,
+    supportsPower: boolean,
   ): Promise<Date | null>;
 }

@@ -12,4 +12,6 @@ export interface ProviderAgent {
 export interface AgentCall {
   readonly agent: ProviderAgent;
   readonly callId: string;
+  /** Declared with each call that depends on it, so a downgraded agent is recognized at once. */
+  readonly supportsPower?: boolean | undefined;
 }

@@ -33,6 +33,18 @@ export interface PutMachineBody {
   readonly schematicId?: string;
 }
 
+/** POST /machines/{ref}/power with `{action}`. */
+export const POWER_SWITCHES = ['on', 'off', 'cycle'] as const;
+export type PowerSwitch = (typeof POWER_SWITCHES)[number];
+
+/** Query of DELETE /machines/{ref}. */
+export interface RemovalTerms {
+  /** A running machine answers 409. */
+  readonly onlyIfStopped?: boolean;
+  /** Its files move to `kept-disks` in the state directory. DELETE /expired-disks removes them after this time. */
+  readonly keepDiskSeconds?: number;
+}
+
 export const MACHINE_STATES = ['booting', 'maintenance', 'configured', 'stopped'] as const;
 export type MachineState = (typeof MACHINE_STATES)[number];
 

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { FAULT_KINDS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
 import type { SimulatedDataCenter } from '../simulated-data-center';
+import { POWER_SWITCHES } from './control-api-types';
 
 const MAX_BODY = 64 * 1024;
 /** The Image Factory has its door here. */
@@ -38,6 +39,11 @@ const FaultBody = z.strictObject({
   machine: text.optional(),
   kind: z.enum(FAULT_KINDS),
   delayMs: z.number().int().min(0).max(600_000).optional(),
+});
+const PowerBody = z.strictObject({ action: z.enum(POWER_SWITCHES) });
+const RemovalQuery = z.object({
+  onlyIfStopped: z.stringbool().default(false),
+  keepDiskSeconds: z.coerce.number().int().nonnegative().default(0),
 });
 
 interface Answer {
@@ -124,6 +130,10 @@ async function route(
     );
     return found ? { code: 204 } : problem(404, `there is no machine ${machine}`);
   }
+  if (collection === 'expired-disks' && method === 'DELETE') {
+    dataCenter.keptDisks.removeExpired();
+    return { code: 204 };
+  }
   if (collection !== 'machines') {
     return problem(404, 'not found');
   }
@@ -133,15 +143,20 @@ async function route(
     }
     return { code: 200, body: { machines: dataCenter.list(url.searchParams.get('site') ?? undefined) } };
   }
-  return routeMachine(dataCenter, method, decodeURIComponent(encoded), body);
+  return routeMachine(dataCenter, method, decodeURIComponent(encoded), url, body);
 }
 
 async function routeMachine(
   dataCenter: SimulatedDataCenter,
   method: string,
   ref: string,
+  url: URL,
   body: () => Promise<unknown>,
 ): Promise<Answer> {
+  if (method === 'POST' && url.pathname.split('/')[3] === 'power') {
+    await dataCenter.switchPower(ref, PowerBody.parse(await body()).action);
+    return routeMachine(dataCenter, 'GET', ref, url, body);
+  }
   switch (method) {
     case 'GET': {
       const machine = dataCenter.find(ref);
@@ -154,8 +169,9 @@ async function routeMachine(
       return { code: created ? 201 : 200, body: machine };
     }
     case 'DELETE':
-      await dataCenter.remove(ref);
-      return { code: 204 };
+      return (await dataCenter.remove(ref, RemovalQuery.parse(Object.fromEntries(url.searchParams))))
+        ? { code: 204 }
+        : problem(409, `machine ${ref} is running`);
     default:
       return problem(405, 'method not allowed');
   }

@@ -92,7 +92,7 @@ export class MachineFiles {
     rmSync(this.dir(ref), { recursive: true, force: true });
   }
 
-  private dir(ref: string): string {
+  dir(ref: string): string {
     return path.join(this.root, encodeURIComponent(ref).replaceAll('.', '%2E'));
   }
 }

@@ -24,6 +24,11 @@ const msOf = (fragment: Sql): number => fragment.values[0] as number;
 const actionOf = (row: Row): ReturnType<typeof chooseAction> =>
   chooseAction(row as unknown as ClaimableView, new Date());
 
+const fitsAgent = (session: Session, row: Row, fragment: Sql): boolean =>
+  fragment.values[0] === true ||
+  row['onlyIfStopped'] === false ||
+  session.table('provider').find({ where: { id: row['providerId'], supportsPower: true } }).length === 0;
+
 const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ["SELECT set_config('app.tenant_id'", (session, tenantId: string) => (session.tenantId = tenantId)],
   // Transactions go one after another here: nobody has to wait for a lock.
@@ -74,13 +79,15 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   [
     // Whose turn it is among tenants is no matter here: their order changes when something is made, and not what.
     'SELECT id::text AS "requestId", action FROM ( SELECT id, ? AS action, ? AS claimable, ? AS turn FROM machine_requests',
-    (session, ...[, , , providerId, , , limit]: [Sql, Sql, Sql, string, Sql, Sql, number]) =>
+    (session, ...[, , , providerId, , , fits, limit]: [Sql, Sql, Sql, string, Sql, Sql, Sql, number]) =>
       session
         .table('machineRequest')
         .find({ where: { providerId }, orderBy: { id: 'asc' } })
         .flatMap((row) => {
           const action = actionOf(row);
-          return action === undefined ? [] : [{ requestId: row['id'], action }];
+          return action === undefined || !fitsAgent(session, row, fits)
+            ? []
+            : [{ requestId: row['id'], action }];
         })
         .slice(0, limit),
   ],
@@ -148,14 +155,12 @@ function claim(
   session: Session,
   leaseHolder: string,
   expires: Sql,
-  _claim: Sql,
-  id: string,
-  providerId: string,
+  ...[, id, providerId, , fits]: [Sql, string, string, Sql, Sql]
 ): readonly object[] {
   const requests = session.table('machineRequest');
   const [row] = requests.find({ where: { id, providerId } });
   const action = row && actionOf(row);
-  if (row === undefined || action === undefined) {
+  if (row === undefined || action === undefined || !fitsAgent(session, row, fits)) {
     return [];
   }
   const phase = row['phase'] as ClaimableView['phase'];
@@ -176,6 +181,8 @@ function claim(
     {
       ...claimed,
       action,
+      only_if_stopped: row['onlyIfStopped'],
+      keep_disk: row['keepDisk'],
       cluster_id: row['clusterId'],
       provider_machine_ref: row['providerMachineRef'],
       fencing_token: claimed?.['fencingToken'],

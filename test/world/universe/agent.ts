@@ -1,4 +1,6 @@
 /** An agent of a provider: the server's own rules for agents (src/modules/providers) on one side, machines on the other. */
+import type { PowerState } from '../../../src/domain/provider/power';
+import type { AgentPower, DeliveredOperation } from '../../../src/modules/providers/agent-power';
 import type { AgentReports, Held } from '../../../src/modules/providers/agent-reports';
 import type { AgentWork } from '../../../src/modules/providers/agent-work';
 import type { ClaimedRequest } from '../../../src/modules/providers/machine-request.repository';
@@ -19,6 +21,8 @@ export interface Mood {
   duplicates: boolean;
   /** Chance that a report arrives a second time, late. */
   echoes: number;
+  /** False: an older agent, which takes no power operations and ignores the terms of a deprovision. */
+  hasPower: boolean;
 }
 
 const POLL_MS = 15_000;
@@ -29,7 +33,8 @@ const nobodyLeaves = new AbortController().signal;
 export interface ServerDoors {
   readonly work: AgentWork;
   readonly reports: AgentReports;
-  heard(providerId: string): void;
+  readonly power: AgentPower;
+  heard(providerId: string, supportsPower: boolean): void;
 }
 
 export class Agent {
@@ -69,12 +74,15 @@ export class Agent {
     if (this.world.clock.now < this.mood.awayUntil) {
       throw new Error('the platform does not answer');
     }
-    return { agent: this.identity, callId: 'world' };
+    return { agent: this.identity, callId: 'world', supportsPower: this.mood.hasPower };
   }
 
   private async poll(): Promise<void> {
     const { call, doors } = this;
-    doors.heard(this.identity.providerId);
+    doors.heard(this.identity.providerId, call.supportsPower);
+    for (const operation of call.supportsPower ? await doors.power.poll(call, 100, 0, nobodyLeaves) : []) {
+      void this.operate(operation).catch(() => undefined);
+    }
     const open = await doors.work.poll(call, 5, 0, nobodyLeaves);
     for (const { requestId } of open.filter((one) => !this.inHand.has(one.requestId))) {
       const claimed = await doors.work.claim(call, requestId);
@@ -83,6 +91,33 @@ export class Agent {
         .catch(() => undefined)
         .then(() => this.inHand.delete(requestId));
     }
+  }
+
+  private async operate({
+    requestId,
+    machineRef,
+    action,
+    askedAt,
+    startWithinMs,
+  }: DeliveredOperation): Promise<void> {
+    const { world, mood } = this;
+    const delayMs = mood.slow ? world.dice.between(10_000, 70_000) : 1_000;
+    await world.clock.sleep(delayMs);
+    if (delayMs >= startWithinMs) {
+      return;
+    }
+    const machine = this.find(requestId, machineRef);
+    if (machine !== undefined && action === 'cycle' && !machine.isOff) {
+      world.do({ kind: 'Reboot', machine, by: this.actor }, () => machine.reboot('asked'));
+    } else if (action !== 'status') {
+      machine?.powerOn();
+    }
+    const report = { requestId, askedAt, state: powerOf(machine) };
+    await this.tell(async () => this.doors.power.report(this.call, report));
+  }
+
+  private find(requestId: string, ref: string | null): Machine | undefined {
+    return this.machines.find((m) => m.requestId === requestId && m.ref === ref);
   }
 
   private async handle(request: ClaimedRequest): Promise<void> {
@@ -131,7 +166,21 @@ export class Agent {
 
   private async destroy(request: ClaimedRequest, held: Held): Promise<void> {
     const { world, mood } = this;
+    const isConditional = mood.hasPower && request.onlyIfStopped;
     await world.clock.sleep(mood.slow ? 60_000 : 5_000);
+    if (isConditional) {
+      // Like the SDK, it does nothing once its lease is lost.
+      await this.doors.work.renewLease(this.call, held.requestId, held.fencingToken);
+      if (powerOf(this.find(request.requestId, request.machineRef)) === 'running') {
+        const failure = {
+          code: 'DEPENDENCY',
+          message: 'it is running',
+          retryable: true,
+          retryAfterSeconds: 0,
+        };
+        return this.tell(async () => this.doors.reports.failure(this.call, held, failure));
+      }
+    }
     for (const machine of this.machines.filter((m) => m.requestId === request.requestId)) {
       world.do({ kind: 'Destroy', machine, by: this.actor }, () => (machine.exists = false));
     }
@@ -148,9 +197,14 @@ export class Agent {
   }
 
   private async takeInventory(): Promise<void> {
-    await this.doors.reports.inventory(this.call, this.machines.map(itemOf));
+    const { now } = this.world.clock;
+    const listed = this.machines.filter((m) => now >= m.unlistedUntil);
+    await this.doors.reports.inventory(this.call, listed.map(itemOf));
   }
 }
+
+const powerOf = (machine: Machine | undefined): PowerState =>
+  machine === undefined ? 'absent' : machine.isOff ? 'stopped' : 'running';
 
 const itemOf = ({ id, ref }: Machine) => ({
   ref,

@@ -4,6 +4,8 @@ import { PrismaMachineRequestRepository } from '../../../src/infrastructure/pris
 import { PrismaOutbox } from '../../../src/infrastructure/prisma/prisma-outbox';
 import { PrismaProviderMachineRepository } from '../../../src/infrastructure/prisma/prisma-provider-machine.repository';
 import { PrismaTenantUnitOfWork } from '../../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { PrismaPowerOperationRepository } from '../../../src/infrastructure/prisma/prisma-power-operation.repository';
+import { AgentPower } from '../../../src/modules/providers/agent-power';
 import { AgentReports } from '../../../src/modules/providers/agent-reports';
 import { AgentLeaseSettings, AgentWork } from '../../../src/modules/providers/agent-work';
 import { newId } from '../../../src/platform/ids';
@@ -118,7 +120,15 @@ export class World implements Surroundings {
     const providerId = newId();
     this.database.table('provider').insert({ id: providerId, tenantId, ...about });
     const { doors } = this;
-    const mood = { awayUntil: 0, failingUntil: 0, slow: false, lies: false, duplicates: false, echoes: 0 };
+    const mood = {
+      awayUntil: 0,
+      failingUntil: 0,
+      slow: false,
+      lies: false,
+      duplicates: false,
+      echoes: 0,
+      hasPower: true,
+    };
     this.moods.set(providerId, mood);
     const agentId = newId();
     const identity = { agentId, agentName: 'agent', providerId, tenantId, ofPlatform: about.hidden === true };
@@ -136,8 +146,9 @@ export class World implements Surroundings {
     return {
       work: new AgentWork(work, requests, signal, new AgentLeaseSettings()),
       reports: new AgentReports(work, requests, machines, new PrismaOutbox(), audit, places),
-      heard: (id) => {
-        this.database.table('provider').change({ id }, { lastHeartbeatAt: new Date() });
+      power: new AgentPower(work, new PrismaPowerOperationRepository(), requests, signal, new PrismaOutbox()),
+      heard: (id, supportsPower) => {
+        this.database.table('provider').change({ id }, { lastHeartbeatAt: new Date(), supportsPower });
       },
     };
   }

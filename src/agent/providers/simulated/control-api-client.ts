@@ -67,6 +67,8 @@ function problemOf(code: number, text: string): ProviderError {
     case 401:
     case 403:
       return new ProviderError('DEPENDENCY', 'the simulated cloud does not accept the token of the agent');
+    case 409:
+      return new ProviderError('DEPENDENCY', `the simulated cloud refuses: ${detailOf(text)}`);
     case 429:
       return new ProviderError('RATE_LIMITED', 'the simulated cloud asks for fewer calls');
     default:

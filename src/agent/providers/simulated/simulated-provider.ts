@@ -8,6 +8,9 @@ import {
   ProviderError,
   type InfraProvider,
   type InventoryMachine,
+  type PowerControl,
+  type PowerState,
+  type PowerTarget,
   type ProvisionedMachine,
   type Work,
   type WorkRequest,
@@ -29,6 +32,11 @@ export interface SimulatedProviderOptions {
 }
 
 export class SimulatedProvider implements InfraProvider {
+  readonly powerControl: PowerControl = {
+    state: (machine, signal) => this.powerState(machine, signal),
+    on: (machine, signal) => this.setPower(machine, 'on', signal),
+    cycle: (machine, signal) => this.setPower(machine, 'cycle', signal),
+  };
   private readonly api: ControlApiClient;
 
   constructor(private readonly options: SimulatedProviderOptions) {
@@ -53,13 +61,39 @@ export class SimulatedProvider implements InfraProvider {
       return; // what has the name is another's: ours was never made
     }
     throwIfAborted(signal);
-    await this.api.call('DELETE', path(ref), signal);
+    const { onlyIfStopped = false, keepDiskSeconds = 0 } = request;
+    const terms = `onlyIfStopped=${onlyIfStopped}&keepDiskSeconds=${keepDiskSeconds}`;
+    await this.api.call('DELETE', `${path(ref)}?${terms}`, signal);
+  }
+
+  async removeExpiredDisks(signal: AbortSignal): Promise<void> {
+    await this.api.call('DELETE', '/expired-disks', signal);
   }
 
   async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
     const query = new URLSearchParams({ site: this.options.site });
     const { machines } = await this.api.expect<MachineList>('GET', `/machines?${query.toString()}`, signal);
     return machines.map(toInventory);
+  }
+
+  private async powerState({ requestId, machineRef }: PowerTarget, signal: AbortSignal): Promise<PowerState> {
+    const machine = await this.api.call<MachineView>('GET', path(machineRef), signal);
+    if (machine === undefined) {
+      // A wrong URL answers 404 too.
+      await this.api.expect('GET', '/', signal);
+      return 'absent';
+    }
+    if (!this.isOurs(machine, { id: requestId })) {
+      return 'unknown';
+    }
+    return machine.state === 'stopped' ? 'stopped' : 'running';
+  }
+
+  private async setPower(machine: PowerTarget, action: 'on' | 'cycle', signal: AbortSignal): Promise<void> {
+    const state = await this.powerState(machine, signal);
+    if (state === 'running' || state === 'stopped') {
+      await this.api.expect('POST', `${path(machine.machineRef)}/power`, signal, { action });
+    }
   }
 
   private async waitForBoot(ref: string, signal: AbortSignal): Promise<MachineView> {
@@ -86,7 +120,7 @@ export class SimulatedProvider implements InfraProvider {
   }
 
   /** Two providers may have given the same name. */
-  private isOurs(machine: MachineView, request: WorkRequest): boolean {
+  private isOurs(machine: MachineView, request: Pick<WorkRequest, 'id'>): boolean {
     return (
       machine.site === this.options.site && (machine.requestId === '' || machine.requestId === request.id)
     );

@@ -1,0 +1,33 @@
+/** The condition of a deprovision with `onlyIfStopped`. */
+import { ProviderError, type InfraProvider, type PowerState, type Work } from './infra-provider';
+import { limitTime, unlessAborted } from './wait';
+
+/** The server cannot cancel the deprovision while we hold its lease. */
+const LOOKUP_LIMIT_MS = 2 * 60_000;
+
+export const notStopped = (state: PowerState): ProviderError =>
+  new ProviderError(
+    'DEPENDENCY',
+    `the machine is only destroyed when stopped, and its power state is ${state}`,
+  );
+
+/** @throws unless the machine is stopped or absent. */
+export async function requireStopped(provider: InfraProvider, work: Work): Promise<void> {
+  const { signal, end } = limitTime(LOOKUP_LIMIT_MS, [work.signal], notStopped('unknown'));
+  const state = await unlessAborted(stateOf(provider, { ...work, signal }), signal).finally(end);
+  if (state !== 'stopped' && state !== 'absent') {
+    throw notStopped(state);
+  }
+}
+
+async function stateOf(provider: InfraProvider, { request, signal }: Work): Promise<PowerState> {
+  const { id: requestId, machineRef } = request;
+  if (machineRef === undefined) {
+    return 'unknown';
+  }
+  if (provider.powerControl !== undefined) {
+    return provider.powerControl.state({ requestId, machineRef }, signal);
+  }
+  // Without power control the server went by the inventory. Check that this evidence still holds.
+  return (await provider.list(signal)).some((one) => one.machineRef === machineRef) ? 'unknown' : 'absent';
+}

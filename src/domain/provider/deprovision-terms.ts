@@ -1,0 +1,25 @@
+/** How a control-plane machine that was not wiped is deprovisioned. During a restore its disk may be newer than the backup. */
+
+export const KEEP_DISK_SECONDS = 24 * 3_600;
+
+export interface DeprovisionTerms {
+  /** The provider refuses unless the machine is stopped or absent. */
+  readonly onlyIfStopped: boolean;
+  readonly keepDisk: boolean;
+}
+
+export const UNCONDITIONAL: DeprovisionTerms = { onlyIfStopped: false, keepDisk: false };
+
+export function deprovisionTerms(
+  cluster: { readonly isDeleting: boolean; readonly restore: { readonly begunAt?: Date } | undefined },
+  before: DeprovisionTerms,
+): DeprovisionTerms {
+  const { isDeleting, restore } = cluster;
+  return isDeleting
+    ? UNCONDITIONAL
+    : {
+        onlyIfStopped: restore !== undefined && restore.begunAt === undefined,
+        // The restore may end before the provider gets to the machine.
+        keepDisk: restore !== undefined || before.keepDisk,
+      };
+}

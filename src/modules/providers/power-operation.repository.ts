@@ -1,0 +1,25 @@
+import type { PowerAction, PowerState } from '../../domain/provider/power';
+import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+
+export interface PowerOperation {
+  readonly requestId: string;
+  readonly machineRef: string;
+  readonly action: PowerAction;
+  readonly askedAt: Date;
+}
+
+export interface PowerReport extends Pick<PowerOperation, 'requestId' | 'askedAt'> {
+  readonly state: PowerState;
+}
+
+export abstract class PowerOperationRepository {
+  /** Removes and returns waiting operations. Of several concurrent callers, one gets each. */
+  abstract take(
+    tx: TenantTx,
+    providerId: string,
+    askedAfter: Date,
+    limit: number,
+  ): Promise<readonly PowerOperation[]>;
+  /** False: the report is no newer than the stored one, or answers an operation that has not been handed out yet. */
+  abstract record(tx: TenantTx, providerId: string, report: PowerReport): Promise<boolean>;
+}

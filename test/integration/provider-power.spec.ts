@@ -1,0 +1,143 @@
+/** Power operations and conditional deprovisioning, on the real gateway and PostgreSQL. */
+import { POWER_REQUEST_TTL_MS } from '../../src/domain/provider/power';
+import { PowerAction, PowerState } from '../../src/generated/proto/quorate/provider/v1/provider';
+import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { openGate, syncDeprovisionTerms } from '../../src/infrastructure/prisma/write-deprovision';
+import {
+  createProviderWorld,
+  type ProviderWorld,
+  type TestAgent,
+  type TestProvider,
+} from '../support/provider-world';
+
+const { POWER_STATE_ABSENT: ABSENT, POWER_STATE_RUNNING: RUNNING } = PowerState;
+
+let world: ProviderWorld;
+let provider: TestProvider;
+let agent: TestAgent;
+let second: TestAgent;
+let requestId: string;
+beforeAll(async () => {
+  world = await createProviderWorld();
+});
+afterAll(() => world.close());
+beforeEach(async () => {
+  provider = await world.provider(await world.tenant('tenant'));
+  agent = await world.join(provider);
+  second = await world.join(provider);
+  requestId = await world.request(provider, {
+    phase: 'Provisioned',
+    provider_machine_ref: 'vm',
+    deprovision_requested_at: new Date(),
+  });
+});
+afterEach(() => expect(world.faults.splice(0)).toEqual([]));
+
+async function ask(action: string, agoMs = 0): Promise<Date> {
+  const at = new Date(Date.now() - agoMs);
+  await world.sql('UPDATE machine_requests SET power_action = $2, power_asked_at = $3 WHERE id = $1', [
+    requestId,
+    action,
+    at,
+  ]);
+  return at;
+}
+const poll = async (by = agent, waitSeconds = 0) =>
+  (await by.call('pollPowerOperations', { waitSeconds, maxOperations: 9 })).operations;
+const report = (askedAt: Date, state: PowerState) =>
+  agent.call('reportPowerState', { requestId, askedAt, state });
+/** Resolves to whether the provider supports power operations afterwards. */
+async function beat(by: TestAgent, supportsPower?: true): Promise<unknown> {
+  await by.call('heartbeat', { softwareVersion: '1', inFlight: 0, supportsPower });
+  return (await world.sql('SELECT * FROM providers WHERE id = $1', [provider.id]))[0]?.['supports_power'];
+}
+
+it('delivers an operation to exactly one of several waiting polls', async () => {
+  const polls = [agent, second, agent, second].map((by) => poll(by, 2));
+  const askedAt = await ask('cycle');
+  expect([...(await Promise.all(polls)).flat(), ...(await poll())]).toMatchObject([
+    { requestId, machineRef: 'vm', action: PowerAction.POWER_ACTION_CYCLE, askedAt },
+  ]);
+});
+
+it('gives the agent only the remaining time, and never delivers an expired operation', async () => {
+  await ask('cycle', 20_000);
+  expect((await poll())[0]?.startWithinMs).toBeLessThanOrEqual(POWER_REQUEST_TTL_MS - 20_000);
+  await ask('cycle', POWER_REQUEST_TTL_MS);
+  expect(await poll()).toEqual([]);
+});
+
+it('stores only the newest answer to an operation that was delivered', async () => {
+  const older = await ask('status', 5_000);
+  await poll();
+  const newer = await ask('status');
+  await report(newer, ABSENT);
+  await poll();
+  await report(newer, RUNNING);
+  await report(older, ABSENT);
+  await report(new Date(newer.getTime() + 1), ABSENT);
+  expect(await world.requestRow(requestId)).toMatchObject({ power_state: 'running', power_state_at: newer });
+  expect(
+    await world.sql('SELECT 1 FROM outbox WHERE hint_key = $1', [`cluster:${provider.clusterId}`]),
+  ).toHaveLength(1);
+  expect(
+    (await agent.refusal('reportPowerState', { requestId, askedAt: undefined, state: ABSENT })).words,
+  ).toContain('asked_at');
+});
+
+it('tracks power support through mixed agents, a downgrade and a retirement', async () => {
+  expect([await beat(second), await beat(agent, true), await beat(second), await beat(agent)]).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
+  await beat(agent, true);
+  await world.sql(`UPDATE provider_agents SET last_heartbeat_at = $2, registered_at = $2 WHERE id = $1`, [
+    agent.agentId,
+    new Date(Date.now() - 25 * 3_600_000),
+  ]);
+  expect(await beat(second)).toBe(false);
+});
+
+describe('a control-plane machine that is fenced for a rebuild', () => {
+  beforeEach(async () => {
+    const { clusterId, tenantId } = provider;
+    const restore = { at: new Date(), takenAt: new Date(), formerNodes: [] };
+    await world.sql(`UPDATE machine_sets SET role = 'control-plane', replicas = 1 WHERE cluster_id = $1`, [
+      clusterId,
+    ]);
+    await world.sql('UPDATE clusters SET restore = $2 WHERE id = $1', [clusterId, restore]);
+    await world.work.run(tenantId, (tx) =>
+      openGate(clientOf(tx), clusterId, requestId, 'MachineGone', new Date()),
+    );
+  });
+
+  it('goes to an old agent only if the provider has no other', async () => {
+    expect(await second.offered()).toEqual([requestId]);
+    await beat(agent, true);
+    expect(await second.offered()).toEqual([]);
+    expect((await second.refusal('claimMachineRequest', { requestId })).code).toBe('NOTHING_TO_CLAIM');
+    const { request } = await agent.call('claimMachineRequest', { requestId, supportsPower: true });
+    expect(request).toMatchObject({ onlyIfStopped: true, keepDiskSeconds: 86_400 });
+  });
+
+  it.each([
+    [
+      'the restore begins',
+      `clusters SET restore = restore || jsonb_build_object('begunAt', now()) WHERE id`,
+      true,
+    ],
+    ['the restore ends', 'clusters SET restore = NULL WHERE id', true],
+    ['the cluster is deleted', 'clusters SET delete_requested_at = now() WHERE id', false],
+    [
+      'the rebuild is cancelled',
+      'machine_requests SET gate_reason = NULL, gate_opened_at = NULL WHERE cluster_id',
+      false,
+    ],
+  ])('loses its condition when %s', async (_when, change, keepDisk) => {
+    await world.sql(`UPDATE ${change} = $1`, [provider.clusterId]);
+    await world.work.run(provider.tenantId, (tx) => syncDeprovisionTerms(clientOf(tx), provider.clusterId));
+    expect(await world.requestRow(requestId)).toMatchObject({ only_if_stopped: false, keep_disk: keepDisk });
+  });
+});
