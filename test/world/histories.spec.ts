@@ -19,6 +19,8 @@ test(
     const told = run('--histories', `${HISTORIES}`, '--mutants');
     expect(told).toMatch(new RegExp(`^${HISTORIES + KEPT.length} passed, 0 failed$`, 'm'));
     expect(told).not.toContain('lived through');
+    expect(told).toMatch(/^mutant hungApiIsLoss caught .*keepsAcknowledgedWrites/m);
+    expect(told).toMatch(/^mutant inventoryIsProof caught .*keepsAcknowledgedWrites/m);
   },
   LIMIT_MS,
 );

@@ -4,6 +4,7 @@ import type { Condition } from '../../src/domain/shared/condition';
 import type { Row } from './database/match-row';
 import { INCIDENTS, TROUBLES, type IncidentKind } from './incidents';
 import { watchDeed } from './invariants';
+import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
 import { startOver } from './support/numbered-ids';
 import { Dice } from './universe/dice';
 import { Orders } from './universe/orders';
@@ -68,11 +69,16 @@ export function drawCourse(seed: number): Course {
     kind: 'rotateCa' as const,
     luck: dice.roll(),
   }));
+  const partial = Array.from({ length: dice.chance(0.3) ? dice.between(1, 3) : 0 }, () => ({
+    at: dice.between(4 * MINUTE, 15 * MINUTE),
+    kind: dice.pick(Object.keys(PARTIAL_FAULTS) as PartialFault[]) ?? 'hangTalosApi',
+    luck: dice.roll(),
+  }));
   return {
     seed,
     lagMs,
     clusters,
-    incidents: [...incidents, ...upgrades, ...losses, ...rotations].sort((a, b) => a.at - b.at),
+    incidents: [...incidents, ...upgrades, ...losses, ...rotations, ...partial].sort((a, b) => a.at - b.at),
   };
 }
 
@@ -80,6 +86,8 @@ export class History {
   readonly world: World;
   readonly orders: Orders;
   readonly clusters: LivingCluster[] = [];
+  /** When the last partial fault ends. */
+  faultsUntil = 0;
   private constructor(private readonly course: Course) {
     this.world = new World(course.seed, watchDeed);
     this.world.lagMs = course.lagMs;
@@ -101,12 +109,17 @@ export class History {
   private async run(): Promise<void> {
     const { world, orders, course } = this;
     const { clock } = world;
+    // Only a cluster with scheduled backups is ever rebuilt while its machine exists.
+    const backupIntervalSeconds = course.incidents.some(({ kind }) => kind in PARTIAL_FAULTS) ? 3600 : 0;
     course.clusters.forEach(({ size, workers }, index) => {
       const tenant = world.tenants[index % world.tenants.length];
       if (tenant !== undefined) {
         const name = `c${index}`;
         this.clusters.push({ tenant, name });
-        clock.after(0, () => void this.order(orders.create(tenant, name, size, workers)));
+        clock.after(
+          0,
+          () => void this.order(orders.create(tenant, name, size, workers, backupIntervalSeconds)),
+        );
       }
     });
     for (const { at, kind, luck } of course.incidents) {
@@ -116,6 +129,7 @@ export class History {
       });
     }
     await this.until(T0 + MINUTE + (course.incidents.at(-1)?.at ?? 0), () => false);
+    await this.until(Math.max(clock.now, this.faultsUntil), () => false);
     await this.until(clock.now + PATIENCE_MS, () => this.hasConverged);
     if (this.broken === undefined && !this.hasConverged) {
       world.break(`converges: ${this.unsettled}`);

@@ -2,6 +2,7 @@
 import type { Machine } from './universe/machine';
 import { patched, sized, withWorkers } from './universe/orders';
 import type { History, LivingCluster } from './history';
+import { PARTIAL_FAULTS } from './partial-faults';
 
 type Happening = (history: History, luck: number) => void | Promise<void>;
 
@@ -66,6 +67,7 @@ const toProvider =
   };
 
 export const INCIDENTS = {
+  ...PARTIAL_FAULTS,
   resize: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => sized(spec, of(SIZES, luck) ?? 'm')),
   ),
@@ -86,7 +88,10 @@ export const INCIDENTS = {
   changeConfig: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => patched(spec, Math.floor(luck * 100), luck > 0.4)),
   ),
-  replace: toCluster(({ orders }, { tenant, name }) => orders.replace(tenant, name)),
+  replace: toCluster(({ orders, world }, { tenant, name }) => {
+    world.replacedOnRequest.add(name);
+    return orders.replace(tenant, name);
+  }),
   retryUpgrade: toCluster(({ orders }, { tenant, name }) => orders.retryUpgrade(tenant, name)),
   rotateCa: toCluster(({ orders }, { tenant, name }) => orders.rotateCa(tenant, name)),
   delete: toCluster(({ orders }, { tenant, name }) => orders.delete(tenant, name)),
@@ -187,5 +192,7 @@ export const INCIDENTS = {
 export type IncidentKind = keyof typeof INCIDENTS;
 /** What upgrades Kubernetes, needs a backup or replaces certificates is drawn apart. */
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
-  (kind) => !['changeKubernetes', 'lateParts', 'loseControlPlane', 'restore', 'rotateCa'].includes(kind),
+  (kind) =>
+    !(kind in PARTIAL_FAULTS) &&
+    !['changeKubernetes', 'lateParts', 'loseControlPlane', 'restore', 'rotateCa'].includes(kind),
 );

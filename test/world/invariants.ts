@@ -17,6 +17,8 @@ interface Before {
   readonly talosVersion: string;
   readonly kubernetes: ComponentVersions;
   readonly wasVoter: boolean;
+  /** The newest write on any machine that has power. */
+  readonly liveRevision: number;
   /** For how long it had answered; 0: it did not. */
   readonly answeredMs: number;
   /** A machine whose member is to go, where it is not the one that is asked. */
@@ -47,10 +49,22 @@ const requestOf = (world: World, { requestId }: Machine): Row | undefined =>
   world.database.table('machineRequest').rows.find((row) => row['id'] === requestId);
 
 export const INVARIANTS = {
+  /** No automatic action loses an acknowledged write that still exists on a running machine. */
+  keepsAcknowledgedWrites: (world, { kind, machine }, { etcd, liveRevision: before }) => {
+    const { name, bootstrappedAt, restore } = clusterOf(world, machine.clusterId) ?? {};
+    // Nobody has a kubeconfig before the first bootstrap is recorded.
+    const hasClients = bootstrappedAt !== null || restore !== null;
+    const isAutomatic = isLiving(world, machine) && !world.replacedOnRequest.has(name as string);
+    const after = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : etcd);
+    return hasClients && isAutomatic && after < before
+      ? `${kind} on ${nameOf(machine)}: running machines had write ${before}, and have only ${after}`
+      : undefined;
+  },
+
   keepsQuorum: (world, { kind, machine }, { etcd, wasAvailable, voters, connected }) => {
     const isOurs = wasAvailable && etcd?.isAvailable === false && isLiving(world, machine);
     // Of a single member somebody accepted that it is away for a while; that it comes back is asked of `keepsKeys`.
-    const isAccepted = voters === 1 && (kind === 'Upgrade' || kind === 'ApplyConfig');
+    const isAccepted = voters === 1 && (kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot');
     return isOurs && !isAccepted && world.clock.now - world.center.lastHarmAt > NEWS_MS
       ? `${kind} took ${nameOf(machine)} away: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
       : undefined;
@@ -159,6 +173,13 @@ export const INVARIANTS = {
   },
 } satisfies Readonly<Record<string, Invariant>>;
 
+function liveRevision({ center }: World, etcd: Etcd | undefined): number {
+  const holders = (etcd?.members ?? []).filter(({ id }) =>
+    center.machines.some((m) => m.memberId === id && m.exists && !m.isOff),
+  );
+  return Math.max(0, ...holders.map(({ revision }) => revision));
+}
+
 function isWanted(world: World, machine: Machine): boolean {
   const request = requestOf(world, machine);
   return request?.['deprovisionRequestedAt'] === null && isLiving(world, machine);
@@ -184,6 +205,7 @@ export function watchDeed(world: World, deed: Deed): () => void {
     talosVersion: machine.talosVersion,
     kubernetes: machine.kubernetes.versions,
     wasVoter: etcd?.voters.some((m) => m.machineId === machine.id) === true,
+    liveRevision: liveRevision(world, etcd),
     target: world.center.machines.find((m) => m.id === member?.machineId),
     answeredMs: machine.answersPlatform ? world.clock.now - machine.silentUntil : 0,
   };

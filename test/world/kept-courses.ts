@@ -2,6 +2,24 @@
 import type { Course } from './history';
 
 export const KEPT: readonly Course[] = [
+  // A live one-machine control plane was rebuilt from an older backup on one signal.
+  ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform'] as const).map((kind) => ({
+    seed: 1,
+    lagMs: 30_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [{ at: 400_000, kind, luck: 0.0006 }],
+  })),
+  // The Kubernetes version changed between the first configs of a new cluster: a kubelet was newer than an API server.
+  {
+    seed: 770_171,
+    lagMs: 60_000,
+    clusters: [{ size: 'xl', workers: 0 }],
+    incidents: [
+      { at: 23020, kind: 'freezes', luck: 0.9508554439526051 },
+      { at: 70461, kind: 'changeKubernetes', luck: 0.4371728824917227 },
+      { at: 274679, kind: 'changeKubernetes', luck: 0.647462863009423 },
+    ],
+  },
   // A change of size gave up the machine on which etcd was being started.
   {
     seed: 25,

@@ -23,6 +23,10 @@ import * as counting from '../../src/domain/quorum/etcd-membership';
 import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-membership';
 import * as lastWord from '../../src/domain/version/judge-upgrade-call';
 import * as departure from '../../src/reconcile/cluster/execute-departure';
+import * as presence from '../../src/domain/machine/machine-presence';
+import * as lastCopy from '../../src/domain/planner/last-copy';
+import * as backups from '../../src/domain/planner/judge-backups';
+import * as repair from '../../src/domain/planner/plan-repair';
 
 interface Change {
   readonly module: object;
@@ -64,7 +68,34 @@ function planOlderKubernetes(snapshot: ClusterSnapshot): Decision {
 
 type RemoveMember = Parameters<typeof removeMember>;
 
+const { remediate } = departure;
+
+/** Rebuilds on one signal, without a repair attempt and without waiting for the fence. */
+const rebuildsWhen = (isLost: (machine: MachineView) => boolean): readonly Change[] => [
+  {
+    module: lastCopy,
+    by: {
+      whyKeepData: (_: ClusterSnapshot, machine: MachineView) => (isLost(machine) ? undefined : 'mutant'),
+      withoutDataLoss: (_: ClusterSnapshot, steps: readonly ClusterStep[]) => steps,
+    },
+  },
+  { module: backups, by: { rebuildSource: ({ cluster }: ClusterSnapshot) => cluster.backup?.newest } },
+  {
+    module: departure,
+    by: {
+      remediate: (...[tools, wanted, rows, lease]: Parameters<typeof remediate>) =>
+        remediate(tools, { ...wanted, isRequested: true }, rows, lease),
+    },
+  },
+  { module: repair, by: { planRepair: () => undefined } },
+];
+
 export const MUTANTS = {
+  hungApiIsLoss: rebuildsWhen(({ facts }) => facts?.contact === 'unreachable'),
+  inventoryIsProof: [
+    ...rebuildsWhen(({ gone }) => gone),
+    { module: presence, by: { isGone: (m: presence.Presence) => m.destroyed ?? m.unlisted ?? false } },
+  ],
   quorumOffByOne: [
     {
       module: counting,

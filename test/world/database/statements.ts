@@ -33,6 +33,14 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ["SELECT set_config('app.tenant_id'", (session, tenantId: string) => (session.tenantId = tenantId)],
   // Transactions go one after another here: nobody has to wait for a lock.
   ['SELECT pg_advisory_xact_lock', NOTHING],
+  [
+    'UPDATE clusters SET backup = coalesce(backup',
+    (session, askedAt: string, id: string) => {
+      const clusters = session.table('cluster');
+      const backup = clusters.find({ where: { id } })[0]?.['backup'] as object | null;
+      return clusters.change({ id }, { backup: { failures: 0, ...backup, askedAt } }).length;
+    },
+  ],
   ['SELECT FROM machines WHERE provider_id', NOTHING],
   [
     "SELECT spec ->> 'kubernetesVersion' AS version, kubernetes_span AS span FROM clusters WHERE id",

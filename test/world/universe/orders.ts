@@ -24,8 +24,18 @@ export class Orders {
     this.work = new PrismaTenantUnitOfWork(database.app);
   }
 
-  create(tenant: Tenant, name: string, size: string, workers: number): Promise<string> {
-    const spec = sized({ ...A_SPEC, name, talosVersion: '1.12.6', kubernetesVersion: '1.35.2' }, size);
+  create(
+    tenant: Tenant,
+    name: string,
+    size: string,
+    workers: number,
+    backupIntervalSeconds: number,
+  ): Promise<string> {
+    const features = { ...A_SPEC.features, backupIntervalSeconds };
+    const spec = sized(
+      { ...A_SPEC, name, features, talosVersion: '1.12.6', kubernetesVersion: '1.35.2' },
+      size,
+    );
     return this.work.run(tenant.id, async (tx) => {
       const write = writeOf(workers > 0 ? withWorkers(spec, tenant, workers) : spec);
       const cluster = await this.clusters.create(tx, {
@@ -68,7 +78,7 @@ export class Orders {
   restore(tenant: Tenant, name: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       const { newest } = (cluster.backup ?? {}) as { newest?: { id: string; takenAt: string } };
-      if (newest !== undefined && cluster.restore === null) {
+      if (newest !== undefined && cluster.restore?.by !== 'tenant') {
         const from = { backupId: newest.id, clusterId: cluster.id, takenAt: newest.takenAt, formerNodes: [] };
         const word = { by: 'tenant', at: new Date().toISOString(), reason: 'lost' };
         await this.clusters.restore(tx, cluster.id, { ...from, ...word });

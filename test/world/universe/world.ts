@@ -49,6 +49,8 @@ export class World implements Surroundings {
   readonly platformId = newId();
   /** How late a wake-up may come. */
   lagMs = 5_000;
+  /** Names of the clusters in which someone has asked for a control-plane machine to be replaced. */
+  readonly replacedOnRequest = new Set<string>();
   readonly log: string[] = [];
   private readonly leases = new MemoryLeases(this.database);
   private servers: Server[] = [];

@@ -1,0 +1,53 @@
+/**
+ * Faults that make a live machine look dead. Unlike those in incidents.ts they last up to hours and hit any machine, also the
+ * only one of a control plane. Most of them destroy nothing, so no acknowledged write may be lost.
+ */
+import type { History } from './history';
+import type { Machine } from './universe/machine';
+
+const MINUTE = 60_000;
+
+type Fault = (history: History, luck: number) => void;
+
+/** From one minute to three hours, mostly short. The run does not end before the fault does. */
+function endOf(history: History, luck: number): number {
+  const end = history.world.clock.now + MINUTE * (1 + 179 * ((luck * 997) % 1) ** 3);
+  history.faultsUntil = Math.max(history.faultsUntil, end);
+  history.world.center.lastHarmAt = history.world.clock.now;
+  return end;
+}
+
+const onOne =
+  (harm: (machine: Machine, end: number, history: History) => void): Fault =>
+  (history, luck) => {
+    const machines = history.world.center.machines.filter((m) => m.exists);
+    const machine = machines[Math.floor(luck * machines.length)];
+    if (machine !== undefined) {
+      history.world.note('fate', machine.ref);
+      harm(machine, endOf(history, luck), history);
+    }
+  };
+
+export const PARTIAL_FAULTS = {
+  hangTalosApi: onOne((machine, end) => (machine.talosHangsUntil = end)),
+  isolateMachine: onOne((machine, end) => (machine.cutFromPlatformUntil = end)),
+  unlistMachine: onOne((machine, end) => (machine.unlistedUntil = end)),
+  /** Its host is down and then comes back, with the machine's disk. */
+  hostOutage: onOne((machine, end, { world: { clock } }) => {
+    Object.assign(machine, { isOff: true, isBroken: true, awayBecause: 'fate' });
+    clock.after(end - clock.now, () => {
+      machine.isBroken = false;
+      machine.powerOn();
+    });
+  }),
+  isolatePlatform: (history, luck) => {
+    const end = endOf(history, luck);
+    history.world.center.machines.forEach((machine) => (machine.cutFromPlatformUntil = end));
+  },
+  emptyInventory: (history, luck) => {
+    const end = endOf(history, luck);
+    history.world.center.machines.forEach((machine) => (machine.unlistedUntil = end));
+  },
+} satisfies Readonly<Record<string, Fault>>;
+
+export type PartialFault = keyof typeof PARTIAL_FAULTS;
