@@ -63,6 +63,21 @@ tests:
           - { labels: '{alertname="QuorateBackupsOverdue", severity="ticket"}', value: 1 }
           - { labels: '{alertname="QuorateOperationsFail", severity="ticket"}', value: 1 }
 
+  - name: fifty clusters that are cut off together raise one alert
+    interval: 1m
+    input_series:
+      - { series: 'quorate_remediation_breakers_open{instance="a"}', values: '2x120' }
+      - { series: 'quorate_remediation_breakers_open{instance="b"}', values: '2x120' }
+      - { series: 'quorate_remediation_breaker_clusters', values: '50x120' }
+      - { series: 'quorate_signal_clusters{signal="inquorate"}', values: '50x120' }
+      - { series: 'quorate_signal_clusters{signal="stuck"}', values: '50x120' }
+      - { series: 'quorate_signal_clusters{signal="not-backed-up"}', values: '50x120' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 119m
+        exp_samples:
+          - { labels: '{alertname="QuorateRemediationPaused"}', value: 1 }
+
   - name: what is wrong with the platform is told
     interval: 1m
     input_series:

@@ -3,18 +3,23 @@
 groups:
   - name: quorate-clusters
     rules:
+      - alert: QuorateRemediationPaused
+        expr: max(quorate_remediation_breakers_open) > 0
+        labels: { severity: page }
+        annotations: { summary: 'Many machines failed at once; automatic remediation is paused' }
+      # The next three fire only for more clusters than an open circuit breaker accounts for.
       - alert: QuorateQuorumLost
-        expr: max(quorate_signal_clusters{signal="inquorate"}) > 0
+        expr: max(quorate_signal_clusters{signal="inquorate"}) > (max(quorate_remediation_breaker_clusters) or vector(0))
         for: 2m
         labels: { severity: page }
         annotations: { summary: '{{ $value }} control planes have no etcd quorum that is known' }
       - alert: QuorateClustersStuck
-        expr: max(quorate_signal_clusters{signal="stuck"}) > 0
+        expr: max(quorate_signal_clusters{signal="stuck"}) > (max(quorate_remediation_breaker_clusters) or vector(0))
         for: 15m
         labels: { severity: ticket }
         annotations: { summary: '{{ $value }} clusters wait for longer than they should' }
       - alert: QuorateBackupsOverdue
-        expr: max(quorate_signal_clusters{signal="not-backed-up"}) > 0
+        expr: max(quorate_signal_clusters{signal="not-backed-up"}) > (max(quorate_remediation_breaker_clusters) or vector(0))
         for: 15m
         labels: { severity: ticket }
         annotations: { summary: '{{ $value }} clusters have missed two backups of their etcd' }

@@ -50,6 +50,7 @@ const COMMANDS = {
   resumeFleetUpgrade: 'fleet upgrade resume',
   rotateCa: 'cluster rotate-ca',
   startFleetUpgrade: 'fleet upgrade start',
+  releaseRemediationBreakers: 'platform release-breakers',
   startUpgrade: 'cluster start-upgrade',
   syncTemplate: 'template sync',
   unfreezePlatform: 'platform unfreeze',

@@ -18,6 +18,7 @@ import { PrismaTimelineRepository } from '../infrastructure/prisma/prisma-timeli
 import { PrismaFleetDirectory } from '../infrastructure/prisma/prisma-fleet-directory';
 import { PrismaFleetUpgradeBook } from '../infrastructure/prisma/prisma-fleet-upgrade-book';
 import { PrismaFleetUpgradeRepository } from '../infrastructure/prisma/prisma-fleet-upgrade.repository';
+import { PrismaBreakerRepository } from '../infrastructure/prisma/prisma-breaker.repository';
 import { PrismaFreezeBook } from '../infrastructure/prisma/prisma-freeze-book';
 import { PrismaIdempotencyStore } from '../infrastructure/prisma/prisma-idempotency-store';
 import { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
@@ -58,6 +59,7 @@ import { TimelineRepository } from '../modules/events/timeline.repository';
 import { FleetDirectory } from '../modules/fleet/fleet-directory';
 import { FleetUpgradeBook } from '../modules/fleet-upgrades/fleet-upgrade-book';
 import { FleetUpgradeRepository } from '../modules/fleet-upgrades/fleet-upgrade.repository';
+import { BreakerRepository } from '../modules/remediation/breaker.repository';
 import { FreezeBook } from '../modules/freeze/freeze-book';
 import { IdempotencyStore } from '../modules/idempotency/idempotency-store';
 import { PublicUrl } from '../modules/identity/admit-redirect';
@@ -126,6 +128,7 @@ const system = <T>(provide: Abstract<T>, make: (prisma: SystemPrisma) => T): Pro
 /** Across tenants; each port says why. */
 const acrossTenants: Provider[] = [
   system(TenantDirectory, (prisma) => new PrismaTenantDirectory(prisma)),
+  system(BreakerRepository, (prisma) => new PrismaBreakerRepository(prisma)),
   system(FreezeBook, (prisma) => new PrismaFreezeBook(prisma)),
   system(FleetDirectory, (prisma) => new PrismaFleetDirectory(prisma)),
   system(FleetUpgradeBook, (prisma) => new PrismaFleetUpgradeBook(prisma)),

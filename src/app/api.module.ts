@@ -10,6 +10,7 @@ import { ClustersModule } from '../modules/clusters/clusters.module';
 import { EventsModule } from '../modules/events/events.module';
 import { FleetModule } from '../modules/fleet/fleet.module';
 import { FleetUpgradesModule } from '../modules/fleet-upgrades/fleet-upgrades.module';
+import { RemediationModule } from '../modules/remediation/remediation.module';
 import { FreezeModule } from '../modules/freeze/freeze.module';
 import { IdempotencyInterceptor } from '../modules/idempotency/idempotency.interceptor';
 import { IdentityModule } from '../modules/identity/identity.module';
@@ -49,6 +50,7 @@ import { ApiPortsModule } from './api-ports.module';
     FleetModule,
     FleetUpgradesModule,
     FreezeModule,
+    RemediationModule,
     InstallationModule,
     MachinesModule,
     ProvidersModule,

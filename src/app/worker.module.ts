@@ -38,6 +38,10 @@ import { SecretStore } from '../reconcile/ports/secret-store';
 import { LOOP_DEFAULTS, ReconcileLoop } from '../reconcile/runtime/reconcile-loop';
 import { IdleWatch } from '../reconcile/runtime/idle-watch';
 import { ReconcileWorker } from '../reconcile/runtime/reconcile-worker';
+import { PrismaBreakerRepository } from '../infrastructure/prisma/prisma-breaker.repository';
+import { exposeBreakers } from '../modules/remediation/breaker-gauges';
+import { BreakerMonitor } from '../modules/remediation/breaker-monitor';
+import { reasonOf } from '../reconcile/runtime/reason-of';
 
 const QUEUES = Symbol('queue connection');
 const now = (): Date => new Date();
@@ -155,10 +159,25 @@ export class WorkerModule implements OnModuleInit {
       },
     });
     this.registerReleases();
+    this.registerBreakers();
     this.lifecycle.register({
       name: 'reconcile connections',
       stage: 'database',
       stop: () => this.pool.end(),
+    });
+  }
+
+  private registerBreakers(): void {
+    const breakers = new PrismaBreakerRepository(this.prisma);
+    const monitor = new BreakerMonitor(breakers, (error) =>
+      this.log.warn({ error: reasonOf(error) }, 'cannot refresh the remediation circuit breakers'),
+    );
+    exposeBreakers(this.metrics, breakers);
+    this.lifecycle.register({
+      name: 'circuit breakers',
+      stage: 'workers',
+      start: async () => monitor.start(),
+      stop: () => monitor.stop(),
     });
   }
 

@@ -6,6 +6,7 @@ import type { Browser, Page, Request } from 'playwright-core';
 import S3rver from 's3rver';
 import { Installation, READY_MS, until } from '../e2e/support/installation';
 import { barriers, barriersBehind, cutOff, launch, visit, type Visitor } from './support/browser';
+import { failingMachinesSql } from '../support/failing-machines';
 
 jest.setTimeout(600_000);
 const TEMPLATES = readdirSync(join(__dirname, '../../templates')).map((file) => file.replace('.yaml', ''));
@@ -589,6 +590,26 @@ describe('the console', () => {
     await page.getByRole('button', { name: 'Change', exact: true }).click();
     await page.getByText('refused, after 60 days of grace').waitFor();
     expect(await set('')).toMatchObject({ code: 0 });
+  });
+
+  test('shows operators an open circuit breaker, and releases it', async () => {
+    await installation.sql(failingMachinesSql(3));
+    const operator = await enter(installation.quickstart.operatorToken);
+    const breakers = async () =>
+      (await installation.cli('platform', 'breakers', '--tenant', 'platform')).stdout;
+    await until(
+      'the breaker opens',
+      READY_MS,
+      async () => /provider platform\/rack +3 of 3/.exec(await breakers()) ?? undefined,
+    );
+    await operator.getByRole('link', { name: 'Platform' }).click();
+    await operator.getByText('provider platform/rack').waitFor();
+    expect(await barriers(operator)).toEqual([]);
+    await operator.getByRole('button', { name: 'Resume remediation…' }).click();
+    await operator.getByLabel('Reason').fill('the rack is lost');
+    await operator.getByRole('button', { name: 'Resume', exact: true }).click();
+    await operator.getByText('provider platform/rack').waitFor({ state: 'detached' });
+    expect(await breakers()).toBe('No circuit breaker is open.\n');
   });
 
   test('freezes changes for staff, and tells every tenant why', async () => {

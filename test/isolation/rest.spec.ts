@@ -59,6 +59,7 @@ const BODIES: Readonly<Record<string, object>> = {
   },
   '{cluster}:rotate-ca': { reason: 'made-by-the-walk' },
   '{cluster}:restore': { backup: 'made-by-the-walk', reason: 'made-by-the-walk' },
+  'remediation-breakers:release': { reason: 'made-by-the-walk' },
   'upgrade:pause': { reason: 'made-by-the-walk' },
   'upgrade:resume': {},
   'upgrade:abort': { reason: 'made-by-the-walk' },

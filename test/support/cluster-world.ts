@@ -57,6 +57,10 @@ async function startWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
 export class ClusterWorld {
   /** Of the machines that are created from now on. */
   disks: Parameters<SimulatedDataCenter['put']>[1]['disks'];
+  /** The provider reports every machine as absent. */
+  reportsAbsent = false;
+  /** The provider destroys the machines that it is asked to. */
+  destroys = true;
   private busy = Promise.resolve();
   private provider: NodeJS.Timeout | undefined;
 
@@ -131,8 +135,9 @@ export class ClusterWorld {
   }
 
   /** As for an upgrade of the platform: its rows stay, and everything that it had in memory goes. */
-  async restartWorker(): Promise<void> {
+  async restartWorker(meanwhile?: () => Promise<void>): Promise<void> {
     await this.stopWorker();
+    await meanwhile?.();
     this.worker = await startWorker(this.env);
   }
 
@@ -422,7 +427,7 @@ export class ClusterWorld {
        WHERE (r.lease_expires_at IS NULL OR r.lease_expires_at < now())
          AND (r.phase = 'Pending' AND r.deprovision_requested_at IS NULL OR r.gate_opened_at IS NOT NULL AND r.phase <> 'Deprovisioned')`,
     );
-    for (const row of rows) {
+    for (const row of rows.filter(({ gate }) => gate === null || this.destroys)) {
       if (row.gate !== null) {
         await this.cloud.remove(row.name);
         await this.sql.query(`UPDATE machine_requests SET phase = 'Deprovisioned' WHERE id = $1`, [row.id]);
@@ -439,7 +444,7 @@ export class ClusterWorld {
       `UPDATE machine_requests SET power_action = NULL, power_state_at = power_asked_at,
          power_state = CASE WHEN name = ANY($1) THEN 'running' ELSE 'absent' END
        WHERE power_action IS NOT NULL RETURNING id, cluster_id`,
-      [this.cloud.list().map(({ ref }) => ref)],
+      [this.reportsAbsent ? [] : this.cloud.list().map(({ ref }) => ref)],
     );
     for (const row of rows) {
       await this.hint(row.cluster_id, 'MachineRequest', row.id);

@@ -1,5 +1,6 @@
 /** `npm run test:world`: lives many histories, says how fast, and tells the first one that breaks something as a short story. */
 import { parseArgs } from 'node:util';
+import { runFleetOutage } from './fleet-outage';
 import { drawCourse, History, type Course } from './history';
 import { KEPT } from './kept-courses';
 import { isMutant, MUTANT_NAMES, withMutant } from './mutants';
@@ -12,7 +13,8 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --mutant     with a rule broken on purpose: ${MUTANT_NAMES.join(', ')}
   --mutants    afterwards each of these, until a history notices it
   --course     one history as it was printed, shortened
-  --all        go on after a failure, and make none short`;
+  --all        go on after a failure, and make none short
+  --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
 const LINES = 60;
 
@@ -30,10 +32,15 @@ export async function main(words: readonly string[]): Promise<number> {
       histories: text,
       mutant: text,
       course: text,
+      'fleet-outage': { type: 'boolean' },
       all: { type: 'boolean' },
       mutants: { type: 'boolean' },
     },
   });
+  if (values['fleet-outage'] === true) {
+    console.log(JSON.stringify(await runFleetOutage()));
+    return 0;
+  }
   const seed = Number(values.seed ?? 1);
   const histories = Number(values.histories ?? (values.seed === undefined ? 300 : 1));
   const { mutant } = values;

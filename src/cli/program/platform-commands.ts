@@ -1,4 +1,5 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
+import type * as breakers from '../commands/breaker-actions';
 import type * as actions from '../commands/platform-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, required, type ProgramContext } from './declare-leaf';
@@ -35,5 +36,22 @@ export function declarePlatformCommands(program: Command, { terminal }: ProgramC
     about: 'Operators only: let changes go on',
     examples: ['quorate platform unfreeze --tenant platform'],
     run: (_, flags: SessionFlags) => load().unfreeze(terminal, flags),
+  });
+  const loadBreakers = (): typeof breakers => require('../commands/breaker-actions') as typeof breakers;
+  leaf(platform, {
+    usage: 'breakers',
+    about: 'Operators only: list the circuit breakers that pause automatic remediation',
+    examples: ['quorate platform breakers --tenant platform'],
+    run: (_, flags: SessionFlags) => loadBreakers().list(terminal, flags),
+  });
+  leaf(platform, {
+    usage: 'release-breakers',
+    about: 'Operators only: resume automatic repair and replacement of machines',
+    examples: ['quorate platform release-breakers --reason "rack 4 is lost" --tenant platform'],
+    options: [
+      required('--reason <text>', 'recorded in the audit log'),
+      new Option('--id <id>', 'release only this breaker'),
+    ],
+    run: (_, flags: Parameters<typeof breakers.release>[1]) => loadBreakers().release(terminal, flags),
   });
 }

@@ -143,6 +143,7 @@ export const ACCESS_MATRIX = [
   { resource: 'fleet-upgrade', verb: 'pause', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'resume', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'abort', reach: { 'platform-admin': 'own' } },
+  { resource: 'remediation-breaker', verb: 'release', reach: { 'platform-admin': 'own' } },
   { resource: 'installation', verb: 'get', reach: staffAtHome },
   // Whoever is held up by it reads why.
   { resource: 'freeze', verb: 'get', reach: { ...readers, ...staffAtHome, 'platform-auditor': 'own' } },

@@ -244,6 +244,8 @@ export interface MachineView extends Presence {
   readonly kubernetes: MachineKubernetes;
   readonly firstSeenAt: Date;
   readonly repair?: Repair;
+  /** An open circuit breaker covers it. */
+  readonly remediationPaused?: true;
   readonly removal?: Removal;
   readonly drain?: Drain;
 }

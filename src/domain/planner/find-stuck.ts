@@ -262,6 +262,7 @@ const ACTIONS: Readonly<Record<string, string>> = {
     'Mend the way from the platform to its Talos API; or replace it: quorate cluster remediate-machine',
   RetriesExhausted:
     'Find out why replacements fail too; then: quorate cluster remediate-machine an hour later',
+  RemediationPaused: 'Wait for the outage to end. Operators can inspect it: quorate platform breakers',
   BackupRequired: 'Mend the machine: it holds all of etcd.',
   QuorumLost: 'Bring members back. Removing any would lose data.',
 };

@@ -127,6 +127,8 @@ test.each<[string, SnapshotBuilder, string[]]>([
     ['CheckPower', 'PowerCycle'],
   ],
   ['powers a stopped machine on', only(silent(), reported('stopped')), ['PowerOn']],
+  ['does nothing under an open circuit breaker', failing(3, { remediationPaused: true }), []],
+  ['unless someone asks', failing(3, { remediationPaused: true }, asked), ['Remediate']],
   ['leaves a kept machine alone', failing(3, { kept: asked.replacementAsked }), []],
   [
     'takes a snapshot before it reboots the only member',

@@ -31,7 +31,7 @@ const WORDS: Readonly<Record<RepairAction, string>> = {
 };
 
 /** Reasons not to replace a machine that also mean: leave it alone. */
-const HANDS_OFF: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'NodeStillReady'];
+const HANDS_OFF: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'NodeStillReady', 'RemediationPaused'];
 /** Reasons not to replace the only control-plane machine, for which a repair is all that is left. */
 const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
 

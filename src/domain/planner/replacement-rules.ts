@@ -16,6 +16,7 @@ import { QUORUM_WORDS, refusalOf } from './membership-change';
 import { departureUnderWay, memberOf } from './observe-departures';
 import type { Refusal } from './plan';
 import { joiningMachines } from './plan-joins';
+import { REBUILD_ACTOR } from './plan-restore';
 import type { Ailment } from './unhealthy-machines';
 
 /** Replacements of one line within `MIN_HEALTHY_MS`: the first, and so many more. */
@@ -62,6 +63,9 @@ export function refuseReplacement(
   if (request === undefined) {
     return no('NotOwned', 'nobody but its owner can replace a named machine');
   }
+  if (machine.remediationPaused === true && !isRequested(snapshot, machine)) {
+    return no('RemediationPaused', 'many machines are failing at once, so automatic remediation is paused');
+  }
   const { contact, nodeReady } = machine.facts ?? {};
   if (contact === 'unreachable' && nodeReady === true && machine.replacementAsked === undefined) {
     return no('NodeStillReady', 'it is silent to us alone: Kubernetes hears of it');
@@ -85,6 +89,14 @@ export function refuseReplacement(
   }
   return refuseRetry(snapshot, request, no) ?? refuseLoss(snapshot, set, membership, machine, no);
 }
+
+/** A person asked for the replacement, or for a restore that needs it. */
+const isRequested = (
+  { cluster: { restore } }: ClusterSnapshot,
+  { replacementAsked, role }: MachineView,
+): boolean =>
+  replacementAsked !== undefined ||
+  (role === 'control-plane' && restore !== undefined && restore.by !== REBUILD_ACTOR);
 
 /** Etcd lets nobody in while this voter is away: whoever waits for a newcomer first would wait for ever. */
 function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: string): boolean {

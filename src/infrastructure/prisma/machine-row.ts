@@ -1,4 +1,5 @@
 /** Converts a stored machine to what the reconciler reads. */
+import { breakerIdsOf } from '../../domain/fleet/remediation-breaker';
 import type { ConfigChange } from '../../domain/machine/config-change';
 import { isGone, type Presence } from '../../domain/machine/machine-presence';
 import type { Repair } from '../../domain/machine/repair';
@@ -11,7 +12,7 @@ import { drainFrom, given, historyFrom, removalFrom } from './stored-marks';
 
 export function machineOf(
   m: ClusterRecords['machines'][number],
-  { cluster, requests, providers }: ClusterRecords,
+  { cluster, requests, providers, breakers }: ClusterRecords,
 ): MachineRow {
   const request = requests.find((r) => r.id === m.requestId);
   // A restored platform sends no requests to providers until an operator releases the cluster.
@@ -45,6 +46,7 @@ export function machineOf(
     ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
     ...(m.configRejection !== null && { configRejection: withAt(m.configRejection) as ConfigRejection }),
     ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),
+    ...(breakers.some(({ id }) => breakerIdsOf(m).includes(id)) && { remediationPaused: true }),
     firstSeenAt: m.firstSeenAt,
     ...(m.repair !== null && { repair: withAt(m.repair) as Repair }),
     ...(m.removal !== null && { removal: removalFrom(m.removal) }),

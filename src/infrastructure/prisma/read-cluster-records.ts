@@ -25,6 +25,8 @@ export interface ClusterRecords {
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
   /** Of the installation: one, or none. */
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
+  /** The open circuit breakers of the installation. */
+  readonly breakers: readonly { readonly id: string }[];
   /** Of its secrets; null: it has none. */
   readonly secretsRevision: number | null;
   /** The journal remembers it: the affiliates themselves cannot be asked once the machines are gone. */
@@ -87,6 +89,7 @@ export async function readClusterRecords(
         WHERE k.tenant_id = c.tenant_id AND k.name IN (SELECT source ->> 'className' FROM sets)
       ),
       'freezes', (SELECT json_agg(f) FROM platform_freezes f),
+      'breakers', (SELECT json_agg(json_build_object('id', id)) FROM remediation_breakers WHERE released_at IS NULL),
       'secretsRevision', (SELECT revision FROM secrets WHERE cluster_id = c.id),
       'affiliatesCleaned', EXISTS (
         SELECT FROM step_journal

@@ -111,6 +111,7 @@ export interface MachineRow extends Presence {
   readonly kubernetes?: MachineKubernetes;
   readonly firstSeenAt: Date;
   readonly repair?: Repair;
+  readonly remediationPaused?: true;
   readonly removal?: Removal;
   readonly drain?: Drain;
 }

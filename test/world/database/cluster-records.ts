@@ -45,6 +45,7 @@ export async function readClusterRecords(
     providers: await prisma.provider.findMany({}),
     classes: await prisma.machineClass.findMany({ where: { tenantId: cluster.tenantId } }),
     freezes: await prisma.platformFreeze.findMany({}),
+    breakers: await prisma.remediationBreaker.findMany({ where: { releasedAt: null } }),
     secretsRevision: (await prisma.secret.findFirst({ where }))?.revision ?? null,
     affiliatesCleaned:
       cluster.deleteRequestedAt !== null && (await prisma.stepJournal.count({ where: cleaned })) > 0,

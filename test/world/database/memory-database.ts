@@ -154,6 +154,7 @@ class MemoryClient {
       findFirst: async (args) => find(args)[0] ?? null,
       findUnique: async (args) => find(args)[0] ?? null,
       findUniqueOrThrow: async (args) => one(find(args)),
+      findFirstOrThrow: async (args) => one(find(args)),
       count: async (args) => find(args).length,
       create: async ({ data }) => insert(data),
       createMany: async ({ data }) => ({ count: (data as unknown[]).map(insert).length }),

@@ -7,6 +7,7 @@ import { nextPhase } from '../../../src/domain/provider/request-phases';
 import type { Prisma } from '../../../src/generated/prisma/client';
 import type { Row } from './match-row';
 import type { Table } from './table';
+import { countMachines } from './count-machines';
 
 export interface Session {
   table(name: string): Table;
@@ -33,6 +34,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ["SELECT set_config('app.tenant_id'", (session, tenantId: string) => (session.tenantId = tenantId)],
   // Transactions go one after another here: nobody has to wait for a lock.
   ['SELECT pg_advisory_xact_lock', NOTHING],
+  ['WITH running AS', countMachines],
   [
     'UPDATE clusters SET backup = coalesce(backup',
     (session, askedAt: string, id: string) => {

@@ -1,0 +1,123 @@
+/**
+ * The fleet circuit breaker. When many machines of a failure domain, a provider or the installation fail together, the cause
+ * is unlikely to be the machines, and repairing or replacing them does harm. Remediation pauses there.
+ */
+
+export const MIN_FAILING_CLUSTERS = 3;
+const MIN_FAILING_SHARE = 0.3;
+/** Machines need time to become healthy after an outage. */
+export const COOL_DOWN_MS = 10 * 60_000;
+
+export interface Placement {
+  readonly providerId: string;
+  readonly failureDomain: string | null;
+}
+
+export interface MachineFailure {
+  readonly clusterId: string;
+  readonly since: Date;
+  /** Its Talos API answers and its provider lists it, but it is unhealthy. */
+  readonly isReachable: boolean;
+}
+
+/** The machines in one place that were healthy once and are meant to run. */
+export interface MachineGroup extends Placement {
+  /** `tenant/provider` */
+  readonly providerName: string;
+  /** The provider belongs to the platform, not to a tenant. */
+  readonly ofPlatform: boolean;
+  readonly machines: number;
+  readonly failures: readonly MachineFailure[];
+}
+
+export interface Breaker {
+  readonly id: string;
+  /** For people, such as `provider platform/metal`. */
+  readonly scope: string;
+  readonly ofPlatform: boolean;
+  readonly machines: number;
+  readonly failingMachines: number;
+  readonly failingClusters: number;
+  readonly openedAt: Date;
+  /** Since when too few machines fail. */
+  readonly recoveredAt: Date | null;
+  /** An operator has let remediation go on. Only failures that begin later open it again. */
+  readonly releasedAt: Date | null;
+}
+
+type Scope = Pick<Breaker, 'id' | 'scope' | 'ofPlatform' | 'machines'> & Pick<MachineGroup, 'failures'>;
+
+const INSTALLATION = 'installation';
+
+/** The ids of the breakers that cover a machine, widest first. */
+export const breakerIdsOf = ({ providerId, failureDomain }: Placement): readonly string[] => [
+  INSTALLATION,
+  providerId,
+  ...(failureDomain === null ? [] : [`${providerId}/${failureDomain}`]),
+];
+
+/** All breakers that exist from now on. One that is not in the result is closed. */
+export function nextBreakers(
+  groups: readonly MachineGroup[],
+  known: readonly Breaker[],
+  now: Date,
+): readonly Breaker[] {
+  return scopesOf(groups).flatMap(
+    (scope) =>
+      advance(
+        scope,
+        known.find(({ id }) => id === scope.id),
+        now,
+      ) ?? [],
+  );
+}
+
+function advance({ failures, ...scope }: Scope, known: Breaker | undefined, now: Date): Breaker | undefined {
+  const counts = { ...scope, failingMachines: failures.length, failingClusters: clustersOf(failures) };
+  const isMany = (some: readonly MachineFailure[]): boolean =>
+    clustersOf(some) >= MIN_FAILING_CLUSTERS && some.length >= scope.machines * MIN_FAILING_SHARE;
+  const opened = { ...counts, openedAt: now, recoveredAt: null, releasedAt: null };
+  if (known === undefined) {
+    return isMany(failures) ? opened : undefined;
+  }
+  const { openedAt, releasedAt } = known;
+  if (releasedAt !== null && isMany(failures.filter(({ since }) => since > releasedAt))) {
+    return opened;
+  }
+  const recoveredAt = isMany(failures) ? null : (known.recoveredAt ?? now);
+  const isClosed = recoveredAt !== null && now.getTime() - recoveredAt.getTime() >= COOL_DOWN_MS;
+  return isClosed ? undefined : { ...counts, openedAt, recoveredAt, releasedAt };
+}
+
+const clustersOf = (failures: readonly MachineFailure[]): number =>
+  new Set(failures.map(({ clusterId }) => clusterId)).size;
+
+/**
+ * No tenant may pause remediation for others. Its own providers therefore do not count for the installation, and a managed
+ * machine, which a tenant can make unhealthy, counts only when it is unreachable or unlisted.
+ */
+function scopesOf(groups: readonly MachineGroup[]): readonly Scope[] {
+  const scopes = new Map<string, Scope>();
+  for (const group of groups) {
+    const { ofPlatform, providerName, failureDomain } = group;
+    const names = [
+      'the installation',
+      `provider ${providerName}`,
+      `failure domain ${failureDomain} of ${providerName}`,
+    ];
+    const counted = group.failures.filter(({ isReachable }) => !ofPlatform || !isReachable);
+    breakerIdsOf(group).forEach((id, level) => {
+      if (ofPlatform || id !== INSTALLATION) {
+        const { machines = 0, failures = [] } = scopes.get(id) ?? {};
+        scopes.set(id, {
+          id,
+          scope: names[level] ?? id,
+          ofPlatform,
+          machines: machines + group.machines,
+          failures: [...failures, ...counted],
+        });
+      }
+    });
+  }
+  return [...scopes.values()];
+}

@@ -1,0 +1,25 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { invocationOf } from '../tenancy/invocation-of';
+import { ListBreakers, ReleaseBreakers } from './breaker.commands';
+import { listBreakers, presentBreakers, releaseBreakers } from './breaker.schemas';
+
+@Controller()
+export class BreakerController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  @Route(listBreakers)
+  async list(@Checked() _call: Call<typeof listBreakers>): Promise<ResponseOf<typeof listBreakers>> {
+    return presentBreakers(await this.queries.execute(new ListBreakers()));
+  }
+
+  @Route(releaseBreakers)
+  async release(@Checked() call: Call<typeof releaseBreakers>): Promise<ResponseOf<typeof releaseBreakers>> {
+    const { reason, id } = call.body;
+    return presentBreakers(await this.commands.execute(new ReleaseBreakers(invocationOf(call), reason, id)));
+  }
+}

@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import type { Breaker } from '../../domain/fleet/remediation-breaker';
+import { optionalTimeOf, Time, timeOf } from '../../platform/http/names';
+import { declareRoute } from '../../platform/http/route';
+
+const BreakerView = z
+  .strictObject({
+    id: z.string(),
+    scope: z.string().describe('The installation, a provider or a failure domain.'),
+    machines: z.int(),
+    failingMachines: z.int(),
+    failingClusters: z.int(),
+    openedAt: Time,
+    recoveredAt: Time.nullable().describe(
+      'Since when few machines fail. The breaker closes 10 minutes later.',
+    ),
+  })
+  .meta({ id: 'RemediationBreaker' });
+
+const BreakerList = z.strictObject({ breakers: z.array(BreakerView) });
+
+export const presentBreakers = (breakers: readonly Breaker[]): z.output<typeof BreakerList> => ({
+  breakers: breakers.map(
+    ({ id, scope, machines, failingMachines, failingClusters, openedAt, recoveredAt }) => ({
+      id,
+      scope,
+      machines,
+      failingMachines,
+      failingClusters,
+      openedAt: timeOf(openedAt),
+      recoveredAt: optionalTimeOf(recoveredAt),
+    }),
+  ),
+});
+
+export const listBreakers = declareRoute({
+  id: 'listRemediationBreakers',
+  method: 'GET',
+  path: 'remediation-breakers',
+  tag: 'Platform',
+  summary: 'Lists the circuit breakers that pause automatic repair and replacement',
+  access: { resource: 'fleet', verb: 'get' },
+  status: 200,
+  response: BreakerList,
+});
+
+export const releaseBreakers = declareRoute({
+  id: 'releaseRemediationBreakers',
+  method: 'POST',
+  path: 'remediation-breakers:release',
+  tag: 'Platform',
+  summary: 'Resumes automatic repair and replacement',
+  description: 'Returns the breakers that were released. The last copy of etcd data stays protected.',
+  access: { resource: 'remediation-breaker', verb: 'release' },
+  body: z.strictObject({
+    reason: z.string().trim().min(1).max(300),
+    id: z.string().min(1).max(400).optional().describe('One breaker. Default: all open breakers.'),
+  }),
+  status: 200,
+  response: BreakerList,
+});

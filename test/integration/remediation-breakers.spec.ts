@@ -1,0 +1,39 @@
+/** The circuit breaker in PostgreSQL and over REST. */
+import { BreakerRepository } from '../../src/modules/remediation/breaker.repository';
+import { createTestApi, type TestApi } from '../support/api';
+import { failingMachinesSql } from '../support/failing-machines';
+
+let api: TestApi;
+beforeAll(async () => {
+  api = await createTestApi();
+  await api.sql.query(failingMachinesSql(4));
+});
+afterAll(() => api.close());
+
+const refresh = () => api.app.get(BreakerRepository).refresh(new Date());
+
+test('workers agree on the open breakers, and only an operator sees and releases them', async () => {
+  const [operator, tenant] = [
+    await api.token('platform', 'platform-admin'),
+    await api.token('acme', 'admin'),
+  ];
+  const list = (token: string) => api.send('GET', 'remediation-breakers', { token });
+  const release = (token: string, id?: string) =>
+    api.send('POST', 'remediation-breakers:release', { token, body: { reason: 'the rack is lost', id } });
+
+  await Promise.all([refresh(), refresh()]);
+  const rack = { scope: 'provider platform/rack', machines: 4, failingMachines: 4, failingClusters: 4 };
+  expect((await list(operator)).body).toMatchObject({ breakers: [rack, { scope: 'the installation' }] });
+  expect([(await list(tenant)).status, (await release(tenant)).status]).toEqual([403, 403]);
+
+  expect((await release(operator, 'installation')).body).toMatchObject({
+    breakers: [{ id: 'installation' }],
+  });
+  expect((await release(operator)).body).toMatchObject({ breakers: [rack] });
+  await refresh();
+  expect((await list(operator)).body).toEqual({ breakers: [] });
+  const audited = await api.sql.query(
+    `SELECT 1 FROM audit_events WHERE action = 'remediation-breaker.release' AND outcome = 'allowed'`,
+  );
+  expect(audited.rowCount).toBe(2);
+});

@@ -1,0 +1,82 @@
+/** A live one-machine control plane keeps its machine, whatever a single signal says. */
+import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { eventually } from '../support/reconcile-world';
+
+let world: ClusterWorld;
+let id: string;
+let machine: string;
+jest.setTimeout(2 * LIMIT_MS);
+
+beforeAll(async () => {
+  world = await ClusterWorld.start();
+  id = await world.create('alive', 'xs', 1, 3600);
+  await eventually('it is backed up', async () => (await world.backups(id)).length > 0, LIMIT_MS);
+  await settles();
+  [machine = ''] = await world.machines(id);
+});
+afterAll(() => world.stop());
+
+async function settles(): Promise<void> {
+  await world.operate(id, 'update');
+  await eventually('it settles', async () => (await world.operation(id, 'update')) === 'Succeeded', LIMIT_MS);
+}
+
+const explains = (text: string) =>
+  eventually(
+    text,
+    async () => {
+      await world.hint(id);
+      return (await world.explain(id)).includes(text);
+    },
+    LIMIT_MS,
+  );
+
+/** Makes the fault twenty minutes old, once it has been seen. */
+async function hang(): Promise<void> {
+  await world.cloud.setFault({ kind: 'hang' }, machine);
+  await world.operate(id, 'update');
+  await explains('Degraded');
+  await world.restartWorker(async () => {
+    await world.sql.query(
+      `UPDATE machines SET history = history || jsonb_build_object('unhealthySince', now() - interval '20 minutes')`,
+    );
+  });
+}
+
+test('an inventory that omits the machine changes nothing while it answers', async () => {
+  await world.sql.query('UPDATE machines SET gone_at = now()');
+  await settles();
+  await world.backUp(id);
+  expect(await world.disruptions(id)).toEqual([]);
+});
+
+test('nor does a hung Talos API in addition', async () => {
+  await hang();
+  await explains('its Kubernetes API still answers');
+  expect(await world.disruptions(id)).toEqual([]);
+  await world.cloud.setFault({ kind: 'none' }, machine);
+  await settles();
+});
+
+test('a rebuild is cancelled when the machine returns before its provider removes it', async () => {
+  // The provider wrongly reports the machine absent, and is then slow to act.
+  world.reportsAbsent = true;
+  world.destroys = false;
+  await world.cloud.setFault({ kind: 'unreachable' }, machine);
+  await explains('the rebuild waits for its provider');
+  await eventually('the replacement exists', async () => world.cloud.list().length === 2);
+
+  await world.cloud.setFault({ kind: 'none' }, machine);
+  await eventually(
+    'it is cancelled',
+    async () => (await world.events(id, 'RebuildCancelled')).length > 0,
+    LIMIT_MS,
+  );
+  world.destroys = true;
+  await settles();
+
+  await eventually('the replacement is removed', async () => world.cloud.list().length === 1, LIMIT_MS);
+  expect(world.cloud.list().map(({ ref }) => ref)).toEqual([machine]);
+  expect(await world.events(id, 'ConfigApplied')).toHaveLength(1);
+  expect(await world.disruptions(id)).toEqual(['Remediate']);
+});
