@@ -602,7 +602,7 @@ describe('the console', () => {
       READY_MS,
       async () => /provider platform\/rack +3 of 3/.exec(await breakers()) ?? undefined,
     );
-    await operator.getByRole('link', { name: 'Platform' }).click();
+    await operator.reload();
     await operator.getByText('provider platform/rack').waitFor();
     expect(await barriers(operator)).toEqual([]);
     await operator.getByRole('button', { name: 'Resume remediation…' }).click();

@@ -48,6 +48,14 @@ test('a cluster is backed up on request, and restored from its own backups alone
   const good = await stored(clusterId);
   expect(await restore(good)).toBe('restore');
   expect(await restore(good)).toBe('RESTORE_RUNNING');
+
+  // A manual restore takes over from an automatic rebuild.
+  await api.sql.query(`UPDATE clusters SET restore = restore || '{"by": "platform", "replaces": "lost"}'`);
+  expect(await restore(good)).toBe('restore');
+  const { rows } = await api.sql.query(
+    `SELECT restore -> 'replaces' AS own, restore #> '{superseded,replaces}' AS former FROM clusters`,
+  );
+  expect(rows).toEqual([{ own: null, former: 'lost' }]);
 });
 
 test('a template begins a new cluster from the backup of one that is gone', async () => {

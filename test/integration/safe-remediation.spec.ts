@@ -33,7 +33,7 @@ const explains = (text: string) =>
 
 /** Makes the fault twenty minutes old, once it has been seen. */
 async function hang(): Promise<void> {
-  await world.cloud.setFault({ kind: 'hang' }, machine);
+  await world.cloud.setFault(machine, { kind: 'hang' });
   await world.operate(id, 'update');
   await explains('Degraded');
   await world.restartWorker(async () => {
@@ -54,7 +54,7 @@ test('nor does a hung Talos API in addition', async () => {
   await hang();
   await explains('its Kubernetes API still answers');
   expect(await world.disruptions(id)).toEqual([]);
-  await world.cloud.setFault({ kind: 'none' }, machine);
+  await world.cloud.setFault(machine, { kind: 'none' });
   await settles();
 });
 
@@ -62,11 +62,11 @@ test('a rebuild is cancelled when the machine returns before its provider remove
   // The provider wrongly reports the machine absent, and is then slow to act.
   world.reportsAbsent = true;
   world.destroys = false;
-  await world.cloud.setFault({ kind: 'unreachable' }, machine);
+  await world.cloud.setFault(machine, { kind: 'unreachable' });
   await explains('the rebuild waits for its provider');
   await eventually('the replacement exists', async () => world.cloud.list().length === 2);
 
-  await world.cloud.setFault({ kind: 'none' }, machine);
+  await world.cloud.setFault(machine, { kind: 'none' });
   await eventually(
     'it is cancelled',
     async () => (await world.events(id, 'RebuildCancelled')).length > 0,

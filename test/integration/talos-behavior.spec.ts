@@ -31,10 +31,11 @@ async function column(id: string, expression: string): Promise<(string | null)[]
 }
 
 test('a config that crashes the API server is rolled back on the first machine and reaches no other', async () => {
-  const id = await world.create('gated', 'm', 3);
+  const id = await world.create('gated', 'm', 3, 3600);
   expect(await outcome(id, 'create')).toBe('Succeeded');
   const apiServers = () => column(id, `facts #>> '{containers,kube-apiserver,id}'`);
   const [before, hashes] = [await apiServers(), await column(id, 'config_hash')];
+  await world.sql.query(`UPDATE clusters SET good_patches = '[]' WHERE id = $1`, [id]);
   // The old pod stays ready for longer than the shortest verification.
   world.cloud.podSyncMs = 7_000;
 
@@ -43,7 +44,7 @@ test('a config that crashes the API server is rolled back on the first machine a
   );
   await eventually(
     'the rollback is verified',
-    async () => (await world.explain(id)).includes('ConfigRolledBack'),
+    async () => (await world.explain(id)).includes('the config rollout halted'),
     LIMIT_MS,
   );
 
@@ -57,6 +58,10 @@ test('a config that crashes the API server is rolled back on the first machine a
   await world.operate(id, 'upgrade');
   expect(await outcome(id, 'upgrade')).toBe('Failed');
   expect(await world.disruptions(id)).toEqual(['ApplyConfig', 'ApplyConfig']);
+
+  // The template still has the bad patch. Wiped machines must not get it.
+  await world.restore(id, await world.backUp(id));
+  expect(await outcome(id, 'restore')).toBe('Succeeded');
 
   expect(await update(id, 'cluster: {apiServer: {extraArgs: {event-ttl: 2h}}}')).toBe('Succeeded');
   expect((await apiServers()).filter((container) => before.includes(container))).toEqual([]);

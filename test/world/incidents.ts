@@ -92,6 +92,14 @@ export const INCIDENTS = {
     world.replacedOnRequest.add(name);
     return orders.replace(tenant, name);
   }),
+  badConfig: toCluster(({ orders }, { tenant, name }) =>
+    orders.change(tenant, name, (spec) => ({
+      ...spec,
+      patches: [
+        { name: 'bad', content: 'cluster: {apiServer: {extraArgs: {feature-gates: NoSuchGate=true}}}' },
+      ],
+    })),
+  ),
   retryUpgrade: toCluster(({ orders }, { tenant, name }) => orders.retryUpgrade(tenant, name)),
   rotateCa: toCluster(({ orders }, { tenant, name }) => orders.rotateCa(tenant, name)),
   delete: toCluster(({ orders }, { tenant, name }) => orders.delete(tenant, name)),
@@ -194,5 +202,5 @@ export type IncidentKind = keyof typeof INCIDENTS;
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
     !(kind in PARTIAL_FAULTS) &&
-    !['changeKubernetes', 'lateParts', 'loseControlPlane', 'restore', 'rotateCa'].includes(kind),
+    !['changeKubernetes', 'lateParts', 'loseControlPlane', 'restore', 'rotateCa', 'badConfig'].includes(kind),
 );

@@ -153,6 +153,8 @@ export interface MachineSetView {
   /** Absent for named machines, and when the class or the alias it names does not exist (any more). */
   readonly supply?: SetSupply;
   readonly requestSet?: RequestSetView;
+  /** Why it uses its last good patches, not the template's. */
+  readonly revert?: ConfigRejection;
   /** How many of its machines may be away for an upgrade at one time. */
   readonly upgradeParallelism: number;
   /** The same for a config that needs a reboot. */
@@ -227,6 +229,8 @@ export interface MachineView extends Presence {
   readonly configSent?: true;
   /** Hash of the inputs of the config that it should have. */
   readonly desiredConfigHash: string;
+  /** After a rollback: the same with the last good patches. */
+  readonly goodConfigHash?: string;
   /** The image that the template asks for; absent: it keeps the one that it came with. */
   readonly wantedSchematic?: string;
   /** The template asks for an image that cannot be made yet. */

@@ -39,6 +39,8 @@ export type ClusterStep =
   | Of<'EndConfigChange', { readonly machineId: string }>
   /** `component`: the one whose log may name the cause. */
   | Of<'RollBackConfig', { readonly machineId: string; readonly component?: string }>
+  /** The set falls back to its last good patches. */
+  | Of<'RevertPatches', { readonly setId: string }>
   /** The machine is back in maintenance mode after accepting a config, for the `count`th time. */
   | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
   | Of<'PinBootstrap', { readonly machineId: string; readonly insteadOf: string | null }>
@@ -200,6 +202,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   ApplyConfig: 5 * MINUTE,
   EndConfigChange: 10 * SECOND,
   RollBackConfig: 5 * MINUTE,
+  RevertPatches: 10 * SECOND,
   RecordFailedInstall: 10 * SECOND,
   PinBootstrap: 10 * SECOND,
   Bootstrap: 4 * MINUTE,

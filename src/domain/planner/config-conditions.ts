@@ -19,10 +19,10 @@ type Cause = Pick<ConditionDraft, 'reason' | 'message'>;
 
 export function configAccepted(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'ConfigAccepted';
-  const message = describeRejections(livingMachines(snapshot));
-  return message === ''
+  const cause = describeRejections(snapshot, livingMachines(snapshot));
+  return cause === undefined
     ? { type, status: 'True', reason: 'NoneRefused', message: 'no machine refuses its config' }
-    : { type, status: 'False', reason: 'ConfigRejected', message };
+    : { type, status: 'False', ...cause };
 }
 
 export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
@@ -33,13 +33,18 @@ export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
     : { type, status: 'False', ...cause };
 }
 
-const describeRejections = (machines: readonly MachineView[]): string =>
-  machines
-    .flatMap((m) => {
-      const rejection = currentRejection(m);
-      return rejection === undefined ? [] : [`${m.hostname} ${describeRejection(rejection)}`];
-    })
-    .join('; ');
+/** Of these machines, and of the sets that have fallen back to their last good patches. */
+function describeRejections({ sets }: ClusterSnapshot, machines: readonly MachineView[]): Cause | undefined {
+  const rejections = machines.flatMap((m) => {
+    const rejection = currentRejection(m);
+    return rejection === undefined
+      ? []
+      : [{ ...rejection, message: `${m.hostname} ${describeRejection(rejection)}` }];
+  });
+  const all = [...rejections, ...sets.flatMap(({ revert }) => revert ?? [])];
+  const reason = rejections.every(({ rolledBack }) => rolledBack) ? 'ConfigRolledBack' : 'ConfigRejected';
+  return all.length === 0 ? undefined : { reason, message: all.map(({ message }) => message).join('; ') };
+}
 
 const mayProceed = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   !isHeldByLock(machine) &&
@@ -87,11 +92,8 @@ function applying(snapshot: ClusterSnapshot): Cause | undefined {
 }
 
 function halted(snapshot: ClusterSnapshot): Cause | undefined {
-  const machines = [...haltedRollouts(snapshot).values()];
-  const reason = machines.some((m) => m.configRejection?.rolledBack) ? 'ConfigRolledBack' : 'ConfigRejected';
-  return machines.length === 0
-    ? undefined
-    : { reason, message: `the config rollout halted: ${describeRejections(machines)}` };
+  const cause = describeRejections(snapshot, [...haltedRollouts(snapshot).values()]);
+  return cause && { ...cause, message: `the config rollout halted: ${cause.message}` };
 }
 
 function locked(snapshot: ClusterSnapshot): Cause | undefined {

@@ -48,6 +48,7 @@ export function findStuck(
     ...restoring(snapshot),
     ...halted(snapshot),
     ...refusing(snapshot),
+    ...reverted(snapshot),
     ...resetting(snapshot),
     ...unsparable(snapshot),
     ...unreplaced(snapshot),
@@ -186,6 +187,20 @@ function refusing({ machines }: ClusterSnapshot): Draft[] {
           } as const,
         ];
   });
+}
+
+function reverted({ sets, cluster: { name } }: ClusterSnapshot): Draft[] {
+  const action = `Correct the patch and sync the template, or: quorate cluster retry-upgrade ${name}`;
+  return sets
+    .flatMap(({ revert }) => revert ?? [])
+    .map(({ at: since, message }) => ({
+      kind: 'Cluster',
+      name,
+      waitsFor: 'ConfigRolledBack',
+      since,
+      message,
+      action,
+    }));
 }
 
 /** It ends by itself: the deadline of a reset is not long after. */

@@ -14,7 +14,7 @@ import {
   type MachineView,
 } from './cluster-snapshot';
 import { step, type ClusterStep } from './cluster-step';
-import { haltedRollouts, needsLiveConfig } from './config-status';
+import { describeRejection, haltedRollouts, needsLiveConfig } from './config-status';
 import { byHostname } from './judge-interruption';
 import { isMachineReady } from './machine-health';
 import { isChangeInFlight, observeConfigChange, unreadyApiServer } from './observe-config-change';
@@ -40,10 +40,26 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
   );
   return {
     steps: controlPlane.steps.filter(({ disruptive }) => disruptive),
-    followUps: [...free.steps, ...controlPlane.steps.filter(({ disruptive }) => !disruptive)],
+    followUps: [
+      ...planRevert(snapshot),
+      ...free.steps,
+      ...controlPlane.steps.filter(({ disruptive }) => !disruptive),
+    ],
     waiting: [...free.waiting, ...controlPlane.waiting],
     ...(changing && { inFlight: `${changing.hostname}: its new config is being verified` }),
   };
+}
+
+/** Only when the patches are all that differs between the failed config and the one that was put back. One set at a time. */
+function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
+  const machine = [...haltedRollouts(snapshot).values()].find(
+    (m) => m.goodConfigHash !== undefined && m.goodConfigHash === m.configHash,
+  );
+  if (machine?.configRejection === undefined) {
+    return [];
+  }
+  const { hostname, setId, configRejection } = machine;
+  return [step('RevertPatches', hostname, `${hostname} ${describeRejection(configRejection)}`, { setId })];
 }
 
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {

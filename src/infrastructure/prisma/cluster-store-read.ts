@@ -34,6 +34,7 @@ import {
   recoveryFrom,
   schematicsFrom,
   restoreFrom,
+  revertedFrom,
   straysFrom,
   stuckFrom,
   upgradeHoldFrom,
@@ -95,14 +96,7 @@ export function rowsOf(records: ClusterRecords): ClusterRows {
     named: namedOf(records),
     remediations: records.remediations.map(remediationOf),
     marks,
-    patches: patches.map((p) => ({
-      ...given('machineSetId', p.machineSetId),
-      ...given('machineId', p.machineId),
-      name: p.name,
-      weight: p.weight,
-      origin: p.origin as PatchRow['origin'],
-      content: p.content,
-    })),
+    patches: patches.map(patchOf),
     projections: projections.map(
       ({ id, setName, name, role, managed, state, ready, message, conditions, ...versions }) => ({
         id,
@@ -160,6 +154,10 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...(r.pause !== null && { pause: holdFrom(r.pause) }),
     ...(r.upgradeHold !== null && { upgradeHold: upgradeHoldFrom(r.upgradeHold) }),
     ...given('bootstrappedAt', r.bootstrappedAt),
+    ...(r.goodPatches !== null && {
+      goodPatches: (r.goodPatches as unknown as ClusterRecords['patches']).map(patchOf),
+    }),
+    ...(r.revertedSets !== null && { revertedSets: revertedFrom(r.revertedSets) }),
     strays: straysFrom(r.strayMembers),
     schematics: schematicsFrom(r.schematics),
     manifests: manifestsFrom(r.manifests),
@@ -172,6 +170,15 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...(r.membershipChange !== null && { membershipChange: changeFrom(r.membershipChange) }),
   };
 }
+
+const patchOf = (p: ClusterRecords['patches'][number]): PatchRow => ({
+  ...given('machineSetId', p.machineSetId),
+  ...given('machineId', p.machineId),
+  name: p.name,
+  weight: p.weight,
+  origin: p.origin as PatchRow['origin'],
+  content: p.content,
+});
 
 function markOf({ machineId, kind, by, at, reason }: ClusterRecords['marks'][number]): MarkRow {
   return { machineId, kind: kind as MarkKind, by, at, reason };

@@ -227,6 +227,10 @@ export class PrismaClusterStore extends ClusterStore {
     });
   }
 
+  recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void> {
+    return this.changeCluster(lease, lease.id, { revertedSets: json(sets) });
+  }
+
   markRemoval(lease: Lease, machineId: string, at: Date): Promise<void> {
     return this.write(lease, (tx) => markMachine(tx, lease.id, machineId, 'requestedAt', at));
   }

@@ -23,7 +23,7 @@ import { newClusterDefaults } from '../../domain/machine-config/new-cluster-defa
 import { newId } from '../../platform/ids';
 import { partOfName } from './part-of-name';
 import { clientOf } from './prisma-tenant-unit-of-work';
-import { writeMachineSets, writeTenantPatches } from './write-cluster-parts';
+import { keepGoodPatches, writeMachineSets, writeTenantPatches } from './write-cluster-parts';
 
 const REPLACEMENTS_SHOWN = 20;
 
@@ -89,6 +89,7 @@ export class PrismaClusterRepository extends ClusterRepository {
   }
 
   async update(tx: TenantTx, id: string, write: SpecUpdate): Promise<ClusterRow> {
+    await keepGoodPatches(tx, id);
     const row = await change(tx, id, {
       spec: json(write.spec),
       templateText: write.templateText,

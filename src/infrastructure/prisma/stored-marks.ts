@@ -197,3 +197,8 @@ export function recoveryFrom(stored: unknown): RecoveryView {
 /** Drops the keys that are null in the database: absent is `undefined` in the domain. */
 export const given = <K extends string, V>(key: K, value: V | null): Partial<Record<K, V>> =>
   value === null ? {} : ({ [key]: value } as Record<K, V>);
+
+export function revertedFrom(stored: unknown): NonNullable<ClusterRow['revertedSets']> {
+  const sets = Object.entries(stored as Record<string, { hash: string; message: string; at: string }>);
+  return Object.fromEntries(sets.map(([id, failure]) => [id, { ...failure, at: new Date(failure.at) }]));
+}

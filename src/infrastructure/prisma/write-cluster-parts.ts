@@ -1,8 +1,10 @@
 import type { MachineSetDraft } from '../../domain/cluster/list-machine-sets';
 import type { TenantPatchDraft } from '../../domain/cluster/list-tenant-patches';
+import type { Condition } from '../../domain/shared/condition';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
 import { newId } from '../../platform/ids';
 import { clientOf } from './prisma-tenant-unit-of-work';
+import { json } from './stored-marks';
 
 type SetIds = ReadonlyMap<string, string>;
 
@@ -57,4 +59,27 @@ export async function writeTenantPatches(
       content,
     })),
   });
+}
+
+/** Before a change of the template: keeps the present patches if every machine has them. */
+export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
+  const client = clientOf(tx);
+  const { generation, observedGeneration, conditions } = await client.cluster.findUniqueOrThrow({
+    where: { id },
+    select: { generation: true, observedGeneration: true, conditions: true },
+  });
+  const isApplied = (conditions as unknown as readonly Condition[]).some(
+    (c) => c.type === 'ConfigUpToDate' && (c.status === 'True' || c.reason === 'Locked'),
+  );
+  if (isApplied && observedGeneration === generation) {
+    const patches = await client.configPatch.findMany({
+      where: { clusterId: id, origin: 'tenant' },
+      orderBy: [{ weight: 'asc' }, { id: 'asc' }],
+    });
+    await client.cluster.update({
+      where: { id },
+      data: { goodPatches: json(patches) },
+      select: { id: true },
+    });
+  }
 }

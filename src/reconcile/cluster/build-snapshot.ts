@@ -6,10 +6,11 @@ import type { ClusterSnapshot, MachineView } from '../../domain/planner/cluster-
 import { isRetried } from '../../domain/planner/config-status';
 import { AVAILABLE } from '../../domain/planner/judge-available';
 import type { Hold } from '../../domain/shared/hold';
-import { inputHash, machineConfigInput, type ConfigSurroundings } from './machine-config-inputs';
+import { goodInput, inputHash, machineConfigInput, type ConfigSurroundings } from './machine-config-inputs';
 import type { ClusterRow, ClusterRows, MachineRow } from './cluster-rows';
 import { kubernetesOf } from './machine-kubernetes';
 import { viewManifests } from './manifest-records';
+import { revertOf } from './reverted-patches';
 import { unregistered, wantedImage } from './wanted-image';
 
 export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now: Date): ClusterSnapshot {
@@ -45,7 +46,10 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       ...(cluster.bootstrapManifests && { bootstrapManifests: cluster.bootstrapManifests }),
       ...(cluster.membershipChange && { membershipChange: cluster.membershipChange }),
     },
-    sets,
+    sets: sets.map((set) => {
+      const revert = revertOf(rows, set.id);
+      return revert === undefined ? set : { ...set, revert };
+    }),
     requests,
     machines: rows.machines.flatMap((machine) => viewOf(rows, machine, around)),
     wanted: sets.flatMap((set) =>
@@ -96,6 +100,9 @@ function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundin
       ...(kept && { kept }),
       ...(replacementAsked && { replacementAsked }),
       desiredConfigHash,
+      ...(configRejection?.rolledBack && {
+        goodConfigHash: inputHash(goodInput(rows, set, machine, around)),
+      }),
       ...(wanted !== undefined && { wantedSchematic: wanted }),
       ...(missing && { awaitsImage: true }),
     },

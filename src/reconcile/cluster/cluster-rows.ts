@@ -79,6 +79,10 @@ export interface ClusterRow {
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;
+  /** The tenant's patches before its last change. */
+  readonly goodPatches?: readonly PatchRow[];
+  /** By set id. `hash` is of the patches that failed. */
+  readonly revertedSets?: Readonly<Record<string, ConfigRejection>>;
   /** By the name of the manifest. */
   readonly manifests: Readonly<Record<string, ManifestRecord>>;
 }

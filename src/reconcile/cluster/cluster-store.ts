@@ -138,6 +138,7 @@ export abstract class ClusterStore {
   ): Promise<void>;
   abstract recordConfig(lease: Lease, machineId: string, configHash: string, at: Date): Promise<void>;
   abstract recordConfigState(lease: Lease, machineId: string, state: ConfigState): Promise<void>;
+  abstract recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void>;
   /** Only where the pin is still `insteadOf`. */
   abstract pinBootstrap(
     lease: Lease,

@@ -35,6 +35,7 @@ import { endUpgrade, upgradeTalos } from './execute-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import type { ClusterStore } from './cluster-store';
 import { endpointUrl, type ConfigSurroundings } from './machine-config-inputs';
+import { patchesHash } from './reverted-patches';
 import { findMachine, findSet, targetOf } from './step-target';
 import { outdatedSchematics } from './wanted-image';
 
@@ -86,6 +87,10 @@ export async function executeStep(
       return store.recordConfigState(lease, step.machineId, { change: null });
     case 'RollBackConfig':
       return rollBackConfig(tools, step, rows, lease);
+    case 'RevertPatches': {
+      const revert = { hash: patchesHash(rows, step.setId), message: step.because, at: now() };
+      return store.recordRevertedSets(lease, { ...cluster.revertedSets, [step.setId]: revert });
+    }
     case 'RecordFailedInstall':
       return recordFailedInstall(tools, step, rows, lease);
     case 'PinBootstrap':

@@ -8,6 +8,7 @@ import type { MachineSetView } from '../../domain/planner/cluster-snapshot';
 import { sortKeys } from '../../domain/shared/sort-keys';
 import type { ClusterRow, ClusterRows, MachineRow } from './cluster-rows';
 import { configVersions, kubernetesOf } from './machine-kubernetes';
+import { goodPatchesOf, revertOf } from './reverted-patches';
 import { schematicIdFor } from './wanted-image';
 
 export interface ConfigSurroundings {
@@ -29,7 +30,29 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
 export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
   `https://${endpointHost}:${port}`;
 
+/** In a reverted set, only a machine that already runs with the template's patches keeps them. */
 export function machineConfigInput(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  around: ConfigSurroundings,
+): SecretlessInput {
+  const input = inputFrom(rows, set, machine, around);
+  const usesTemplate =
+    revertOf(rows, set.id) === undefined ||
+    (machine.facts?.contact !== 'maintenance' && machine.configHash === inputHash(input));
+  return usesTemplate ? input : goodInput(rows, set, machine, around);
+}
+
+/** With the last good patches in place of the template's. */
+export const goodInput = (
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  around: ConfigSurroundings,
+): SecretlessInput => inputFrom({ ...rows, patches: goodPatchesOf(rows) }, set, machine, around);
+
+function inputFrom(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,

@@ -144,7 +144,11 @@ function failureOf({ kind }: OperationRow, plan: Turn, before: ClusterRow): Oper
     return { code: 'MANIFEST_REFUSED', message: manifests.message };
   }
   const accepted = plan.conditions.find((c) => c.type === 'ConfigAccepted' && concerns(c));
-  return accepted?.status === 'False' ? { code: 'CONFIG_REJECTED', message: accepted.message } : undefined;
+  const isUnaffected =
+    accepted?.reason === 'ConfigRolledBack' && (kind === 'remediate' || kind === 'restore');
+  return accepted?.status === 'False' && !isUnaffected
+    ? { code: 'CONFIG_REJECTED', message: accepted.message }
+    : undefined;
 }
 
 function difference(

@@ -8,12 +8,15 @@ import {
 import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
 
 const IMAGE = /image: \S+\/(kube[\w-]*):v(\S+)/g;
+const POD_SYNC_MS = 35_000;
 const STATIC_PODS = ['apiServer', 'controllerManager', 'scheduler'] as const;
 
 export class KubernetesParts {
   versions: ComponentVersions = {};
   private readonly readyAt = new Map<KubernetesComponent, number>();
   private kubeletSince = 0;
+  /** When its API server starts to crash on a bad flag. Until then the old pod serves. */
+  private crashesFrom = Infinity;
 
   /** As Talos does: whose image is another one is restarted, the others go on. */
   take(config: string, now: number, startMs: () => number): void {
@@ -31,6 +34,8 @@ export class KubernetesParts {
       }
     }
     this.versions = next;
+    const isBad = next.apiServer !== undefined && config.includes('NoSuchGate');
+    this.crashesFrom = isBad ? Math.min(this.crashesFrom, now + POD_SYNC_MS) : Infinity;
   }
 
   areReady(now: number): boolean {
@@ -49,8 +54,12 @@ export class KubernetesParts {
       kubernetesVersions,
       ...(role === 'control-plane' && {
         staticPods: byPod((one) => this.isReady(one, now)),
-        staticPodSpecs: byPod((one) => this.versions[one] ?? ''),
-        containers: byPod((one) => ({ id: `${this.readyAt.get(one)}`, restarts: 0 })),
+        staticPodSpecs: byPod((one) => `${this.versions[one]} ${one === 'apiServer' && this.crashesFrom}`),
+        containers: byPod((one) =>
+          this.crashes(one, now)
+            ? { id: 'bad', restarts: 3, waiting: 'CrashLoopBackOff' }
+            : { id: `${this.readyAt.get(one)}`, restarts: 0 },
+        ),
       }),
     };
   }
@@ -61,6 +70,10 @@ export class KubernetesParts {
   }
 
   private isReady(component: KubernetesComponent, now: number): boolean {
-    return now >= (this.readyAt.get(component) ?? 0);
+    return now >= (this.readyAt.get(component) ?? 0) && !this.crashes(component, now);
+  }
+
+  private crashes(component: KubernetesComponent, now: number): boolean {
+    return component === 'apiServer' && now >= this.crashesFrom;
   }
 }

@@ -13,6 +13,7 @@ import { Age, LastTime, spanOf } from '../../ui/time';
 import { counted, grouped, nameOfOperation, spaced } from '../../ui/words';
 import list from '../../ui/list.module.css';
 import { SIGNAL_NAMES, SIGNALS } from './signals';
+import { BreakersSection } from './breakers-section';
 
 type Fleet = Schemas['Fleet'];
 
@@ -34,6 +35,7 @@ export function FleetPage() {
         )
       }
     >
+      <BreakersSection />
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {fleet === undefined && error === null && <Loading rows={8} />}
       {fleet !== undefined && (

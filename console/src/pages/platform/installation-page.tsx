@@ -16,13 +16,11 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { State, type Tone } from '../../ui/state';
 import { Age, Moment } from '../../ui/time';
 import { grouped } from '../../ui/words';
-import { BreakersSection } from './breakers-section';
 
 /** The installation as a whole, and not what is in it. */
 export function InstallationPage() {
   return (
     <Page title="Platform" lead="The installation as a whole">
-      <BreakersSection />
       <Changes />
       <Standing />
     </Page>
