@@ -52,10 +52,10 @@ test('a cluster is backed up on request, and restored from its own backups alone
   // A manual restore takes over from an automatic rebuild.
   await api.sql.query(`UPDATE clusters SET restore = restore || '{"by": "platform", "replaces": "lost"}'`);
   expect(await restore(good)).toBe('restore');
-  const { rows } = await api.sql.query(
+  const taken = await api.sql.query(
     `SELECT restore -> 'replaces' AS own, restore #> '{superseded,replaces}' AS former FROM clusters`,
   );
-  expect(rows).toEqual([{ own: null, former: 'lost' }]);
+  expect(taken.rows).toEqual([{ own: null, former: 'lost' }]);
 });
 
 test('a template begins a new cluster from the backup of one that is gone', async () => {

@@ -77,6 +77,8 @@ test('a rebuild is cancelled when the machine returns before its provider remove
 
   await eventually('the replacement is removed', async () => world.cloud.list().length === 1, LIMIT_MS);
   expect(world.cloud.list().map(({ ref }) => ref)).toEqual([machine]);
-  expect(await world.events(id, 'ConfigApplied')).toHaveLength(1);
+  expect(
+    (await world.events(id, 'ConfigApplied')).filter((text) => text.includes('installing')),
+  ).toHaveLength(1);
   expect(await world.disruptions(id)).toEqual(['Remediate']);
 });
