@@ -36,6 +36,16 @@ describe('a failure that is shown', () => {
     expect(statusWrite(rows([failing]), plan({ steps: [next] }), T0)).toBeUndefined();
   });
 
+  it('appears on the running step of an operation', () => {
+    const operations = [{ id: 'o', kind: 'create', state: 'Running', steps: [], message: '' }];
+    const given = { ...rows([failing]), operations } as unknown as ClusterRows;
+    const steps = [step('CreateSecrets', 'demo', 'it has none', {})];
+    const ladder = [{ name: 'Secrets made', state: 'running', message: 'waiting' }] as const;
+    expect(statusWrite(given, plan({ steps, ladder }), T0)?.operations[0]?.steps).toMatchObject([
+      { message: `waiting; ${failing.message}` },
+    ]);
+  });
+
   it('goes when a plan needs no step any more', () => {
     expect(statusWrite(rows([failing]), plan({}), T0)?.conditions).toEqual([]);
   });

@@ -15,7 +15,8 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const failing = plan.steps.length === 0 ? [] : cluster.conditions.filter((c) => c.type === FAILING);
   const conditions = mergeConditions(cluster.conditions, [...plan.conditions, ...failing], now);
   const kinds = rows.operations.map(({ kind }) => kind);
-  const operations = rows.operations.flatMap((op) => advance(op, turnOf(op, kinds, plan), cluster, now));
+  const shown = failing[0] === undefined ? plan : withFailure(plan, failing[0].message);
+  const operations = rows.operations.flatMap((op) => advance(op, turnOf(op, kinds, shown), cluster, now));
   const machines = difference(rows.projections, plan.machines, now);
   const isUnchanged =
     cluster.state === plan.state &&
@@ -37,6 +38,15 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     operations,
     happenings: happenings(cluster, plan, conditions),
   };
+}
+
+/** Adds the cause to the first unfinished step, where `--wait` and the console show it. */
+function withFailure(plan: ClusterPlan, cause: string): ClusterPlan {
+  const current = plan.ladder.find(({ state }) => state !== 'done');
+  const ladder = plan.ladder.map((one) =>
+    one === current ? { ...one, message: [one.message, cause].filter(Boolean).join('; ') } : one,
+  );
+  return { ...plan, ladder };
 }
 
 /** They end with everything that the template says: what is paused of that goes on one day. */
