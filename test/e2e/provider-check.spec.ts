@@ -18,7 +18,7 @@ test('the agent with simulated machines keeps every promise of the provider cont
     // Rejects with what was printed when a promise is broken.
     const { stdout } = await promisify(execFile)(PROGRAM, [...options, '--', ...AGENT], { env });
     expect(stdout).toMatch(/renews the lease .* \d+ times\n/);
-    expect(stdout.match(/^kept /gm)).toHaveLength(19);
+    expect(stdout.match(/^kept /gm)).toHaveLength(23);
     expect(cloud.list()).toEqual([]);
   } finally {
     await cloud.stop();

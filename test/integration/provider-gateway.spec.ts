@@ -402,7 +402,7 @@ describe('inventories', () => {
   const age = () =>
     world.sql(
       `UPDATE machines SET last_seen_at = last_seen_at - interval '1 minute', missing_since = missing_since - interval '1 minute',
-         gone_at = gone_at - interval '1 minute'
+         gone_at = gone_at - interval '1 minute', first_seen_at = first_seen_at - interval '1 hour'
        WHERE provider_id = $1`,
       [provider.id],
     );

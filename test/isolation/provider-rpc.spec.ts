@@ -202,8 +202,9 @@ describe('isolation at the providers’ door', () => {
     const agent = await world.join(await world.provider(await world.tenant('tenant')));
     const before = await everything();
     const inside = machine('vm', newId(), { talosEndpoint: '127.0.0.1:5432' });
-    const refusal = await agent.refusal('reportInventory', { machines: [inside] });
-    expect([refusal.status, refusal.code]).toEqual(['INVALID_ARGUMENT', 'MACHINE_ADDRESS_REFUSED']);
+    const { warnings } = await agent.call('reportInventory', { machines: [inside] });
+    expect(warnings).toEqual([expect.stringContaining('MACHINE_ADDRESS_REFUSED')]);
+    expect(await world.sql('SELECT 1 FROM machines WHERE id = $1', [inside.machineId])).toEqual([]);
     expect(await everything()).toEqual(before);
     const platform = await world.join(await world.provider(world.platformId));
     await platform.call('reportInventory', { machines: [inside] });

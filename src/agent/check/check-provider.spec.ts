@@ -43,6 +43,10 @@ const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
   ['lists what is gone', 'deprovision'],
   ['misses what is gone', 'absent'],
   ['knows every field', 'newer'],
+  ['reports a running machine as stopped', 'power-state'],
+  ['cannot power-cycle', 'power-cycle'],
+  ['ignores only_if_stopped', 'only-if-stopped'],
+  ['never reports absent', 'power-absent'],
 ];
 
 let dir: string;
@@ -102,6 +106,10 @@ describe('an agent that', () => {
   beforeAll(async () => {
     const flaws = BREAKS.map(async ([flaw], n) => [flaw, await check(`flaw-${n}`, flaw)] as const);
     found = new Map(await Promise.all(flaws));
+  });
+
+  it('has no power operations skips their checks', () => {
+    expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(4);
   });
 
   it.each(BREAKS)('%s breaks only: %s', (flaw, promise) => {

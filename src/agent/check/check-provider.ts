@@ -4,6 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import * as machines from './check-machines';
+import * as power from './check-power';
 import { goAwayMeanwhile, removeAbsent, removeAll } from './check-removal';
 import type { CheckStage } from './check-stage';
 import { beatTwice, join, listAgain, renewCertificate, speakNewer } from './check-standing';
@@ -62,9 +63,19 @@ export class ProviderCheck {
     await this.judge('identity', async () => machines.countRegistrations(stage, registrations));
     await this.judge('inventory', () => machines.findMissing(stage));
     await this.judge('one-machine', async () => machines.findSurplus(stage, first, machine));
+    await this.judgePower('power-state', () => power.reportsRunning(stage, first));
+    await this.judgePower('power-cycle', () => power.survivesCycle(stage, first));
+    await this.judgePower('only-if-stopped', () => power.keepsRunningMachine(stage, first));
     await this.judge('outage', () => goAwayMeanwhile(stage));
     await this.judge('deprovision', () => removeAll(stage));
     await this.judge('absent', () => removeAbsent(stage, [first, randomUUID()]));
+    await this.judgePower('power-absent', () => power.reportsAbsent(stage, first));
+  }
+
+  private async judgePower(promise: PromiseName, look: () => Promise<string>): Promise<boolean> {
+    return this.stage.service.power.isSupported
+      ? this.judge(promise, look)
+      : this.record({ promise, is: 'skipped', seen: 'its heartbeat does not set supports_power' });
   }
 
   private async judge(promise: PromiseName, look: () => Promise<string>): Promise<boolean> {
@@ -78,7 +89,11 @@ export class ProviderCheck {
       }
       verdict = { promise, is: 'broken', seen: error.message };
     }
-    this.verdicts.set(promise, verdict);
+    return this.record(verdict);
+  }
+
+  private record(verdict: Verdict): boolean {
+    this.verdicts.set(verdict.promise, verdict);
     this.onVerdict(verdict);
     return verdict.is === 'kept';
   }

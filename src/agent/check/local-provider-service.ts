@@ -23,6 +23,7 @@ import {
 } from '../../generated/proto/quorate/provider/v1/provider';
 import { LocalAuthority, type ServerPair } from './local-authority';
 import { LocalPowerQueue } from './local-power-queue';
+import { Refusal } from './refusal';
 
 const CONTRACT_VERSION = 'v1';
 const TALOS_VERSION = '1.13.9';
@@ -31,15 +32,6 @@ const SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b
 /** Field 1000 with four bytes, which no version of the contract has. */
 const UNKNOWN_FIELD = Buffer.from([0xc2, 0x3e, 4, 0x6e, 0x65, 0x77, 0x21]);
 const LOOK_EVERY_MS = 50;
-
-class Refusal extends Error {
-  constructor(
-    readonly code: status,
-    readonly details: string,
-  ) {
-    super(details);
-  }
-}
 
 export type Outcome = 'provisioned' | 'failed' | 'deprovisioned';
 
@@ -391,7 +383,7 @@ export class LocalProviderService {
       }),
       reportInventory: this.answer(({ machines }) => {
         this.inventories.push(machines);
-        return {};
+        return { warnings: [] };
       }),
     };
   }

@@ -38,7 +38,7 @@ async function main(): Promise<void> {
   service.goAway();
   const untried = verdicts.filter(({ is }) => is === 'untried');
   untried.forEach((verdict) => process.stdout.write(printVerdict(verdict)));
-  if (verdicts.every(({ is }) => is === 'kept')) {
+  if (verdicts.every(({ is }) => is === 'kept' || is === 'skipped')) {
     rmSync(dir, { recursive: true });
   } else {
     process.stdout.write(`\nWhat the agent printed is in ${path.join(dir, 'agent.log')}\n`);

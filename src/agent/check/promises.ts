@@ -32,6 +32,12 @@ export const PROMISES = {
     expected: 'makes one machine for a request, however often it comes',
     source: 'MachineRequest.machine_ref',
   },
+  'power-state': { expected: 'reports a running machine as running', source: 'PowerState' },
+  'power-cycle': { expected: 'leaves the machine running after a power cycle', source: 'PowerAction' },
+  'only-if-stopped': {
+    expected: 'refuses a conditional deprovision of a running machine',
+    source: 'MachineRequest.only_if_stopped',
+  },
   outage: { expected: 'goes on when the server was away', source: 'ProviderService' },
   deprovision: {
     expected: 'removes the machine before it says so, also from the inventory',
@@ -41,6 +47,7 @@ export const PROMISES = {
     expected: 'removes what is gone, or never was, without a failure',
     source: 'ReportDeprovisioned',
   },
+  'power-absent': { expected: 'reports a destroyed machine as absent', source: 'PowerState' },
   failure: { expected: 'says with a code why there will be no machine', source: 'FailureCode' },
   newer: { expected: 'ignores fields that it does not know', source: 'ProviderService' },
   'inventory-again': { expected: 'goes on listing its machines', source: 'ReportInventory' },
@@ -51,8 +58,8 @@ export const PROMISE_NAMES = Object.keys(PROMISES) as PromiseName[];
 
 export interface Verdict {
   readonly promise: PromiseName;
-  /** Untried: an earlier one that is broken left nothing to try it on. */
-  readonly is: 'kept' | 'broken' | 'untried';
+  /** Untried: an earlier one that is broken left nothing to try it on. Skipped: optional, and not supported. */
+  readonly is: 'kept' | 'broken' | 'untried' | 'skipped';
   readonly seen: string;
 }
 

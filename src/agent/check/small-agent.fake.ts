@@ -6,6 +6,8 @@ import { status } from '@grpc/grpc-js';
 import {
   Action,
   FailureCode,
+  PowerAction,
+  powerStateFromJSON,
   ProviderServiceService as Rpc,
   type Lease,
   type Machine,
@@ -28,7 +30,16 @@ const CALL_MS = 60_000;
 /** Work for a lease of this length takes longer. */
 export const OUTLASTED_SECONDS = 3;
 
+/** An agent with any other flaw has no power operations. */
+const POWER_FLAWS = [
+  'reports a running machine as stopped',
+  'cannot power-cycle',
+  'ignores only_if_stopped',
+  'never reports absent',
+] as const;
+
 export type Flaw =
+  | (typeof POWER_FLAWS)[number]
   | 'speaks another version'
   | 'beats once'
   | 'never renews its certificate'
@@ -88,10 +99,20 @@ export class SmallAgent implements RunningAgent {
     return this.flaw === flaw;
   }
 
+  private get supportsPower(): boolean {
+    return this.flaw === undefined || POWER_FLAWS.some((flaw) => this.has(flaw));
+  }
+
   private async live(): Promise<void> {
     try {
       const expiresAt = await this.join();
-      const loops = [this.beat(), this.list(), this.keepCertificate(expiresAt), this.poll()];
+      const loops = [
+        this.beat(),
+        this.list(),
+        this.keepCertificate(expiresAt),
+        this.poll(),
+        this.pollPower(),
+      ];
       const end = (error: unknown): void => this.over.abort(error);
       await Promise.all(loops.map((loop) => loop.catch(end)));
     } catch (error) {
@@ -159,7 +180,7 @@ export class SmallAgent implements RunningAgent {
   }
 
   private beat(): Promise<void> {
-    const request = { softwareVersion: '1', inFlight: 0 };
+    const request = { softwareVersion: '1', inFlight: 0, supportsPower: this.supportsPower };
     return this.again(() => this.call(Rpc.heartbeat, request), this.has('beats once'));
   }
 
@@ -198,6 +219,27 @@ export class SmallAgent implements RunningAgent {
         if (claim !== undefined) {
           await this.workOn(claim.request!, claim.lease!);
         }
+      }
+    }
+  }
+
+  private async pollPower(): Promise<void> {
+    const { signal } = this.over;
+    const { powerControl } = this.provider;
+    while (this.supportsPower && !signal.aborted) {
+      const { operations } = await this.call(Rpc.pollPowerOperations, { waitSeconds: 1, maxOperations: 1 });
+      for (const operation of operations) {
+        const isCycle = operation.action === PowerAction.POWER_ACTION_CYCLE;
+        if (isCycle) {
+          await powerControl.cycle(operation, signal);
+        }
+        const actual = await powerControl.state(operation, signal);
+        const lies =
+          actual === 'absent'
+            ? this.has('never reports absent')
+            : this.has(isCycle ? 'cannot power-cycle' : 'reports a running machine as stopped');
+        const state = powerStateFromJSON(`POWER_STATE_${lies ? 'STOPPED' : actual.toUpperCase()}`);
+        await this.call(Rpc.reportPowerState, { ...operation, state });
       }
     }
   }
@@ -275,6 +317,7 @@ export class SmallAgent implements RunningAgent {
         attempt,
         peerFailureDomains: [],
         ordinal: 0,
+        onlyIfStopped: request.onlyIfStopped === true && !this.has('ignores only_if_stopped'),
       },
       signal,
       progress: async (step, stepIndex, stepCount, message, ref = '') => {
@@ -303,12 +346,16 @@ export class SmallAgent implements RunningAgent {
     }
   }
 
-  private async fail({ requestId }: MachineRequest, lease: Lease, { message }: Error): Promise<void> {
+  private async fail(
+    { requestId, onlyIfStopped = false }: MachineRequest,
+    lease: Lease,
+    { message }: Error,
+  ): Promise<void> {
     const code = this.has('fails without a code')
       ? FailureCode.FAILURE_CODE_UNSPECIFIED
       : FailureCode.FAILURE_CODE_DEPENDENCY;
     const { fencingToken } = lease;
-    const report = { requestId, fencingToken, code, message, retryable: false, retryAfterSeconds: 0 };
+    const report = { requestId, fencingToken, code, message, retryable: onlyIfStopped, retryAfterSeconds: 0 };
     await this.call(Rpc.reportFailure, report);
   }
 }

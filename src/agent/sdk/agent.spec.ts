@@ -1,13 +1,19 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { Action, FailureCode } from '../../generated/proto/quorate/provider/v1/provider';
+import {
+  Action,
+  FailureCode,
+  PowerAction,
+  PowerState,
+} from '../../generated/proto/quorate/provider/v1/provider';
 import { Agent, type AgentOptions } from './agent';
 import { AgentLog } from './agent-log';
 import {
   ProviderError,
   type InfraProvider,
   type InventoryMachine,
+  type PowerControl,
   type ProvisionedMachine,
   type Work,
 } from './infra-provider';
@@ -17,6 +23,8 @@ import { pause } from './wait';
 /** Makes machines at once, unless a test puts something else in place. */
 class FakeProvider implements InfraProvider {
   machines = new Map<string, InventoryMachine>();
+  powerControl?: PowerControl;
+  removeExpiredDisks?: () => Promise<void>;
   running = 0;
   mostRunning = 0;
   works: Work[] = [];
@@ -357,5 +365,58 @@ describe('stopping', () => {
     expect(performance.now() - since).toBeLessThan(2_000);
     expect(provider.works[0]!.signal.aborted).toBe(true);
     expect(service.failures).toEqual([]);
+  });
+});
+
+describe('power', () => {
+  const cycle = { requestId: 'r1', machineRef: 'vm', action: PowerAction.POWER_ACTION_CYCLE };
+  const terms = { machineRef: 'vm', onlyIfStopped: true, keepDiskSeconds: 60 };
+  let cycled: string[];
+  function startWith(state: PowerControl['state']): void {
+    cycled = [];
+    provider.powerControl = {
+      state,
+      on: async () => undefined,
+      cycle: async ({ machineRef }) => void cycled.push(machineRef),
+    };
+    startAgent();
+  }
+
+  it('drops an expired operation, and reports an error as unknown', async () => {
+    const late = service.power.ask({ ...cycle, machineRef: 'late' }, 0);
+    const state = service.power.ask(cycle);
+    startWith(() => Promise.reject(new Error('not found')));
+    await until(() => state() !== undefined);
+    expect([cycled, state(), late()]).toEqual([['vm'], PowerState.POWER_STATE_UNSPECIFIED, undefined]);
+  });
+
+  it.each([
+    ['running', false],
+    ['unknown', false],
+    ['stopped', true],
+    ['absent', true],
+  ] as const)('conditionally deprovisions a machine that is %s: %s', async (state, isDestroyed) => {
+    startWith(async () => state);
+    service.ask('r1', Action.ACTION_DEPROVISION, terms);
+    await until(() => service.outcomeOf('r1') !== undefined);
+    expect(provider.works).toMatchObject(isDestroyed ? [{ request: terms }] : []);
+    expect(service.failures).toMatchObject(isDestroyed ? [] : [{ retryable: true }]);
+  });
+
+  it('checks the condition against a new listing when the provider has no power control', async () => {
+    provider.machines.set('vm', { machineRef: 'vm', machineId: 'id', addresses: [] });
+    startAgent();
+    service.ask('r1', Action.ACTION_DEPROVISION, terms);
+    await until(() => service.outcomeOf('r1') === 'failed');
+    expect(provider.machines.delete('vm')).toBe(true);
+    service.offerAgain('r1');
+    await until(() => service.outcomeOf('r1') === 'deprovisioned');
+  });
+
+  it('removes expired disks at start, and logs a failure', async () => {
+    provider.removeExpiredDisks = () => Promise.reject(new Error('read-only'));
+    startAgent();
+    await until(() => lines.join().includes('cannot remove expired disks'));
+    expect(lines.join()).toContain('read-only');
   });
 });

@@ -13,6 +13,7 @@ import { IdentityStore } from './identity-store';
 import type { InfraProvider } from './infra-provider';
 import { PowerOperations } from './power-operations';
 import { isPassing, statusOf, wordsOf, type CallLimits } from './provider-connection';
+import { reportInventory } from './report-inventory';
 import { runWork, toMachine } from './run-work';
 import { isAborted, limitTime, pause, unlessAborted } from './wait';
 
@@ -220,6 +221,7 @@ export class Agent {
     const signal = this.stopping.signal;
     const { provider, listLimitMs = LIST_LIMIT_MS } = this.options;
     const limit = limitTime(listLimitMs, [signal], new Error('it did not answer in time'));
+    const listedAtMs = performance.now();
     let machines;
     try {
       machines = (await unlessAborted(provider.list(limit.signal), limit.signal)).map(toMachine);
@@ -232,7 +234,9 @@ export class Agent {
       limit.end();
     }
     const limits = { timeoutMs: CALL_MS, signal };
-    await this.session.call(ProviderServiceService.reportInventory, { machines }, limits);
+    for (const reason of await reportInventory(this.session, machines, listedAtMs, limits)) {
+      this.log.warn('the server ignored the details of a machine', { reason });
+    }
     return this.options.inventoryMs ?? INVENTORY_MS;
   }
 

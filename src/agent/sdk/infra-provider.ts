@@ -95,7 +95,7 @@ export interface InfraProvider {
   provision(work: Work): Promise<ProvisionedMachine>;
   /** Resolves when the machine is gone; also when it never existed. */
   deprovision(work: Work): Promise<void>;
-  /** Every machine of this provider, whoever asked for it. */
+  /** Every machine of this provider, whoever asked for it, including those that are stopped or have no address. */
   list(signal: AbortSignal): Promise<readonly InventoryMachine[]>;
   /** Lets Quorate power-cycle a hung machine, and confirm that a machine is down before replacing it. */
   readonly powerControl?: PowerControl;

@@ -18,6 +18,7 @@ const row = (n: number, more: Partial<InventoryRow> = {}): InventoryRow => ({
   ref: `vm-${n}`,
   machineId: `m${n}`,
   ...where,
+  firstSeenAt: at(-3_600),
   lastSeenAt: at(-60),
   missingSince: null,
   goneAt: null,

@@ -15,6 +15,14 @@ export interface InventoryItem {
   readonly failureDomain: string | null;
 }
 
+/** A machine without a usable address still exists. If it is known, it keeps its address. */
+export type ListedMachine = InventoryItem | Pick<InventoryItem, 'ref' | 'machineId'>;
+
+export const hasAddress = (item: ListedMachine): item is InventoryItem => 'talosEndpoint' in item;
+
+/** The SDK's limit for one listing. */
+const LONGEST_LISTING_MS = 10 * 60_000;
+
 export interface InventoryRow {
   readonly machineId: string;
   readonly ref: string;
@@ -22,6 +30,9 @@ export interface InventoryRow {
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;
   readonly failureDomain: string | null;
+  /** Another transaction is writing it. It is left to the next inventory. */
+  readonly isBusy?: boolean;
+  readonly firstSeenAt: Date;
   readonly lastSeenAt: Date | null;
   readonly missingSince: Date | null;
   readonly goneAt: Date | null;
@@ -38,16 +49,18 @@ export interface InventoryVerdict {
   readonly missing: readonly string[];
   readonly gone: readonly string[];
   /** Named with a reference or an id that belongs to another machine; nothing is done with them. */
-  readonly disputed: readonly InventoryItem[];
+  readonly disputed: readonly ListedMachine[];
 }
 
 export interface Inventory {
-  readonly items: readonly InventoryItem[];
+  readonly items: readonly ListedMachine[];
   /** All machines of this provider. */
   readonly rows: readonly InventoryRow[];
   /** Ids of the items that machines of the owner's other providers have. */
   readonly idsElsewhere: ReadonlySet<string>;
   readonly now: Date;
+  /** How long ago the listing began; it says nothing about what happened since. Older agents do not report it. */
+  readonly ageMs?: number | undefined;
   /**
    * A report was made before it arrives, and several agents may send theirs at once: what was seen, or missed, more
    * recently than this does not count (again).
@@ -55,9 +68,18 @@ export interface Inventory {
   readonly settleMs: number;
 }
 
-export function judgeInventory({ items, rows, idsElsewhere, now, settleMs }: Inventory): InventoryVerdict {
+export function judgeInventory({
+  items,
+  rows,
+  idsElsewhere,
+  now,
+  ageMs,
+  settleMs,
+}: Inventory): InventoryVerdict {
   const settled = (since: Date | null): boolean =>
-    since === null || now.getTime() - since.getTime() >= settleMs;
+    since === null || now.getTime() - (ageMs ?? 0) - since.getTime() >= settleMs;
+  const mayBeNewer = (row: InventoryRow): boolean =>
+    ageMs === undefined && now.getTime() - row.firstSeenAt.getTime() < LONGEST_LISTING_MS;
   const byRef = new Map(rows.map((row) => [row.ref, row]));
   const byId = new Map(rows.map((row) => [row.machineId, row]));
   const verdict = {
@@ -65,27 +87,33 @@ export function judgeInventory({ items, rows, idsElsewhere, now, settleMs }: Inv
     returned: [] as string[],
     moved: [] as InventoryItem[],
     appeared: [] as InventoryItem[],
-    disputed: [] as InventoryItem[],
+    disputed: [] as ListedMachine[],
   };
   for (const item of unique(items)) {
     const row = byRef.get(item.ref);
     if (row === undefined) {
       const isTaken = byId.has(item.machineId) || idsElsewhere.has(item.machineId);
-      (isTaken ? verdict.disputed : verdict.appeared).push(item);
+      if (isTaken) {
+        verdict.disputed.push(item);
+      } else if (hasAddress(item)) {
+        verdict.appeared.push(item);
+      }
     } else if (row.machineId !== item.machineId) {
       verdict.disputed.push(item);
-    } else if (row.goneAt === null || settled(row.goneAt)) {
+    } else if (row.isBusy !== true && settled(row.goneAt)) {
       verdict.seen.push(row.machineId);
       if (row.goneAt !== null) {
         verdict.returned.push(row.machineId);
       }
-      if (isElsewhere(row, item)) {
+      if (hasAddress(item) && isElsewhere(row, item)) {
         verdict.moved.push(item);
       }
     }
   }
   const named = new Set(items.map((item) => item.ref));
-  const absent = rows.filter((row) => !named.has(row.ref) && row.goneAt === null);
+  const absent = rows.filter(
+    (row) => !named.has(row.ref) && row.goneAt === null && row.isBusy !== true && !mayBeNewer(row),
+  );
   return {
     ...verdict,
     missing: absent
@@ -98,7 +126,7 @@ export function judgeInventory({ items, rows, idsElsewhere, now, settleMs }: Inv
 }
 
 /** The first of several items with one reference or one id counts. */
-function unique(items: readonly InventoryItem[]): InventoryItem[] {
+function unique(items: readonly ListedMachine[]): ListedMachine[] {
   const refs = new Set<string>();
   const ids = new Set<string>();
   return items.filter(({ ref, machineId }) => {

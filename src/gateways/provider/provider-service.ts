@@ -41,6 +41,7 @@ const POLLS_PER_AGENT = 8;
 const NEXT_HEARTBEAT_SECONDS = 10;
 const MAX_PEM = 16_384;
 const MAX_WORDS = 1_000;
+const MAX_WARNINGS = 20;
 const MAX_VERSIONS = 20;
 
 export interface ProviderServiceParts {
@@ -205,8 +206,9 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       return {};
     }),
     reportInventory: known('ReportInventory', async (q, agent) => {
-      await reports.inventory(agent, readInventory(q.machines));
-      return {};
+      const { items, warnings } = readInventory(q.machines);
+      const refused = await reports.inventory(agent, items, q.ageMs);
+      return { warnings: [...warnings, ...refused].slice(0, MAX_WARNINGS) };
     }),
   };
 }

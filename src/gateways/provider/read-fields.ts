@@ -1,8 +1,9 @@
 /** Checks what agents send; every fault names its field. Limits keep one agent from filling the database. */
 import { isIP } from 'node:net';
-import type { InventoryItem } from '../../domain/provider/judge-inventory';
+import type { InventoryItem, ListedMachine } from '../../domain/provider/judge-inventory';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import type { Machine, ProviderPatch } from '../../generated/proto/quorate/provider/v1/provider';
+import { warningOf } from '../../modules/providers/inventory-warning';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
@@ -147,8 +148,30 @@ export function readMachine(path: string, machine: Machine | undefined): Invento
   };
 }
 
-export function readInventory(machines: readonly Machine[]): InventoryItem[] {
-  return machines.length <= MAX_INVENTORY
-    ? machines.map((machine, index) => readMachine(`machines[${index}]`, machine))
-    : refuse('machines', `There are more than ${MAX_INVENTORY}.`, 'Split the fleet over several providers.');
+/** A machine with invalid details is reduced to its identity. Only an invalid reference rejects the inventory. */
+export function readInventory(machines: readonly Machine[]): { items: ListedMachine[]; warnings: string[] } {
+  if (machines.length > MAX_INVENTORY) {
+    return refuse(
+      'machines',
+      `There are more than ${MAX_INVENTORY}.`,
+      'Split the fleet over several providers.',
+    );
+  }
+  const warnings: string[] = [];
+  const items = machines.map((machine, index) => {
+    const path = `machines[${index}]`;
+    const identity = {
+      ref: readGivenText(`${path}.machine_ref`, machine.machineRef, 200),
+      machineId: machine.machineId.toLowerCase(),
+    };
+    try {
+      return machine.addresses.length === 0 && machine.talosEndpoint === ''
+        ? identity
+        : readMachine(path, machine);
+    } catch (error) {
+      warnings.push(`${identity.ref}: ${warningOf(error)}`);
+      return identity;
+    }
+  });
+  return { items, warnings };
 }

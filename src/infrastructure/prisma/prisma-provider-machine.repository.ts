@@ -1,5 +1,11 @@
 import { PROVIDER_PATCH_WEIGHT, type ProviderPatchText } from '../../domain/provider/check-provider-patches';
-import type { InventoryItem, InventoryRow, InventoryVerdict } from '../../domain/provider/judge-inventory';
+import {
+  hasAddress,
+  type InventoryItem,
+  type InventoryRow,
+  type InventoryVerdict,
+  type ListedMachine,
+} from '../../domain/provider/judge-inventory';
 import type { MachineClaim } from '../../domain/provider/judge-machine-claim';
 import type { PatchTarget } from '../../domain/patch/reserved-fields';
 import type { HeldRequest } from '../../modules/providers/machine-request.repository';
@@ -24,19 +30,25 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
       .$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('inventory:' || ${providerId}, 0))`;
   }
 
-  listForInventory(
+  async listForInventory(
     tx: TenantTx,
     providerId: string,
-    items: readonly InventoryItem[],
+    items: readonly ListedMachine[],
   ): Promise<readonly InventoryRow[]> {
     const refs = items.map((item) => item.ref);
-    const ids = items.map((item) => item.machineId);
-    return clientOf(tx).$queryRaw<InventoryRow[]>`
+    const ids = items.filter(hasAddress).map((item) => item.machineId);
+    // It never waits for one machine while holding others, so it cannot deadlock with their writers.
+    const locked = await clientOf(tx).$queryRaw<{ id: string }[]>`
+      SELECT id::text FROM machines WHERE provider_id = ${providerId}::uuid
+        AND (gone_at IS NULL OR provider_machine_ref = ANY(${refs}::text[])) FOR NO KEY UPDATE SKIP LOCKED`;
+    const held = new Set(locked.map(({ id }) => id));
+    const rows = await clientOf(tx).$queryRaw<InventoryRow[]>`
       SELECT id::text AS "machineId", provider_machine_ref AS ref, addresses, talos_endpoint AS "talosEndpoint",
-             kubernetes_endpoint AS "kubernetesEndpoint", failure_domain AS "failureDomain",
+             kubernetes_endpoint AS "kubernetesEndpoint", failure_domain AS "failureDomain", first_seen_at AS "firstSeenAt",
              last_seen_at AS "lastSeenAt", missing_since AS "missingSince", gone_at AS "goneAt"
       FROM machines WHERE provider_id = ${providerId}::uuid
         AND (gone_at IS NULL OR provider_machine_ref = ANY(${refs}::text[]) OR id = ANY(${ids}::uuid[]))`;
+    return rows.map((row) => ({ ...row, isBusy: !held.has(row.machineId) }));
   }
 
   async findIdsElsewhere(
@@ -57,7 +69,6 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
   ): Promise<readonly string[]> {
     const { machine } = clientOf(tx);
     const among = (ids: readonly string[]) => ({ providerId, id: { in: [...ids] } });
-    await lockMachines(tx, providerId, [...verdict.seen, ...verdict.missing, ...verdict.gone]);
     // Thousands at once: one parameter each, where the query builder would send one per value.
     await clientOf(tx).$executeRaw`
       UPDATE machines SET last_seen_at = ${now}, missing_since = NULL, gone_at = NULL
@@ -196,13 +207,6 @@ async function waitForTurn(tx: TenantTx, ...keys: readonly string[]): Promise<vo
     SELECT pg_advisory_xact_lock(hashtextextended(key, 0)) FROM unnest(${[...keys]}::text[]) AS key`;
 }
 
-/** In the order of ids, as everyone locks who writes more than one machine: two such never wait in a circle. */
-async function lockMachines(tx: TenantTx, providerId: string, ids: readonly string[]): Promise<void> {
-  await clientOf(tx).$executeRaw`
-    SELECT FROM machines WHERE provider_id = ${providerId}::uuid AND id = ANY(${[...ids]}::uuid[])
-    ORDER BY id FOR NO KEY UPDATE`;
-}
-
 async function moveMachines(
   tx: TenantTx,
   providerId: string,
@@ -237,5 +241,5 @@ async function insertAppeared(
     FROM jsonb_to_recordset(${JSON.stringify(items)}::jsonb)
       AS i("machineId" uuid, ref text, addresses jsonb, "talosEndpoint" text, "kubernetesEndpoint" text,
            "failureDomain" text)
-    ON CONFLICT DO NOTHING`;
+    ORDER BY i."machineId" ON CONFLICT DO NOTHING`;
 }

@@ -1,6 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { checkProviderPatches, type ProviderPatchText } from '../../domain/provider/check-provider-patches';
-import { judgeInventory, type InventoryItem } from '../../domain/provider/judge-inventory';
+import {
+  hasAddress,
+  judgeInventory,
+  type InventoryItem,
+  type ListedMachine,
+} from '../../domain/provider/judge-inventory';
 import {
   isSuperseded,
   judgeMachineClaim,
@@ -15,6 +20,7 @@ import { AuditLog } from '../tenancy/audit-log';
 import { Outbox } from '../tenancy/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
 import { leaseStale, requestNotFound } from './agent-work';
+import { warningOf } from './inventory-warning';
 import {
   MachineRequestRepository,
   type HeldRequest,
@@ -131,9 +137,20 @@ export class AgentReports {
     });
   }
 
-  inventory(call: AgentCall, items: readonly InventoryItem[]): Promise<void> {
+  /** Resolves to a warning for each machine whose address was ignored. */
+  inventory(call: AgentCall, listed: readonly ListedMachine[], ageMs?: number): Promise<readonly string[]> {
     const { providerId, tenantId } = call.agent;
-    this.admitPlaces(call, items);
+    const receivedAt = Date.now();
+    const warnings: string[] = [];
+    const items = listed.map((item) => {
+      try {
+        this.admitPlaces(call, [item].filter(hasAddress));
+        return item;
+      } catch (error) {
+        warnings.push(warningOf(error));
+        return { ref: item.ref, machineId: item.machineId };
+      }
+    });
     return this.work.run(tenantId, async (tx) => {
       await this.machines.lockInventory(tx, providerId);
       const now = new Date();
@@ -141,9 +158,16 @@ export class AgentReports {
       const idsElsewhere = await this.machines.findIdsElsewhere(
         tx,
         providerId,
-        items.map((item) => item.machineId),
+        items.filter(hasAddress).map((item) => item.machineId),
       );
-      const verdict = judgeInventory({ items, rows, idsElsewhere, now, settleMs: INVENTORY_SETTLE_MS });
+      const verdict = judgeInventory({
+        items,
+        rows,
+        idsElsewhere,
+        now,
+        ageMs: ageMs === undefined ? undefined : ageMs + now.getTime() - receivedAt,
+        settleMs: INVENTORY_SETTLE_MS,
+      });
       for (const clusterId of await this.machines.recordInventory(tx, providerId, verdict, now)) {
         await this.outbox.append(tx, {
           kind: 'Machine',
@@ -152,6 +176,7 @@ export class AgentReports {
           hintKey: `cluster:${clusterId}`,
         });
       }
+      return warnings;
     });
   }
 

@@ -1,4 +1,9 @@
-import type { InventoryItem, InventoryRow, InventoryVerdict } from '../../domain/provider/judge-inventory';
+import type {
+  InventoryItem,
+  InventoryRow,
+  InventoryVerdict,
+  ListedMachine,
+} from '../../domain/provider/judge-inventory';
 import type { MachineClaim } from '../../domain/provider/judge-machine-claim';
 import type { ProviderPatchText } from '../../domain/provider/check-provider-patches';
 import type { PatchTarget } from '../../domain/patch/reserved-fields';
@@ -18,11 +23,11 @@ export interface MachineOwner {
 export abstract class ProviderMachineRepository {
   /** Inventories of one provider one after another, until the end of the transaction. */
   abstract lockInventory(tx: TenantTx, providerId: string): Promise<void>;
-  /** Those that are there, and those of the gone ones that the items name. */
+  /** Those that are there, and those of the gone ones that the items name. Locks all that are not busy. */
   abstract listForInventory(
     tx: TenantTx,
     providerId: string,
-    items: readonly InventoryItem[],
+    items: readonly ListedMachine[],
   ): Promise<readonly InventoryRow[]>;
   /** Which of these ids machines of the owner's other providers have. */
   abstract findIdsElsewhere(

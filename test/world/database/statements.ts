@@ -43,7 +43,10 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
       return clusters.change({ id }, { backup: { failures: 0, ...backup, askedAt } }).length;
     },
   ],
-  ['SELECT FROM machines WHERE provider_id', NOTHING],
+  [
+    'SELECT id::text FROM machines WHERE provider_id = ?',
+    (session, providerId: string) => session.table('machine').find({ where: { providerId } }),
+  ],
   [
     "SELECT spec ->> 'kubernetesVersion' AS version, kubernetes_span AS span FROM clusters WHERE id",
     (session, id: string) =>

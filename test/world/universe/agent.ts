@@ -199,7 +199,7 @@ export class Agent {
   private async takeInventory(): Promise<void> {
     const { now } = this.world.clock;
     const listed = this.machines.filter((m) => now >= m.unlistedUntil);
-    await this.doors.reports.inventory(this.call, listed.map(itemOf));
+    await this.doors.reports.inventory(this.call, listed.map(itemOf), this.mood.hasPower ? 0 : undefined);
   }
 }
 

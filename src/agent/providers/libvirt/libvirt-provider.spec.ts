@@ -221,3 +221,63 @@ it('makes nothing more once its lease is lost', async () => {
   await expect(agent().provision(workOf({}, lost))).rejects.toThrow('lost');
   expect(left()).toEqual(NOTHING);
 });
+
+describe('an existing machine', () => {
+  const { signal } = new AbortController();
+  const target = { requestId: ID, machineRef: 'lab.quick-fox' };
+  const set = (change: object) => Object.assign(virsh.domains.get(ID)!, change);
+  beforeEach(() => agent().provision(workOf()));
+  afterEach(() => jest.restoreAllMocks());
+
+  it('is listed when it has no address', async () => {
+    set({ state: 'shut off' });
+    virsh.reservations.clear();
+    expect(await agent().list(signal)).toMatchObject([{ machineId: ID, addresses: [] }]);
+  });
+
+  it.each([
+    [{ state: 'running' }, 'running'],
+    [{ state: 'paused' }, 'running'],
+    [{ state: 'shut off' }, 'stopped'],
+    [{ state: 'shut off', isSaved: true }, 'unknown'],
+    [{ state: 'crashed' }, 'unknown'],
+  ])('with %j is %s, and runs after a power cycle', async (change, expected) => {
+    set(change);
+    expect(await agent().powerControl.state(target, signal)).toBe(expected);
+    await agent().powerControl.cycle(target, signal);
+    expect([virsh.commands.at(-1), left()]).toEqual(['start', ONE_MACHINE]);
+  });
+
+  it('is powered on, also twice', async () => {
+    set({ state: 'shut off' });
+    await agent().powerControl.on(target, signal);
+    await agent().powerControl.on(target, signal);
+    expect(left()).toEqual(ONE_MACHINE);
+  });
+
+  it('is absent only when its own host confirms that', async () => {
+    const { powerControl } = agent();
+    await expect(powerControl.state({ ...target, requestId: OTHER_ID }, signal)).rejects.toThrow(
+      'failed to get',
+    );
+    virsh.domains.clear();
+    expect(await powerControl.state(target, signal)).toBe('absent');
+    expect(await agent({ site: 'other' }).powerControl.state(target, signal)).toBe('unknown');
+    virsh.diesAfter = 0;
+    await expect(powerControl.state(target, signal)).rejects.toThrow('dead');
+  });
+
+  it('is fenced only when stopped, and its disk is kept until it expires', async () => {
+    const work = workOf({ onlyIfStopped: true, keepDiskSeconds: 3_600 });
+    await expect(agent().deprovision(work)).rejects.toMatchObject({ retryable: true });
+    expect(left()).toEqual(ONE_MACHINE);
+    set({ state: 'shut off' });
+    await agent().deprovision(work);
+    await agent().deprovision(work);
+    await agent().removeExpiredDisks();
+    expect(left()).toEqual({ ...NOTHING, files: [expect.stringContaining(`${ID}.raw.kept-until-`)] });
+    jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_602_000);
+    await agent().removeExpiredDisks();
+    expect(left()).toEqual(NOTHING);
+  });
+});

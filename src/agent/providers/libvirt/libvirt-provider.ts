@@ -12,10 +12,12 @@ import {
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
+import { notStopped } from '../../sdk/require-stopped';
 import { pause, throwIfAborted } from '../../sdk/wait';
 import { domainXml, macOf } from './domain-xml';
 import { requireRoom } from './host-room';
 import { LibvirtHost, type Addresses } from './libvirt-host';
+import { LibvirtPower } from './libvirt-power';
 import { MachineFiles } from './machine-files';
 import type { TalosImages } from './talos-images';
 import type { Virsh } from './virsh';
@@ -41,6 +43,7 @@ export interface LibvirtProviderOptions {
 }
 
 export class LibvirtProvider implements InfraProvider {
+  readonly powerControl: LibvirtPower;
   private readonly host: LibvirtHost;
   private readonly files: MachineFiles;
   /** What is free is counted and taken by one at a time. */
@@ -48,6 +51,7 @@ export class LibvirtProvider implements InfraProvider {
 
   constructor(private readonly options: LibvirtProviderOptions) {
     this.host = new LibvirtHost(options.virsh, options.network);
+    this.powerControl = new LibvirtPower(this.host, options.site);
     this.files = new MachineFiles(options.directory);
   }
 
@@ -68,13 +72,23 @@ export class LibvirtProvider implements InfraProvider {
   }
 
   async deprovision({ request, signal }: Work): Promise<void> {
-    const { id } = request;
+    const { id, onlyIfStopped, keepDiskSeconds } = request;
     await this.refuseElsewhere(request, signal);
     if ((await this.host.domains(signal)).has(id)) {
       if (await this.host.isOn(id, signal)) {
+        if (onlyIfStopped === true) {
+          throw notStopped('running');
+        }
         await this.host.run(signal, 'destroy', id);
       }
       await this.host.run(signal, 'undefine', id, '--managed-save', '--snapshots-metadata');
+      // If it was started in between, it keeps running as a transient domain.
+      if ((await this.host.domains(signal)).has(id)) {
+        throw notStopped('running');
+      }
+    }
+    if (keepDiskSeconds !== undefined) {
+      await this.files.keepDisk(id, keepDiskSeconds);
     }
     // Also what an attempt left that ended half-way.
     await this.files.remove(id);
@@ -87,13 +101,13 @@ export class LibvirtProvider implements InfraProvider {
   async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
     const domains = await this.host.domains(signal);
     const addresses = await this.addresses(signal);
-    return [...domains].flatMap(([id, name]) => {
-      const address = addresses.get(macOf(id));
-      // Without one it has not booted yet.
-      return name.startsWith(`${this.options.site}.`) && address !== undefined
-        ? [toMachine(name, id, address)]
-        : [];
-    });
+    return [...domains]
+      .filter(([, name]) => name.startsWith(`${this.options.site}.`))
+      .map(([id, name]) => toMachine(name, id, addresses.get(macOf(id))));
+  }
+
+  removeExpiredDisks(): Promise<void> {
+    return this.files.removeExpired();
   }
 
   private async make(
@@ -167,11 +181,11 @@ export class LibvirtProvider implements InfraProvider {
   }
 }
 
-const toMachine = (machineRef: string, id: string, address: string): InventoryMachine => ({
+const toMachine = (machineRef: string, id: string, address: string | undefined): InventoryMachine => ({
   machineRef,
   machineId: id,
   requestId: id,
-  addresses: [address],
+  addresses: address === undefined ? [] : [address],
 });
 
 function answers(host: string, port: number): Promise<boolean> {

@@ -1,5 +1,5 @@
 /** The files of machines, all in one directory. Disks are sparse: they take what was written to them. */
-import { open, readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ProviderError } from '../../sdk/infra-provider';
 import { wordsOf } from '../../sdk/provider-connection';
@@ -48,6 +48,26 @@ export class MachineFiles {
   async remove(id: string): Promise<void> {
     await this.removeDefinition(id);
     await this.told(() => rm(this.diskOf(id), { force: true }));
+  }
+
+  /** The expiry, in Unix seconds, goes into the file's name, so it survives a restart of the agent. */
+  async keepDisk(id: string, seconds: number): Promise<void> {
+    const disk = this.diskOf(id);
+    await this.told(async () => {
+      if ((await readdir(this.directory)).includes(path.basename(disk))) {
+        await rename(disk, `${disk}.kept-until-${Math.ceil(Date.now() / 1000) + seconds}`);
+      }
+    });
+  }
+
+  async removeExpired(): Promise<void> {
+    await this.told(async () => {
+      for (const file of await readdir(this.directory)) {
+        if (Number(/^quorate-.*\.raw\.kept-until-(\d+)$/.exec(file)?.[1]) * 1000 <= Date.now()) {
+          await rm(path.join(this.directory, file), { force: true });
+        }
+      }
+    });
   }
 
   private definitionOf(id: string): string {

@@ -6,8 +6,12 @@ interface Domain {
   readonly name: string;
   readonly mac: string;
   readonly memoryKib: number;
-  state: 'running' | 'shut off';
+  state: 'running' | 'paused' | 'crashed' | 'shut off';
+  isSaved?: boolean;
 }
+
+const infoOf = ({ name, state, isSaved }: Domain): string =>
+  `Name:           ${name}\nState:          ${state}\nPersistent:     yes\nManaged save:   ${isSaved === true ? 'yes' : 'no'}\n\n`;
 
 export class FakeVirsh implements Virsh {
   readonly domains = new Map<string, Domain>();
@@ -93,8 +97,10 @@ export class FakeVirsh implements Virsh {
     if (domain === undefined) {
       throw new Error(`failed to get domain '${id}'`);
     }
-    const isOn = domain.state === 'running';
+    const isOn = domain.state !== 'shut off';
     switch (command) {
+      case 'dominfo':
+        return infoOf(domain);
       case 'domstate':
         return `${domain.state}\n\n`;
       case 'autostart':

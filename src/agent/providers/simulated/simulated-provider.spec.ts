@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SimulatedDataCenter } from '../../../simulator/simulated-data-center';
@@ -103,5 +103,49 @@ it('tells failures of the cloud as those of a dependency, without the token', as
   await expect(wrong).rejects.not.toThrow('wrong-token');
   await expect(provider.provision(workOf({ talosVersion: 'nonsense' }))).rejects.toMatchObject({
     code: 'INVALID_CONFIG',
+  });
+});
+
+describe('power', () => {
+  const { signal } = new AbortController();
+  const target = { requestId: request.id, machineRef: request.name };
+  const state = (of = provider) => of.powerControl.state(target, signal);
+  beforeEach(() => provider.provision(workOf()));
+  afterEach(() => jest.restoreAllMocks());
+
+  it('ends a hang with a power cycle', async () => {
+    await cloud.setFault(request.name, { kind: 'hang' });
+    await provider.powerControl.cycle(target, signal);
+    await provider.provision(workOf());
+    expect(cloud.find(request.name)).toMatchObject({ state: 'maintenance', fault: { kind: 'none' } });
+  });
+
+  it('starts a machine that is off, unless its power supply has failed', async () => {
+    await cloud.switchPower(request.name, 'off');
+    expect(await state()).toBe('stopped');
+    await provider.powerControl.on(target, signal);
+    expect(await state()).toBe('running');
+    await cloud.setFault(request.name, { kind: 'die' });
+    await provider.powerControl.on(target, signal);
+    expect(await state()).toBe('stopped');
+  });
+
+  it('does not report absent when the agent is misconfigured', async () => {
+    expect(await state(at('elsewhere'))).toBe('unknown');
+    const misdirected = new SimulatedProvider({ url: `${cloud.url}/v2`, token: 'token', site: 'lab' });
+    await expect(state(misdirected)).rejects.toThrow('does not know this call');
+  });
+
+  it('destroys only a stopped machine, and keeps its disk until it expires', async () => {
+    const work = workOf({ onlyIfStopped: true, keepDiskSeconds: 3_600 });
+    await expect(provider.deprovision(work)).rejects.toThrow('is running');
+    await cloud.switchPower(request.name, 'off');
+    await provider.deprovision(work);
+    expect(await state()).toBe('absent');
+    await provider.removeExpiredDisks(signal);
+    expect(readdirSync(path.join(dir, 'kept-disks'))).toHaveLength(1);
+    jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_602_000);
+    await provider.removeExpiredDisks(signal);
+    expect(readdirSync(path.join(dir, 'kept-disks'))).toEqual([]);
   });
 });

@@ -1,0 +1,79 @@
+/** Inventories that are partly invalid, slow, or concurrent with other writers. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Machine } from '../../src/generated/proto/quorate/provider/v1/provider';
+import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
+import { newId } from '../../src/platform/ids';
+import {
+  createProviderWorld,
+  machine,
+  type ProviderWorld,
+  type TestAgent,
+  type TestProvider,
+} from '../support/provider-world';
+
+let world: ProviderWorld;
+let provider: TestProvider;
+let agent: TestAgent;
+let known: Machine;
+beforeAll(async () => {
+  world = await createProviderWorld();
+});
+afterAll(() => world.close());
+beforeEach(async () => {
+  provider = await world.provider(await world.tenant('tenant'));
+  agent = await world.join(provider);
+  known = machine('vm-1', newId());
+  await report([known]);
+});
+afterEach(() => expect(world.faults.splice(0)).toEqual([]));
+
+const report = (machines: Machine[], ageMs?: number) => agent.call('reportInventory', { machines, ageMs });
+const passMinutes = (minutes: number) =>
+  world.sql(
+    `UPDATE machines SET first_seen_at = first_seen_at - $2::interval, last_seen_at = last_seen_at - $2::interval,
+       missing_since = missing_since - $2::interval WHERE provider_id = $1`,
+    [provider.id, `${minutes} minutes`],
+  );
+
+it.each<[string, Partial<Machine>, string[]]>([
+  ['no address', { addresses: [] }, []],
+  ['a malformed address', { addresses: ['10.0.0'] }, ['machines[0].addresses']],
+  ['a malformed UUID', { machineId: '' }, ['machines[0].machine_id']],
+  ['an address outside the allowed networks', { addresses: ['192.0.2.1'] }, ['MACHINE_ADDRESS_REFUSED']],
+])('keeps a machine that is listed with %s, and records the others', async (_what, change, expected) => {
+  await passMinutes(60);
+  const { warnings } = await report([{ ...known, ...change }, machine('vm-2', newId())]);
+  expect(warnings).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+  const present = { talos_endpoint: '10.0.0.7:50000', missing_since: null, gone_at: null };
+  expect(await world.machines(provider)).toMatchObject([present, present]);
+});
+
+it.each([
+  ['reports their age', 5 * 60_000],
+  ['is too old to report their age', undefined],
+])('ignores listings that began before a machine existed, from an agent that %s', async (_what, ageMs) => {
+  const omitTwice = async (minutesApart: number): Promise<unknown> => {
+    for (let n = 0; n < 2; n += 1) {
+      await passMinutes(minutesApart);
+      await report([], ageMs);
+    }
+    return (await world.machines(provider))[0]?.gone_at;
+  };
+  expect(await omitTwice(1)).toBeNull();
+  expect(await omitTwice(10)).toBeInstanceOf(Date);
+});
+
+it('does not deadlock with a transaction that writes machines in another order', async () => {
+  const machines = [known, machine('vm-2', newId())];
+  await report(machines);
+  const [low = '', high = ''] = machines.map(({ machineId }) => machineId).sort();
+  let inventory: Promise<unknown> | undefined;
+  await world.work.run(provider.tenantId, async (tx) => {
+    const write = (id: string) => clientOf(tx).machine.updateMany({ where: { id }, data: { hostname: id } });
+    await write(high);
+    inventory = report(machines).catch((error: unknown) => error);
+    await Promise.race([inventory, pause(500)]);
+    await write(low);
+  });
+  expect(await inventory).toEqual({ warnings: [] });
+});
