@@ -86,7 +86,11 @@ async function doors({ bundle, door, machine: ports, principal, tenantId, cluste
     onFault: console.error,
   });
   const gateway = new KubeGateway(
-    { ports: async () => new Map(), resolve: async () => [`127.0.0.1:${ports.kubernetes}`] },
+    {
+      preload: async () => undefined,
+      ports: async () => new Map(),
+      resolve: async () => [`127.0.0.1:${ports.kubernetes}`],
+    },
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
   );
   return { talos: await proxy.start(), kubernetes: await gateway.start() };

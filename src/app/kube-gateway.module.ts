@@ -4,17 +4,22 @@ import { KubeGateway } from '../gateways/kube/kube-gateway';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { PrismaEndpointDirectory } from '../infrastructure/prisma/prisma-endpoint-directory';
 import { Config } from '../platform/config/config';
+import { HealthRegistry } from '../platform/health/health-registry';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { createJsonLogger } from '../platform/logging/json-logger';
 
 const MAX_CONNECTIONS = 20_000;
 const CONNECTIONS_PER_CLUSTER = 4_000;
+/** Within the 15 seconds that a process has to stop. Other roles in the same process need most of them. */
+const DRAIN_MS = 10_000;
+const SHARED_DRAIN_MS = 2_000;
 
 @Module({})
 export class KubeGatewayModule implements OnModuleInit {
   constructor(
     @Inject(Config) private readonly config: Config,
     @Inject(Lifecycle) private readonly lifecycle: Lifecycle,
+    @Inject(HealthRegistry) private readonly health: HealthRegistry,
     @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
   ) {}
 
@@ -28,13 +33,20 @@ export class KubeGatewayModule implements OnModuleInit {
       maxConnections: MAX_CONNECTIONS,
       connectionsPerCluster: CONNECTIONS_PER_CLUSTER,
     });
+    this.health.register('routes', () =>
+      gateway.isReady ? Promise.resolve() : Promise.reject(new Error('no routes yet')),
+    );
+    // A load balancer would otherwise drop every replica during a database outage.
+    if (this.config.values.ROLES.length === 1) {
+      this.health.tolerate('database');
+    }
     this.lifecycle.register({
       name: 'kube-gateway',
       stage: 'gateways',
       start: async () => {
         await gateway.start();
       },
-      stop: () => gateway.stop(),
+      stop: () => gateway.stop(this.config.values.ROLES.length === 1 ? DRAIN_MS : SHARED_DRAIN_MS),
     });
   }
 }

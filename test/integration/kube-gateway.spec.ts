@@ -1,7 +1,8 @@
 /** The door to the Kubernetes APIs as a process of its own: no other role runs. */
 import { Test, type TestingModule } from '@nestjs/testing';
+import { once } from 'node:events';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
-import type { AddressInfo } from 'node:net';
+import { connect as connectTcp, type AddressInfo } from 'node:net';
 import { Client } from 'pg';
 import { KubeGatewayModule } from '../../src/app/kube-gateway.module';
 import { PlatformModule } from '../../src/app/platform.module';
@@ -16,6 +17,7 @@ import { Metrics } from '../../src/platform/metrics/metrics';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { freePort } from '../support/free-port';
 import { eventually } from '../support/reconcile-world';
+import { HealthRegistry } from '../../src/platform/health/health-registry';
 
 const CLUSTER = newId();
 const SET = newId();
@@ -40,6 +42,10 @@ beforeAll(async () => {
     `INSERT INTO machine_sets (id, tenant_id, cluster_id, name, role, source_kind, source, replicas) VALUES ($1, $2, $3, 'cps', 'control-plane', 'managed', '{}', 3)`,
     [SET, TENANT, CLUSTER],
   );
+  await startGateway();
+});
+
+async function startGateway(): Promise<void> {
   port = await freePort();
   const config = loadConfig({
     ROLES: 'kube-gateway',
@@ -54,7 +60,9 @@ beforeAll(async () => {
   }).compile();
   await gateway.init();
   await gateway.get(Lifecycle).start();
-});
+  gateway.get(HealthRegistry).setServing(true);
+}
+
 afterAll(async () => {
   await gateway.get(Lifecycle).stop();
   await gateway.close();
@@ -133,4 +141,36 @@ test('while the database is away the way is known still, and strangers’ names 
   } finally {
     await sql.query('ALTER TABLE clusters_away RENAME TO clusters');
   }
+});
+
+test('machines that answer stay routed when their provider stops listing them', async () => {
+  await sql.query('UPDATE machines SET gone_at = now()');
+  await sql.query(
+    `UPDATE machines SET history = jsonb_build_object('silentSince', now()) WHERE provider_machine_ref = 'ill'`,
+  );
+  expect(await new PrismaEndpointDirectory(gateway.get(SystemPrisma)).resolve('shop.test')).toHaveLength(2);
+});
+
+test('without the database it stays ready, serves a cluster for the first time, and drains when it stops', async () => {
+  await gateway.get(Lifecycle).stop();
+  await gateway.close();
+  await startGateway();
+  await sql.query(`ALTER DATABASE ${sql.database ?? ''} CONNECTION LIMIT 0`);
+  await sql.query(
+    `SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()`,
+  );
+
+  expect(await gateway.get(HealthRegistry).readiness()).toMatchObject({
+    ready: true,
+    checks: { database: 'failed' },
+  });
+  const early = connectTcp(port, '127.0.0.1');
+  await once(early, 'connect');
+  expect(await ask()).toMatch(/^(one|two)$/);
+
+  const stopped = gateway.get(Lifecycle).stop();
+  await eventually('it accepts no more', async () => (await ask()) === '');
+  const socket = connect({ socket: early, servername: 'shop.test', rejectUnauthorized: false });
+  expect(String(await once(socket, 'data'))).toMatch(/^(one|two)$/);
+  await stopped;
 });

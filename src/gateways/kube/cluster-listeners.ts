@@ -42,7 +42,7 @@ export class ClusterListeners {
   private async refresh(): Promise<void> {
     const problems = await this.tools.loadPorts().then(
       (ports) => this.converge(ports),
-      () => ['Cannot read the cluster ports from the database; keeping the known ones'],
+      () => ['Cannot read routes from the database; serving the last known ones'],
     );
     problems.filter((problem) => !this.problems.has(problem)).forEach((problem) => this.tools.warn(problem));
     this.problems = new Set(problems);

@@ -5,6 +5,8 @@ export abstract class EndpointDirectory {
    * then the others. Empty for a name that no cluster has.
    */
   abstract resolve(endpointHost: string): Promise<readonly string[]>;
+  /** Reads the routes of all clusters. `resolve` falls back on them for as long as the database is unavailable. */
+  abstract preload(): Promise<void>;
   /** The endpoint host of each port that is assigned to a cluster. */
   abstract ports(): Promise<ReadonlyMap<number, string>>;
 }

@@ -6,7 +6,7 @@ import { toStandardLabel } from '../../infrastructure/pki/pem-labels';
 import { KubeGateway } from './kube-gateway';
 import { readServerName } from './read-server-name';
 
-const ports = () => Promise.resolve(new Map<number, string>());
+const noPorts = { preload: () => Promise.resolve(), ports: () => Promise.resolve(new Map<number, string>()) };
 
 /** Nobody verifies it: `ask` looks at what the server says. */
 async function certificateOf(commonName: string): Promise<{ key: string; cert: string }> {
@@ -47,7 +47,7 @@ test('the gateway leads each name to its own cluster, past machines that are dow
     'down.test': ['127.0.0.1:1'],
   };
   const gateway = new KubeGateway(
-    { ports, resolve: (host) => Promise.resolve(routes[host] ?? []) },
+    { ...noPorts, resolve: (host) => Promise.resolve(routes[host] ?? []) },
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
   );
   const port = await gateway.start();
@@ -68,7 +68,7 @@ test('one cluster has so many connections, and the others theirs', async () => {
   const quiet = createTcpServer().listen(0, '127.0.0.1');
   await once(quiet, 'listening');
   const gateway = new KubeGateway(
-    { ports, resolve: () => Promise.resolve([`127.0.0.1:${(quiet.address() as AddressInfo).port}`]) },
+    { ...noPorts, resolve: () => Promise.resolve([`127.0.0.1:${(quiet.address() as AddressInfo).port}`]) },
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 2 },
   );
   const port = await gateway.start();
@@ -92,7 +92,7 @@ test('one cluster has so many connections, and the others theirs', async () => {
 
 test('what is not TLS is cut off at once', async () => {
   const gateway = new KubeGateway(
-    { ports, resolve: () => Promise.resolve([]) },
+    { ...noPorts, resolve: () => Promise.resolve([]) },
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
   );
   const port = await gateway.start();
@@ -127,7 +127,7 @@ describe('a stranger', () => {
   /** Resolves to a gateway for one connection to each cluster, and how to end it. */
   async function small({ strangerMs = 5000, resolve }: SmallDoor) {
     const options = { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 1, strangerMs };
-    const gateway = new KubeGateway({ ports, resolve }, options);
+    const gateway = new KubeGateway({ ...noPorts, resolve }, options);
     return { port: await gateway.start(), stop: () => gateway.stop() };
   }
 

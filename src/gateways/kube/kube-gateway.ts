@@ -4,6 +4,7 @@
  */
 import { createServer, connect, type Server, type Socket } from 'node:net';
 import { Places } from '../../platform/places';
+import { within } from '../../platform/within';
 import { ClusterListeners } from './cluster-listeners';
 import { EndpointDirectory } from './endpoint-directory';
 import { joinSockets } from './join-sockets';
@@ -11,6 +12,7 @@ import { isTls, MAX_HELLO_BYTES, readServerName } from './read-server-name';
 
 /** For a whole hello, however it trickles in; and to hang up after a refusal. */
 const STRANGER_MS = 5_000;
+const PRELOAD_PERIOD_MS = 30_000;
 const CONNECT_TIMEOUT_MS = 3_000;
 /** For whoever reads slowly; by default one read of a socket is more than the other side takes at once. */
 const HELD_BYTES = 256 * 1024;
@@ -38,6 +40,7 @@ export class KubeGateway {
   private readonly clusterListeners: ClusterListeners;
   /** On all ports together. */
   private clients = 0;
+  private preloadedAt: number | undefined;
 
   constructor(
     private readonly directory: EndpointDirectory,
@@ -45,10 +48,15 @@ export class KubeGateway {
   ) {
     this.perCluster = new Places(options.connectionsPerCluster);
     this.clusterListeners = new ClusterListeners({
-      loadPorts: () => directory.ports(),
+      loadPorts: () => this.loadRoutes(),
       listen: (port, host) => this.listen(port, host),
       warn: (message) => options.warn?.(message),
     });
+  }
+
+  /** It has read the routes of all clusters once. It stays ready when the database fails later. */
+  get isReady(): boolean {
+    return this.preloadedAt !== undefined;
   }
 
   /** Resolves with the port, once it listens. */
@@ -59,22 +67,27 @@ export class KubeGateway {
     return typeof address === 'object' && address !== null ? address.port : this.options.port;
   }
 
-  /** Stops to accept, then cuts what is still open: clients reconnect elsewhere. */
-  async stop(): Promise<void> {
-    const { server } = this;
-    if (server === undefined) {
-      return;
-    }
+  /** Stops accepting, gives open connections `drainMs` to finish, and closes the rest. */
+  async stop(drainMs = 0): Promise<void> {
+    this.server?.close();
     await this.clusterListeners.stop();
-    const closed = new Promise<void>((resolve) => {
-      server.close(() => {
-        resolve();
-      });
-    });
+    const closed = Promise.all(
+      [...this.open].map((socket) => new Promise((resolve) => socket.once('close', resolve))),
+    );
+    await within(drainMs, closed).catch(() => undefined);
     for (const socket of this.open) {
       socket.destroy();
     }
     await closed;
+  }
+
+  private async loadRoutes(): Promise<ReadonlyMap<number, string>> {
+    const ports = await this.directory.ports();
+    if (this.preloadedAt === undefined || performance.now() - this.preloadedAt >= PRELOAD_PERIOD_MS) {
+      await this.directory.preload();
+      this.preloadedAt = performance.now();
+    }
+    return ports;
   }
 
   private async listen(port: number, endpointHost?: string): Promise<Server> {

@@ -4,11 +4,11 @@ import { PrismaEndpointDirectory } from './prisma-endpoint-directory';
 test('a database that answers nothing is asked for no more than so many names', async () => {
   jest.useFakeTimers();
   let asked = 0;
-  const findUnique = (): Promise<never> => {
+  const $queryRaw = (): Promise<never> => {
     asked += 1;
     return new Promise(() => undefined);
   };
-  const directory = new PrismaEndpointDirectory({ cluster: { findUnique } } as unknown as SystemPrisma);
+  const directory = new PrismaEndpointDirectory({ $queryRaw } as unknown as SystemPrisma);
   const answers = Array.from({ length: 5_010 }, (_, index) => directory.resolve(`${index}.test`));
   const ended = Promise.allSettled(answers);
   await jest.advanceTimersByTimeAsync(2_000);

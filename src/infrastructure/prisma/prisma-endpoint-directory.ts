@@ -1,14 +1,14 @@
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import { EndpointDirectory } from '../../gateways/kube/endpoint-directory';
+import { Prisma } from '../../generated/prisma/client';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { within } from '../../platform/within';
-import { CONFIG_MARKS, mayExist, rowHasConfig } from './has-config';
+import { mayExist, rowHasConfig } from './has-config';
 import type { SystemPrisma } from './prisma-clients';
 
 /** A name is looked up at most this often per process; machines change rarely and a dead one is skipped by dialling. */
 const FRESH_MS = 2_000;
-/** While the database does not answer, what it said last leads on. */
-const LAST_KNOWN_MS = 24 * 3_600_000;
+const PRELOAD_MS = 10_000;
 const NAMES = 5_000;
 /** So long it may take to answer; a client gives up after ten seconds. */
 const ANSWER_MS = 2_000;
@@ -20,9 +20,20 @@ interface Endpoints {
   readonly others: readonly string[];
 }
 
+interface RoutedMachine {
+  readonly host: string;
+  readonly endpoint: string;
+  readonly goneAt: Date | null;
+  readonly configAppliedAt: Date | null;
+  readonly kubernetes: unknown;
+  readonly history: unknown;
+  readonly facts: Pick<MachineFacts, 'contact' | 'kubernetesReady'>;
+}
+
 export class PrismaEndpointDirectory extends EndpointDirectory {
   private readonly fresh: BoundedCache<Promise<Endpoints>>;
-  private readonly known: BoundedCache<Endpoints>;
+  /** The last routes read. They never expire. */
+  private known = new Map<string, Endpoints>();
   private looks = 0;
 
   constructor(
@@ -31,12 +42,15 @@ export class PrismaEndpointDirectory extends EndpointDirectory {
   ) {
     super();
     this.fresh = new BoundedCache({ maxEntries: NAMES, maxAgeMs: FRESH_MS, now });
-    this.known = new BoundedCache({ maxEntries: NAMES, maxAgeMs: LAST_KNOWN_MS, now });
   }
 
   async resolve(endpointHost: string): Promise<readonly string[]> {
     const { ready, others } = await (this.fresh.get(endpointHost) ?? this.ask(endpointHost));
     return [...shuffled(ready), ...shuffled(others)];
+  }
+
+  async preload(): Promise<void> {
+    this.known = await this.inTime(() => this.readRoutes(), PRELOAD_MS);
   }
 
   async ports(): Promise<ReadonlyMap<number, string>> {
@@ -74,36 +88,38 @@ export class PrismaEndpointDirectory extends EndpointDirectory {
     return asked;
   }
 
-  private async inTime<T>(query: () => Promise<T>): Promise<T> {
+  private async inTime<T>(query: () => Promise<T>, limitMs: number = ANSWER_MS): Promise<T> {
     if (this.looks >= MOST_LOOKS) {
       throw new Error('the database answers nothing');
     }
     this.looks += 1;
     return within(
-      ANSWER_MS,
+      limitMs,
       query().finally(() => (this.looks -= 1)),
     );
   }
 
   private async look(endpointHost: string): Promise<Endpoints> {
-    const cluster = await this.prisma.cluster.findUnique({ where: { endpointHost }, select: { id: true } });
-    if (cluster === null) {
-      return { ready: [], others: [] };
+    return (await this.readRoutes(endpointHost)).get(endpointHost) ?? { ready: [], others: [] };
+  }
+
+  /** Of one cluster, or of all. Only the few facts that routing needs leave the database. */
+  private async readRoutes(endpointHost?: string): Promise<Map<string, Endpoints>> {
+    const machines = await this.prisma.$queryRaw<RoutedMachine[]>`
+      SELECT c.endpoint_host AS host, m.kubernetes_endpoint AS endpoint, m.gone_at AS "goneAt", m.history,
+             m.config_applied_at AS "configAppliedAt", m.kubernetes -> 'versions' AS kubernetes,
+             jsonb_build_object('contact', m.facts -> 'contact', 'kubernetesReady', m.facts -> 'kubernetesReady') AS facts
+      FROM clusters c
+      JOIN machines m ON m.cluster_id = c.id
+      JOIN machine_sets s ON s.id = m.machine_set_id AND s.role = 'control-plane'
+      ${endpointHost === undefined ? Prisma.empty : Prisma.sql`WHERE c.endpoint_host = ${endpointHost}`}`;
+    const routes = new Map<string, { ready: string[]; others: string[] }>();
+    for (const { host, endpoint, facts } of machines.filter(mayExist).filter(rowHasConfig)) {
+      const route = routes.get(host) ?? { ready: [], others: [] };
+      route[facts.kubernetesReady === true ? 'ready' : 'others'].push(endpoint);
+      routes.set(host, route);
     }
-    const sets = await this.prisma.machineSet.findMany({
-      where: { clusterId: cluster.id, role: 'control-plane' },
-      select: { id: true },
-    });
-    const found = await this.prisma.machine.findMany({
-      where: { clusterId: cluster.id, machineSetId: { in: sets.map((s) => s.id) } },
-      select: { ...CONFIG_MARKS, kubernetesEndpoint: true, goneAt: true },
-    });
-    const machines = found.filter(mayExist).filter(rowHasConfig);
-    const answers = (m: { facts: unknown }): boolean =>
-      (m.facts as Partial<MachineFacts>).kubernetesReady === true;
-    const endpoints = (which: boolean): string[] =>
-      machines.filter((m) => answers(m) === which).map((m) => m.kubernetesEndpoint);
-    return { ready: endpoints(true), others: endpoints(false) };
+    return routes;
   }
 }
 

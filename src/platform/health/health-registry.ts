@@ -11,15 +11,23 @@ export interface Readiness {
 }
 
 const CHECK_TIMEOUT_MS = 2000;
+/** Below the one second after which a Kubernetes probe fails by default. */
+const TOLERATED_TIMEOUT_MS = 500;
 
 @Injectable()
 export class HealthRegistry {
   private readonly checks = new Map<string, HealthCheck>();
+  private readonly tolerated = new Set<string>();
   private serving = false;
 
   /** `check` resolves when all is well; past two seconds it counts as failed. */
   register(name: string, check: HealthCheck): void {
     this.checks.set(name, check);
+  }
+
+  /** The check is still reported, but the process stays ready when it fails. */
+  tolerate(name: string): void {
+    this.tolerated.add(name);
   }
 
   /** True once everything has started, false as soon as stopping begins. */
@@ -29,16 +37,25 @@ export class HealthRegistry {
 
   async readiness(): Promise<Readiness> {
     const results = await Promise.all(
-      [...this.checks].map(async ([name, check]) => [name, await passes(check)] as const),
+      [...this.checks].map(
+        async ([name, check]) =>
+          [
+            name,
+            await passes(check, this.tolerated.has(name) ? TOLERATED_TIMEOUT_MS : CHECK_TIMEOUT_MS),
+          ] as const,
+      ),
     );
     const started = ['serving', this.serving ? 'ok' : 'failed'] as const;
     const checks = Object.fromEntries([started, ...results]);
-    return { ready: Object.values(checks).every((result) => result === 'ok'), checks };
+    return {
+      ready: Object.entries(checks).every(([name, result]) => result === 'ok' || this.tolerated.has(name)),
+      checks,
+    };
   }
 }
 
-const passes = (check: HealthCheck): Promise<'ok' | 'failed'> =>
-  within(CHECK_TIMEOUT_MS, Promise.resolve().then(check)).then(
+const passes = (check: HealthCheck, timeoutMs: number): Promise<'ok' | 'failed'> =>
+  within(timeoutMs, Promise.resolve().then(check)).then(
     () => 'ok',
     () => 'failed',
   );
