@@ -68,6 +68,7 @@ export class SimulatedDataCenter implements MachineWorld {
   readonly imageFactory: ImageFactory;
   readonly latencyMs: number;
   podSyncMs: number;
+  kubeletAuthCacheMs = 5 * 60_000;
   readonly kubernetes: MachineWorld['kubernetes'];
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;

@@ -1,4 +1,5 @@
 /** The reconciler against behavior of real Talos that the simulator reproduces. */
+import { NO_EVIDENCE_WAIT_MS } from '../../src/domain/machine/config-change';
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
 
@@ -65,6 +66,25 @@ test('a config that crashes the API server is rolled back on the first machine a
 
   expect(await update(id, 'cluster: {apiServer: {extraArgs: {event-ttl: 2h}}}')).toBe('Succeeded');
   expect((await apiServers()).filter((container) => before.includes(container))).toEqual([]);
+});
+
+test('the only API server is rolled back, with the cause, although its pod status is stale', async () => {
+  const id = await world.create('stale', 's', 1);
+  expect(await outcome(id, 'create')).toBe('Succeeded');
+  const cache = jest.replaceProperty(world.cloud, 'kubeletAuthCacheMs', 0);
+  await world.patch(id, 'cluster: {apiServer: {extraArgs: {feature-gates: NoSuchGate=true}}}');
+  await world.operate(id, 'update');
+  const hasCrashed = async () => (await column(id, `facts -> 'apiServerRejectsFlags'`))[0] === 'true';
+  await eventually('the log shows the crash', hasCrashed, LIMIT_MS);
+  expect(await column(id, `facts #> '{staticPods,kube-apiserver}'`)).toEqual(['true']);
+
+  await world.sql.query(
+    `UPDATE machines SET config_change = jsonb_set(config_change, '{sentAt}', to_jsonb($2::text)) WHERE cluster_id = $1`,
+    [id, new Date(Date.now() - NO_EVIDENCE_WAIT_MS).toISOString()],
+  );
+  expect(await outcome(id, 'update')).toBe('Failed');
+  expect((await world.events(id, 'RollingBackConfig')).join()).toMatch(/keeps crashing: .*NoSuchGate/);
+  cache.restore();
 });
 
 test('a machine that a bad config holds in booting gets the corrected one', async () => {

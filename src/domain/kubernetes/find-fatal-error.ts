@@ -9,3 +9,6 @@ export function findFatalError(log: string): string | undefined {
   const error = plain ?? quoted?.replaceAll('\\"', '"');
   return error === undefined ? undefined : hideIpAddresses(error);
 }
+
+/** Unlike other errors, a flag error recurs on every start. */
+export const hasFlagError = (log: string): boolean => [...log.matchAll(FATAL)].at(-1)?.[1] !== undefined;

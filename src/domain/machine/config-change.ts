@@ -86,7 +86,10 @@ export function findChangeProblem(
     ({ type, status }) => baseline.passing.includes(type) && status !== 'True',
   );
   const problem =
-    problems.find(({ isFinal }) => isFinal) ?? problems[0] ?? (failing && { message: failing.message });
+    problems.find(({ isFinal }) => isFinal) ??
+    apiServerOutage(baseline, facts, ageMs) ??
+    problems[0] ??
+    (failing && { message: failing.message });
   const lacksEvidence =
     watched.some(([name]) => current[name] === undefined) ||
     (isRollback !== true &&
@@ -94,6 +97,29 @@ export function findChangeProblem(
       baseline.components[API_SERVER]?.ready !== true);
   const isEarly = ageMs < (lacksEvidence ? NO_EVIDENCE_WAIT_MS : SPEC_DELAY_MS);
   return problem ?? (isEarly ? { message: 'the new config may not be in effect yet' } : undefined);
+}
+
+/**
+ * Pod statuses cannot be trusted while no API server answers. The kubelet asks one to authorize Talos and caches the answer
+ * for 5 minutes; after that, Talos keeps the last statuses it read, which may show a ready pod.
+ */
+function apiServerOutage(
+  { passing, components }: Baseline,
+  facts: MachineFacts | undefined,
+  ageMs: number,
+): ChangeProblem | undefined {
+  const isDown = passing.includes(API_CHECK) && facts?.kubernetesReady === false;
+  const hasChanged = facts?.staticPodSpecs?.[API_SERVER] !== components[API_SERVER]?.spec;
+  if (!isDown || !hasChanged) {
+    return undefined;
+  }
+  // Any sooner, the log may be that of the config which this one corrects.
+  if (facts.apiServerRejectsFlags === true && ageMs >= NO_EVIDENCE_WAIT_MS) {
+    return { component: API_SERVER, message: `${API_SERVER} keeps crashing`, isFinal: true };
+  }
+  return facts.staticPods?.[API_SERVER] !== false
+    ? { component: API_SERVER, message: `${API_SERVER} does not pass /readyz` }
+    : undefined;
 }
 
 function describeUnready(component: string, facts: MachineFacts, { bootId }: Baseline): ChangeProblem {

@@ -91,6 +91,8 @@ export interface MachineFacts {
   readonly kubeletSpec?: string;
   /** The Kubernetes API on this machine answers /readyz with ok; control planes only. */
   readonly kubernetesReady?: boolean;
+  /** The API server is not ready, and its log shows that it exited on a bad flag. */
+  readonly apiServerRejectsFlags?: true;
   /** Its Talos API does not answer, but its API server does, ready or not. */
   readonly kubernetesAnswers?: true;
   /** What runs of Kubernetes, as opposed to what its config says; also of a machine without a Node. */

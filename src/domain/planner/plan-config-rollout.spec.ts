@@ -19,6 +19,7 @@ const pod = (spec: string, id: string, restarts = 0, name = 'kube-apiserver'): P
   containers: { [name]: { id, restarts, ...(restarts > 0 && { waiting: 'CrashLoopBackOff' }) } },
 });
 const DOWN = { ready: false, kubernetesReady: false };
+const STALE = { ...pod('2', 'x'), kubernetesReady: false, apiServerRejectsFlags: true } as const;
 const rejected = (ms: number, more = {}) => ({
   ...old,
   configRejection: { hash: 'new', message: 'no', at: ago(ms), ...more },
@@ -84,6 +85,12 @@ test.each<[string, SnapshotBuilder, string[]]>([
   ['without pod statuses the rollout waits', after(NO_EVIDENCE_WAIT_MS - 1, {}, {}), []],
   ['also when they have just vanished', after(NO_EVIDENCE_WAIT_MS - 1, {}), []],
   ['and then goes by /readyz', after(NO_EVIDENCE_WAIT_MS, {}, {}), ['EndConfigChange a']],
+  ['a flag error in the log may be an old one', after(NO_EVIDENCE_WAIT_MS - 1, STALE), []],
+  [
+    'later it is rolled back, whatever the pod status says',
+    after(NO_EVIDENCE_WAIT_MS, STALE),
+    ['RollBackConfig a'],
+  ],
   ['one crash is tolerated', after(60_000, { ...pod('2', 'y', 1), ...DOWN }), []],
   ['a crash loop is rolled back', after(60_000, { ...pod('2', 'y', 2), ...DOWN }), ['RollBackConfig a']],
   ['the scheduler may exit while its API server restarts', scheduler(4), []],

@@ -1,3 +1,4 @@
+import { hasFlagError } from '../../domain/kubernetes/find-fatal-error';
 import { trustedBundle } from '../../domain/machine-config/rotate-authorities';
 import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
@@ -14,6 +15,7 @@ import {
   maintenanceVersion,
 } from './gather-machine-facts';
 import { inspectTls } from './inspect-tls';
+import { readLog } from './read-log';
 import { splitEndpoint, TalosConnection, type ClientIdentity } from './talos-connection';
 
 export interface ProbeTools {
@@ -126,7 +128,22 @@ async function probeAsCluster(
     gatherMachineFacts(connection, target.role, Date.now() + timeoutMs),
     kubernetesFacts(target, timeoutMs, tools),
   ]);
-  return { facts: { contact: 'configured', ...version, ...facts, ...kubernetes } };
+  const all: MachineFacts = { contact: 'configured', ...version, ...facts, ...kubernetes };
+  return { facts: { ...all, ...(await apiServerLogFacts(connection, all, timeoutMs)) } };
+}
+
+/** Talos reads logs from the container runtime, so they stay current when pod statuses do not. */
+async function apiServerLogFacts(
+  connection: TalosConnection,
+  { kubernetesReady, etcd, nodeName }: MachineFacts,
+  timeoutMs: number,
+): Promise<Pick<MachineFacts, 'apiServerRejectsFlags'>> {
+  if (kubernetesReady !== false || etcd === undefined || nodeName === undefined) {
+    return {};
+  }
+  const source = { component: 'kube-apiserver', nodeName, containerId: undefined };
+  const log = await readLog(connection, source, Date.now() + timeoutMs).catch(() => '');
+  return hasFlagError(log) ? { apiServerRejectsFlags: true } : {};
 }
 
 async function kubernetesFacts(

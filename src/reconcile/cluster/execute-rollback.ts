@@ -72,7 +72,11 @@ async function describeCause(
     containerId: machine.facts?.containers?.[component]?.id,
   };
   try {
-    const [log, config] = await Promise.all([talos.readLog(target, source), talos.readConfig(target)]);
+    const [log, config] = await Promise.all([
+      // A stale status names a container that is gone. Without an ID, Talos picks one of the pod's current ones.
+      talos.readLog(target, source).catch(() => talos.readLog(target, { ...source, containerId: undefined })),
+      talos.readConfig(target),
+    ]);
     const error = findFatalError(redactMessage(log, config));
     return error === undefined ? because : oneLine(`${because}: ${error}`);
   } catch {

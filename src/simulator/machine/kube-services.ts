@@ -30,6 +30,8 @@ export class KubeServices {
   private readonly pods = new Map<string, StaticPodRunner>();
   /** Talos has no pod statuses until it first polls a started kubelet. */
   private statusesFrom = Infinity;
+  private lastStatuses: StaticPodState[] = [];
+  private unauthorizedSince: number | undefined;
 
   constructor(
     private readonly world: MachineWorld,
@@ -77,8 +79,32 @@ export class KubeServices {
     });
   }
 
+  /** When the kubelet refuses it, Talos keeps the statuses that it read last. */
   staticPods(): StaticPodState[] {
-    return Date.now() < this.statusesFrom ? [] : [...this.pods.values()].map((pod) => pod.state());
+    if (Date.now() < this.statusesFrom) {
+      this.lastStatuses = [];
+    } else if (this.authorizesTalos()) {
+      this.lastStatuses = [...this.pods.values()].map((pod) => pod.state());
+    }
+    return this.lastStatuses;
+  }
+
+  private authorizesTalos(): boolean {
+    const { world, config, machine } = this;
+    const serves = ({ kube }: SimulatedMachine): boolean =>
+      kube?.pods.get('kube-apiserver')?.state().ready === true;
+    const needsNoApi = config.skipNodeRegistration || this.pods.size === 0;
+    if (needsNoApi || serves(machine) || world.controlPlanes(config, machine).some(serves)) {
+      this.unauthorizedSince = undefined;
+      return true;
+    }
+    this.unauthorizedSince ??= Date.now();
+    return Date.now() - this.unauthorizedSince < world.kubeletAuthCacheMs;
+  }
+
+  /** Whether the pod's latest container has this ID prefix. */
+  hasContainer(name: string, prefix: string): boolean {
+    return this.pods.get(name)?.state().containerID?.startsWith(`containerd://${prefix}`) === true;
   }
 
   /** The last lines that a component, such as `kube-apiserver`, wrote. */

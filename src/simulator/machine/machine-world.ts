@@ -21,6 +21,8 @@ export interface MachineWorld {
   readonly latencyMs: number;
   /** How long the kubelet takes to notice a changed static pod, and Talos to read the first pod statuses. */
   readonly podSyncMs: number;
+  /** How long the kubelet keeps serving pod statuses to Talos when no API server can authorize the request. */
+  readonly kubeletAuthCacheMs: number;
   /** The backend of new clusters. `auto` is real where binaries can be found. */
   readonly kubernetes: 'auto' | 'simulated';
   readonly binaries: BinaryResolver;

@@ -10,8 +10,11 @@ export async function readLog(
   { namespace, id, tailLines }: LogsRequest,
 ): Promise<readonly string[]> {
   if (namespace === 'k8s.io' && id !== 'kubelet') {
-    const [pod, name = ''] = id.split(':');
-    if (machine.kube === undefined || pod !== `kube-system/${name}-${machine.hostname}`) {
+    const [pod, name = '', containerId = ''] = id.split(':');
+    if (
+      machine.kube?.hasContainer(name, containerId) !== true ||
+      pod !== `kube-system/${name}-${machine.hostname}`
+    ) {
       throw new TalosError(status.UNKNOWN, `container "${id}" not found`);
     }
     const lines = machine.kube.logs(name);
