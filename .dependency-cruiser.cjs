@@ -114,10 +114,13 @@ module.exports = {
     {
       name: 'simulator-judges-by-itself',
       comment:
-        'The simulator is a second opinion on what Talos accepts: it must not share code with the server.',
+        'The simulator is a second opinion on what Talos accepts: it shares no code with the server except process supervision.',
       severity: 'error',
       from: { path: '^src/simulator/', pathNot: TEST },
-      to: { path: '^src/', pathNot: ['^src/simulator/', '^src/generated/proto/'] },
+      to: {
+        path: '^src/',
+        pathNot: ['^src/simulator/', '^src/generated/proto/', '^src/platform/supervised-process'],
+      },
     },
     {
       name: 'programs-are-not-libraries',

@@ -1,6 +1,8 @@
 /** The part of a worker that takes backups, where the installation has a store for them. */
+import os from 'node:os';
 import { ArchivedBackupContents } from '../infrastructure/backup/archived-backup-contents';
 import { DirectoryBackupStore } from '../infrastructure/backup/directory-backup-store';
+import { removeAbandonedDrills } from '../infrastructure/backup/drill-directory';
 import { EtcdRestoreDrill } from '../infrastructure/backup/etcd-restore-drill';
 import { PlacedBackupStore } from '../infrastructure/backup/placed-backup-store';
 import { S3BackupStore } from '../infrastructure/backup/s3-backup-store';
@@ -151,6 +153,7 @@ export function backupPart(tools: BackupTools, drills: boolean, log: JsonLogger,
     'Stored backups of etcd that were looked at again.',
     ['outcome'],
   );
+  void removeAbandonedDrills(os.tmpdir());
   const drill = drills ? EtcdRestoreDrill.find() : undefined;
   if (drill === undefined) {
     log.info(

@@ -2,7 +2,7 @@
 import { readBinarySettings } from './binaries/binary-settings';
 import { ETCD_CHOICES, type EtcdChoice } from './etcd/choose-engine';
 import type { DataCenterOptions } from './simulated-data-center';
-import type { Environment } from './supervised-process';
+import type { Environment } from '../platform/supervised-process';
 
 function port(env: Environment, name: string): number {
   const value = Number(env[name] ?? 0);

@@ -120,6 +120,29 @@ async function backUp(
   return Promise.race([outcome, ...(fate === undefined ? [] : [fate.death])]);
 }
 
+const sweep = async (store = world.store): Promise<void> => {
+  const worker = new BackupWorker({ ...world.tools(store), log, ended: () => undefined });
+  await worker.look().finally(() => worker.stop());
+};
+
+test('backups continue after a failure in a store that denies deletes', async () => {
+  const [clusterId = ''] = await world.addClusters('write-once', 1);
+  const denied = () => Promise.reject(new Error('AccessDenied'));
+  const store = Object.assign(Object.create(world.store) as BackupStore, { delete: denied });
+  const book = Object.assign(Object.create(world.book) as BackupBook, { succeed: denied });
+  expect(await backUp(clusterId, { ...world.tools(store), book })).toBe('failed');
+  world.pass(2 * HOUR);
+  expect(await backUp(clusterId, world.tools(store))).toBe('taken');
+  await sweep(store);
+  expect(await world.book.listKept(clusterId)).toHaveLength(1);
+  expect(await world.store.list(clusterId)).toHaveLength(2);
+
+  world.pass(2 * HOUR);
+  await backUp(clusterId, world.tools());
+  await sweep();
+  expect(await world.faults(clusterId)).toEqual([]);
+});
+
 test.each<Ending>(['the worker dies', 'it fails'])('%s at any point of a backup', async (ending) => {
   const [clusterId = ''] = await world.addClusters(ending.replace(/ /g, '-'), 1);
   let points = 0;
@@ -139,6 +162,7 @@ test.each<Ending>(['the worker dies', 'it fails'])('%s at any point of a backup'
     world.pass(2 * HOUR);
     await world.book.keepSchedules(world.now());
     expect([points, await backUp(clusterId, world.tools())]).toEqual([points, 'taken']);
+    await sweep();
     expect([points, await world.faults(clusterId)]).toEqual([points, []]);
     fate.bury();
     world.pass(2 * HOUR);
@@ -153,7 +177,9 @@ test('a backup for an upgrade is still one when another worker takes it over', a
   await backUp(clusterId, world.tools(), undefined, AbortSignal.abort(INTERRUPTED));
   world.pass(1000);
   expect(await backUp(clusterId, world.tools())).toBe('taken');
-  expect((await world.sql.query('SELECT reason FROM etcd_backups')).rows).toEqual([{ reason: 'upgrade' }]);
+  expect((await world.sql.query('SELECT reason FROM etcd_backups WHERE retired_at IS NULL')).rows).toEqual([
+    { reason: 'upgrade' },
+  ]);
 });
 
 test('the store hangs for one tenant: the clusters of all others are backed up on time', async () => {
@@ -323,11 +349,6 @@ describe('what is stored', () => {
     expect((await inspect(drill)).filter((outcome) => outcome === 'restores')).toEqual([]);
   });
 
-  const sweep = async (store = world.store): Promise<void> => {
-    const worker = new BackupWorker({ ...world.tools(store), log, ended: () => undefined });
-    await worker.look().finally(() => worker.stop());
-  };
-
   test('one that cannot be deleted keeps no other from going, and is tried again', async () => {
     const ids = await world.addClusters('swept', 3);
     for (const id of ids) {
@@ -341,7 +362,7 @@ describe('what is stored', () => {
     });
     const left = async () => (await Promise.all(ids.map((id) => world.store.list(id)))).flat();
     const [held] = await world.store.list(sick);
-    await expect(sweep(store)).rejects.toThrow('it is locked');
+    await sweep(store);
     await sweep(store);
     expect(await left()).toEqual([held]);
     world.pass(HOUR);
@@ -407,6 +428,7 @@ describe('what is stored', () => {
     world.pass(31 * DAY);
     const locked = { delete: () => Promise.reject(new Error('it is locked')) };
     await sweep(Object.assign(Object.create(world.store) as BackupStore, locked));
+    world.pass(HOUR);
     await sweep();
     expect(await world.store.list(id)).toEqual([]);
     expect(

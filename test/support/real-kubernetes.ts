@@ -8,7 +8,7 @@ import { ApiClient } from '../../src/simulator/control-plane/api-client';
 import { renderComponent } from '../../src/simulator/control-plane/render-component';
 import { clientUrl, type RunningEtcdMember } from '../../src/simulator/etcd/etcd-engine';
 import { RealEtcd } from '../../src/simulator/etcd/real-etcd';
-import { SupervisedProcess } from '../../src/simulator/supervised-process';
+import { SupervisedProcess } from '../../src/platform/supervised-process';
 import { freePort } from './free-port';
 import { newSecrets, renderConfig, temporaryDirectory, until } from './simulated-cloud';
 

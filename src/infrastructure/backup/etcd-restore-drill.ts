@@ -1,13 +1,14 @@
-import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import http from 'node:http';
 import os from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { promisify } from 'node:util';
 import { programEnvironment } from '../../platform/config/program-environment';
+import { SupervisedProcess } from '../../platform/supervised-process';
 import { RestoreDrill, type DrilledContent } from '../../reconcile/ports/restore-drill';
+import { removeAbandonedDrills, withDrillDirectory } from './drill-directory';
 
 const START_LIMIT_MS = 60_000;
 const RESTORE_LIMIT_MS = 10 * 60_000;
@@ -15,10 +16,10 @@ const LOOK_MS = 200;
 /** Sockets in a directory of our own: what is in etcd is not for others on this host. */
 const [CLIENTS, PEERS] = ['localhost:1', 'localhost:2'];
 
-const run = promisify(execFile);
+const ENVIRONMENT = { ETCDCTL_API: '3' };
+
 const isThere = (program: string, args: readonly string[]): boolean =>
-  spawnSync(program, args, { env: environment() }).status === 0;
-const environment = (): NodeJS.ProcessEnv => programEnvironment({ ETCDCTL_API: '3' });
+  spawnSync(program, args, { env: programEnvironment(ENVIRONMENT) }).status === 0;
 
 /** With etcd's own programs: `etcdutl`, or the `etcdctl` of before 3.6, restores the snapshot, and `etcd` starts from it. */
 export class EtcdRestoreDrill extends RestoreDrill {
@@ -35,16 +36,29 @@ export class EtcdRestoreDrill extends RestoreDrill {
   }
 
   async run(snapshot: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<DrilledContent> {
-    const dir = await mkdtemp(path.join(os.tmpdir(), 'quorate-drill-'));
-    try {
+    await removeAbandonedDrills(os.tmpdir());
+    return withDrillDirectory(os.tmpdir(), async (dir) => {
       const file = path.join(dir, 'snapshot');
       await pipeline(snapshot, createWriteStream(file, { mode: 0o600 }), { signal });
-      const limits = { cwd: dir, env: environment(), signal, timeout: RESTORE_LIMIT_MS };
-      await run(this.restorer, ['snapshot', 'restore', file, '--data-dir', path.join(dir, 'data')], limits);
+      await this.restore(file, dir, signal);
       await rm(file);
-      return await lookInto(dir, signal);
-    } finally {
-      await rm(dir, { recursive: true, force: true });
+      return lookInto(dir, signal);
+    });
+  }
+
+  private async restore(file: string, dir: string, signal: AbortSignal): Promise<void> {
+    let lastLine = '';
+    const command = [this.restorer, 'snapshot', 'restore', file, '--data-dir', path.join(dir, 'data')];
+    const restorer = new SupervisedProcess(command, (line) => (lastLine = line), ENVIRONMENT, dir);
+    const kill = (): void => void restorer.stop('kill');
+    const timer = setTimeout(kill, RESTORE_LIMIT_MS);
+    signal.addEventListener('abort', kill);
+    const code = await restorer.exited;
+    clearTimeout(timer);
+    signal.removeEventListener('abort', kill);
+    signal.throwIfAborted();
+    if (code !== 0) {
+      throw new Error(`${this.restorer} exited with code ${code}: ${lastLine}`);
     }
   }
 }
@@ -53,32 +67,28 @@ async function lookInto(dir: string, signal: AbortSignal): Promise<DrilledConten
   const urls = [CLIENTS, PEERS].map((name) => `unix://${name}`);
   const [clients = '', peers = ''] = urls;
   const args = ['--data-dir', 'data', '--listen-client-urls', clients, '--advertise-client-urls', clients];
-  const etcd = spawn('etcd', [...args, '--listen-peer-urls', peers], {
-    cwd: dir,
-    env: environment(),
-    stdio: 'ignore',
-  });
-  const ended = new Promise<void>((resolve) => {
-    etcd.once('exit', () => resolve());
-    etcd.once('error', () => resolve());
-  });
+  const etcd = new SupervisedProcess(
+    ['etcd', ...args, '--listen-peer-urls', peers],
+    () => undefined,
+    {},
+    dir,
+  );
   try {
     return await untilAnswered(etcd, path.join(dir, CLIENTS), signal);
   } finally {
-    etcd.kill('SIGKILL');
-    await ended;
+    await etcd.stop('kill');
   }
 }
 
 async function untilAnswered(
-  etcd: ChildProcess,
+  etcd: SupervisedProcess,
   socketPath: string,
   signal: AbortSignal,
 ): Promise<DrilledContent> {
   for (const end = Date.now() + START_LIMIT_MS; Date.now() < end; ) {
     signal.throwIfAborted();
-    if (etcd.exitCode !== null) {
-      throw new Error(`etcd ended with ${etcd.exitCode}`);
+    if (!etcd.running) {
+      throw new Error(`etcd exited with code ${await etcd.exited}`);
     }
     const content = await askForContent(socketPath).catch(() => undefined);
     if (content !== undefined) {

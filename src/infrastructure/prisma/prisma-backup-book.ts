@@ -108,7 +108,6 @@ export class PrismaBackupBook extends BackupBook {
       intervalMs: spec.features.backupIntervalSeconds * 1000,
       talosVersion: spec.talosVersion,
       kubernetesVersion: spec.kubernetesVersion,
-      ...(schedule.pendingId !== null && { leftover: schedule.pendingId }),
       machines: machines.map(({ id, hostname, facts, talosEndpoint, kubernetesEndpoint }) => ({
         hostname: hostname ?? id,
         facts: facts as unknown as MachineFacts,
@@ -127,7 +126,10 @@ export class PrismaBackupBook extends BackupBook {
   }
 
   async begin(task: BackupTask, pendingId: string): Promise<void> {
-    await this.prisma.backupSchedule.updateMany({ where: claimOf(task), data: { pendingId } });
+    await this.retireUnfinished(
+      Prisma.sql`cluster_id = ${task.clusterId}::uuid AND claimed_by = ${task.claim}::uuid`,
+      pendingId,
+    );
   }
 
   succeed(task: BackupTask, backup: TakenBackup, dueAt: Date | undefined): Promise<boolean> {
@@ -258,15 +260,32 @@ export class PrismaBackupBook extends BackupBook {
     await this.prisma.etcdBackup.deleteMany({ where: { id, retiredAt: { not: null } } });
   }
 
-  async listForgotten(goneBefore: Date): ReturnType<BackupBook['listForgotten']> {
-    const found = await this.prisma.$queryRaw<{ clusterId: string; leftover: string | null }[]>`
-      SELECT cluster_id::text AS "clusterId", pending_id::text AS leftover FROM backup_schedules s
+  async listForgotten(goneBefore: Date): Promise<string[]> {
+    const found = await this.prisma.$queryRaw<{ clusterId: string }[]>`
+      SELECT cluster_id::text AS "clusterId" FROM backup_schedules s
       WHERE orphaned_at < ${goneBefore} AND NOT EXISTS (${RESTORES} ->> 'clusterId' = s.cluster_id::text) LIMIT ${BATCH}`;
-    return found.map(({ clusterId, leftover }) => ({ clusterId, ...(leftover !== null && { leftover }) }));
+    return found.map(({ clusterId }) => clusterId);
   }
 
   async forgetCluster(clusterId: string): Promise<void> {
+    await this.retireUnfinished(
+      Prisma.sql`cluster_id = ${clusterId}::uuid AND orphaned_at IS NOT NULL`,
+      null,
+    );
     await this.prisma.backupSchedule.deleteMany({ where: { clusterId, orphanedAt: { not: null } } });
+  }
+
+  /** Replaces a schedule's pending backup. The previous one gets a retired row, so that its object is deleted like any other. */
+  private async retireUnfinished(schedule: Prisma.Sql, pendingId: string | null): Promise<void> {
+    await this.prisma.$executeRaw`
+      WITH previous AS (SELECT * FROM backup_schedules WHERE ${schedule} FOR UPDATE),
+      retired AS (
+        INSERT INTO etcd_backups (id, tenant_id, cluster_id, cluster_name, taken_at, retired_at, reason, broken,
+                                  snapshot_bytes, stored_bytes, sha256, talos_version, kubernetes_version)
+        SELECT pending_id, tenant_id, cluster_id, cluster_name, 'epoch', 'epoch', reason, 'incomplete', 0, 0, '', '', ''
+        FROM previous WHERE pending_id IS NOT NULL ON CONFLICT (id) DO NOTHING
+      )
+      UPDATE backup_schedules s SET pending_id = ${pendingId}::uuid FROM previous WHERE s.cluster_id = previous.cluster_id`;
   }
 
   /** The turn is over, and whatever came of it is written with it. */

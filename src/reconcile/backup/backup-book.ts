@@ -29,8 +29,6 @@ export interface BackupTask {
   /** Without v. */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
-  /** A backup that a killed process may have left half-written. */
-  readonly leftover?: string;
   readonly machines: readonly (BackupSource & {
     readonly talosEndpoint: string;
     readonly kubernetesEndpoint: string;
@@ -69,7 +67,7 @@ export abstract class BackupBook {
   abstract claim(clusterId: string, now: Date, until: Date): Promise<BackupTask | undefined>;
   /** @returns false when the claim went to somebody else. */
   abstract extend(task: BackupTask, until: Date): Promise<boolean>;
-  /** Before the first byte is written. */
+  /** Before the first byte is written. Retires what an earlier attempt may have left in the store. */
   abstract begin(task: BackupTask, backupId: string): Promise<void>;
   /** From now on it is listed. @returns false when the claim went to somebody else, and nothing was written. */
   abstract succeed(task: BackupTask, backup: TakenBackup, dueAt: Date | undefined): Promise<boolean>;
@@ -94,6 +92,6 @@ export abstract class BackupBook {
   abstract listRetired(now: Date): Promise<BackupName[]>;
   abstract forget(backupId: string): Promise<void>;
   /** Deleted clusters whose last backups have been kept long enough, and that no restore waits for. */
-  abstract listForgotten(goneBefore: Date): Promise<Pick<BackupTask, 'clusterId' | 'leftover'>[]>;
+  abstract listForgotten(goneBefore: Date): Promise<string[]>;
   abstract forgetCluster(clusterId: string): Promise<void>;
 }

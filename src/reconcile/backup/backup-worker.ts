@@ -124,28 +124,34 @@ export class BackupWorker {
   private async sweep(): Promise<void> {
     const { book, archive, keys, now, log } = this.parts;
     const goneBefore = new Date(now().getTime() - KEPT_AFTER_DELETION_MS);
-    for (const { clusterId, leftover } of await book.listForgotten(goneBefore)) {
+    for (const clusterId of await book.listForgotten(goneBefore)) {
       const left = await book.listKept(clusterId);
       await book.retire(
         left.map(({ id }) => id),
         now(),
       );
       await keys.destroy(clusterId);
-      try {
-        // No turn came after the one that left it.
-        await (leftover === undefined ? undefined : archive.delete({ clusterId, id: leftover }));
-        await book.forgetCluster(clusterId);
-      } catch (error) {
-        log.warn(
-          { cluster: clusterId, error: reasonOf(error) },
-          'what is left of a backup could not be removed',
-        );
-      }
+      await book.forgetCluster(clusterId);
     }
     const again = new Date(now().getTime() + DELETED_AGAIN_MS);
-    for (const name of await book.listRetired(now())) {
+    const retired = await book.listRetired(now());
+    for (const name of retired) {
       await book.retire([name.id], again);
-      await archive.delete(name);
+      try {
+        await archive.delete(name);
+      } catch (error) {
+        // Postpone the cluster's others too, and stop: a store that hangs must not delay due backups again.
+        const others = retired.filter(({ clusterId }) => clusterId === name.clusterId);
+        await book.retire(
+          others.map(({ id }) => id),
+          again,
+        );
+        log.warn(
+          { cluster: name.clusterId, error: reasonOf(error) },
+          'cannot delete a backup; retrying in an hour',
+        );
+        return;
+      }
       await book.forget(name.id);
     }
   }

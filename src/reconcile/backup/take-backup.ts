@@ -35,9 +35,6 @@ export async function takeBackup(
   const name = { clusterId: task.clusterId, id: tools.newId() };
   let mayBeListed = false;
   try {
-    if (task.leftover !== undefined) {
-      await archive.delete({ clusterId: task.clusterId, id: task.leftover });
-    }
     await book.begin(task, name.id);
     const takenAt = now();
     const stored = await store(tools, task, name.id, signal);
@@ -57,7 +54,7 @@ export async function takeBackup(
     const intervalMs = task.intervalMs === 0 ? ASKED_AGAIN_MS : task.intervalMs;
     const next = isInterrupted ? undefined : nextBackupAt({ ...turn, intervalMs, now: now(), failures });
     if (!mayBeListed) {
-      // What stays is removed by the next turn: its id stands in the schedule, unless it is listed.
+      // If this fails, the next attempt retires it: the schedule holds its ID.
       await archive.delete(name).catch(() => undefined);
     }
     await book.fail(task, { error: reasonOf(error), failures, dueAt: next ?? now() });

@@ -1,7 +1,7 @@
 /** Where etcd and the Kubernetes servers are looked for, fetched from and cached. */
 import os from 'node:os';
 import path from 'node:path';
-import type { Environment } from '../supervised-process';
+import type { Environment } from '../../platform/supervised-process';
 
 export interface BinarySettings {
   readonly cacheDir: string;

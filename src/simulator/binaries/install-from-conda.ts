@@ -1,7 +1,7 @@
 /** Installs a conda-forge package with the user's own micromamba or conda. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { SupervisedProcess } from '../supervised-process';
+import { SupervisedProcess } from '../../platform/supervised-process';
 import type { BinarySettings } from './binary-settings';
 import type { Transfer } from './download-file';
 

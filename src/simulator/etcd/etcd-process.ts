@@ -1,7 +1,7 @@
 /** Starts one etcd process. */
 import { openSync, closeSync } from 'node:fs';
 import path from 'node:path';
-import { SupervisedProcess } from '../supervised-process';
+import { SupervisedProcess } from '../../platform/supervised-process';
 import type { EtcdSeat } from './etcd-engine';
 import { clientUrl, peerUrl } from './etcd-engine';
 

@@ -12,7 +12,7 @@ import {
   type EtcdSeat,
   type RunningEtcdMember,
 } from './etcd-engine';
-import type { SupervisedProcess } from '../supervised-process';
+import type { SupervisedProcess } from '../../platform/supervised-process';
 import { startEtcd } from './etcd-process';
 import { EtcdUnavailableError, type EtcdStore } from './etcd-store';
 import { bigintOf, GatewayClient, textOf, type Json } from './gateway-client';

@@ -2,7 +2,7 @@
 import type { NodeConfig, StaticPod } from '../config/node-config';
 import type { KubeObject } from '../kubernetes/kube-object';
 import type { SimulatedNode } from '../kubernetes/node-objects';
-import type { StopMode } from '../supervised-process';
+import type { StopMode } from '../../platform/supervised-process';
 
 export type BackendChoice =
   | { readonly kind: 'real' }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { STATIC_PODS, versionOfImage, type NodeConfig } from '../config/node-config';
 import type { SimulatedNode } from '../kubernetes/node-objects';
-import type { StopMode } from '../supervised-process';
+import type { StopMode } from '../../platform/supervised-process';
 import { chooseBackend } from './choose-backend';
 import { describeNode, nodeStateOf, type NodeState } from './describe-node';
 import type { KubeBackend, Manifests, RunningKubelet } from './kube-backend';

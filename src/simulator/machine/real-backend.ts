@@ -8,7 +8,7 @@ import { clusterManifests, createManifests } from '../control-plane/cluster-mani
 import { filterExtraArgs } from '../control-plane/extra-args';
 import { renderComponent } from '../control-plane/render-component';
 import type { SimulatedNode } from '../kubernetes/node-objects';
-import { SupervisedProcess } from '../supervised-process';
+import { SupervisedProcess } from '../../platform/supervised-process';
 import type { Container, ContainerRequest, KubeBackend, Manifests, RunningKubelet } from './kube-backend';
 import { pause, unlessAborted } from './notifier';
 import type { SimulatedMachine } from './simulated-machine';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { JsonObject } from '../kubernetes/kube-object';
 import { timestamp } from '../kubernetes/registry';
-import type { StopMode } from '../supervised-process';
+import type { StopMode } from '../../platform/supervised-process';
 import type { Container, KubeBackend } from './kube-backend';
 import { pause, unlessAborted } from './notifier';
 import type { StaticPodSpec } from './static-pod-specs';

@@ -1,6 +1,7 @@
 /** A child process that never outlives this one, even after SIGKILL: a shell watches a pipe that only we hold open. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { programEnvironment } from './config/program-environment';
 
 /** Tenths of a second between SIGTERM and SIGKILL. */
 const GRACE = 30;
@@ -30,11 +31,17 @@ export class SupervisedProcess {
   private readonly child: ChildProcess;
 
   /** `output` is a file descriptor, or a callback for each line. Only PATH is inherited. */
-  constructor(command: readonly string[], output: number | ((line: string) => void), env: Environment = {}) {
+  constructor(
+    command: readonly string[],
+    output: number | ((line: string) => void),
+    env: Environment = {},
+    cwd?: string,
+  ) {
     const target = typeof output === 'number' ? output : 'pipe';
     const child = spawn('/bin/sh', ['-c', SUPERVISOR, 'sh', ...command], {
       stdio: ['pipe', target, target],
-      env: { PATH: process.env.PATH, ...env },
+      env: { ...programEnvironment(), ...env },
+      cwd,
     });
     this.child = child;
     for (const input of [child.stdout, child.stderr]) {
