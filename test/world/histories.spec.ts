@@ -28,7 +28,7 @@ test(
 test(
   'a broken rule is told as a short story, with the way to see it again',
   () => {
-    const told = run('--mutant', 'secondBootstrap', '--histories', '20');
+    const told = run('--mutant', 'secondBootstrap', '--seed', '1', '--histories', '20');
     expect(told).toMatch(/^bootstrapsOnce: \S+ was bootstrapped although its cluster has an etcd$/m);
     expect(told).toMatch(/^Again: npm run test:world -- --course '\{.*\}'$/m);
   },

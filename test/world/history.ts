@@ -23,6 +23,8 @@ export interface Course {
   readonly lagMs: number;
   readonly clusters: readonly { readonly size: string; readonly workers: number }[];
   readonly incidents: readonly Incident[];
+  /** The provider agents have no power operations. */
+  readonly oldAgents?: boolean;
 }
 
 export interface LivingCluster {
@@ -89,7 +91,7 @@ export class History {
   /** When the last partial fault ends. */
   faultsUntil = 0;
   private constructor(private readonly course: Course) {
-    this.world = new World(course.seed, watchDeed);
+    this.world = new World(course.seed, watchDeed, course.oldAgents);
     this.world.lagMs = course.lagMs;
     this.orders = new Orders(this.world.database);
   }

@@ -9,6 +9,14 @@ export const KEPT: readonly Course[] = [
     clusters: [{ size: 'xs', workers: 0 }],
     incidents: [{ at: 400_000, kind, luck: 0.0006 }],
   })),
+  // Without power operations, a live machine is still kept and a lost one is still rebuilt.
+  ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform', 'loseControlPlane'] as const).map((kind) => ({
+    seed: 2,
+    lagMs: 30_000,
+    oldAgents: true,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [{ at: 700_000, kind, luck: 0.0006 }],
+  })),
   // After a rollback the template still has the bad patch, which a rebuilt or restored control plane must not get.
   ...['xs', 'm'].map(
     (size): Course => ({

@@ -64,6 +64,7 @@ export class World implements Surroundings {
     seed: number,
     /** Looks at what was done, before and after. */
     private readonly watch: (world: World, deed: Deed) => () => void,
+    private readonly oldAgents = false,
   ) {
     this.dice = new Dice(seed);
     this.tenants = ['acme', 'globex'].map((name) => ({ id: newId(), name, className: `${name}-workers` }));
@@ -129,7 +130,7 @@ export class World implements Surroundings {
       lies: false,
       duplicates: false,
       echoes: 0,
-      hasPower: true,
+      hasPower: !this.oldAgents,
     };
     this.moods.set(providerId, mood);
     const agentId = newId();
