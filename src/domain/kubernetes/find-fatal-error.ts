@@ -1,7 +1,7 @@
 /** Finds the error with which a Kubernetes component exited. Tenants see nothing else of a managed machine's log. */
 import { hideIpAddresses } from '../shared/hide-ip-addresses';
 
-/** Flag errors come before logging is set up, as `Error: ...`. Later ones are logged as `"command failed" err="..."`. */
+/** Flag parsing errors come before logging is set up, as `Error: ...`. Later ones are logged as `"command failed" err="..."`. */
 const FATAL = /(?:^|std(?:out|err) F )Error: (.+)$|"command failed" err="(.+)"$/gm;
 
 export function findFatalError(log: string): string | undefined {
@@ -10,5 +10,11 @@ export function findFatalError(log: string): string | undefined {
   return error === undefined ? undefined : hideIpAddresses(error);
 }
 
-/** Unlike other errors, a flag error recurs on every start. */
-export const hasFlagError = (log: string): boolean => [...log.matchAll(FATAL)].at(-1)?.[1] !== undefined;
+/** Flags that parse and then fail validation. Other late errors, such as an etcd timeout, may be temporary. */
+const INVALID_FLAG = /feature gate|(?:^|[\s["'])--[a-z]|plugin .* is unknown/;
+
+/** Whether the component exited on a bad flag, which it will do on every start. */
+export function hasFlagError(log: string): boolean {
+  const [, plain, quoted = ''] = [...log.matchAll(FATAL)].at(-1) ?? [];
+  return plain !== undefined || INVALID_FLAG.test(quoted);
+}

@@ -102,7 +102,7 @@ export class StaticPodRunner {
     const container = await this.backend
       .startContainer({ ...this.spec, output, signal })
       .catch((error: unknown) => {
-        output(`Error: ${(error as Error).message}`);
+        output(`"command failed" err=${JSON.stringify((error as Error).message)}`);
         return undefined;
       });
     const run = {
