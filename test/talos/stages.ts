@@ -59,7 +59,7 @@ async function recovery(cluster: TestCluster): Promise<void> {
 async function backup(cluster: TestCluster): Promise<void> {
   await writeSecret(cluster, 'before-backup');
   const requestedAt = Date.now();
-  assertSucceeded(await cluster.operate('backup', 'create', CLUSTER));
+  await cluster.cli('backup', 'create', CLUSTER, '--wait', '--timeout', `${cluster.options.stageMinutes}m`);
   const { takenAt, verifiedAt, broken } = await newestBackup(cluster);
   assert.ok(Date.parse(takenAt) >= requestedAt, 'No new backup is listed.');
   assert.ok(verifiedAt !== null && broken === null, `The backup is not verified. ${broken ?? ''}`);

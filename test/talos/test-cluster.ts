@@ -21,7 +21,7 @@ export class TestCluster {
   constructor(
     readonly installation: Installation,
     readonly machines: readonly TalosMachine[],
-    private readonly options: SuiteOptions,
+    readonly options: SuiteOptions,
   ) {}
 
   startStage(): void {
@@ -82,6 +82,7 @@ export class TestCluster {
 
   private follow(operationJson: string): Promise<Operation> {
     const { id, kind } = JSON.parse(operationJson) as Operation;
+    assert.ok(id, `The command returned no operation: ${operationJson}`);
     let shown = '';
     return this.eventually(`operation ${kind}`, async () => {
       const operation = await this.get<Operation>(`/operations/${id}`);
