@@ -109,7 +109,7 @@ class EnginePg extends PrismaPg {
     const database = `prisma_migrate_shadow_db_${randomUUID()}`;
     const admin = await super.connect();
     await admin.executeScript(`CREATE DATABASE "${database}"`);
-    const shadow = repair(await new PrismaPg({ ...this.cfg, database }).connect());
+    const shadow = repair(await new PrismaPg(withDatabase(this.cfg, database)).connect());
     const close = shadow.dispose.bind(shadow);
     shadow.dispose = async () => {
       await close();
@@ -123,20 +123,16 @@ class EnginePg extends PrismaPg {
   }
 }
 
-// Never pass connectionString: it beats `database`, so the "shadow" connection would be the real database.
-function poolConfig(url) {
-  const u = new URL(url);
-  return {
-    host: u.hostname,
-    port: Number(u.port || 5432),
-    user: decodeURIComponent(u.username),
-    password: decodeURIComponent(u.password),
-    database: u.pathname.slice(1),
-  };
+// The driver parses the URL, so migrations use the same TLS parameters as the servers. The URL overrides a `database`
+// option, so the shadow database has to be named in the URL itself.
+function withDatabase(config, database) {
+  const url = new URL(config.connectionString);
+  url.pathname = `/${database}`;
+  return { ...config, connectionString: url.href };
 }
 
 export async function withEngine(url, fn) {
-  const pg = new EnginePg({ ...poolConfig(url), max: 1 }); // one session: the engine's advisory lock is session-wide
+  const pg = new EnginePg({ connectionString: url, max: 1 }); // one session: the engine's advisory lock is session-wide
   const engine = await bg.SchemaEngine.new(
     { datamodels: schema().files.map((f) => [f.path, f.content]) },
     process.env.DEBUG_ENGINE ? console.error : () => {},
