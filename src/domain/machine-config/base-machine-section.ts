@@ -35,7 +35,9 @@ function kubelet({
   return {
     image: `ghcr.io/siderolabs/kubelet:v${kubernetesComponents?.kubelet ?? kubernetesVersion}`,
     defaultRuntimeSeccompProfileEnabled: true,
-    ...(skipNodeRegistration ? { skipNodeRegistration: true } : {}),
+    // Talos sets an unregistered kubelet to AlwaysAllow, so any client certificate of the cluster could use its API.
+    // Its only client is Talos, which connects to 127.0.0.1.
+    ...(skipNodeRegistration ? { skipNodeRegistration: true, extraConfig: { address: '127.0.0.1' } } : {}),
     disableManifestsDirectory: true,
   };
 }

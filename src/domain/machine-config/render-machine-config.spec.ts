@@ -123,6 +123,7 @@ describe('a control plane', () => {
         image: 'ghcr.io/siderolabs/kubelet:v1.34.1',
         defaultRuntimeSeccompProfileEnabled: true,
         skipNodeRegistration: true,
+        extraConfig: { address: '127.0.0.1' },
         disableManifestsDirectory: true,
       },
     ],

@@ -336,3 +336,16 @@ describe('JSON6902', () => {
     ]);
   });
 });
+
+test.each([
+  '{extraConfig: {address: 0.0.0.0}}',
+  '{extraConfig: {address: {$patch: delete}}}',
+  '{extraConfig: {$patch: delete}}',
+  '{extraConfig: {readOnlyPort: 10255}}',
+  '{extraArgs: {address: 0.0.0.0}}',
+  '{$patch: delete}',
+])('a tenant cannot expose the kubelet of a hidden node with %s', (kubelet) => {
+  expect(faults(`machine: {kubelet: ${kubelet}}`, HOSTED, '1.13.9')).toEqual([
+    expect.stringContaining('RESERVED'),
+  ]);
+});
