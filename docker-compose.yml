@@ -1,4 +1,4 @@
-# Production wiring on one host: cp .env.example .env, change what says change-me, docker compose up.
+# Production wiring on one host: sh tools/generate-secrets.sh (creates .env), then docker compose up.
 # The lab profile adds simulated machines: docker compose --profile lab up
 name: quorate
 
@@ -86,6 +86,7 @@ services:
     healthcheck: { test: [CMD, redis-cli, ping], interval: 2s, retries: 30 }
 
   # Runs to its end before any server starts; all three steps are safe to repeat.
+  # On a new database the seed rejects the example key and tokens.
   migrate:
     <<: *server
     restart: 'no'

@@ -134,3 +134,16 @@ tests:
         eval_time: 8h
         exp_samples:
           - { labels: '{alertname="QuorateApiErrorsLast", severity="ticket"}', value: 1 }
+
+  - name: an example credential pages once for all replicas, until it is replaced
+    interval: 1m
+    input_series:
+      - { series: 'quorate_example_credentials{setting="SECRETS_KEY",instance="a"}', values: '1x5 stale' }
+      - { series: 'quorate_example_credentials{setting="SECRETS_KEY",instance="b"}', values: '1x5 stale' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorateExampleCredentials
+        exp_alerts:
+          - exp_labels: { severity: page, setting: SECRETS_KEY }
+            exp_annotations: { summary: 'The public example value of SECRETS_KEY is in use' }
+      - { eval_time: 15m, alertname: QuorateExampleCredentials, exp_alerts: [] }

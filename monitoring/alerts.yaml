@@ -69,6 +69,10 @@ groups:
         for: 30m
         labels: { severity: ticket }
         annotations: { summary: "The platform's own database has no backup of the last two and a half hours" }
+      - alert: QuorateExampleCredentials
+        expr: max by (setting) (quorate_example_credentials) > 0
+        labels: { severity: page }
+        annotations: { summary: 'The public example value of {{ $labels.setting }} is in use' }
       - alert: QuorateProcessBusy
         expr: quorate_nodejs_eventloop_lag_p99_seconds > 0.2
         for: 10m

@@ -1,5 +1,13 @@
 /** What every role stands on: configuration, database logins, secrets, metrics, lifecycle. Binds ports to adapters. */
-import { Global, Inject, Module, type DynamicModule, type OnModuleInit, type Provider } from '@nestjs/common';
+import {
+  Global,
+  Inject,
+  Logger,
+  Module,
+  type DynamicModule,
+  type OnModuleInit,
+  type Provider,
+} from '@nestjs/common';
 import { AppPrisma, SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { PrismaAuditLog } from '../infrastructure/prisma/prisma-audit-log';
 import { PrismaOutbox } from '../infrastructure/prisma/prisma-outbox';
@@ -21,6 +29,8 @@ import { Metrics } from '../platform/metrics/metrics';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { SecretStore } from '../reconcile/ports/secret-store';
 import { secretKeys } from './secret-keys';
+import { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
+import { checkExampleCredentials } from './example-credentials';
 
 const now = (): Date => new Date();
 
@@ -86,6 +96,8 @@ export class PlatformModule implements OnModuleInit {
     @Inject(AppPrisma) private readonly app: AppPrisma,
     @Inject(SystemPrisma) private readonly system: SystemPrisma,
     @Inject(RsaKeyPool) private readonly keys: RsaKeyPool,
+    @Inject(Config) private readonly config: Config,
+    @Inject(Metrics) private readonly metrics: Metrics,
   ) {}
 
   static withConfig(config: Config, metrics: Metrics): DynamicModule {
@@ -97,7 +109,7 @@ export class PlatformModule implements OnModuleInit {
     return { module: PlatformModule, providers: all, exports: all };
   }
 
-  onModuleInit(): void {
+  async onModuleInit(): Promise<void> {
     this.health.register('database', () => this.system.$queryRaw`SELECT 1`);
     this.lifecycle.register({
       name: 'database',
@@ -107,5 +119,11 @@ export class PlatformModule implements OnModuleInit {
         await Promise.all([this.app.$disconnect(), this.system.$disconnect()]);
       },
     });
+    await checkExampleCredentials(
+      this.config.values,
+      new PrismaInstallationStore(this.system),
+      this.metrics,
+      (message) => new Logger('Credentials').warn(message),
+    );
   }
 }

@@ -1,21 +1,11 @@
 /** `node dist/app/seed.js`: the first rows of an installation. SEED_JSON holds the secrets that it is to know. */
 import 'reflect-metadata';
 import { z } from 'zod';
-import { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
-import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { BootstrapInstallation } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.command';
-import { BootstrapInstallationHandler } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.handler';
-import { loadSeed } from '../platform/config/seed-input';
+import { seedInstallation } from './seed-installation';
 
 async function main(): Promise<void> {
-  const { url, seed } = loadSeed(process.env);
-  const prisma = new SystemPrisma({ url, poolSize: 1 });
-  try {
-    await new BootstrapInstallationHandler(new PrismaInstallationStore(prisma)).execute(
-      new BootstrapInstallation(seed),
-    );
-  } finally {
-    await prisma.$disconnect();
+  for (const warning of await seedInstallation(process.env)) {
+    process.stderr.write(`seed: ${warning}\n`);
   }
 }
 

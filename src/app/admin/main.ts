@@ -2,12 +2,15 @@
 import 'reflect-metadata';
 import { Command } from 'commander';
 import { declarePlatform } from './platform-commands';
+import { declareToken } from './token-commands';
 
 async function main(): Promise<void> {
   const program = new Command('quorate-admin').description(
     'Administration of a Quorate installation, with the configuration of its servers',
   );
-  declarePlatform(program, process.env, (line) => process.stdout.write(`${line}\n`));
+  const say = (line: string): void => void process.stdout.write(`${line}\n`);
+  declarePlatform(program, process.env, say);
+  declareToken(program, process.env, say);
   await program.parseAsync();
 }
 

@@ -9,6 +9,7 @@ import { PrismaSecretStore } from '../../infrastructure/secrets/prisma-secret-st
 import { StoredClusterSecrets } from '../../infrastructure/secrets/stored-cluster-secrets';
 import { ClientIdentities } from '../../infrastructure/talos/client-identities';
 import { GrpcTalosMachines } from '../../infrastructure/talos/grpc-talos-machines';
+import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
 import { ConfigError, loadConfig } from '../../platform/config/config';
 import { loadOwnerUrl } from '../../platform/config/owner-login';
 import { newId } from '../../platform/ids';
@@ -27,6 +28,7 @@ export interface OpenPlatform {
   readonly ownerUrl: () => string;
   readonly recovered: PrismaRecoveredClusters;
   readonly adoption: () => AdoptionTools;
+  readonly inPlatformTenant: <T>(work: (tx: TenantTx) => Promise<T>) => Promise<T>;
   readonly close: () => Promise<void>;
 }
 
@@ -55,6 +57,13 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
       const { current, second } = secretKeys(values);
       const store = new PrismaSecretStore(system, current, second);
       return { system, secrets: new StoredClusterSecrets({ store, serviceAccountKeys, now }), talos };
+    },
+    inPlatformTenant: async (work) => {
+      const platform = await system.tenant.findFirst({ where: { kind: 'platform' } });
+      if (platform === null) {
+        throw new ConfigError('the database is not seeded; run node dist/app/seed.js first');
+      }
+      return new PrismaTenantUnitOfWork(app).run(platform.id, work);
     },
     close: async () => {
       talos.close();

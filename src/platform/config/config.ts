@@ -172,7 +172,7 @@ export class Config {
 export class ConfigError extends Error {}
 
 /** `NAME_FILE` names a file that holds the value of NAME: for mounted secrets. */
-function withFiles(env: NodeJS.ProcessEnv): Record<string, string | undefined> {
+export function withFiles(env: NodeJS.ProcessEnv): Record<string, string | undefined> {
   const out: Record<string, string | undefined> = {};
   for (const key of CONFIG_KEYS) {
     const file = env[`${key}_FILE`];

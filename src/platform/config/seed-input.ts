@@ -1,5 +1,6 @@
 /** What the seed command is told by its environment. */
 import { z } from 'zod';
+import { withFiles } from './config';
 
 const secret = z.string().min(16);
 
@@ -27,10 +28,11 @@ const Environment = z.object({
 
 export interface SeedInput {
   readonly url: string;
+  readonly secretsKey: string | undefined;
   readonly seed: z.output<typeof Environment>['SEED_JSON'];
 }
 
 export function loadSeed(env: NodeJS.ProcessEnv): SeedInput {
   const { DATABASE_SYSTEM_URL: url, SEED_JSON: seed } = Environment.parse(env);
-  return { url, seed };
+  return { url, seed, secretsKey: withFiles(env)['SECRETS_KEY'] };
 }

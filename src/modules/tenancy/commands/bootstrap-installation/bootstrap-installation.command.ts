@@ -9,8 +9,8 @@ export interface InstallationSeed {
   readonly demoProviderJoinToken: string;
 }
 
-/** Makes a fresh database usable; repeated with the same seed, it changes nothing. */
-export class BootstrapInstallation extends Command<void> {
+/** Makes a fresh database usable; repeated with the same seed, it changes nothing. Returns the settings whose token does not work. */
+export class BootstrapInstallation extends Command<readonly string[]> {
   constructor(readonly seed: InstallationSeed) {
     super();
   }

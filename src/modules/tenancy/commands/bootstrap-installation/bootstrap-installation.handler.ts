@@ -10,26 +10,41 @@ export const DEMO_TENANT = 'demo';
 export class BootstrapInstallationHandler implements ICommandHandler<BootstrapInstallation> {
   constructor(private readonly store: InstallationStore) {}
 
-  async execute({ seed }: BootstrapInstallation): Promise<void> {
+  async execute({ seed }: BootstrapInstallation): Promise<readonly string[]> {
     const platform = await this.store.ensureTenant({
       name: PLATFORM_TENANT,
       displayName: 'Platform',
       kind: 'platform',
     });
     const demo = await this.store.ensureTenant({ name: DEMO_TENANT, displayName: 'Demo', kind: 'tenant' });
-    await this.store.ensureToken(platform, {
-      name: 'operator',
-      role: 'platform-admin',
-      hash: hashToken(seed.operatorToken),
-    });
-    await this.store.ensureToken(demo, { name: 'admin', role: 'admin', hash: hashToken(seed.demoToken) });
     const hidden = await this.store.ensureProvider(platform, {
       name: 'embedded',
       alias: 'default',
       hidden: true,
     });
-    await this.store.ensureJoinToken(platform, hidden, hashToken(seed.hiddenProviderJoinToken));
     const own = await this.store.ensureProvider(demo, { name: 'simulated', alias: null, hidden: false });
-    await this.store.ensureJoinToken(demo, own, hashToken(seed.demoProviderJoinToken));
+    const active = {
+      OPERATOR_TOKEN: await this.store.ensureToken(platform, {
+        name: 'operator',
+        role: 'platform-admin',
+        hash: hashToken(seed.operatorToken),
+      }),
+      DEMO_TOKEN: await this.store.ensureToken(demo, {
+        name: 'admin',
+        role: 'admin',
+        hash: hashToken(seed.demoToken),
+      }),
+      HIDDEN_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
+        platform,
+        hidden,
+        hashToken(seed.hiddenProviderJoinToken),
+      ),
+      DEMO_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
+        demo,
+        own,
+        hashToken(seed.demoProviderJoinToken),
+      ),
+    };
+    return Object.entries(active).flatMap(([setting, isActive]) => (isActive ? [] : [setting]));
   }
 }

@@ -18,15 +18,16 @@ export interface ProviderSeed {
   readonly hidden: boolean;
 }
 
-/** Across tenants: the first rows of an installation. Each method answers the id of what is there now. */
+/** Across tenants: the first rows of an installation. */
 export abstract class InstallationStore {
   abstract ensureTenant(tenant: TenantSeed): Promise<string>;
-  /** A token of that name with another secret gets this one: a lost token file must not lock an installation. */
-  abstract ensureToken(tenantId: string, token: TokenSeed): Promise<void>;
+  /** Never changes an existing token. Returns whether the stored token is active and has this secret. */
+  abstract ensureToken(tenantId: string, token: TokenSeed): Promise<boolean>;
   abstract ensureProvider(tenantId: string, provider: ProviderSeed): Promise<string>;
+  /** Revokes the provider's other seeded join tokens. Returns whether this one is active: a revoked one stays revoked. */
   abstract ensureJoinToken(
     tenantId: string,
     providerId: string,
     hash: Uint8Array<ArrayBuffer>,
-  ): Promise<void>;
+  ): Promise<boolean>;
 }

@@ -1,0 +1,50 @@
+/** `quorate-admin token`: restores access when no operator token works. */
+import type { Command } from 'commander';
+import { PrismaAuditLog } from '../../infrastructure/prisma/prisma-audit-log';
+import { PrismaTokenRepository } from '../../infrastructure/prisma/prisma-token.repository';
+import { hashToken, newApiToken } from '../../modules/access/api-token';
+import { newId } from '../../platform/ids';
+import { openPlatform, type OpenPlatform } from './open-platform';
+
+const LIFETIME_MS = 24 * 3_600_000;
+
+export function declareToken(program: Command, env: NodeJS.ProcessEnv, say: (line: string) => void): void {
+  program
+    .command('token')
+    .description('Recover operator access')
+    .command('recover')
+    .description('create and print a platform-admin token that expires in 24 hours')
+    .requiredOption('--reason <text>', 'why, for the audit trail')
+    .action(async ({ reason }: { reason: string }) => {
+      if (reason.trim() === '') {
+        throw new Error('--reason must not be empty');
+      }
+      const open = openPlatform(env);
+      say(await recover(open, reason).finally(() => open.close()));
+    });
+}
+
+/** Always a new token: reactivating a revoked one would also reactivate its browser and support sessions. */
+function recover({ inPlatformTenant }: OpenPlatform, reason: string): Promise<string> {
+  const token = newApiToken();
+  const requestId = newId();
+  const name = `recovery-${requestId.slice(-8)}`;
+  const expiresAt = new Date(Date.now() + LIFETIME_MS);
+  return inPlatformTenant(async (tx) => {
+    await new PrismaTokenRepository().create(tx, {
+      name,
+      role: 'platform-admin',
+      hash: hashToken(token),
+      expiresAt,
+    });
+    await new PrismaAuditLog().append(tx, {
+      actor: 'quorate-admin',
+      action: 'token.recover',
+      object: `token/${name}`,
+      outcome: 'allowed',
+      requestId,
+      detail: { reason, expiresAt: expiresAt.toISOString() },
+    });
+    return token;
+  });
+}

@@ -1,0 +1,70 @@
+/** The credentials in .env.example are public. A new installation rejects them; an existing one warns and alerts. */
+import type { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
+import { hashToken } from '../modules/access/api-token';
+import { ConfigError, type ConfigValues } from '../platform/config/config';
+import type { Metrics } from '../platform/metrics/metrics';
+import { within } from '../platform/within';
+
+const EXAMPLE_KEY = Buffer.from('example-key-change-me-before-use');
+const EXAMPLE_TOKENS = {
+  OPERATOR_TOKEN: 'qt_change-me-operator',
+  DEMO_TOKEN: 'qt_change-me-demo',
+  HIDDEN_PROVIDER_JOIN_TOKEN: 'qj_change-me-hidden',
+  DEMO_PROVIDER_JOIN_TOKEN: 'qj_change-me-demo',
+};
+const QUERY_TIMEOUT_MS = 2_000;
+
+/** Names of the settings that have an example value. */
+export const exampleSettings = (settings: Readonly<Record<string, string | undefined>>): string[] =>
+  Object.entries(settings)
+    .filter(
+      ([, value = '']) =>
+        Object.values(EXAMPLE_TOKENS).includes(value) || EXAMPLE_KEY.equals(Buffer.from(value, 'base64')),
+    )
+    .map(([name]) => name);
+
+export const exampleError = (settings: readonly string[]): ConfigError =>
+  new ConfigError(
+    `A new installation cannot use the example value of ${settings.join(', ')}. Generate real values in .env with: sh tools/generate-secrets.sh`,
+  );
+
+/** Reads the database, because a token keeps working after it is removed from the settings. */
+async function activeExampleTokens(store: PrismaInstallationStore): Promise<string[]> {
+  const active: string[] = [];
+  for (const [setting, token] of Object.entries(EXAMPLE_TOKENS)) {
+    if (await store.acceptsToken(hashToken(token))) {
+      active.push(setting);
+    }
+  }
+  return active;
+}
+
+/** Runs at server start. An unavailable database does not stop the start. */
+export async function checkExampleCredentials(
+  { SECRETS_KEY, SECRETS_KEY_SECOND }: Pick<ConfigValues, 'SECRETS_KEY' | 'SECRETS_KEY_SECOND'>,
+  store: PrismaInstallationStore,
+  metrics: Metrics,
+  warn: (message: string) => void,
+): Promise<void> {
+  const keys = exampleSettings({ SECRETS_KEY, SECRETS_KEY_SECOND });
+  if (keys.length > 0 && !(await within(QUERY_TIMEOUT_MS, store.isSeeded()).catch(() => true))) {
+    throw exampleError(keys);
+  }
+  let tokens: readonly string[] = [];
+  const inUse = async (): Promise<string[]> => {
+    tokens = await within(QUERY_TIMEOUT_MS, activeExampleTokens(store)).catch(() => tokens);
+    return [...keys, ...tokens];
+  };
+  metrics.readGauges(
+    'example_credentials',
+    'Credentials from .env.example that are in use.',
+    ['setting'],
+    async () => (await inUse()).map((setting) => ({ labels: { setting }, value: 1 })),
+  );
+  const found = await inUse();
+  if (found.length > 0) {
+    warn(
+      `Public example credentials are in use: ${found.join(', ')}. See QuorateExampleCredentials in docs/how-to/alerts.md.`,
+    );
+  }
+}

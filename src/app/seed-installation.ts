@@ -1,0 +1,32 @@
+import { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { BootstrapInstallation } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.command';
+import { BootstrapInstallationHandler } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.handler';
+import { loadSeed } from '../platform/config/seed-input';
+import { exampleError, exampleSettings } from './example-credentials';
+
+/** Safe to run at every start. Returns warnings. */
+export async function seedInstallation(env: NodeJS.ProcessEnv): Promise<string[]> {
+  const { url, seed, secretsKey } = loadSeed(env);
+  const examples = exampleSettings({
+    SECRETS_KEY: secretsKey,
+    OPERATOR_TOKEN: seed.operatorToken,
+    DEMO_TOKEN: seed.demoToken,
+    HIDDEN_PROVIDER_JOIN_TOKEN: seed.hiddenProviderJoinToken,
+    DEMO_PROVIDER_JOIN_TOKEN: seed.demoProviderJoinToken,
+  });
+  const prisma = new SystemPrisma({ url, poolSize: 1 });
+  try {
+    const store = new PrismaInstallationStore(prisma);
+    if (examples.length > 0 && !(await store.isSeeded())) {
+      throw exampleError(examples);
+    }
+    const inactive = await new BootstrapInstallationHandler(store).execute(new BootstrapInstallation(seed));
+    return inactive.map(
+      (setting) =>
+        `${setting} is ignored: the stored token is revoked or has another secret. See docs/how-to/operator-tokens.md.`,
+    );
+  } finally {
+    await prisma.$disconnect();
+  }
+}
