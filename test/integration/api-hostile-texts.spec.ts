@@ -4,6 +4,7 @@ import { createTestApi, type TestApi, managedTemplate } from '../support/api';
 interface Parameter {
   readonly name: string;
   readonly in: 'path' | 'query' | 'header';
+  readonly schema?: Schema;
 }
 interface Schema {
   readonly type?: string;
@@ -105,6 +106,61 @@ describe('hostile texts', () => {
     }
     expect(found).toEqual([]);
   });
+
+  test.each([2 ** 31, Number.MAX_SAFE_INTEGER, -1])('%d in every integer query parameter', async (value) => {
+    const paths = operations.flatMap(({ method, path, operation }) =>
+      (operation.parameters ?? [])
+        .filter(({ schema }) => schema?.type === 'integer')
+        .map(({ name }) => ({ method, url: `${fill(path)}?${name}=${value}` })),
+    );
+    expect(paths.map(({ url }) => url)).toContain(
+      `tenants/acme/clusters/some-name/template?generation=${value}`,
+    );
+    for (const { method, url } of paths) {
+      expect(await faults(method, url)).toEqual([]);
+    }
+  });
+
+  test('every integer in a body has an upper limit', () => {
+    const unbounded = operations.filter(({ operation }) =>
+      JSON.stringify(operation.requestBody ?? {}).includes(`"maximum":${Number.MAX_SAFE_INTEGER}`),
+    );
+    expect(unbounded.map(({ path }) => path)).toEqual([]);
+  });
+
+  test.each(['v1.14.00', '01.14.0', '1.14.99999999999999999999', '1.14.0-01'])(
+    'version %s is rejected everywhere',
+    async (version) => {
+      const [operator, admin] = tokens;
+      const reason = 'a test';
+      const upgrade = 'tenants/acme/clusters/some-name/upgrade';
+      const requests: [string | undefined, Method, string, object][] = [
+        [operator, 'POST', 'fleet/upgrades', { talosVersion: version, reason }],
+        [operator, 'POST', 'fleet/upgrades', { kubernetesVersion: version, reason }],
+        [operator, 'POST', `releases/${version}:withdraw`, { use: '1.13.8', reason }],
+        [operator, 'POST', 'releases/1.13.9:withdraw', { use: version, reason }],
+        [operator, 'POST', `releases/${version}:restore`, {}],
+        [operator, 'PUT', 'version-policies/installation', { managedMinimum: version }],
+        [admin, 'POST', `${upgrade}:start`, { talosVersion: version }],
+        [admin, 'POST', `${upgrade}:start`, { kubernetesVersion: version }],
+        [admin, 'POST', 'tenants/acme/templates:sync', { template: TEMPLATE.replace('v1.8.2', version) }],
+        [admin, 'POST', 'tenants/acme/templates:sync', { template: TEMPLATE.replace('v1.31.1', version) }],
+      ];
+      for (const [token, method, path, body] of requests) {
+        const { status, text } = await api.send(method, path, { token, body });
+        expect([path, Math.floor(status / 100), text]).toEqual([
+          path,
+          4,
+          expect.stringMatching(/version|release/i),
+        ]);
+      }
+      for (const field of ['talosVersion', 'kubernetesVersion']) {
+        expect(await faults('POST', `${upgrade}:plan`, { [field]: version })).toEqual([]);
+        expect(await faults('GET', `tenants/acme/clusters?${field}=${version}`)).toEqual([]);
+        expect(await faults('GET', `fleet/clusters?${field}=${version}`)).toEqual([]);
+      }
+    },
+  );
 
   test.each(IN_BODIES)('%j in a body', async (text) => {
     const found: string[] = [];

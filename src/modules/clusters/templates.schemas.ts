@@ -242,7 +242,13 @@ export const exportTemplate = declareRoute({
   access: { resource: 'template', verb: 'export' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
   query: z.strictObject({
-    generation: z.coerce.number().int().min(1).optional().describe('Of an earlier one; left out: as it is.'),
+    generation: z.coerce
+      .number()
+      .int()
+      .min(1)
+      .max(2_147_483_647)
+      .optional()
+      .describe('Of an earlier one; left out: as it is.'),
   }),
   status: 200,
   secret: true,

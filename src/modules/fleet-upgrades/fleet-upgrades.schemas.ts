@@ -5,12 +5,13 @@ import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import { DryRun, ForeseenView } from '../clusters/foreseen.schemas';
 import type { FleetUpgradeClusterRow, FleetUpgradeRow, FleetUpgradeWish } from './fleet-upgrade.repository';
+import { VersionText } from '../releases/version-text';
 
 const tag = 'Platform';
 const Version = z
   .string()
   .regex(/^v?\d+\.\d+\.\d+$/, 'must be a version such as 1.13.6')
-  .transform((version) => version.replace(/^v/, ''));
+  .pipe(VersionText);
 const MOST_SOAK_SECONDS = 30 * 86_400;
 
 const StartBody = z
