@@ -15,6 +15,7 @@ const COMMANDS = {
   backUpCluster: 'backup create',
   createBackupDownload: 'backup download',
   createJoinToken: 'provider token',
+  revokeJoinToken: 'provider revoke-token',
   createKubeconfig: 'cluster kubeconfig',
   createMachineClass: 'machine-class create',
   createRoleBinding: 'member add',

@@ -105,6 +105,7 @@ describe('isolation over REST', () => {
       .replace('{session}', foreignIds[1] ?? '')
       .replace('{backup}', foreignIds.at(-1) ?? '')
       .replace('{binding}', foreignIds[1] ?? '')
+      .replace('{joinToken}', foreignIds.at(-2) ?? '')
       .replace('{agent}', 'globex-agent')
       .replace('{tier}', 'xs')
       .replace(
@@ -167,6 +168,21 @@ describe('isolation over REST', () => {
     expect(answers.flatMap((answer) => leaks(answer, ''))).toEqual(
       expect.arrayContaining(Object.values(FOREIGN)),
     );
+  });
+
+  test('a platform admin can follow a remediation and no other operation', async () => {
+    const token = await api.token('platform', 'platform-admin');
+    const cluster = 'tenants/globex/clusters/' + FOREIGN.cluster;
+    const started = await api.send('POST', `${cluster}/machines/${FOREIGN.machine}:remediate`, {
+      token,
+      body: { reason: 'bad disk' },
+    });
+    expect(started.body).toMatchObject({ kind: 'remediate' });
+    const read = async (id: unknown, as: string): Promise<number> =>
+      (await api.send('GET', `tenants/globex/operations/${String(id)}`, { token: as })).status;
+    expect(await read(started.body.id, token)).toBe(200);
+    expect(await read(foreignIds[0], token)).toBe(404);
+    expect(await read(started.body.id, await api.token('platform', 'platform-support'))).toBe(403);
   });
 
   test('nobody gets nothing: 401 on every route but the public ones', async () => {
@@ -332,6 +348,13 @@ describe('isolation over REST', () => {
     expect(answers.flatMap((answer) => leaks(answer, ''))).toEqual([]);
   });
 
+  test("another tenant's join token cannot be revoked through one's own provider", async () => {
+    const token = await api.token('acme', 'admin');
+    await api.send('POST', 'tenants/acme/providers', { token, body: { name: 'own-rack' } });
+    const path = `tenants/acme/providers/own-rack/join-tokens/${foreignIds.at(-2) ?? ''}`;
+    expect((await api.send('DELETE', path, { token })).body.code).toBe('JOIN_TOKEN_NOT_FOUND');
+  });
+
   test('the same name in two tenants is two clusters, with endpoints that tell nothing', async () => {
     const tokens = {
       acme: await api.token('acme', 'operator'),
@@ -428,6 +451,10 @@ async function fillGlobex(api: TestApi): Promise<string[]> {
     `INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready) VALUES ($1, $2, $3, 'control-planes', $4, 'control-plane', true, 'Running', true)`,
     [machine, api.tenantIds.globex, cluster.body.id, FOREIGN.machine],
   );
+  const joinToken = await api.send('POST', `tenants/globex/providers/${FOREIGN.provider}/join-tokens`, {
+    token: admin,
+    body: {},
+  });
   const backup = newId();
   await api.sql.query(
     `INSERT INTO etcd_backups (id, tenant_id, cluster_id, cluster_name, managed, taken_at, reason, snapshot_bytes, stored_bytes, sha256, talos_version, kubernetes_version, verified_at)
@@ -442,6 +469,7 @@ async function fillGlobex(api: TestApi): Promise<string[]> {
     machine,
     event,
     String(rows[0]?.id),
+    joinToken.body.id,
     backup,
   ] as string[];
 }

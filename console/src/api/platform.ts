@@ -63,3 +63,17 @@ export const quotaQuery = (tenant: string) =>
     queryFn: ({ signal }) =>
       answer(api.GET('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, signal })),
   });
+
+export const joinTokensQuery = (name: string) =>
+  infiniteQueryOptions({
+    queryKey: [PLATFORM, 'JoinToken', name],
+    queryFn: ({ pageParam, signal }) =>
+      answer(
+        api.GET('/api/v1/tenants/{tenant}/providers/{name}/join-tokens', {
+          params: { path: { tenant: PLATFORM, name }, query: pageOf(pageParam) },
+          signal,
+        }),
+      ),
+    refetchInterval: OFTEN_MS,
+    ...pages,
+  });

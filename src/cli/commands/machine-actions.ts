@@ -1,6 +1,7 @@
-import type { Machine, MachineClass, Provider, ProviderAgent } from '../api/api-types';
+import type { JoinToken, Machine, MachineClass, Provider, ProviderAgent } from '../api/api-types';
 import { usageError } from '../cli-error';
-import { printList, printOne } from '../output/print-result';
+import { printList, printOne, type ListShape } from '../output/print-result';
+import { relativeAge } from '../output/relative-age';
 import { machineClassShape, machineShape, providerAgentShape, providerShape } from '../output/shapes';
 import type { Terminal } from '../terminal/terminal';
 import { showList, type WatchFlags } from '../watch/show';
@@ -120,4 +121,41 @@ export async function createJoinToken(
   const shape = { noun: 'provider', name: () => name, columns: [] };
   await printOne(terminal, format, created, shape, ({ token }) => `${token}\n`);
   terminal.err(`Agents of ${name} join with it until ${created.expiresAt}. It is not shown again.\n`);
+}
+
+const joinTokenShape = (now: number): ListShape<JoinToken> => ({
+  noun: 'join-token',
+  name: (t) => t.id,
+  none: 'No join tokens. Create one: quorate provider token NAME',
+  columns: [
+    { title: 'ID', cell: (t) => t.id },
+    { title: 'STATE', cell: (t) => t.state },
+    { title: 'EXPIRES', cell: (t) => t.expiresAt ?? 'never' },
+    { title: 'AGE', cell: (t) => relativeAge(t.createdAt, now) },
+  ],
+});
+
+export async function listJoinTokens(terminal: Terminal, name: string, flags: SessionFlags): Promise<void> {
+  const { api, format, now } = await openSession(terminal, flags);
+  const tokens = await api.list<JoinToken>(api.inTenant(`providers/${encodeURIComponent(name)}/join-tokens`));
+  await printList(terminal, format, tokens, joinTokenShape(now));
+}
+
+export async function revokeJoinToken(
+  terminal: Terminal,
+  [provider, id]: readonly [string, string],
+  flags: SessionFlags,
+): Promise<void> {
+  // A secret in a URL would end up in proxy logs.
+  if (id.startsWith('qj_')) {
+    throw usageError(
+      'expected the ID of the join token, not its secret',
+      `quorate provider tokens ${provider}`,
+    );
+  }
+  const { api } = await openSession(terminal, flags);
+  await api.delete(
+    api.inTenant(`providers/${encodeURIComponent(provider)}/join-tokens/${encodeURIComponent(id)}`),
+  );
+  terminal.err(`Revoked join token ${id}. Agents that already registered keep their access.\n`);
 }

@@ -135,3 +135,10 @@ test('a fleet upgrade is foreseen, started and held', async () => {
   expect(await terminal.run(...line, '--only', '')).toBe(2);
   expect(server.asked).toHaveLength(asked);
 });
+
+test('a join token is revoked by ID, and its secret is never sent', async () => {
+  server.on('DELETE tenants/acme/providers/rack/join-tokens/id-1', { status: 204 });
+  expect(await terminal.run('provider', 'revoke-token', 'rack', 'qj_secret', '--tenant', 'acme')).toBe(2);
+  expect(await terminal.run('provider', 'revoke-token', 'rack', 'id-1', '--tenant', 'acme')).toBe(0);
+  expect(server.asked).toHaveLength(1);
+});

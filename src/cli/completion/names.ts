@@ -49,6 +49,10 @@ const SOURCES: Readonly<Record<string, (read: Read, owner: string) => Promise<Na
     (provider) => `providers/${provider}/agents`,
     (a: api.ProviderAgent) => [a.name, a.softwareVersion],
   ),
+  'token-id': listed(
+    (provider) => `providers/${provider}/join-tokens`,
+    (t: api.JoinToken) => [t.id, t.state],
+  ),
   provider: listed(
     () => 'providers',
     (p: api.Provider) => [p.name, p.health],

@@ -88,6 +88,18 @@ function declareProviders(program: Command, { terminal }: ProgramContext): void 
     run: async ([name = ''], flags: FlagsOf<'createJoinToken'>) =>
       load().createJoinToken(terminal, name, flags),
   });
+  leaf(provider, {
+    usage: 'tokens <name>',
+    about: 'List the join tokens of a provider',
+    examples: ['quorate provider tokens rack-1'],
+    run: ([name = ''], flags: SessionFlags) => load().listJoinTokens(terminal, name, flags),
+  });
+  leaf(provider, {
+    usage: 'revoke-token <name> <token-id>',
+    about: 'Revoke a join token. Registered agents keep their access.',
+    examples: ['quorate provider revoke-token rack-1 01930b6e-7c00-7000-8000-000000000000'],
+    run: ([name = '', id = ''], flags: SessionFlags) => load().revokeJoinToken(terminal, [name, id], flags),
+  });
 }
 
 export function declareMachineCommands(program: Command, context: ProgramContext): void {

@@ -132,7 +132,9 @@ export const ACCESS_MATRIX = [
   { resource: 'provider', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'provider-agent', verb: 'list', reach: { ...admins, ...staffAtHome } },
   { resource: 'provider-agent', verb: 'revoke', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'join-token', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'join-token', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'join-token', verb: 'revoke', reach: { ...admins, 'platform-admin': 'own' } },
 
   { resource: 'stuck-object', verb: 'list', reach: readers },
   { resource: 'stuck-object', verb: 'list-all', reach: staffAtHome },
@@ -150,7 +152,8 @@ export const ACCESS_MATRIX = [
   { resource: 'freeze', verb: 'set', reach: { 'platform-admin': 'own' } },
   { resource: 'freeze', verb: 'end', reach: { 'platform-admin': 'own' } },
   { resource: 'operation', verb: 'list', reach: readers },
-  { resource: 'operation', verb: 'get', reach: readers },
+  // Platform admins read only remediations: see operations.handler.ts.
+  { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...caretakers } },
   { resource: 'event', verb: 'list', reach: readers },
   // Who did what in a tenant is its admins' to know, and the platform's, which answers for the trail.
   { resource: 'audit', verb: 'list', reach: { ...admins, ...auditors } },

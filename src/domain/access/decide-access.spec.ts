@@ -54,3 +54,18 @@ describe('decideAccess', () => {
     expect(reached).toEqual([]);
   });
 });
+
+test.each<AccessKey>([
+  { resource: 'cluster-machine', verb: 'remediate' },
+  { resource: 'template', verb: 'sync' },
+  { resource: 'template', verb: 'delete' },
+  { resource: 'backup', verb: 'restore' },
+  ...(['delete', 'scale', 'rotate-ca', 'start-upgrade', 'retry-upgrade'] as const).map((verb) => ({
+    resource: 'cluster' as const,
+    verb,
+  })),
+])('every role that may $verb a $resource may wait for the operation', (start) => {
+  const rolesFor = (access: AccessKey): string[] =>
+    ROLES.filter((role) => decideAccess({ role, ownTenant: !isPlatformRole(role), access }) === 'allowed');
+  expect(rolesFor({ resource: 'operation', verb: 'get' })).toEqual(expect.arrayContaining(rolesFor(start)));
+});

@@ -20,6 +20,7 @@ const GOES_ON: ReadonlySet<string> = new Set([
   'token.rotate',
   'role-binding.delete',
   'provider-agent.revoke',
+  'join-token.revoke',
   'support-session.end',
   'support-consent.give',
   'support-consent.withdraw',

@@ -2,10 +2,12 @@ import { DomainError } from '../../domain/shared/errors';
 import {
   TenantProviderRepository,
   type AgentRow,
+  type JoinTokenRow,
   type NewProvider,
   type ProviderRow,
 } from '../../modules/providers/tenant-provider.repository';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
+import { isUuid } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
 import { clientOf } from './prisma-tenant-unit-of-work';
@@ -56,10 +58,37 @@ export class PrismaTenantProviderRepository extends TenantProviderRepository {
     tx: TenantTx,
     providerId: string,
     hash: Uint8Array<ArrayBuffer>,
-    expiresAt: Date | null,
-  ): Promise<void> {
-    await clientOf(tx).providerJoinToken.create({
+    expiresAt: Date,
+  ): Promise<JoinTokenRow> {
+    return clientOf(tx).providerJoinToken.create({
       data: { id: newId(), tenantId: tx.tenantId, providerId, hash, expiresAt },
     });
+  }
+
+  async listJoinTokens(
+    tx: TenantTx,
+    providerId: string,
+    { size, after }: PageRequest,
+  ): Promise<Page<JoinTokenRow>> {
+    const rows = await clientOf(tx).providerJoinToken.findMany({
+      where: { providerId, ...(after?.[0] !== undefined && { id: { lt: after[0] } }) },
+      orderBy: { id: 'desc' },
+      take: size + 1,
+    });
+    return cutPage(rows, size, (row) => [row.id]);
+  }
+
+  async revokeJoinToken(
+    tx: TenantTx,
+    providerId: string,
+    id: string,
+    revokedAt: Date,
+  ): Promise<{ changed: boolean } | undefined> {
+    const tokens = clientOf(tx).providerJoinToken;
+    if (!isUuid(id) || (await tokens.count({ where: { id, providerId } })) === 0) {
+      return undefined;
+    }
+    const { count } = await tokens.updateMany({ where: { id, revokedAt: null }, data: { revokedAt } });
+    return { changed: count > 0 };
   }
 }

@@ -1,5 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
+import { isPlatformRole } from '../../domain/access/roles';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { getOperation, listOperations, presentOperation } from './operations.schemas';
@@ -23,8 +24,9 @@ export class OperationsController {
 
   @Route(getOperation)
   async get(@Checked() call: Call<typeof getOperation>): Promise<ResponseOf<typeof getOperation>> {
+    const remediationOnly = isPlatformRole(call.principal.role);
     return presentOperation(
-      await this.queries.execute(new GetOperation(call.tenant.id, call.params.operation)),
+      await this.queries.execute(new GetOperation(call.tenant.id, call.params.operation, remediationOnly)),
     );
   }
 }

@@ -13,9 +13,14 @@ import {
   presentAgent,
   presentProvider,
   revokeAgent,
+  listJoinTokens,
+  presentJoinToken,
+  revokeJoinToken,
 } from './providers.schemas';
 import { ListAgents } from './queries/list-agents.query';
 import { ListProviders } from './queries/list-providers.query';
+import { RevokeJoinToken } from './commands/revoke-join-token.command';
+import { ListJoinTokens } from './queries/list-join-tokens.query';
 
 @Controller()
 export class ProvidersController {
@@ -53,12 +58,27 @@ export class ProvidersController {
     await this.commands.execute(new RevokeAgent(invocationOf(call), name, agent));
   }
 
+  @Route(listJoinTokens)
+  async joinTokens(@Checked() call: Call<typeof listJoinTokens>): Promise<ResponseOf<typeof listJoinTokens>> {
+    const scope = [call.tenant.id, 'join-tokens', call.params.name];
+    const page = await this.queries.execute(
+      new ListJoinTokens(call.tenant.id, call.params.name, this.pages.read(scope, call.query)),
+    );
+    return this.pages.write(scope, { ...page, items: page.items.map(presentJoinToken) });
+  }
+
+  @Route(revokeJoinToken)
+  async revokeJoinToken(@Checked() call: Call<typeof revokeJoinToken>): Promise<void> {
+    const { name, joinToken } = call.params;
+    await this.commands.execute(new RevokeJoinToken(invocationOf(call), name, joinToken));
+  }
+
   @Route(createJoinToken)
   async joinToken(
     @Checked() call: Call<typeof createJoinToken>,
   ): Promise<ResponseOf<typeof createJoinToken>> {
     const command = new CreateJoinToken(invocationOf(call), call.params.name, call.body.ttlSeconds);
-    const { token, expiresAt } = await this.commands.execute(command);
-    return { token, expiresAt: expiresAt.toISOString() };
+    const { id, token, expiresAt } = await this.commands.execute(command);
+    return { id, token, expiresAt: expiresAt.toISOString() };
   }
 }

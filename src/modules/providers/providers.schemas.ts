@@ -3,7 +3,7 @@ import { PROVIDER_HEALTH, judgeHeartbeat } from '../../domain/provider/judge-hea
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import type { AgentRow, ProviderRow } from './tenant-provider.repository';
+import type { AgentRow, JoinTokenRow, ProviderRow } from './tenant-provider.repository';
 
 export const ProviderView = z
   .strictObject({
@@ -116,7 +116,58 @@ export const createJoinToken = declareRoute({
   body: z.strictObject({ ttlSeconds: z.int().min(60).max(31_536_000).default(86_400) }),
   status: 201,
   secret: true,
-  response: z.strictObject({ token: z.string(), expiresAt: Time }).meta({ id: 'JoinToken' }),
+  response: z.strictObject({ id: z.string(), token: z.string(), expiresAt: Time }).meta({ id: 'JoinToken' }),
+});
+
+const JoinTokenView = z
+  .strictObject({
+    id: z.string(),
+    state: z.enum(['Active', 'Expired', 'Revoked']),
+    createdAt: Time,
+    expiresAt: Time.nullable().describe("Null for a token from the installation's settings."),
+    revokedAt: Time.nullable(),
+  })
+  .meta({ id: 'JoinTokenSummary' });
+
+export function presentJoinToken({
+  id,
+  createdAt,
+  expiresAt,
+  revokedAt,
+}: JoinTokenRow): z.output<typeof JoinTokenView> {
+  const isExpired = expiresAt !== null && expiresAt <= new Date();
+  return {
+    id,
+    state: revokedAt !== null ? 'Revoked' : isExpired ? 'Expired' : 'Active',
+    createdAt: timeOf(createdAt),
+    expiresAt: optionalTimeOf(expiresAt),
+    revokedAt: optionalTimeOf(revokedAt),
+  };
+}
+
+export const listJoinTokens = declareRoute({
+  id: 'listJoinTokens',
+  method: 'GET',
+  path: 'tenants/{tenant}/providers/{name}/join-tokens',
+  tag: 'Providers',
+  summary: 'Lists the join tokens of a provider, newest first, without their secrets',
+  access: { resource: 'join-token', verb: 'list' },
+  params: z.strictObject({ tenant: PathName, name: PathName }),
+  query: z.strictObject(PageQuery),
+  status: 200,
+  response: pageOf(JoinTokenView),
+});
+
+export const revokeJoinToken = declareRoute({
+  id: 'revokeJoinToken',
+  method: 'DELETE',
+  path: 'tenants/{tenant}/providers/{name}/join-tokens/{joinToken}',
+  tag: 'Providers',
+  summary: 'Revokes a join token',
+  description: 'Takes the ID of the token. Agents that already registered keep their access.',
+  access: { resource: 'join-token', verb: 'revoke' },
+  params: z.strictObject({ tenant: PathName, name: PathName, joinToken: PathName }),
+  status: 204,
 });
 
 export const getProviderCa = declareRoute({

@@ -19,6 +19,14 @@ export interface AgentRow {
   readonly revokedAt: Date | null;
 }
 
+export interface JoinTokenRow {
+  readonly id: string;
+  readonly createdAt: Date;
+  /** Null only for tokens from the installation's settings. */
+  readonly expiresAt: Date | null;
+  readonly revokedAt: Date | null;
+}
+
 export interface NewProvider {
   readonly name: string;
   readonly alias: string | null;
@@ -40,6 +48,15 @@ export abstract class TenantProviderRepository {
     tx: TenantTx,
     providerId: string,
     hash: Uint8Array<ArrayBuffer>,
-    expiresAt: Date | null,
-  ): Promise<void>;
+    expiresAt: Date,
+  ): Promise<JoinTokenRow>;
+  /** Newest first. */
+  abstract listJoinTokens(tx: TenantTx, providerId: string, page: PageRequest): Promise<Page<JoinTokenRow>>;
+  /** Undefined if the provider has no such token. */
+  abstract revokeJoinToken(
+    tx: TenantTx,
+    providerId: string,
+    id: string,
+    at: Date,
+  ): Promise<{ changed: boolean } | undefined>;
 }

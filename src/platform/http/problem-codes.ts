@@ -271,6 +271,7 @@ export const PROBLEM_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The machine class is in use',
     help: 'Remove it from the templates that name it first.',
   },
+  JOIN_TOKEN_NOT_FOUND: { status: 404, title: 'There is no such join token', help: gone },
   AGENT_NOT_FOUND: { status: 404, title: 'There is no such agent', help: gone },
   PROVIDER_NOT_FOUND: { status: 404, title: 'There is no such provider', help: gone },
   PROVIDER_NAME_TAKEN: {

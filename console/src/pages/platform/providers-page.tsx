@@ -11,9 +11,11 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { ShownOnce } from '../../ui/shown-once';
 import { ProviderHealth, Tag } from '../../ui/state';
 import { LastTime, Moment } from '../../ui/time';
+import { JoinTokens } from './join-tokens';
 
 export function ProvidersPage() {
-  const refused = useRefusals(PLATFORM)('join-token', 'create');
+  const refused = useRefusals(PLATFORM);
+  const providers = useInfiniteQuery(providersQuery);
   const join = useAct(PLATFORM, (name: string) =>
     answer(
       api.POST('/api/v1/tenants/{tenant}/providers/{name}/join-tokens', {
@@ -27,7 +29,7 @@ export function ProvidersPage() {
       {join.error !== null && <ProblemNotice error={join.error} />}
       <Section title="Of the platform">
         <Listing
-          query={useInfiniteQuery(providersQuery)}
+          query={providers}
           empty={<Empty title="No providers" command="quorate provider list --tenant platform" />}
         >
           {(rows) => (
@@ -45,7 +47,7 @@ export function ProvidersPage() {
                 <ActionButton
                   size="xs"
                   variant="default"
-                  refused={refused}
+                  refused={refused('join-token', 'create')}
                   loading={join.isPending && join.variables === name}
                   onClick={() => join.mutate(name)}
                 >
@@ -56,6 +58,10 @@ export function ProvidersPage() {
           )}
         </Listing>
       </Section>
+      {refused('join-token', 'list') === undefined &&
+        providers.data?.pages
+          .flatMap(({ items }) => items)
+          .map(({ name }) => <JoinTokens key={name} provider={name} />)}
       {join.data !== undefined && (
         <ShownOnce title="A token for one agent" secret={join.data.token} close={join.reset}>
           <p>

@@ -25,11 +25,11 @@ export class GetOperationHandler implements IQueryHandler<GetOperation> {
     private readonly operations: OperationRepository,
   ) {}
 
-  async execute({ tenantId, id }: GetOperation): Promise<OperationRow> {
+  async execute({ tenantId, id, remediationOnly }: GetOperation): Promise<OperationRow> {
     const found = isUuid(id)
       ? await this.work.run(tenantId, (tx) => this.operations.find(tx, id))
       : undefined;
-    if (found === undefined) {
+    if (found === undefined || (remediationOnly && found.kind !== 'remediate')) {
       throw new DomainError('not-found', 'OPERATION_NOT_FOUND', `there is no operation ${id}`);
     }
     return found;

@@ -16,6 +16,8 @@ export class GetOperation extends Query<OperationRow> {
   constructor(
     readonly tenantId: string,
     readonly id: string,
+    /** Platform admins can start remediations in a tenant, so they may follow that kind and no other. */
+    readonly remediationOnly: boolean,
   ) {
     super();
   }

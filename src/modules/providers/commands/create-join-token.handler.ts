@@ -19,13 +19,13 @@ export class CreateJoinTokenHandler implements ICommandHandler<CreateJoinToken> 
     invocation,
     provider: name,
     ttlSeconds,
-  }: CreateJoinToken): Promise<{ token: string; expiresAt: Date }> {
+  }: CreateJoinToken): Promise<{ id: string; token: string; expiresAt: Date }> {
     const token = `qj_${randomBytes(32).toString('base64url')}`;
     const expiresAt = new Date(Date.now() + ttlSeconds * 1000);
-    await this.work.run(invocation.tenantId, async (tx) => {
+    return this.work.run(invocation.tenantId, async (tx) => {
       const provider = existingProvider(await this.providers.find(tx, name), name);
-      await this.providers.addJoinToken(tx, provider.id, hashToken(token), expiresAt);
-      const detail = { expiresAt: expiresAt.toISOString() };
+      const { id } = await this.providers.addJoinToken(tx, provider.id, hashToken(token), expiresAt);
+      const detail = { id, expiresAt: expiresAt.toISOString() };
       await this.audit.append(tx, {
         ...invocation,
         action: 'join-token.create',
@@ -33,7 +33,7 @@ export class CreateJoinTokenHandler implements ICommandHandler<CreateJoinToken> 
         outcome: 'allowed',
         detail,
       });
+      return { id, token, expiresAt };
     });
-    return { token, expiresAt };
   }
 }

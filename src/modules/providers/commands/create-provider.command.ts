@@ -15,7 +15,11 @@ export class CreateProvider extends Command<ProviderRow> {
 }
 
 /** The plain token leaves with the answer and is nowhere else. */
-export class CreateJoinToken extends Command<{ readonly token: string; readonly expiresAt: Date }> {
+export class CreateJoinToken extends Command<{
+  readonly id: string;
+  readonly token: string;
+  readonly expiresAt: Date;
+}> {
   constructor(
     readonly invocation: Invocation,
     readonly provider: string,
