@@ -103,3 +103,8 @@ test('Ctrl-C ends a list that is watched', async () => {
   expect(exitCode).toBe(130);
   expect(text).not.toContain('Error');
 });
+
+test('control characters in an error reach the real terminal escaped', async () => {
+  const { text } = await press('', `'a\u001b[2J\u202eb'`, /Error/);
+  expect(text).toContain('a\\u001b[2J\\u202eb');
+});

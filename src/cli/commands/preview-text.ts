@@ -1,7 +1,7 @@
 /** What a sync would do, as people read it: fields, then the configs group by group, then what happens to machines. */
 import { createColors } from 'picocolors';
 import type { PreviewGroup, SyncPreview } from '../api/api-types';
-import { plain } from '../output/plain-text';
+import { plain, type Verbatim } from '../output/plain-text';
 import { wantsColor, type Terminal } from '../terminal/terminal';
 
 /** What would happen, and nothing about why or how. */
@@ -10,12 +10,13 @@ type Colors = ReturnType<typeof createColors>;
 
 const SIGNS = { added: '+', removed: '-', changed: '~' } as const;
 
-export function previewText(preview: SyncPreview, terminal: Terminal): string {
+export function previewText(preview: SyncPreview, terminal: Terminal): Verbatim {
   const colors = createColors(wantsColor(terminal, terminal.stdoutIsTty));
-  const { cluster, managed, action, changes, groups, consequences } = preview;
+  const cluster = plain(preview.cluster);
+  const { managed, action, changes, groups, consequences } = preview;
   const kind = managed ? 'managed cluster' : 'cluster';
   if (action === 'none') {
-    return `${kind} ${cluster} is already what the template says\n`;
+    return { verbatim: `${kind} ${cluster} is already what the template says\n` };
   }
   const fields = changes.map((change) => `  ${fieldLine(change, colors)}`);
   const steps = consequenceLines(consequences, colors);
@@ -29,10 +30,11 @@ export function previewText(preview: SyncPreview, terminal: Terminal): string {
     ...groups.filter(({ diff }) => diff !== '').map((group) => groupLines(group, colors)),
     steps.length === 0 ? [] : ['what happens:', ...steps],
   ];
-  return `${blocks
+  const text = blocks
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+    .join('\n\n');
+  return { verbatim: `${text}\n` };
 }
 
 const consequenceLines = (consequences: SyncPreview['consequences'], colors: Colors): string[] =>
@@ -41,9 +43,9 @@ const consequenceLines = (consequences: SyncPreview['consequences'], colors: Col
     return destructive ? colors.red(line) : line;
   });
 
-export function foreseenText({ consequences }: Foreseen, terminal: Terminal): string {
+export function foreseenText({ consequences }: Foreseen, terminal: Terminal): Verbatim {
   const colors = createColors(wantsColor(terminal, terminal.stdoutIsTty));
-  return `${['what would happen:', ...consequenceLines(consequences, colors)].join('\n')}\n`;
+  return { verbatim: `${['what would happen:', ...consequenceLines(consequences, colors)].join('\n')}\n` };
 }
 
 function fieldLine(

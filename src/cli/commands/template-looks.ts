@@ -12,6 +12,8 @@ import type { Terminal } from '../terminal/terminal';
 import { clusterPath } from './cluster-path';
 import { previewText } from './preview-text';
 import { openSession, type SessionFlags } from './session';
+import { printable } from '../output/plain-text';
+import { requoteYaml, yamlOf } from '../output/yaml-text';
 
 export interface FileFlags extends SessionFlags {
   readonly file: string;
@@ -61,10 +63,10 @@ export async function render(terminal: Terminal, flags: FileFlags): Promise<void
   const body = await readTemplate(terminal, flags.file);
   const rendered = await session.api.post<RenderedTemplate>(session.api.inTenant('templates:render'), body);
   warn(terminal, rendered.warnings);
-  const { stringify } = await import('yaml');
-  await printOne(terminal, session.format, rendered, RENDERED, ({ resources }) =>
-    resources.map((resource) => stringify(resource, { lineWidth: 0 })).join('---\n'),
+  const documents = await Promise.all(
+    rendered.resources.map((resource) => yamlOf(resource, { lineWidth: 0 })),
   );
+  await printOne(terminal, session.format, rendered, RENDERED, () => documents.join('---\n'));
 }
 
 export async function exportTemplate(
@@ -90,8 +92,13 @@ export async function exportTemplate(
       `quorate template export ${name}${generation === undefined ? '' : ` --generation ${generation}`} --dir ${name}`,
     );
   }
+  // Outside double quotes an escape would change the value, and the export would no longer match the cluster.
+  const template =
+    printable(exported.template) === exported.template
+      ? exported.template
+      : await requoteYaml(exported.template);
   const shape: Shape<ExportedTemplate> = { noun: 'cluster', name: () => name, columns: [] };
-  await printOne(terminal, session.format, exported, shape, ({ template }) => template);
+  await printOne(terminal, session.format, exported, shape, () => template);
 }
 
 interface Revision {

@@ -35,7 +35,7 @@ export class OperationLadder {
 
   constructor(private readonly terminal: Terminal) {
     this.colors = createColors(wantsColor(terminal, terminal.stderrIsTty));
-    this.screen = new LiveText(terminal, (text) => terminal.err(text));
+    this.screen = new LiveText(terminal, (verbatim) => terminal.err({ verbatim }));
   }
 
   show(operation: Operation): void {
@@ -92,6 +92,6 @@ export class OperationLadder {
   }
 
   private cut(text: string, indent = 0): string {
-    return fit(text.trimEnd(), this.terminal.columns - indent);
+    return fit(plain(text).trimEnd(), this.terminal.columns - indent);
   }
 }

@@ -1,2 +1,18 @@
-/** Text of the server may hold anything; on a terminal it must stay text. */
-export const plain = (text: string): string => text.replace(/[\u0000-\u001f\u007f-\u009f]+/g, ' ');
+/** Keeps terminal escapes and bidirectional controls in users' text from reaching the terminal. */
+
+/** All control characters except tab, LF and CRLF. */
+const CONTROLS = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+
+/** Output that is not escaped, such as the CLI's own colors. Users' text in it must already be safe. */
+export interface Verbatim {
+  readonly verbatim: string;
+}
+
+/** Writes controls as `\uXXXX`, which keeps the value of a JSON string or a double-quoted YAML string. */
+export const printable = (text: string | Verbatim): string =>
+  typeof text === 'string'
+    ? text.replace(CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    : text.verbatim;
+
+/** A single line, for table cells and status lines. */
+export const plain = (text: string): string => printable(text.replace(/\p{Cc}+/gu, ' '));

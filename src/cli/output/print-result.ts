@@ -2,6 +2,8 @@
 import { usageError } from '../cli-error';
 import type { Terminal } from '../terminal/terminal';
 import { renderTable, type Column } from './render-table';
+import type { Verbatim } from './plain-text';
+import { yamlOf } from './yaml-text';
 
 export const FORMATS = ['table', 'wide', 'json', 'yaml', 'name'] as const;
 export type Format = (typeof FORMATS)[number];
@@ -38,11 +40,6 @@ export async function printForPrograms(terminal: Terminal, format: Format, data:
   if (format === 'json' || format === 'yaml') {
     await printData(terminal, format, data);
   }
-}
-
-async function yamlOf(data: unknown): Promise<string> {
-  const { stringify } = await import('yaml');
-  return stringify(data);
 }
 
 /** One of many that come one after the other: a line of JSON, a document of YAML, or a name. */
@@ -100,7 +97,7 @@ export async function printOne<T>(
   format: Format,
   item: T,
   shape: Shape<T>,
-  asText?: (item: T) => string,
+  asText?: (item: T) => string | Verbatim,
 ): Promise<void> {
   switch (format) {
     case 'table':

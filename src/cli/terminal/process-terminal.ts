@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Terminal } from './terminal';
+import { printable } from '../output/plain-text';
 
 const INTERRUPTED = 130;
 
@@ -23,7 +24,7 @@ async function ask(question: string, hidden = false): Promise<string> {
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   const output = hidden ? nowhere : process.stderr;
   const lines = createInterface({ input: process.stdin, output, terminal: true, prompt: '' });
-  process.stderr.write(question);
+  process.stderr.write(printable(question));
   return new Promise((resolve) => {
     let answer: string | undefined;
     lines.once('line', (line) => {
@@ -73,8 +74,8 @@ export function processTerminal(): Terminal {
     get rows() {
       return process.stdout.rows || process.stderr.rows || 24;
     },
-    out: (text) => void process.stdout.write(text),
-    err: (text) => void process.stderr.write(text),
+    out: (text) => void process.stdout.write(printable(text)),
+    err: (text) => void process.stderr.write(printable(text)),
     readStdin,
     ask,
     now: () => Date.now(),

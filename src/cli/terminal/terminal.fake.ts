@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { ExitCode } from '../exit-codes';
 import { runCli } from '../run-cli';
 import type { Terminal } from './terminal';
+import { printable, type Verbatim } from '../output/plain-text';
 
 export class FakeTerminal implements Terminal {
   readonly cwd = mkdtempSync(path.join(tmpdir(), 'quorate-cli-'));
@@ -24,12 +25,12 @@ export class FakeTerminal implements Terminal {
   private time = Date.parse('2026-06-01T12:00:00Z');
   private readonly interrupts = new Set<() => void>();
 
-  out(text: string): void {
-    this.stdout += text;
+  out(text: string | Verbatim): void {
+    this.stdout += printable(text);
   }
 
-  err(text: string): void {
-    this.stderr += text;
+  err(text: string | Verbatim): void {
+    this.stderr += printable(text);
   }
 
   readStdin(): Promise<string> {

@@ -1,4 +1,5 @@
 /** Everything that the commands know of the outside world, so that tests can give them another one. */
+import type { Verbatim } from '../output/plain-text';
 
 export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -11,10 +12,10 @@ export interface Terminal {
   /** Of the screen, as wide and high as it is now. */
   readonly columns: number;
   readonly rows: number;
-  /** Data only. */
-  out(text: string): void;
+  /** Data only. Like `err` and `ask`, it escapes control characters in strings. */
+  out(text: string | Verbatim): void;
   /** Everything for people: progress, warnings, errors, hints. */
-  err(text: string): void;
+  err(text: string | Verbatim): void;
   /** All of it, or a little more than `limit` bytes. */
   readStdin(limit?: number): Promise<string>;
   /** Asks on stderr, so that stdout stays data. `hidden` does not show what is typed. */

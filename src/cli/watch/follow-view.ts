@@ -6,6 +6,7 @@ import { fit } from '../output/render-table';
 import { canDraw, LiveText } from '../terminal/live-text';
 import { ChangeLines } from './change-lines';
 import { ServerChanges } from './server-changes';
+import { plain } from '../output/plain-text';
 
 export interface View<T> {
   /** Of the API's watch: their changes make it old. */
@@ -54,7 +55,7 @@ export async function followView<T>(session: Session, view: View<T>): Promise<ne
 }
 
 function onScreen<T>({ terminal, format }: Session, view: View<T>): Show<T> {
-  const screen = new LiveText(terminal, (text) => terminal.out(text));
+  const screen = new LiveText(terminal, (verbatim) => terminal.out({ verbatim }));
   let drawn = '';
   const textOf = (items: readonly T[], now: number): string => {
     const shape = view.shape(now);
@@ -70,7 +71,7 @@ function onScreen<T>({ terminal, format }: Session, view: View<T>): Show<T> {
     const lines = `${textOf(items, terminal.now())}${lost}`
       .trimEnd()
       .split('\n')
-      .map((line) => fit(line, terminal.columns));
+      .map((line) => fit(plain(line), terminal.columns));
     if (lines.join('\n') !== drawn) {
       drawn = lines.join('\n');
       screen.draw(lines);
