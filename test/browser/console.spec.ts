@@ -612,6 +612,24 @@ describe('the console', () => {
     expect(await breakers()).toBe('No circuit breaker is open.\n');
   });
 
+  test('lists and revokes a join token', async () => {
+    const provider = async (...args: string[]): Promise<string> =>
+      (await installation.cli('provider', ...args, '--tenant', 'platform')).stdout;
+    const { id } = JSON.parse(await provider('token', 'embedded', '-o', 'json')) as { id: string };
+    const operator = await enter(installation.quickstart.operatorToken);
+    await operator
+      .getByRole('navigation', { name: 'Pages' })
+      .getByRole('link', { name: 'Providers' })
+      .click();
+    const row = operator.getByRole('row').filter({ hasText: id });
+    await row.waitFor();
+    expect(await barriers(operator)).toEqual([]);
+    await row.getByRole('button', { name: 'Revoke…' }).click();
+    await operator.getByRole('button', { name: 'Revoke', exact: true }).click();
+    await row.getByText('Revoked').waitFor();
+    expect(await provider('tokens', 'embedded')).toMatch(new RegExp(`${id} +Revoked`));
+  });
+
   test('freezes changes for staff, and tells every tenant why', async () => {
     const [staff, tenant] = [await enter(installation.quickstart.operatorToken), await enter()];
     await staff.getByRole('link', { name: 'Platform' }).click();
