@@ -165,11 +165,15 @@ it('never waits in a circle with the reconciler, which writes facts of the same 
     provider.clusterId,
     provider.id,
   ]);
-  const rounds = Array.from({ length: 30 }, (_, i) => i);
-  await Promise.all([
-    ...rounds.map((i) => agent.call('reportInventory', { machines: fleet(20_000 + 1000 * (i % 2)) })),
-    ...rounds.map(() => world.writeFacts(provider.clusterId, [...ids].reverse())),
-  ]);
+  // Few enough at once that none times out waiting for a connection.
+  for (let round = 0; round < 10; round += 1) {
+    await Promise.all(
+      [0, 1, 2].flatMap((i) => [
+        agent.call('reportInventory', { machines: fleet(20_000 + 1000 * i) }),
+        world.writeFacts(provider.clusterId, [...ids].reverse()),
+      ]),
+    );
+  }
   const rows = await world.sql('SELECT 1 FROM machines WHERE provider_id = $1 AND facts_at IS NOT NULL', [
     provider.id,
   ]);

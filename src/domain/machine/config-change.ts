@@ -32,6 +32,8 @@ export interface Baseline {
   /** Types of the checks that passed. */
   readonly passing: readonly string[];
   readonly components: Readonly<Record<string, Component>>;
+  /** Known before pod statuses are, for example just after a reboot. */
+  readonly podSpecs?: MachineFacts['staticPodSpecs'];
 }
 
 /** A config that was sent to a running machine and is not verified yet. Recorded before it is sent. */
@@ -58,6 +60,7 @@ export const baselineOf = (facts: MachineFacts | undefined, role: MachineRole): 
     .filter(({ status }) => status === 'True')
     .map(({ type }) => type),
   components: componentsOf(facts),
+  ...(facts?.staticPodSpecs !== undefined && { podSpecs: facts.staticPodSpecs }),
 });
 
 /**
@@ -94,10 +97,15 @@ export function findChangeProblem(
     watched.some(([name]) => current[name] === undefined) ||
     (isRollback !== true &&
       baseline.passing.includes(API_CHECK) &&
-      baseline.components[API_SERVER]?.ready !== true);
+      baseline.components[API_SERVER]?.ready !== true &&
+      !hasSamePods(baseline, facts));
   const isEarly = ageMs < (lacksEvidence ? NO_EVIDENCE_WAIT_MS : SPEC_DELAY_MS);
   return problem ?? (isEarly ? { message: 'the new config may not be in effect yet' } : undefined);
 }
+
+const hasSamePods = ({ podSpecs = {} }: Baseline, facts: MachineFacts | undefined): boolean =>
+  API_SERVER in podSpecs &&
+  Object.entries(podSpecs).every(([name, spec]) => facts?.staticPodSpecs?.[name] === spec);
 
 /**
  * Pod statuses cannot be trusted while no API server answers. The kubelet asks one to authorize Talos and caches the answer

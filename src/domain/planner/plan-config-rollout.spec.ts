@@ -63,6 +63,7 @@ const booting = (marks: Partial<MachineView>) =>
     .at(NOW)
     .machine('a', 'waiting', { configAppliedAt: ago(BOOT_STUCK_MS), ...marks })
     .seen('a', { services: {} });
+const specs = (digest: string) => ({ staticPodSpecs: { 'kube-apiserver': digest } });
 const returned = (marks: Partial<MachineView>) =>
   aCluster(1)
     .at(NOW)
@@ -83,6 +84,8 @@ test.each<[string, SnapshotBuilder, string[]]>([
   ],
   ['but not before Talos has derived the specs', after(SPEC_DELAY_MS - 1, pod('1', 'x')), []],
   ['without pod statuses the rollout waits', after(NO_EVIDENCE_WAIT_MS - 1, {}, {}), []],
+  ['unless no pod spec changed', after(SPEC_DELAY_MS, specs('1'), specs('1')), ['EndConfigChange a']],
+  ['it waits for a changed spec', after(SPEC_DELAY_MS, specs('2'), specs('1')), []],
   ['also when they have just vanished', after(NO_EVIDENCE_WAIT_MS - 1, {}), []],
   ['and then goes by /readyz', after(NO_EVIDENCE_WAIT_MS, {}, {}), ['EndConfigChange a']],
   ['a flag error in the log may be an old one', after(NO_EVIDENCE_WAIT_MS - 1, STALE), []],
