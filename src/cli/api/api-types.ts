@@ -322,13 +322,6 @@ export interface Token {
   readonly lastUsedAt: string | null;
 }
 
-export interface JoinToken {
-  readonly id: string;
-  readonly state: string;
-  readonly createdAt: string;
-  readonly expiresAt: string | null;
-}
-
 export interface ProviderAgent {
   readonly name: string;
   readonly softwareVersion: string;

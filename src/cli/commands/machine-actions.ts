@@ -1,4 +1,4 @@
-import type { JoinToken, Machine, MachineClass, Provider, ProviderAgent } from '../api/api-types';
+import type { Machine, MachineClass, Provider, ProviderAgent } from '../api/api-types';
 import { usageError } from '../cli-error';
 import { printList, printOne, type ListShape } from '../output/print-result';
 import { relativeAge } from '../output/relative-age';
@@ -121,6 +121,13 @@ export async function createJoinToken(
   const shape = { noun: 'provider', name: () => name, columns: [] };
   await printOne(terminal, format, created, shape, ({ token }) => `${token}\n`);
   terminal.err(`Agents of ${name} join with it until ${created.expiresAt}. It is not shown again.\n`);
+}
+
+export interface JoinToken {
+  readonly id: string;
+  readonly state: string;
+  readonly createdAt: string;
+  readonly expiresAt: string | null;
 }
 
 const joinTokenShape = (now: number): ListShape<JoinToken> => ({

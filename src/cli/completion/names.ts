@@ -5,6 +5,7 @@ import { readConfigFile } from '../config/config-file';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import type { Terminal } from '../terminal/terminal';
 import type { Candidate } from './complete';
+import type { JoinToken } from '../commands/machine-actions';
 
 /** Whoever types waits no longer. */
 const PATIENCE_MS = 1000;
@@ -51,7 +52,7 @@ const SOURCES: Readonly<Record<string, (read: Read, owner: string) => Promise<Na
   ),
   'token-id': listed(
     (provider) => `providers/${provider}/join-tokens`,
-    (t: api.JoinToken) => [t.id, t.state],
+    (t: JoinToken) => [t.id, t.state],
   ),
   provider: listed(
     () => 'providers',
