@@ -1,5 +1,5 @@
 // The arrows of docs/architecture.md. Each comment is what the person who breaks the rule reads.
-const TEST = '\\.(spec|fake)\\.ts$';
+const TEST = '\\.spec\\.ts$';
 
 module.exports = {
   forbidden: [
@@ -91,10 +91,10 @@ module.exports = {
     },
     {
       name: 'cli-knows-the-api',
-      comment: 'The CLI knows the server by its REST API alone; copy a type rather than import it.',
+      comment: 'The CLI knows the server by its REST API alone; use the types generated from OpenAPI.',
       severity: 'error',
       from: { path: '^src/cli/', pathNot: TEST },
-      to: { path: '^src/', pathNot: '^src/cli/' },
+      to: { path: '^src/', pathNot: ['^src/cli/', '^src/generated/api'] },
     },
     {
       name: 'console-knows-the-api',
@@ -131,11 +131,10 @@ module.exports = {
     },
     {
       name: 'no-circular',
-      comment:
-        'Two files that load each other are one file, or share a third: move what both need there. (Types alone may point both ways.)',
+      comment: 'No import cycles, type-only ones included. Move what both files need into a third.',
       severity: 'error',
       from: { pathNot: '^src/generated/' },
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+      to: { circular: true },
     },
     {
       name: 'no-tests-in-production',

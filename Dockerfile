@@ -8,7 +8,7 @@ RUN npm ci --include=dev --no-audit --no-fund
 COPY . .
 RUN node_modules/.bin/prisma generate \
  && node_modules/.bin/buf generate \
- && node_modules/.bin/swc src -d dist --strip-leading-paths --quiet --ignore '**/*.{spec,fake}.ts' \
+ && node_modules/.bin/swc src -d dist --strip-leading-paths --quiet --ignore '**/*.spec.ts' \
  && node_modules/.bin/openapi-typescript docs/reference/openapi.json --output=console/src/generated/api.d.ts --default-non-nullable=false \
  && node_modules/.bin/vite build console --logLevel=warn
 

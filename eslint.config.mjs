@@ -109,7 +109,6 @@ export default tseslint.config(
       'src/app/seed.ts',
       'src/app/rotate-secrets.ts',
       'src/cli/**',
-      'src/simulator/supervised-process.ts',
     ],
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
   },
@@ -140,7 +139,7 @@ export default tseslint.config(
     rules: { 'no-restricted-syntax': restrict(banned.enums, banned.barrel) },
   },
   {
-    files: ['**/*.{spec,fake}.ts', 'test/**/*.ts'],
+    files: ['**/*.spec.ts', 'test/**/*.ts'],
     rules: {
       'no-restricted-syntax': restrict(...everywhere, banned.closeByOnce),
       'max-lines': 'off',

@@ -2,7 +2,8 @@
 import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
-const { resourceOf, startFakeTalos } = require('../dist/infrastructure/talos/fake-talos-server.js');
+require('../test/support/typescript.cjs').readTypeScript();
+const { resourceOf, startFakeTalos } = require('../test/fakes/talos-server.ts');
 
 process.once('message', async (osCa) => {
   const well = resourceOf('stage: running\nstatus:\n  ready: true\n  unmetConditions: []\n');

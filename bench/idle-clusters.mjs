@@ -11,8 +11,8 @@ const require = createRequire(import.meta.url);
 const { v7 } = require('uuid');
 const { CertificateAuthority } = require('../dist/infrastructure/pki/certificate-authority.js');
 const { GrpcMachineWatches } = require('../dist/infrastructure/talos/grpc-machine-watches.js');
-const { ReconcilePool } = require('../dist/infrastructure/prisma/reconcile-pool.js');
-const { PgLeaseStore } = require('../dist/infrastructure/prisma/reconcile-leases.js');
+const { ReconcilePool } = require('../dist/infrastructure/prisma/reconcile/reconcile-pool.js');
+const { PgLeaseRepository } = require('../dist/infrastructure/prisma/reconcile/reconcile-leases.js');
 const { IdleWatch } = require('../dist/reconcile/runtime/idle-watch.js');
 
 const ROUNDS = 5;
@@ -46,7 +46,7 @@ export async function run({ clusters = Number(process.env.BENCH_IDLE_CLUSTERS ??
     let now = 0;
     const passes = [];
     const idle = new IdleWatch({
-      keys: new PgLeaseStore(pool),
+      keys: new PgLeaseRepository(pool),
       queue: { hint: async (due) => void passes.push(...due) },
       log,
       clock: () => now,

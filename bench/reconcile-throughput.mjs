@@ -12,9 +12,9 @@ const { Queue, Worker } = require('bullmq');
 const { v7 } = require('uuid');
 const { connectQueues } = require('../dist/infrastructure/bullmq/queue-connection.js');
 const { BullmqReconcileQueue } = require('../dist/infrastructure/bullmq/bullmq-reconcile-queue.js');
-const { ReconcilePool } = require('../dist/infrastructure/prisma/reconcile-pool.js');
-const { PgLeaseStore } = require('../dist/infrastructure/prisma/reconcile-leases.js');
-const { PgStepJournal } = require('../dist/infrastructure/prisma/step-journal-store.js');
+const { ReconcilePool } = require('../dist/infrastructure/prisma/reconcile/reconcile-pool.js');
+const { PgLeaseRepository } = require('../dist/infrastructure/prisma/reconcile/reconcile-leases.js');
+const { PgStepJournal } = require('../dist/infrastructure/prisma/reconcile/pg-step-journal.js');
 const { Metrics } = require('../dist/platform/metrics/metrics.js');
 const { ReconcileLoop, LOOP_DEFAULTS } = require('../dist/reconcile/runtime/reconcile-loop.js');
 const { ReconcileWorker } = require('../dist/reconcile/runtime/reconcile-worker.js');
@@ -65,7 +65,7 @@ async function rawJobs(connect) {
 
 async function passes(connect, systemUrl, admin) {
   const pool = new ReconcilePool({ url: systemUrl, poolSize: 8 });
-  const leases = new PgLeaseStore(pool);
+  const leases = new PgLeaseRepository(pool);
   const queue = new BullmqReconcileQueue(await connect(), {
     concurrency: CONCURRENCY * 2,
     log,

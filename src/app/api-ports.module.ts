@@ -4,81 +4,81 @@ import type { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
 import { HttpExtensionCatalogue } from '../infrastructure/image-factory/http-extension-catalogue';
 import { BundleKubeconfigIssuer } from '../infrastructure/kubernetes/bundle-kubeconfig-issuer';
 import { OidcIdentityProviders } from '../infrastructure/oidc/oidc-identity-providers';
-import { PgChangeSignal } from '../infrastructure/prisma/pg-change-signal';
-import { PrismaAuditTrail } from '../infrastructure/prisma/prisma-audit-trail';
-import { PrismaBackupBucketRepository } from '../infrastructure/prisma/prisma-backup-bucket.repository';
-import { PrismaBackupRepository } from '../infrastructure/prisma/prisma-backup.repository';
-import { PrismaBrowserSessionRepository } from '../infrastructure/prisma/prisma-browser-session.repository';
-import { PrismaChangeFeed } from '../infrastructure/prisma/prisma-change-feed';
+import { PgChangeSignal } from '../infrastructure/prisma/events/pg-change-signal';
+import { PrismaAuditTrail } from '../infrastructure/prisma/audit/prisma-audit-trail';
+import { PrismaBackupBucketRepository } from '../infrastructure/prisma/backups/prisma-backup-bucket.repository';
+import { PrismaBackupRepository } from '../infrastructure/prisma/backups/prisma-backup.repository';
+import { PrismaBrowserSessionRepository } from '../infrastructure/prisma/access/prisma-browser-session.repository';
+import { PrismaChangeFeed } from '../infrastructure/prisma/events/prisma-change-feed';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { PrismaClusterRevisionRepository } from '../infrastructure/prisma/prisma-cluster-revision.repository';
-import { PrismaClusterRepository } from '../infrastructure/prisma/prisma-cluster.repository';
-import { PrismaEventRepository } from '../infrastructure/prisma/prisma-event.repository';
-import { PrismaTimelineRepository } from '../infrastructure/prisma/prisma-timeline.repository';
-import { PrismaFleetDirectory } from '../infrastructure/prisma/prisma-fleet-directory';
-import { PrismaFleetUpgradeBook } from '../infrastructure/prisma/prisma-fleet-upgrade-book';
-import { PrismaFleetUpgradeRepository } from '../infrastructure/prisma/prisma-fleet-upgrade.repository';
-import { PrismaBreakerRepository } from '../infrastructure/prisma/prisma-breaker.repository';
-import { PrismaFreezeBook } from '../infrastructure/prisma/prisma-freeze-book';
-import { PrismaIdempotencyStore } from '../infrastructure/prisma/prisma-idempotency-store';
-import { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
-import { PrismaMachineClassRepository } from '../infrastructure/prisma/prisma-machine-class.repository';
-import { PrismaMachineRepository } from '../infrastructure/prisma/prisma-machine.repository';
-import { PrismaManagedCatalogue } from '../infrastructure/prisma/prisma-managed-catalogue';
-import { PrismaOperationRepository } from '../infrastructure/prisma/prisma-operation.repository';
-import { PrismaQuotaBook } from '../infrastructure/prisma/prisma-quota-book';
-import { PrismaReleaseBook } from '../infrastructure/prisma/prisma-release-book';
-import { PrismaReleaseRepository } from '../infrastructure/prisma/prisma-release.repository';
-import { PrismaRoleBindingRepository } from '../infrastructure/prisma/prisma-role-binding.repository';
-import { PrismaSignInDirectory } from '../infrastructure/prisma/prisma-sign-in-directory';
-import { PrismaStuckDirectory } from '../infrastructure/prisma/prisma-stuck-directory';
-import { PrismaSupportSessionRepository } from '../infrastructure/prisma/prisma-support-session.repository';
-import { PrismaTenantDirectory } from '../infrastructure/prisma/prisma-tenant-directory';
-import { PrismaTenantProviderRepository } from '../infrastructure/prisma/prisma-tenant-provider.repository';
-import { PrismaTokenDirectory } from '../infrastructure/prisma/prisma-token-directory';
-import { PrismaTokenRepository } from '../infrastructure/prisma/prisma-token.repository';
-import { PrismaVersionPolicyRepository } from '../infrastructure/prisma/prisma-version-policy.repository';
+import { PrismaClusterRevisionRepository } from '../infrastructure/prisma/templates/prisma-cluster-revision.repository';
+import { PrismaClusterRepository } from '../infrastructure/prisma/clusters/prisma-cluster.repository';
+import { PrismaEventRepository } from '../infrastructure/prisma/events/prisma-event.repository';
+import { PrismaTimelineRepository } from '../infrastructure/prisma/events/prisma-timeline.repository';
+import { PrismaFleetRepository } from '../infrastructure/prisma/fleet/prisma-fleet.repository';
+import { PrismaFleetUpgradeRunRepository } from '../infrastructure/prisma/upgrades/prisma-fleet-upgrade-run.repository';
+import { PrismaFleetUpgradeRepository } from '../infrastructure/prisma/upgrades/prisma-fleet-upgrade.repository';
+import { PrismaBreakerRepository } from '../infrastructure/prisma/remediation/prisma-breaker.repository';
+import { PrismaFreezeRepository } from '../infrastructure/prisma/fleet/prisma-freeze.repository';
+import { PrismaIdempotencyRepository } from '../infrastructure/prisma/prisma-idempotency.repository';
+import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
+import { PrismaMachineClassRepository } from '../infrastructure/prisma/machines/prisma-machine-class.repository';
+import { PrismaMachineRepository } from '../infrastructure/prisma/machines/prisma-machine.repository';
+import { PrismaManagedCatalogue } from '../infrastructure/prisma/templates/prisma-managed-catalogue';
+import { PrismaOperationRepository } from '../infrastructure/prisma/events/prisma-operation.repository';
+import { PrismaQuotaRepository } from '../infrastructure/prisma/tenancy/prisma-quota.repository';
+import { PrismaReleaseCatalogRepository } from '../infrastructure/prisma/releases/prisma-release-catalog.repository';
+import { PrismaReleaseRepository } from '../infrastructure/prisma/releases/prisma-release.repository';
+import { PrismaRoleBindingRepository } from '../infrastructure/prisma/access/prisma-role-binding.repository';
+import { PrismaSignInRepository } from '../infrastructure/prisma/access/prisma-sign-in.repository';
+import { PrismaStuckRepository } from '../infrastructure/prisma/fleet/prisma-stuck.repository';
+import { PrismaSupportSessionRepository } from '../infrastructure/prisma/access/prisma-support-session.repository';
+import { PrismaTenantRepository } from '../infrastructure/prisma/tenancy/prisma-tenant.repository';
+import { PrismaTenantProviderRepository } from '../infrastructure/prisma/providers/prisma-tenant-provider.repository';
+import { PrismaTokenLookupRepository } from '../infrastructure/prisma/access/prisma-token-lookup.repository';
+import { PrismaTokenRepository } from '../infrastructure/prisma/access/prisma-token.repository';
+import { PrismaVersionPolicyRepository } from '../infrastructure/prisma/releases/prisma-version-policy.repository';
 import { PrismaSecretKeyUse } from '../infrastructure/secrets/prisma-secret-key-use';
 import { SessionCookie } from '../modules/access/session-cookie';
-import { TokenDirectory } from '../modules/access/token-directory';
+import { TokenLookupRepository } from '../modules/access/token-lookup.repository';
 import { AuditTrail } from '../modules/audit/audit-trail';
 import { BackupBucketRepository } from '../modules/backups/backup-bucket.repository';
 import { BackupBuckets } from '../modules/backups/backup-buckets';
 import { BackupContents } from '../modules/backups/backup-contents';
 import { BackupRepository } from '../modules/backups/backup.repository';
 import { BrowserSessionRepository } from '../modules/browser-sessions/browser-session.repository';
-import { ClusterRevisionRepository } from '../modules/clusters/cluster-revision.repository';
+import { ClusterRevisionRepository } from '../modules/templates/cluster-revision.repository';
 import { ClusterRepository } from '../modules/clusters/cluster.repository';
-import { DomainTemplateCompiler } from '../modules/clusters/domain-template-compiler';
-import { ExtensionCatalogue } from '../modules/clusters/ports/extension-catalogue';
+import { DomainTemplateCompiler } from '../modules/templates/domain-template-compiler';
+import { ExtensionCatalogue } from '../modules/templates/ports/extension-catalogue';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
-import { ManagedCatalogue } from '../modules/clusters/ports/managed-catalogue';
-import { TemplateCompiler } from '../modules/clusters/ports/template-compiler';
+import { ManagedCatalogue } from '../modules/templates/ports/managed-catalogue';
+import { TemplateCompiler } from '../modules/templates/ports/template-compiler';
 import { EventRepository } from '../modules/events/event.repository';
 import { TimelineRepository } from '../modules/events/timeline.repository';
-import { FleetDirectory } from '../modules/fleet/fleet-directory';
-import { FleetUpgradeBook } from '../modules/fleet-upgrades/fleet-upgrade-book';
+import { FleetRepository } from '../modules/fleet/fleet.repository';
+import { FleetUpgradeRunRepository } from '../modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { FleetUpgradeRepository } from '../modules/fleet-upgrades/fleet-upgrade.repository';
 import { BreakerRepository } from '../modules/remediation/breaker.repository';
-import { FreezeBook } from '../modules/freeze/freeze-book';
-import { IdempotencyStore } from '../modules/idempotency/idempotency-store';
+import { FreezeRepository } from '../modules/freeze/freeze.repository';
+import { IdempotencyRepository } from '../modules/idempotency/idempotency.repository';
 import { PublicUrl } from '../modules/identity/admit-redirect';
 import { IdentityProviders } from '../modules/identity/identity-providers';
 import { RoleBindingRepository } from '../modules/identity/role-binding.repository';
-import { SignInDirectory } from '../modules/identity/sign-in-directory';
+import { SignInRepository } from '../modules/identity/sign-in.repository';
 import { PlatformBackups, SecretKeyUse } from '../modules/installation/installation-state';
 import { MachineClassRepository, MachineRepository } from '../modules/machines/machine.repository';
 import { OperationRepository } from '../modules/operations/operation.repository';
 import { TenantProviderRepository } from '../modules/providers/tenant-provider.repository';
-import { QuotaBook } from '../modules/quota/quota-book';
-import { ReleaseBook } from '../modules/releases/release-book';
+import { QuotaRepository } from '../modules/quota/quota.repository';
+import { ReleaseCatalogRepository } from '../modules/releases/release-catalog.repository';
 import { ReleaseRepository } from '../modules/releases/release.repository';
 import { VersionPolicyRepository } from '../modules/releases/version-policy.repository';
 import { VersionRules } from '../modules/releases/version-rules';
-import { StuckDirectory } from '../modules/stuck/stuck-directory';
+import { StuckRepository } from '../modules/stuck/stuck.repository';
 import { SupportSessionRepository } from '../modules/support/support-session.repository';
-import { InstallationStore } from '../modules/tenancy/commands/bootstrap-installation/installation-store';
-import { TenantDirectory } from '../modules/tenancy/tenant-directory';
+import { InstallationRepository } from '../modules/tenancy/commands/bootstrap-installation/installation.repository';
+import { TenantRepository } from '../modules/tenancy/tenant.repository';
 import { TokenRepository } from '../modules/tenancy/token.repository';
 import { ChangeFeed, ChangeSignal } from '../modules/watch/change-feed';
 import { Config } from '../platform/config/config';
@@ -86,7 +86,7 @@ import { DerivedKeys } from '../platform/http/derived-keys';
 import { PageTokens } from '../platform/http/paging';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-import { SecretStore } from '../reconcile/ports/secret-store';
+import { SecretRepository } from '../reconcile/ports/secret.repository';
 import {
   ArchivedPlatformBackups,
   makeBackupContents,
@@ -102,7 +102,7 @@ const inTenant: Provider[] = [
   { provide: OperationRepository, useClass: PrismaOperationRepository },
   { provide: BackupRepository, useClass: PrismaBackupRepository },
   { provide: BackupBucketRepository, useClass: PrismaBackupBucketRepository },
-  { provide: QuotaBook, useClass: PrismaQuotaBook },
+  { provide: QuotaRepository, useClass: PrismaQuotaRepository },
   { provide: AuditTrail, useClass: PrismaAuditTrail },
   { provide: EventRepository, useClass: PrismaEventRepository },
   { provide: TimelineRepository, useClass: PrismaTimelineRepository },
@@ -116,7 +116,7 @@ const inTenant: Provider[] = [
   { provide: FleetUpgradeRepository, useClass: PrismaFleetUpgradeRepository },
   { provide: ReleaseRepository, useClass: PrismaReleaseRepository },
   { provide: VersionPolicyRepository, useClass: PrismaVersionPolicyRepository },
-  { provide: IdempotencyStore, useClass: PrismaIdempotencyStore },
+  { provide: IdempotencyRepository, useClass: PrismaIdempotencyRepository },
 ];
 
 const system = <T>(provide: Abstract<T>, make: (prisma: SystemPrisma) => T): Provider => ({
@@ -127,17 +127,17 @@ const system = <T>(provide: Abstract<T>, make: (prisma: SystemPrisma) => T): Pro
 
 /** Across tenants; each port says why. */
 const acrossTenants: Provider[] = [
-  system(TenantDirectory, (prisma) => new PrismaTenantDirectory(prisma)),
+  system(TenantRepository, (prisma) => new PrismaTenantRepository(prisma)),
   system(BreakerRepository, (prisma) => new PrismaBreakerRepository(prisma)),
-  system(FreezeBook, (prisma) => new PrismaFreezeBook(prisma)),
-  system(FleetDirectory, (prisma) => new PrismaFleetDirectory(prisma)),
-  system(FleetUpgradeBook, (prisma) => new PrismaFleetUpgradeBook(prisma)),
-  system(StuckDirectory, (prisma) => new PrismaStuckDirectory(prisma)),
-  system(SignInDirectory, (prisma) => new PrismaSignInDirectory(prisma)),
-  system(TokenDirectory, (prisma) => new PrismaTokenDirectory(prisma)),
+  system(FreezeRepository, (prisma) => new PrismaFreezeRepository(prisma)),
+  system(FleetRepository, (prisma) => new PrismaFleetRepository(prisma)),
+  system(FleetUpgradeRunRepository, (prisma) => new PrismaFleetUpgradeRunRepository(prisma)),
+  system(StuckRepository, (prisma) => new PrismaStuckRepository(prisma)),
+  system(SignInRepository, (prisma) => new PrismaSignInRepository(prisma)),
+  system(TokenLookupRepository, (prisma) => new PrismaTokenLookupRepository(prisma)),
   system(ManagedCatalogue, (prisma) => new PrismaManagedCatalogue(prisma)),
-  system(ReleaseBook, (prisma) => new PrismaReleaseBook(prisma)),
-  system(InstallationStore, (prisma) => new PrismaInstallationStore(prisma)),
+  system(ReleaseCatalogRepository, (prisma) => new PrismaReleaseCatalogRepository(prisma)),
+  system(InstallationRepository, (prisma) => new PrismaInstallationRepository(prisma)),
 ];
 
 const watch: Provider[] = [
@@ -178,14 +178,14 @@ const door: Provider[] = [
   },
   {
     provide: BackupContents,
-    inject: [Config, BackupBuckets, SecretStore],
-    useFactory: ({ values }: Config, buckets: TenantBuckets, secrets: SecretStore) =>
+    inject: [Config, BackupBuckets, SecretRepository],
+    useFactory: ({ values }: Config, buckets: TenantBuckets, secrets: SecretRepository) =>
       makeBackupContents(values, buckets, secrets),
   },
   {
     provide: BackupBuckets,
-    inject: [Config, SystemPrisma, SecretStore],
-    useFactory: ({ values }: Config, prisma: SystemPrisma, secrets: SecretStore) =>
+    inject: [Config, SystemPrisma, SecretRepository],
+    useFactory: ({ values }: Config, prisma: SystemPrisma, secrets: SecretRepository) =>
       makeTenantBuckets(values, prisma, secrets),
   },
   {

@@ -28,6 +28,8 @@ import { TenancyModule } from '../modules/tenancy/tenancy.module';
 import { WatchModule } from '../modules/watch/watch.module';
 import { HttpModule } from '../platform/http/http.module';
 import { ApiPortsModule } from './api-ports.module';
+import { TemplatesModule } from '../modules/templates/templates.module';
+import { UpgradesModule } from '../modules/upgrades/upgrades.module';
 
 @Module({
   imports: [
@@ -42,6 +44,8 @@ import { ApiPortsModule } from './api-ports.module';
     AuditModule,
     QuotaModule,
     ClustersModule,
+    TemplatesModule,
+    UpgradesModule,
     BackupsModule,
     TalosAccessModule,
     OperationsModule,

@@ -7,9 +7,9 @@ import { EtcdRestoreDrill } from '../infrastructure/backup/etcd-restore-drill';
 import { PlacedBackupStore } from '../infrastructure/backup/placed-backup-store';
 import { S3BackupStore } from '../infrastructure/backup/s3-backup-store';
 import { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
-import { PgPlatformRecords } from '../infrastructure/prisma/export-platform-records';
+import { PgPlatformRecords } from '../infrastructure/prisma/platform-backups/export-platform-records';
 import type { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { PrismaBackupBook } from '../infrastructure/prisma/prisma-backup-book';
+import { PrismaBackupScheduleRepository } from '../infrastructure/prisma/backups/prisma-backup-schedule.repository';
 import { GrpcEtcdSnapshots } from '../infrastructure/talos/grpc-etcd-snapshots';
 import type { BackupContents } from '../modules/backups/backup-contents';
 import { PlatformBackups } from '../modules/installation/installation-state';
@@ -28,14 +28,14 @@ import { PlatformArchive } from '../reconcile/backup/platform-archive';
 import { PlatformBackupWorker } from '../reconcile/backup/platform-backups';
 import type { BackupOutcome, BackupTools } from '../reconcile/backup/take-backup';
 import type { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-import type { SecretStore } from '../reconcile/ports/secret-store';
+import type { SecretRepository } from '../reconcile/ports/secret.repository';
 import { secretKeys } from './secret-keys';
 
 export interface BackupSurroundings {
   readonly config: Config;
   readonly prisma: SystemPrisma;
   readonly secrets: ClusterSecrets;
-  readonly secretStore: SecretStore;
+  readonly secretStore: SecretRepository;
 }
 
 const now = (): Date => new Date();
@@ -51,7 +51,7 @@ export function makeBackups({
   return store === undefined
     ? undefined
     : {
-        book: new PrismaBackupBook(prisma),
+        book: new PrismaBackupScheduleRepository(prisma),
         archive: new BackupArchive(store),
         keys: new BackupKeys(secretStore),
         secrets,
@@ -65,7 +65,7 @@ export function makeBackups({
 export function makeBackupContents(
   values: ConfigValues,
   buckets: TenantBuckets,
-  secretStore: SecretStore,
+  secretStore: SecretRepository,
 ): BackupContents {
   const store = placedStoreOf(values, buckets);
   return new ArchivedBackupContents(store && new BackupArchive(store), new BackupKeys(secretStore));
@@ -118,7 +118,7 @@ export function platformBackupPart(
 export const makeTenantBuckets = (
   { TENANT_BUCKET_NETWORKS: networks }: ConfigValues,
   prisma: SystemPrisma,
-  secrets: SecretStore,
+  secrets: SecretRepository,
 ): TenantBuckets => new TenantBuckets(prisma, secrets, new OpenNetworks(networks));
 
 function placedStoreOf(values: ConfigValues, buckets: TenantBuckets): BackupStore | undefined {

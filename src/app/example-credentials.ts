@@ -1,5 +1,5 @@
 /** The credentials in .env.example are public. A new installation rejects them; an existing one warns and alerts. */
-import type { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
+import type { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
 import { hashToken } from '../modules/access/api-token';
 import { ConfigError, type ConfigValues } from '../platform/config/config';
 import type { Metrics } from '../platform/metrics/metrics';
@@ -29,7 +29,7 @@ export const exampleError = (settings: readonly string[]): ConfigError =>
   );
 
 /** Reads the database, because a token keeps working after it is removed from the settings. */
-async function activeExampleTokens(store: PrismaInstallationStore): Promise<string[]> {
+async function activeExampleTokens(store: PrismaInstallationRepository): Promise<string[]> {
   const active: string[] = [];
   for (const [setting, token] of Object.entries(EXAMPLE_TOKENS)) {
     if (await store.acceptsToken(hashToken(token))) {
@@ -42,7 +42,7 @@ async function activeExampleTokens(store: PrismaInstallationStore): Promise<stri
 /** Runs at server start. An unavailable database does not stop the start. */
 export async function checkExampleCredentials(
   { SECRETS_KEY, SECRETS_KEY_SECOND }: Pick<ConfigValues, 'SECRETS_KEY' | 'SECRETS_KEY_SECOND'>,
-  store: PrismaInstallationStore,
+  store: PrismaInstallationRepository,
   metrics: Metrics,
   warn: (message: string) => void,
 ): Promise<void> {

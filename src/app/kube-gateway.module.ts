@@ -2,7 +2,7 @@
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { KubeGateway } from '../gateways/kube/kube-gateway';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { PrismaEndpointDirectory } from '../infrastructure/prisma/prisma-endpoint-directory';
+import { PrismaEndpointRepository } from '../infrastructure/prisma/clusters/prisma-endpoint.repository';
 import { Config } from '../platform/config/config';
 import { HealthRegistry } from '../platform/health/health-registry';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
@@ -26,7 +26,7 @@ export class KubeGatewayModule implements OnModuleInit {
   onModuleInit(): void {
     const { LISTEN_HOST: host, KUBE_GATEWAY_PORT: port } = this.config.values;
     const log = createJsonLogger({ level: this.config.values.LOG_LEVEL });
-    const gateway = new KubeGateway(new PrismaEndpointDirectory(this.prisma), {
+    const gateway = new KubeGateway(new PrismaEndpointRepository(this.prisma), {
       host,
       port,
       warn: (message) => log.warn(message),

@@ -9,13 +9,13 @@ import {
   type Provider,
 } from '@nestjs/common';
 import { AppPrisma, SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { PrismaAuditLog } from '../infrastructure/prisma/prisma-audit-log';
-import { PrismaOutbox } from '../infrastructure/prisma/prisma-outbox';
+import { PrismaAuditLog } from '../infrastructure/prisma/audit/prisma-audit-log';
+import { PrismaOutbox } from '../infrastructure/prisma/events/prisma-outbox';
 import { PrismaTenantUnitOfWork } from '../infrastructure/prisma/prisma-tenant-unit-of-work';
 import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
 import { StoredProviderCa } from '../infrastructure/pki/stored-provider-ca';
 import { StoredTalosDoorCa } from '../infrastructure/pki/stored-talos-door-ca';
-import { PrismaSecretStore } from '../infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../infrastructure/secrets/stored-cluster-secrets';
 import { ProviderCa } from '../modules/providers/provider-ca';
 import { TalosDoorCa } from '../modules/talos-access/talos-door-ca';
@@ -27,9 +27,9 @@ import { HealthRegistry } from '../platform/health/health-registry';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { Metrics } from '../platform/metrics/metrics';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-import { SecretStore } from '../reconcile/ports/secret-store';
+import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { secretKeys } from './secret-keys';
-import { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
+import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
 import { checkExampleCredentials } from './example-credentials';
 
 const now = (): Date => new Date();
@@ -57,11 +57,11 @@ const providers: Provider[] = [
   { provide: Outbox, useClass: PrismaOutbox },
   { provide: AuditLog, useClass: PrismaAuditLog },
   {
-    provide: SecretStore,
+    provide: SecretRepository,
     inject: [SystemPrisma, Config],
     useFactory: (prisma: SystemPrisma, { values }: Config) => {
       const { current, second } = secretKeys(values);
-      return new PrismaSecretStore(prisma, current, second);
+      return new PrismaSecretRepository(prisma, current, second);
     },
   },
   {
@@ -71,18 +71,18 @@ const providers: Provider[] = [
   },
   {
     provide: ProviderCa,
-    inject: [SecretStore],
-    useFactory: (store: SecretStore) => new StoredProviderCa(store, now),
+    inject: [SecretRepository],
+    useFactory: (store: SecretRepository) => new StoredProviderCa(store, now),
   },
   {
     provide: TalosDoorCa,
-    inject: [SecretStore],
-    useFactory: (store: SecretStore) => new StoredTalosDoorCa(store, now),
+    inject: [SecretRepository],
+    useFactory: (store: SecretRepository) => new StoredTalosDoorCa(store, now),
   },
   {
     provide: ClusterSecrets,
-    inject: [SecretStore, RsaKeyPool],
-    useFactory: (store: SecretStore, serviceAccountKeys: RsaKeyPool) =>
+    inject: [SecretRepository, RsaKeyPool],
+    useFactory: (store: SecretRepository, serviceAccountKeys: RsaKeyPool) =>
       new StoredClusterSecrets({ store, serviceAccountKeys, now }),
   },
 ];
@@ -121,7 +121,7 @@ export class PlatformModule implements OnModuleInit {
     });
     await checkExampleCredentials(
       this.config.values,
-      new PrismaInstallationStore(this.system),
+      new PrismaInstallationRepository(this.system),
       this.metrics,
       (message) => new Logger('Credentials').warn(message),
     );

@@ -2,13 +2,13 @@
 import { Inject, Logger, Module, type OnModuleInit, type Provider } from '@nestjs/common';
 import { authenticateAgent } from '../gateways/provider/authenticate-agent';
 import { ProviderGateway } from '../gateways/provider/provider-gateway';
-import { PgProviderWorkSignal } from '../infrastructure/prisma/pg-provider-work-signal';
+import { PgProviderWorkSignal } from '../infrastructure/prisma/providers/pg-provider-work-signal';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { PrismaMachineRequestRepository } from '../infrastructure/prisma/prisma-machine-request.repository';
-import { PrismaProviderAgentRepository } from '../infrastructure/prisma/prisma-provider-agent.repository';
-import { PrismaProviderDirectory } from '../infrastructure/prisma/prisma-provider-directory';
-import { PrismaProviderMachineRepository } from '../infrastructure/prisma/prisma-provider-machine.repository';
-import { PrismaPowerOperationRepository } from '../infrastructure/prisma/prisma-power-operation.repository';
+import { PrismaMachineRequestRepository } from '../infrastructure/prisma/providers/prisma-machine-request.repository';
+import { PrismaProviderAgentRepository } from '../infrastructure/prisma/providers/prisma-provider-agent.repository';
+import { PrismaProviderRepository } from '../infrastructure/prisma/providers/prisma-provider.repository';
+import { PrismaProviderMachineRepository } from '../infrastructure/prisma/providers/prisma-provider-machine.repository';
+import { PrismaPowerOperationRepository } from '../infrastructure/prisma/remediation/prisma-power-operation.repository';
 import { AgentPower } from '../modules/providers/agent-power';
 import { AgentRegistration } from '../modules/providers/agent-registration';
 import { AgentReports } from '../modules/providers/agent-reports';
@@ -18,7 +18,7 @@ import { MachineRequestRepository } from '../modules/providers/machine-request.r
 import { PowerOperationRepository } from '../modules/providers/power-operation.repository';
 import { ProviderAgentRepository } from '../modules/providers/provider-agent.repository';
 import { ProviderCa } from '../modules/providers/provider-ca';
-import { ProviderDirectory } from '../modules/providers/provider-directory';
+import { ProviderRepository } from '../modules/providers/provider.repository';
 import { ProviderMachineRepository } from '../modules/providers/provider-machine.repository';
 import { ProviderWorkSignal } from '../modules/providers/provider-work-signal';
 import { Config } from '../platform/config/config';
@@ -29,9 +29,9 @@ const providers: Provider[] = [
   { provide: ProviderAgentRepository, useClass: PrismaProviderAgentRepository },
   { provide: ProviderMachineRepository, useClass: PrismaProviderMachineRepository },
   {
-    provide: ProviderDirectory,
+    provide: ProviderRepository,
     inject: [SystemPrisma],
-    useFactory: (prisma: SystemPrisma) => new PrismaProviderDirectory(prisma),
+    useFactory: (prisma: SystemPrisma) => new PrismaProviderRepository(prisma),
   },
   {
     provide: PgProviderWorkSignal,
@@ -60,7 +60,7 @@ export class ProvidersRoleModule implements OnModuleInit {
     @Inject(Config) private readonly config: Config,
     @Inject(Lifecycle) private readonly lifecycle: Lifecycle,
     @Inject(ProviderCa) private readonly ca: ProviderCa,
-    @Inject(ProviderDirectory) private readonly directory: ProviderDirectory,
+    @Inject(ProviderRepository) private readonly directory: ProviderRepository,
     @Inject(PgProviderWorkSignal) private readonly signal: PgProviderWorkSignal,
     @Inject(AgentRegistration) private readonly registration: AgentRegistration,
     @Inject(AgentWork) private readonly agentWork: AgentWork,

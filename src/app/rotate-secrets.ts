@@ -2,7 +2,7 @@
 import 'reflect-metadata';
 import { counted } from '../domain/shared/counted';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { PrismaSecretStore } from '../infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.repository';
 import { loadConfig } from '../platform/config/config';
 import { secretKeys } from './secret-keys';
 
@@ -11,7 +11,7 @@ async function main(): Promise<void> {
   const prisma = new SystemPrisma({ url: values.DATABASE_SYSTEM_URL, poolSize: 1 });
   try {
     const { current, second } = secretKeys(values);
-    const count = await new PrismaSecretStore(prisma, current, second).rotate();
+    const count = await new PrismaSecretRepository(prisma, current, second).rotate();
     process.stdout.write(
       `${counted(count, 'secret is', 'secrets are')} encrypted anew, with the key ${current.id}\n`,
     );

@@ -1,4 +1,4 @@
-import { PrismaInstallationStore } from '../infrastructure/prisma/prisma-installation-store';
+import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { BootstrapInstallation } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.command';
 import { BootstrapInstallationHandler } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.handler';
@@ -17,7 +17,7 @@ export async function seedInstallation(env: NodeJS.ProcessEnv): Promise<string[]
   });
   const prisma = new SystemPrisma({ url, poolSize: 1 });
   try {
-    const store = new PrismaInstallationStore(prisma);
+    const store = new PrismaInstallationRepository(prisma);
     if (examples.length > 0 && !(await store.isSeeded())) {
       throw exampleError(examples);
     }

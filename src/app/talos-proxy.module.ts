@@ -5,11 +5,11 @@ import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import {
   PrismaManagedMachineNames,
   PrismaTalosClusterRepository,
-} from '../infrastructure/prisma/prisma-talos-cluster.repository';
-import { PrismaTokenDirectory } from '../infrastructure/prisma/prisma-token-directory';
+} from '../infrastructure/prisma/access/prisma-talos-cluster.repository';
+import { PrismaTokenLookupRepository } from '../infrastructure/prisma/access/prisma-token-lookup.repository';
 import { Http2NodeConnections } from '../infrastructure/talos/http2-node-connections';
 import { Authenticator } from '../modules/access/authenticator';
-import { TokenDirectory } from '../modules/access/token-directory';
+import { TokenLookupRepository } from '../modules/access/token-lookup.repository';
 import { TalosAdmission } from '../modules/talos-access/talos-admission';
 import { TalosCallers } from '../modules/talos-access/talos-callers';
 import {
@@ -23,9 +23,9 @@ import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 
 const providers: Provider[] = [
   {
-    provide: TokenDirectory,
+    provide: TokenLookupRepository,
     inject: [SystemPrisma],
-    useFactory: (prisma: SystemPrisma) => new PrismaTokenDirectory(prisma),
+    useFactory: (prisma: SystemPrisma) => new PrismaTokenLookupRepository(prisma),
   },
   {
     provide: ManagedMachineNames,

@@ -1,22 +1,22 @@
 /** The worker role: reconciles clusters, relays the outbox, sweeps what is due. */
 import { Inject, Module, type OnModuleInit, type Provider } from '@nestjs/common';
 import { connectQueues, type QueueConnection } from '../infrastructure/bullmq/queue-connection';
-import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/installer-image';
+import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/render/installer-image';
 import { BullmqReconcileQueue } from '../infrastructure/bullmq/bullmq-reconcile-queue';
 import { GrpcDiscovery } from '../infrastructure/discovery/grpc-discovery';
 import { HttpImageFactory } from '../infrastructure/image-factory/http-image-factory';
 import { HttpSchematics } from '../infrastructure/image-factory/http-schematics';
 import { RestKubernetesObjects } from '../infrastructure/kubernetes/rest-kubernetes-objects';
-import { PrismaClusterStore } from '../infrastructure/prisma/prisma-cluster-store';
-import { OutboxRelay } from '../infrastructure/prisma/outbox-relay';
+import { PrismaClusterStateRepository } from '../infrastructure/prisma/clusters/prisma-cluster-state.repository';
+import { OutboxRelay } from '../infrastructure/prisma/events/outbox-relay';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { PrismaFleetDirectory } from '../infrastructure/prisma/prisma-fleet-directory';
-import { PrismaReleaseFeed } from '../infrastructure/prisma/prisma-release-feed';
-import { PrismaFencedWrites } from '../infrastructure/prisma/reconcile-fenced-writes';
-import { ReconcileLeader } from '../infrastructure/prisma/reconcile-leader';
-import { PgLeaseStore } from '../infrastructure/prisma/reconcile-leases';
-import { ReconcilePool } from '../infrastructure/prisma/reconcile-pool';
-import { PgStepJournal } from '../infrastructure/prisma/step-journal-store';
+import { PrismaFleetRepository } from '../infrastructure/prisma/fleet/prisma-fleet.repository';
+import { PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
+import { PrismaFencedWrites } from '../infrastructure/prisma/reconcile/reconcile-fenced-writes';
+import { ReconcileLeader } from '../infrastructure/prisma/reconcile/reconcile-leader';
+import { PgLeaseRepository } from '../infrastructure/prisma/reconcile/reconcile-leases';
+import { ReconcilePool } from '../infrastructure/prisma/reconcile/reconcile-pool';
+import { PgStepJournal } from '../infrastructure/prisma/reconcile/pg-step-journal';
 import { KubernetesNodes } from '../infrastructure/kubernetes/kubernetes-nodes';
 import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
@@ -34,11 +34,11 @@ import type { BackupTools } from '../reconcile/backup/take-backup';
 import { backupPart, makeBackups, makePlatformArchive, platformBackupPart } from './backup-parts';
 import { ClusterReconciler } from '../reconcile/cluster/cluster-reconciler';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-import { SecretStore } from '../reconcile/ports/secret-store';
+import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { LOOP_DEFAULTS, ReconcileLoop } from '../reconcile/runtime/reconcile-loop';
 import { IdleWatch } from '../reconcile/runtime/idle-watch';
 import { ReconcileWorker } from '../reconcile/runtime/reconcile-worker';
-import { PrismaBreakerRepository } from '../infrastructure/prisma/prisma-breaker.repository';
+import { PrismaBreakerRepository } from '../infrastructure/prisma/remediation/prisma-breaker.repository';
 import { exposeBreakers } from '../modules/remediation/breaker-gauges';
 import { BreakerMonitor } from '../modules/remediation/breaker-monitor';
 import { reasonOf } from '../reconcile/runtime/reason-of';
@@ -83,7 +83,7 @@ export class WorkerModule implements OnModuleInit {
     @Inject(Metrics) private readonly metrics: Metrics,
     @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
     @Inject(ClusterSecrets) private readonly secrets: ClusterSecrets,
-    @Inject(SecretStore) private readonly secretStore: SecretStore,
+    @Inject(SecretRepository) private readonly secretStore: SecretRepository,
     @Inject(QUEUES) private readonly queues: QueueConnection,
     @Inject(ReconcilePool) private readonly pool: ReconcilePool,
     @Inject(ClientIdentities) private readonly identities: ClientIdentities,
@@ -98,7 +98,7 @@ export class WorkerModule implements OnModuleInit {
     const { DATABASE_SYSTEM_URL: url } = this.config.values;
     const { log, metrics } = this;
     const queue = new BullmqReconcileQueue(this.queues, { concurrency: concurrency * 2, log });
-    const leases = new PgLeaseStore(this.pool);
+    const leases = new PgLeaseRepository(this.pool);
     const backups = makeBackups({
       config: this.config,
       prisma: this.prisma,
@@ -136,7 +136,7 @@ export class WorkerModule implements OnModuleInit {
       'Service-account keys that are ready to be taken.',
       () => this.keys.available,
     );
-    exposeFleet(metrics, new PrismaFleetDirectory(this.prisma));
+    exposeFleet(metrics, new PrismaFleetRepository(this.prisma));
     this.health.register('queue', () => queue.ping());
     this.lifecycle.register({
       name: 'relay',
@@ -206,7 +206,7 @@ export class WorkerModule implements OnModuleInit {
     const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, IMAGE_FACTORY_URL: url } = this.config.values;
     const imageFactory = url === undefined ? PUBLIC_IMAGE_FACTORY : new URL(url).host;
     const tools = {
-      store: new PrismaClusterStore(this.prisma, new PrismaFencedWrites(this.prisma)),
+      store: new PrismaClusterStateRepository(this.prisma, new PrismaFencedWrites(this.prisma)),
       secrets: this.secrets,
       talos: this.talos,
       nodes: new KubernetesNodes(this.identities),

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { FakeApiServer, fakeOperation } from './api/api-server.fake';
+import { FakeApiServer, fakeOperation } from '../../test/fakes/api-server';
 
 const QUORATE = path.resolve(__dirname, '../../bin/quorate.mjs');
 const COLUMNS = 60;

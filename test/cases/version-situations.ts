@@ -3,8 +3,8 @@
  * what its verdict comes down to, and what the rules say to it.
  */
 import { allAt, spanOf } from '../../src/domain/kubernetes/components';
-import { standingOf } from '../../src/domain/planner/observe-talos-versions';
-import { UNHEALTHY_LIMIT_MS } from '../../src/domain/planner/unhealthy-machines';
+import { standingOf } from '../../src/domain/planner/observe/observe-talos-versions';
+import { UNHEALTHY_LIMIT_MS } from '../../src/domain/planner/remediation/unhealthy-machines';
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../support/a-cluster';
 import { change, create, planned, written, type Answer } from './ask-rules';
 

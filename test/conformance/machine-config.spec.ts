@@ -1,5 +1,5 @@
 /** Rendered configs against the rules of the product and of the simulator. test/contract asks talosctl. */
-import { validateMachineConfig } from '../../src/domain/machine-config/validate-machine-config';
+import { validateMachineConfig } from '../../src/domain/machine-config/validate/validate-machine-config';
 import { judgeConfig } from '../../src/simulator/config/validate-config';
 import { describeRenderedConfigs, minorOf } from './rendered-configs';
 

@@ -1,9 +1,9 @@
 /** Every kind of config that Quorate renders: each layout, role, way of registering and set of patches. */
 import { parseConfigDocuments, valueAt } from '../../src/domain/machine-config/config-document';
-import { fixtureInput } from '../../src/domain/machine-config/machine-config-fixtures';
+import { fixtureInput } from '../support/machine-config-fixtures';
 import type { MachineConfigInput } from '../../src/domain/machine-config/machine-config-input';
-import { renderMachineConfig } from '../../src/domain/machine-config/render-machine-config';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import { renderMachineConfig } from '../../src/domain/machine-config/render/render-machine-config';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { managedPatches } from '../../src/domain/patch/managed-patches';
 import { generateSecretsBundle } from '../../src/infrastructure/pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';

@@ -1,10 +1,10 @@
 /** The real kubectl against the simulated Kubernetes API. */
 import { bootstrapManifests } from '../../src/simulator/kubernetes/bootstrap-manifests';
-import { FakeClusterCa } from '../../src/simulator/kubernetes/cluster-identity.fake';
-import { Kubectl } from '../../src/simulator/kubernetes/kubectl.fake';
+import { FakeClusterCa } from '../fakes/cluster-identity';
+import { Kubectl } from '../fakes/kubectl';
 import { startKubelet, type Kubelet } from '../../src/simulator/kubernetes/kubelet';
 import { startKubernetesApi, type KubernetesApi } from '../../src/simulator/kubernetes/kubernetes-api';
-import { MemoryEtcdStore } from '../../src/simulator/kubernetes/memory-etcd-store.fake';
+import { MemoryEtcdStore } from '../fakes/memory-etcd-store';
 import { until } from '../support/simulated-cloud';
 
 const NODES = ['demo-cp-1', 'demo-cp-2', 'demo-cp-3'];

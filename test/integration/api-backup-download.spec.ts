@@ -4,13 +4,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { ArchivedBackupContents } from '../../src/infrastructure/backup/archived-backup-contents';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { newId } from '../../src/platform/ids';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
-import { SecretStore } from '../../src/reconcile/ports/secret-store';
+import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
 const BUNDLE = {
@@ -42,7 +42,10 @@ async function stored({ managed = false, blocks = 8 } = {}): Promise<Stored> {
   const content = randomBytes(512 * blocks);
   const snapshot = Buffer.concat([content, createHash('sha256').update(content).digest()]);
   const [clusterId, id] = [newId(), newId()];
-  const key = await new BackupKeys(api.app.get(SecretStore, { strict: false })).ensure(clusterId, BUNDLE);
+  const key = await new BackupKeys(api.app.get(SecretRepository, { strict: false })).ensure(
+    clusterId,
+    BUNDLE,
+  );
   const archive = new BackupArchive(new DirectoryBackupStore(dir));
   const source = (async function* () {
     yield snapshot;

@@ -1,5 +1,5 @@
 /** What staff see of the whole installation: figures, and the lists behind them. */
-import { FLEET_ORDERS, FleetDirectory } from '../../src/modules/fleet/fleet-directory';
+import { FLEET_ORDERS, FleetRepository } from '../../src/modules/fleet/fleet.repository';
 import { exposeFleet } from '../../src/modules/fleet/fleet-gauges';
 import { newId } from '../../src/platform/ids';
 import { Metrics } from '../../src/platform/metrics/metrics';
@@ -69,7 +69,7 @@ const names = async (query: string): Promise<string[]> => {
 
 test('a scrape of a worker has the same figures', async () => {
   const metrics = new Metrics();
-  exposeFleet(metrics, api.app.get(FleetDirectory));
+  exposeFleet(metrics, api.app.get(FleetRepository));
   const text = await metrics.registry.metrics();
   expect(text.split('\n')).toEqual(
     expect.arrayContaining([
@@ -166,7 +166,9 @@ test("agents are those of the platform's own providers, silent ones first", asyn
     { name: 'well', health: 'Healthy' },
   ]);
   // One of them is enough.
-  const [{ provider, seconds } = { provider: '', seconds: 0 }] = await api.app.get(FleetDirectory).silences();
+  const [{ provider, seconds } = { provider: '', seconds: 0 }] = await api.app
+    .get(FleetRepository)
+    .silences();
   expect([provider, seconds < 60]).toEqual([HIDDEN_PROVIDER, true]);
 });
 

@@ -1,7 +1,7 @@
 /** Login by OpenID Connect against a certified provider, from the command line to the role that a group was given. */
 import { createHash, randomBytes } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
-import { FakeTerminal } from '../../src/cli/terminal/terminal.fake';
+import { FakeTerminal } from '../fakes/terminal';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { confirmDevice, logInAs, startIssuer, type TestIssuer } from '../support/oidc-browser';
 import { eventually } from '../support/reconcile-world';

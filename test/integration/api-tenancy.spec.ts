@@ -1,6 +1,6 @@
 import { CommandBus } from '@nestjs/cqrs';
 import { BootstrapInstallation } from '../../src/modules/tenancy/commands/bootstrap-installation/bootstrap-installation.command';
-import { putHappening } from '../../src/infrastructure/prisma/cluster-store-write';
+import { recordEvent } from '../../src/infrastructure/prisma/clusters/write-cluster-state';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, type TestApi } from '../support/api';
@@ -224,7 +224,7 @@ describe('tenancy', () => {
     for (const message of ['again', 'again', 'another']) {
       await api.app
         .get(SystemPrisma)
-        .$transaction((tx) => putHappening(tx, cluster, { type: 'Warning', reason: 'Flapping', message }));
+        .$transaction((tx) => recordEvent(tx, cluster, { type: 'Warning', reason: 'Flapping', message }));
     }
     const { items } = (await api.send('GET', 'tenants/acme/events', { token: admin })).body;
     expect(items.map((e: { message: string; count: number }) => [e.message, e.count])).toEqual([

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { DomainError } from '../../src/domain/shared/errors';
-import type { BackupBook } from '../../src/reconcile/backup/backup-book';
+import type { BackupScheduleRepository } from '../../src/reconcile/backup/backup-schedule.repository';
 import { BackupInspector, type InspectionOutcome } from '../../src/reconcile/backup/backup-inspector';
 import { BACKUP_WORKER_DEFAULTS, BackupWorker } from '../../src/reconcile/backup/backup-worker';
 import { INTERRUPTED, takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
@@ -129,7 +129,7 @@ test('backups continue after a failure in a store that denies deletes', async ()
   const [clusterId = ''] = await world.addClusters('write-once', 1);
   const denied = () => Promise.reject(new Error('AccessDenied'));
   const store = Object.assign(Object.create(world.store) as BackupStore, { delete: denied });
-  const book = Object.assign(Object.create(world.book) as BackupBook, { succeed: denied });
+  const book = Object.assign(Object.create(world.book) as BackupScheduleRepository, { succeed: denied });
   expect(await backUp(clusterId, { ...world.tools(store), book })).toBe('failed');
   world.pass(2 * HOUR);
   expect(await backUp(clusterId, world.tools(store))).toBe('taken');
@@ -420,7 +420,10 @@ describe('what is stored', () => {
   test('goes with its cluster also when it was never listed', async () => {
     const [id = ''] = await world.addClusters('unlisted', 1);
     const away = () => Promise.reject(new Error('the database is away'));
-    const book = Object.assign(Object.create(world.book) as BackupBook, { succeed: away, fail: away });
+    const book = Object.assign(Object.create(world.book) as BackupScheduleRepository, {
+      succeed: away,
+      fail: away,
+    });
     await expect(backUp(id, { ...world.tools(), book })).rejects.toThrow('the database is away');
     await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
     await sweep();

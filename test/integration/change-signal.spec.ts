@@ -1,5 +1,5 @@
 import { Client } from 'pg';
-import { PgChangeSignal } from '../../src/infrastructure/prisma/pg-change-signal';
+import { PgChangeSignal } from '../../src/infrastructure/prisma/events/pg-change-signal';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { eventually } from '../support/reconcile-world';
 

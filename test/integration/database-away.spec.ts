@@ -3,10 +3,10 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Client } from 'pg';
 import { AppPrisma, SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { clientOf, PrismaTenantUnitOfWork } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
-import { PrismaSignInDirectory } from '../../src/infrastructure/prisma/prisma-sign-in-directory';
-import { PrismaTokenDirectory } from '../../src/infrastructure/prisma/prisma-token-directory';
-import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile-leader';
-import { ReconcilePool } from '../../src/infrastructure/prisma/reconcile-pool';
+import { PrismaSignInRepository } from '../../src/infrastructure/prisma/access/prisma-sign-in.repository';
+import { PrismaTokenLookupRepository } from '../../src/infrastructure/prisma/access/prisma-token-lookup.repository';
+import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile/reconcile-leader';
+import { ReconcilePool } from '../../src/infrastructure/prisma/reconcile/reconcile-pool';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { eventually, silent } from '../support/reconcile-world';
 
@@ -62,9 +62,9 @@ test('nobody there is told as that, to who asks for rows, shows a token or logs 
   const [app, system] = [new AppPrisma(nowhere), new SystemPrisma(nowhere)];
   const work = new PrismaTenantUnitOfWork(app);
   await expect(work.run(NOBODY, (tx) => clientOf(tx).tenant.count())).rejects.toMatchObject(UNAVAILABLE);
-  const tokens = new PrismaTokenDirectory(system);
+  const tokens = new PrismaTokenLookupRepository(system);
   await expect(tokens.findById(NOBODY)).rejects.toMatchObject(UNAVAILABLE);
-  const roles = new PrismaSignInDirectory(system).offered({ issuer: 'staff', groups: [] }, 'platform');
+  const roles = new PrismaSignInRepository(system).offered({ issuer: 'staff', groups: [] }, 'platform');
   await expect(roles).rejects.toMatchObject(UNAVAILABLE);
   await Promise.all([app.$disconnect(), system.$disconnect()]);
 });

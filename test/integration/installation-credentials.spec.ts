@@ -8,8 +8,8 @@ import { declareToken } from '../../src/app/admin/token-commands';
 import { checkExampleCredentials } from '../../src/app/example-credentials';
 import { seedInstallation } from '../../src/app/seed-installation';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaInstallationStore } from '../../src/infrastructure/prisma/prisma-installation-store';
-import { PrismaProviderDirectory } from '../../src/infrastructure/prisma/prisma-provider-directory';
+import { PrismaInstallationRepository } from '../../src/infrastructure/prisma/tenancy/prisma-installation.repository';
+import { PrismaProviderRepository } from '../../src/infrastructure/prisma/providers/prisma-provider.repository';
 import { hashToken } from '../../src/modules/access/api-token';
 import { loadConfig } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';
@@ -65,7 +65,7 @@ const seed = (changes: Settings = {}): Promise<string[]> =>
 const statusFor = async (secret?: string): Promise<number> =>
   (await api.send('GET', 'tenants', { token: secret })).status;
 const canJoin = async (secret = ''): Promise<boolean> =>
-  (await new PrismaProviderDirectory(api.app.get(SystemPrisma)).findByJoinToken(
+  (await new PrismaProviderRepository(api.app.get(SystemPrisma)).findByJoinToken(
     hashToken(secret),
     new Date(),
   )) !== undefined;
@@ -78,7 +78,7 @@ const audited = async (action: string): Promise<object[]> =>
 const checkAtStart = (settings: Settings, warnings: string[] = []): Promise<void> =>
   checkExampleCredentials(
     loadConfig(environment(settings)).values,
-    new PrismaInstallationStore(api.app.get(SystemPrisma)),
+    new PrismaInstallationRepository(api.app.get(SystemPrisma)),
     new Metrics(),
     (line) => warnings.push(line),
   );

@@ -9,7 +9,7 @@ import { PlatformModule } from '../../src/app/platform.module';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import { toStandardLabel } from '../../src/infrastructure/pki/pem-labels';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaEndpointDirectory } from '../../src/infrastructure/prisma/prisma-endpoint-directory';
+import { PrismaEndpointRepository } from '../../src/infrastructure/prisma/clusters/prisma-endpoint.repository';
 import { loadConfig } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
@@ -118,7 +118,7 @@ test('all ready machines of a cluster carry its connections, and none that is no
 
 test('a database that answers nothing holds up nobody whose way is known', async () => {
   let now = 0;
-  const directory = new PrismaEndpointDirectory(gateway.get(SystemPrisma), () => now);
+  const directory = new PrismaEndpointRepository(gateway.get(SystemPrisma), () => now);
   const before = [...(await directory.resolve('shop.test'))].sort();
   now += 3_000;
   await sql.query('BEGIN; LOCK TABLE clusters');
@@ -130,7 +130,7 @@ test('a database that answers nothing holds up nobody whose way is known', async
 
 test('while the database is away the way is known still, and strangers’ names are not kept', async () => {
   let now = 0;
-  const directory = new PrismaEndpointDirectory(gateway.get(SystemPrisma), () => now);
+  const directory = new PrismaEndpointRepository(gateway.get(SystemPrisma), () => now);
   const before = [...(await directory.resolve('shop.test'))].sort();
   expect(await directory.resolve('nobody.test')).toEqual([]);
   now += 3_000;
@@ -148,7 +148,7 @@ test('machines that answer stay routed when their provider stops listing them', 
   await sql.query(
     `UPDATE machines SET history = jsonb_build_object('silentSince', now()) WHERE provider_machine_ref = 'ill'`,
   );
-  expect(await new PrismaEndpointDirectory(gateway.get(SystemPrisma)).resolve('shop.test')).toHaveLength(2);
+  expect(await new PrismaEndpointRepository(gateway.get(SystemPrisma)).resolve('shop.test')).toHaveLength(2);
 });
 
 test('without the database it stays ready, serves a cluster for the first time, and drains when it stops', async () => {

@@ -1,7 +1,7 @@
 /** A template may name any id: a set gets the machine only where it is the tenant's own and nobody has it. */
 import type { ClusterRow } from '../../src/reconcile/cluster/cluster-rows';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaClusterStore } from '../../src/infrastructure/prisma/prisma-cluster-store';
+import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { newId } from '../../src/platform/ids';
 import { createReconcileWorld, type ReconcileWorld } from '../support/reconcile-world';
 
@@ -38,7 +38,7 @@ test.each([
     throw new Error(acquired.is);
   }
   const prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
-  const store = new PrismaClusterStore(prisma, world.writes);
+  const store = new PrismaClusterStateRepository(prisma, world.writes);
   await store.allocateMachine(acquired.lease, { id, tenantId } as ClusterRow, machineId, setId, 'w-1');
   await prisma.$disconnect();
   const rows = await world.sql('SELECT 1 FROM machines WHERE cluster_id = $1 AND machine_set_id = $2', [

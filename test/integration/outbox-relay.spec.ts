@@ -1,6 +1,10 @@
 import { Client } from 'pg';
-import { OutboxRelay, RELAY_TIMES, type RelayTimes } from '../../src/infrastructure/prisma/outbox-relay';
-import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile-leader';
+import {
+  OutboxRelay,
+  RELAY_TIMES,
+  type RelayTimes,
+} from '../../src/infrastructure/prisma/events/outbox-relay';
+import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile/reconcile-leader';
 import { createReconcileWorld, eventually, silent, type ReconcileWorld } from '../support/reconcile-world';
 
 interface OutboxRow {

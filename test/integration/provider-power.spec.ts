@@ -2,7 +2,7 @@
 import { POWER_REQUEST_TTL_MS } from '../../src/domain/provider/power';
 import { PowerAction, PowerState } from '../../src/generated/proto/quorate/provider/v1/provider';
 import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
-import { openGate, syncDeprovisionTerms } from '../../src/infrastructure/prisma/write-deprovision';
+import { openGate, syncDeprovisionTerms } from '../../src/infrastructure/prisma/providers/write-deprovision';
 import {
   createProviderWorld,
   type ProviderWorld,

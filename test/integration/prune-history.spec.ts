@@ -1,5 +1,5 @@
 import { Client } from 'pg';
-import { HistoryPruner } from '../../src/infrastructure/prisma/prune-history';
+import { HistoryPruner } from '../../src/infrastructure/prisma/events/prune-history';
 import { newId } from '../../src/platform/ids';
 import { createReconcileWorld, type ReconcileWorld } from '../support/reconcile-world';
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { Client } from 'pg';
 import type { BullmqReconcileQueue } from '../../src/infrastructure/bullmq/bullmq-reconcile-queue';
-import { dueKeys } from '../../src/infrastructure/prisma/reconcile-sweep';
+import { dueKeys } from '../../src/infrastructure/prisma/reconcile/reconcile-sweep';
 import { newId } from '../../src/platform/ids';
 import { ReconcileWorker } from '../../src/reconcile/runtime/reconcile-worker';
 import {

@@ -1,9 +1,9 @@
-import { failingCondition } from '../../src/domain/planner/failing-condition';
+import { failingCondition } from '../../src/domain/planner/status/failing-condition';
 import type { Condition } from '../../src/domain/shared/condition';
 import { DomainError } from '../../src/domain/shared/errors';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaClusterStore } from '../../src/infrastructure/prisma/prisma-cluster-store';
-import { systemClientOf } from '../../src/infrastructure/prisma/reconcile-fenced-writes';
+import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
+import { systemClientOf } from '../../src/infrastructure/prisma/reconcile/reconcile-fenced-writes';
 import { newId } from '../../src/platform/ids';
 import { SLOW_RESYNC_MS } from '../../src/reconcile/runtime/backoff';
 import { WATCHED_MS } from '../../src/reconcile/runtime/idle-watch';
@@ -68,7 +68,7 @@ describe('reconcile loop', () => {
     }
     const prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
     world.onClose(() => prisma.$disconnect());
-    return { id, lease: acquired.lease, store: new PrismaClusterStore(prisma, world.writes) };
+    return { id, lease: acquired.lease, store: new PrismaClusterStateRepository(prisma, world.writes) };
   }
 
   test('two loops and one key: one works, the other finds it busy', async () => {
@@ -394,7 +394,7 @@ describe('reconcile loop', () => {
     );
     const { state, explain } = plan();
     await store.writeStatus(lease, {
-      ...{ state, explain, conditions: [], stuck: [], observedGeneration: 1, happenings: [] },
+      ...{ state, explain, conditions: [], stuck: [], observedGeneration: 1, events: [] },
       machines: { put: [], remove: [] },
       operations: [{ ...operation, state: 'Running', message: 'the control plane is ready' }],
     });
@@ -405,7 +405,7 @@ describe('reconcile loop', () => {
   test('an effect and the event that tells of it come in one transaction', async () => {
     const { id, lease, store } = await storeHolding();
     const told = { type: 'Normal', reason: 'Bootstrapped', message: 'etcd is there' } as const;
-    await store.telling(told).recordBootstrapped(lease, id, new Date());
+    await store.withEvent(told).recordBootstrapped(lease, id, new Date());
     const rows = await world.sql<{ together: boolean }>(
       `SELECT e.xmin = c.xmin AND o.xmin = c.xmin AS together
        FROM clusters c JOIN events e ON e.cluster_id = c.id JOIN outbox o ON o.object_id = e.id WHERE c.id = $1`,

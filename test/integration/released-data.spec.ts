@@ -10,12 +10,15 @@ import { promisify } from 'node:util';
 import { Client } from 'pg';
 import { declarePlatform } from '../../src/app/admin/platform-commands';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
-import { importPlatformRecords } from '../../src/infrastructure/prisma/import-platform-records';
-import { readLines } from '../../src/infrastructure/prisma/platform-records-format';
+import { importPlatformRecords } from '../../src/infrastructure/prisma/platform-backups/import-platform-records';
+import { readLines } from '../../src/infrastructure/prisma/platform-backups/platform-records-format';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { MIGRATIONS_DIR, MigrationReplay } from '../../src/infrastructure/prisma/replay-migrations';
+import {
+  MIGRATIONS_DIR,
+  MigrationReplay,
+} from '../../src/infrastructure/prisma/platform-backups/replay-migrations';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
-import { PrismaSecretStore } from '../../src/infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
@@ -111,7 +114,7 @@ async function expectUsable(): Promise<void> {
     expect(await get('audit:verify')).toMatchObject({ intact: true });
     const backup = await prisma.etcdBackup.findFirstOrThrow();
     expect(await get('backups')).toMatchObject({ items: [{ id: backup.id }] });
-    const key = await new BackupKeys(new PrismaSecretStore(prisma, wrappingKey)).load(backup.clusterId);
+    const key = await new BackupKeys(new PrismaSecretRepository(prisma, wrappingKey)).load(backup.clusterId);
     expect(await new BackupArchive(store).verify(backup, key)).toBe(backup.sha256);
   } finally {
     await prisma.$disconnect();

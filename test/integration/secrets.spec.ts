@@ -4,7 +4,7 @@ import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
 import { PrismaSecretKeyUse } from '../../src/infrastructure/secrets/prisma-secret-key-use';
-import { PrismaSecretStore } from '../../src/infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../../src/infrastructure/secrets/stored-cluster-secrets';
 import { newId } from '../../src/platform/ids';
 import { createTestDatabase, type TestDatabase } from '../support/database';
@@ -16,7 +16,7 @@ describe('secrets in the database', () => {
   let admin: Client;
   let prisma: SystemPrisma;
 
-  const storeWith = (k: WrappingKey = key) => new PrismaSecretStore(prisma, k);
+  const storeWith = (k: WrappingKey = key) => new PrismaSecretRepository(prisma, k);
   /** As if in a process of its own: nothing is shared but the database. */
   const secrets = () =>
     new StoredClusterSecrets({ store: storeWith(), serviceAccountKeys, now: () => new Date() });
@@ -64,9 +64,9 @@ describe('secrets in the database', () => {
     for (const name of ['one', 'two']) {
       await storeWith(before).putIfAbsent(name, Buffer.from(`of ${name}`));
     }
-    const during = new PrismaSecretStore(prisma, after, before);
+    const during = new PrismaSecretRepository(prisma, after, before);
     await during.putIfAbsent('three', Buffer.from('of three'));
-    const notYet = new PrismaSecretStore(prisma, before, after);
+    const notYet = new PrismaSecretRepository(prisma, before, after);
     expect([await during.get('one'), await notYet.get('three')].map(String)).toEqual(['of one', 'of three']);
     const use = new PrismaSecretKeyUse(prisma, after.id);
     const began = new Date();

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { createServer } from 'node:net';
 import { json } from 'node:stream/consumers';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import type { MachineView } from '../../src/simulator/control-api/control-api-types';
 import type { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';

@@ -1,5 +1,5 @@
 import { isMap, parseAllDocuments, parseDocument } from 'yaml';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { ConfigRefused } from '../../src/simulator/config/parse-config';
 import { judgeConfig } from '../../src/simulator/config/validate-config';
 import { newSecrets, renderConfig } from '../support/simulated-cloud';

@@ -1,7 +1,7 @@
 /** Round trips are what a busy installation runs out of first: what hot paths may send to the database, as a table. */
 import { Client } from 'pg';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaClusterStore } from '../../src/infrastructure/prisma/prisma-cluster-store';
+import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import type { Lease } from '../../src/reconcile/runtime/lease';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type TestApi } from '../support/api';
@@ -53,13 +53,13 @@ describe('statements of a request', () => {
 
 describe('statements of a reconcile pass', () => {
   let world: ReconcileWorld;
-  let store: PrismaClusterStore;
+  let store: PrismaClusterStateRepository;
   let lease: Lease;
   beforeAll(async () => {
     world = await createReconcileWorld();
     const prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
     world.onClose(() => prisma.$disconnect());
-    store = new PrismaClusterStore(prisma, world.writes);
+    store = new PrismaClusterStateRepository(prisma, world.writes);
     const { key } = await world.cluster(await world.tenant());
     const acquired = await world.leases.acquire(key, 'me', 60_000);
     if (acquired.is !== 'acquired') {
@@ -79,7 +79,7 @@ describe('statements of a reconcile pass', () => {
     observedGeneration: 1,
     operations: [],
   };
-  const happenings = [{ type: 'Normal', reason: 'Ready', message: 'it is' }] as const;
+  const events = [{ type: 'Normal', reason: 'Ready', message: 'it is' }] as const;
 
   test.each([
     { what: 'to read the cluster', most: 1, work: () => store.load(lease.id) },
@@ -87,12 +87,12 @@ describe('statements of a reconcile pass', () => {
     {
       what: 'to write its status',
       most: 1,
-      work: () => store.writeStatus(lease, { ...status, machines: { put: [], remove: [] }, happenings }),
+      work: () => store.writeStatus(lease, { ...status, machines: { put: [], remove: [] }, events }),
     },
     {
       what: 'for an effect with its event',
       most: 5,
-      work: () => store.telling(happenings[0]).recordBootstrapped(lease, lease.id, new Date()),
+      work: () => store.withEvent(events[0]).recordBootstrapped(lease, lease.id, new Date()),
     },
   ])('$what: at most $most', async ({ most, work }) => {
     expect(await countStatements(work)).toBeLessThanOrEqual(most);

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import type { ServiceError } from '@grpc/grpc-js';
 import { Data } from '../../src/generated/proto/talos/common/common';
-import { say } from '../../src/gateways/talos-proxy/foul-machine.fake';
+import { say } from '../fakes/foul-machine';
 import { ServiceListResponse, VersionResponse } from '../../src/generated/proto/talos/machine/machine';
 import { FUTURE, MACHINE } from '../support/raw-machine';
 import { eventually } from '../support/reconcile-world';

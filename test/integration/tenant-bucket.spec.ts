@@ -8,7 +8,7 @@ import { PlacedBackupStore } from '../../src/infrastructure/backup/placed-backup
 import { TenantBuckets } from '../../src/infrastructure/backup/tenant-buckets';
 import { OpenNetworks } from '../../src/platform/network/open-networks';
 import { BACKUP_WORKER_DEFAULTS, BackupWorker } from '../../src/reconcile/backup/backup-worker';
-import type { BackupTask } from '../../src/reconcile/backup/backup-book';
+import type { BackupTask } from '../../src/reconcile/backup/backup-schedule.repository';
 import { takeBackup } from '../../src/reconcile/backup/take-backup';
 import type { EtcdSnapshots } from '../../src/reconcile/ports/etcd-snapshots';
 import { createTestApi, type Answered, type TestApi } from '../support/api';

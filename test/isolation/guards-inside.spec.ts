@@ -7,7 +7,7 @@ import path from 'node:path';
 import type { judgeTalosCall, TalosCall } from '../../src/domain/talos-access/judge-talos-call';
 import type { TalosNode } from '../../src/domain/talos-access/find-nodes';
 import type { authenticateAgent } from '../../src/gateways/provider/authenticate-agent';
-import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/prisma-machine-request.repository';
+import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/providers/prisma-machine-request.repository';
 import { TalosCallers, type TalosCaller } from '../../src/modules/talos-access/talos-callers';
 import { newId } from '../../src/platform/ids';
 import { createTestApi } from '../support/api';
@@ -163,7 +163,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'gateways/provider/authenticate-agent.ts': 'isolation/guards-inside.spec.ts',
   'gateways/talos-proxy/talos-proxy.ts': 'isolation/talos-proxy.spec.ts',
   'infrastructure/oidc/oidc-identity-providers.ts': 'integration/api-login.spec.ts',
-  'infrastructure/prisma/prisma-token.repository.ts': 'integration/api-login.spec.ts',
+  'infrastructure/prisma/access/prisma-token.repository.ts': 'integration/api-login.spec.ts',
   'modules/access/access.guard.ts': 'isolation/guards.spec.ts',
   'modules/access/authenticator.ts': 'isolation/guards.spec.ts',
   'modules/access/credential.ts': 'integration/api-browser-session.spec.ts',
@@ -171,7 +171,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'modules/browser-sessions/browser-sessions.controller.ts': 'integration/api-browser-session.spec.ts',
   'modules/browser-sessions/open-browser-session.handler.ts': 'integration/api-browser-session.spec.ts',
   'modules/clusters/admit-to-machine.ts': 'isolation/guards-inside.spec.ts',
-  'modules/clusters/plan-sync.ts': 'integration/api-cluster-tokens.spec.ts',
+  'modules/templates/plan-sync.ts': 'integration/api-cluster-tokens.spec.ts',
   'modules/identity/create-login.handler.ts': 'integration/api-login.spec.ts',
   'modules/identity/sign-in.ts': 'integration/api-login.spec.ts',
   'modules/providers/agent-registration.ts': 'isolation/provider-rpc.spec.ts',

@@ -5,7 +5,7 @@ import { Pool } from 'pg';
 import { AccessGuard } from '../../src/modules/access/access.guard';
 import { Authenticator } from '../../src/modules/access/authenticator';
 import { ClusterReachInterceptor } from '../../src/modules/access/cluster-reach.interceptor';
-import type { StoredToken } from '../../src/modules/access/token-directory';
+import type { StoredToken } from '../../src/modules/access/token-lookup.repository';
 import { setRequestContext } from '../../src/platform/http/request-context';
 import { createTestApi, type TestApi, managedTemplate } from '../support/api';
 

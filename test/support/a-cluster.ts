@@ -10,8 +10,8 @@ import type {
   MachineView,
   RemediationView,
   WantedMachineView,
-} from '../../src/domain/planner/cluster-snapshot';
-import type { ManifestView } from '../../src/domain/planner/manifest-view';
+} from '../../src/domain/planner/model/cluster-snapshot';
+import type { ManifestView } from '../../src/domain/planner/model/manifest-view';
 import type { UnregisteredSchematic } from '../../src/domain/schematic/schematic';
 
 export const T0 = new Date('2026-01-01T00:00:00Z');

@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from 'pg';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
-import { PrismaBackupBook } from '../../src/infrastructure/prisma/prisma-backup-book';
+import { PrismaBackupScheduleRepository } from '../../src/infrastructure/prisma/backups/prisma-backup-schedule.repository';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
-import { PrismaSecretStore } from '../../src/infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
 import { newId } from '../../src/platform/ids';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
@@ -34,8 +34,8 @@ const SNAPSHOT = snapshotWith('/registry/namespaces/kube-system');
 export class BackupWorld {
   readonly store: BackupStore;
   readonly keys: BackupKeys;
-  readonly secrets: PrismaSecretStore;
-  readonly book: PrismaBackupBook;
+  readonly secrets: PrismaSecretRepository;
+  readonly book: PrismaBackupScheduleRepository;
   private time = Date.now();
 
   private constructor(
@@ -45,9 +45,9 @@ export class BackupWorld {
     readonly dir: string,
   ) {
     this.store = new DirectoryBackupStore(dir);
-    this.secrets = new PrismaSecretStore(prisma, new WrappingKey(randomBytes(32)));
+    this.secrets = new PrismaSecretRepository(prisma, new WrappingKey(randomBytes(32)));
     this.keys = new BackupKeys(this.secrets);
-    this.book = new PrismaBackupBook(prisma);
+    this.book = new PrismaBackupScheduleRepository(prisma);
   }
 
   static async start(): Promise<BackupWorld> {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Client } from 'pg';
 import { PlatformModule } from '../../src/app/platform.module';
 import { WorkerModule } from '../../src/app/worker.module';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';

@@ -18,20 +18,20 @@ import {
   type Machine,
 } from '../../src/generated/proto/quorate/provider/v1/provider';
 import { StoredProviderCa } from '../../src/infrastructure/pki/stored-provider-ca';
-import { PgProviderWorkSignal } from '../../src/infrastructure/prisma/pg-provider-work-signal';
-import { PrismaAuditLog } from '../../src/infrastructure/prisma/prisma-audit-log';
-import { writeMachineFacts } from '../../src/infrastructure/prisma/fenced-statements';
+import { PgProviderWorkSignal } from '../../src/infrastructure/prisma/providers/pg-provider-work-signal';
+import { PrismaAuditLog } from '../../src/infrastructure/prisma/audit/prisma-audit-log';
+import { writeMachineFacts } from '../../src/infrastructure/prisma/clusters/fenced-statements';
 import { AppPrisma, SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/prisma-machine-request.repository';
-import { PrismaOutbox } from '../../src/infrastructure/prisma/prisma-outbox';
-import { PrismaProviderAgentRepository } from '../../src/infrastructure/prisma/prisma-provider-agent.repository';
-import { PrismaProviderDirectory } from '../../src/infrastructure/prisma/prisma-provider-directory';
-import { PrismaProviderMachineRepository } from '../../src/infrastructure/prisma/prisma-provider-machine.repository';
+import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/providers/prisma-machine-request.repository';
+import { PrismaOutbox } from '../../src/infrastructure/prisma/events/prisma-outbox';
+import { PrismaProviderAgentRepository } from '../../src/infrastructure/prisma/providers/prisma-provider-agent.repository';
+import { PrismaProviderRepository } from '../../src/infrastructure/prisma/providers/prisma-provider.repository';
+import { PrismaProviderMachineRepository } from '../../src/infrastructure/prisma/providers/prisma-provider-machine.repository';
 import { PrismaTenantUnitOfWork } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
-import { PrismaSecretStore } from '../../src/infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
 import { hashToken } from '../../src/modules/access/api-token';
-import { PrismaPowerOperationRepository } from '../../src/infrastructure/prisma/prisma-power-operation.repository';
+import { PrismaPowerOperationRepository } from '../../src/infrastructure/prisma/remediation/prisma-power-operation.repository';
 import { AgentPower } from '../../src/modules/providers/agent-power';
 import { AgentRegistration } from '../../src/modules/providers/agent-registration';
 import { AgentReports } from '../../src/modules/providers/agent-reports';
@@ -144,8 +144,8 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
   const work = new PrismaTenantUnitOfWork(app);
   const requests = new PrismaMachineRequestRepository();
   const [outbox, audit] = [new PrismaOutbox(), new PrismaAuditLog()];
-  const directory = new PrismaProviderDirectory(system);
-  const secrets = new PrismaSecretStore(system, new WrappingKey(randomBytes(32)));
+  const directory = new PrismaProviderRepository(system);
+  const secrets = new PrismaSecretRepository(system, new WrappingKey(randomBytes(32)));
   /** The one authority; `now` is when it believes to be signing. */
   const caAt = (now: () => Date): StoredProviderCa => new StoredProviderCa(secrets, now);
   const ca = caAt(() => new Date());

@@ -10,7 +10,7 @@ import {
   type ServerUnaryCall,
   type ServerWritableStream,
 } from '@grpc/grpc-js';
-import type { CertificateAndKey } from '../../src/domain/machine-config/secrets-bundle';
+import type { CertificateAndKey } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { Data } from '../../src/generated/proto/talos/common/common';
 import { ServiceListResponse, VersionResponse } from '../../src/generated/proto/talos/machine/machine';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';

@@ -1,6 +1,6 @@
 /** A real etcd and kube-apiserver on loopback, started from a rendered machine config. Missing binaries fail. */
 import path from 'node:path';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { BinaryResolver } from '../../src/simulator/binaries/binary-resolver';
 import { readBinarySettings } from '../../src/simulator/binaries/binary-settings';
 import { judgeConfig } from '../../src/simulator/config/validate-config';

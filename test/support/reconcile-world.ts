@@ -1,13 +1,13 @@
 /** The reconcile runtime on a database of its own, with a reconciler that does what a test says. */
 import { Client, Pool } from 'pg';
-import type { Plan, Step } from '../../src/domain/planner/plan';
+import type { Plan, Step } from '../../src/domain/planner/model/plan';
 import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
 import { BullmqReconcileQueue } from '../../src/infrastructure/bullmq/bullmq-reconcile-queue';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
-import { PrismaFencedWrites } from '../../src/infrastructure/prisma/reconcile-fenced-writes';
-import { PgLeaseStore } from '../../src/infrastructure/prisma/reconcile-leases';
-import { ReconcilePool } from '../../src/infrastructure/prisma/reconcile-pool';
-import { PgStepJournal } from '../../src/infrastructure/prisma/step-journal-store';
+import { PrismaFencedWrites } from '../../src/infrastructure/prisma/reconcile/reconcile-fenced-writes';
+import { PgLeaseRepository } from '../../src/infrastructure/prisma/reconcile/reconcile-leases';
+import { ReconcilePool } from '../../src/infrastructure/prisma/reconcile/reconcile-pool';
+import { PgStepJournal } from '../../src/infrastructure/prisma/reconcile/pg-step-journal';
 import { newId } from '../../src/platform/ids';
 import { Metrics } from '../../src/platform/metrics/metrics';
 import type { Lease } from '../../src/reconcile/runtime/lease';
@@ -111,7 +111,7 @@ export async function createReconcileWorld() {
   admin.on('error', () => undefined);
   const pool = new ReconcilePool({ url: database.systemUrl, poolSize: 6 });
   const prisma = new SystemPrisma({ url: database.systemUrl, poolSize: 4 });
-  const leases = new PgLeaseStore(pool);
+  const leases = new PgLeaseRepository(pool);
   const journal = new PgStepJournal(pool);
   const metrics = new Metrics();
   const closers: (() => Promise<unknown>)[] = [];

@@ -6,8 +6,8 @@ import path from 'node:path';
 import { ChannelCredentials, credentials, type ClientReadableStream, type ServiceError } from '@grpc/grpc-js';
 import { parse } from 'yaml';
 import type { MachineConfigInput } from '../../src/domain/machine-config/machine-config-input';
-import { renderMachineConfig } from '../../src/domain/machine-config/render-machine-config';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import { renderMachineConfig } from '../../src/domain/machine-config/render/render-machine-config';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { GetRequest, ListResponse, StateClient } from '../../src/generated/proto/talos/cosi/state';
 import {
   ApplyConfigurationRequest,

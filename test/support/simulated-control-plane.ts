@@ -1,6 +1,6 @@
 /** One control-plane machine of a simulated data center, driven through the Talos API. */
 import type { MachineConfigInput } from '../../src/domain/machine-config/machine-config-input';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import type { PutMachineBody } from '../../src/simulator/control-api/control-api-types';
 import type { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import { renderConfig, TALOS_VERSION, TalosCaller, until } from './simulated-cloud';

@@ -3,13 +3,13 @@ import { Test, type TestingModule } from '@nestjs/testing';
 import { PlatformModule } from '../../src/app/platform.module';
 import { TalosProxyModule } from '../../src/app/talos-proxy.module';
 import type { AccessRole } from '../../src/domain/access/roles';
-import type { SecretsBundle } from '../../src/domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { TalosAdmission } from '../../src/modules/talos-access/talos-admission';
 import { loadConfig } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
-import { SecretStore } from '../../src/reconcile/ports/secret-store';
+import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { A_SPEC } from './a-cluster';
 import { createTestApi, type TestApi, type TestTenant } from './api';
 import { freePort } from './free-port';
@@ -135,7 +135,7 @@ async function addCluster(
     );
   }
   await door
-    .get(SecretStore)
+    .get(SecretRepository)
     .putIfAbsent(`cluster:${id}`, Buffer.from(JSON.stringify(bundle)), { clusterId: id });
   return id;
 }

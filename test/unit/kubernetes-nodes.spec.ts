@@ -17,7 +17,7 @@ import { bootstrapManifests } from '../../src/simulator/kubernetes/bootstrap-man
 import { fieldAt } from '../../src/simulator/kubernetes/kube-object';
 import { startKubelet, type Kubelet } from '../../src/simulator/kubernetes/kubelet';
 import { startKubernetesApi, type KubernetesApi } from '../../src/simulator/kubernetes/kubernetes-api';
-import { MemoryEtcdStore } from '../../src/simulator/kubernetes/memory-etcd-store.fake';
+import { MemoryEtcdStore } from '../fakes/memory-etcd-store';
 import { Registry } from '../../src/simulator/kubernetes/registry';
 import { resourceKind } from '../../src/simulator/kubernetes/resource-kinds';
 import { eventually } from '../support/reconcile-world';

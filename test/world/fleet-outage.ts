@@ -2,7 +2,7 @@
  * Fifty one-machine clusters are cut off from the platform for two hours, and their provider lists none of them. One machine
  * is really destroyed meanwhile.
  */
-import { PrismaBreakerRepository } from '../../src/infrastructure/prisma/prisma-breaker.repository';
+import { PrismaBreakerRepository } from '../../src/infrastructure/prisma/remediation/prisma-breaker.repository';
 import { BreakerMonitor } from '../../src/modules/remediation/breaker-monitor';
 import { watchDeed } from './invariants';
 import { startOver } from './support/numbered-ids';

@@ -9,7 +9,8 @@ import { startOver } from './support/numbered-ids';
 import { Dice } from './universe/dice';
 import { Orders } from './universe/orders';
 import { identityOf } from './universe/world-secrets';
-import { T0, World, type Tenant } from './universe/world';
+import { T0, World } from './universe/world';
+import type { LivingCluster } from './incident-target';
 
 export interface Incident {
   readonly at: number;
@@ -25,11 +26,6 @@ export interface Course {
   readonly incidents: readonly Incident[];
   /** The provider agents have no power operations. */
   readonly oldAgents?: boolean;
-}
-
-export interface LivingCluster {
-  readonly tenant: Tenant;
-  readonly name: string;
 }
 
 const MINUTE = 60_000;

@@ -1,10 +1,10 @@
 /** What may happen to a world: orders of tenants, and bad luck. Each takes its victim by a number, so that a history is data. */
 import type { Machine } from './universe/machine';
 import { patched, sized, withWorkers } from './universe/orders';
-import type { History, LivingCluster } from './history';
+import type { LivingCluster, IncidentTarget } from './incident-target';
 import { PARTIAL_FAULTS } from './partial-faults';
 
-type Happening = (history: History, luck: number) => void | Promise<void>;
+type Happening = (history: IncidentTarget, luck: number) => void | Promise<void>;
 
 const SIZES = ['xs', 's', 'm', 'l', 'xl'] as const;
 const TALOS = ['1.12.6', '1.13.8', '1.13.9'] as const;
@@ -16,7 +16,7 @@ const of = <T>(items: readonly T[], luck: number): T | undefined => items[Math.f
 const again = (luck: number): number => (luck * 997) % 1;
 
 /** A machine that its cluster can do without: bad luck alone never costs a quorum, or nothing could be asked of us. */
-function spare({ world }: History, luck: number): Machine | undefined {
+function spare({ world }: IncidentTarget, luck: number): Machine | undefined {
   const { center } = world;
   return of(
     center.machines.filter((machine) => {
@@ -31,7 +31,7 @@ function spare({ world }: History, luck: number): Machine | undefined {
 }
 
 const toSpare =
-  (harm: (machine: Machine, history: History, luck: number) => void): Happening =>
+  (harm: (machine: Machine, history: IncidentTarget, luck: number) => void): Happening =>
   (history, luck) => {
     const machine = spare(history, luck);
     if (machine !== undefined) {
@@ -43,14 +43,14 @@ const toSpare =
   };
 
 const toCluster =
-  (order: (history: History, cluster: LivingCluster, luck: number) => Promise<void>): Happening =>
+  (order: (history: IncidentTarget, cluster: LivingCluster, luck: number) => Promise<void>): Happening =>
   (history, luck) => {
     const cluster = of(history.clusters, luck);
     return cluster && order(history, cluster, again(luck));
   };
 
 const forAWhile =
-  (start: (history: History) => void, end: (history: History) => void): Happening =>
+  (start: (history: IncidentTarget) => void, end: (history: IncidentTarget) => void): Happening =>
   (history, luck) => {
     start(history);
     history.world.clock.after(MINUTE * (1 + luck * 6), () => end(history));

@@ -7,16 +7,16 @@ const NOBODY = 'some-host';
 /** By file: what takes the place of some of its exports. */
 const replaced = {
   'src/platform/ids.ts': () => require('./support/numbered-ids'),
-  'src/infrastructure/prisma/read-cluster-records.ts': () => require('./database/cluster-records'),
-  'src/infrastructure/prisma/fenced-statements.ts': () => require('./database/cluster-records'),
-  'src/domain/machine-config/render-machine-config.ts': ({ renderMachineConfig }) => {
+  'src/infrastructure/prisma/clusters/read-cluster-records.ts': () => require('./database/cluster-records'),
+  'src/infrastructure/prisma/clusters/fenced-statements.ts': () => require('./database/cluster-records'),
+  'src/domain/machine-config/render/render-machine-config.ts': ({ renderMachineConfig }) => {
     const render = remembered((input) => renderMachineConfig(JSON.parse(input)));
     return {
       renderMachineConfig: ({ hostname, ...input }) =>
         render(JSON.stringify({ ...input, hostname: NOBODY })).replaceAll(NOBODY, hostname),
     };
   },
-  'src/domain/machine-config/validate-machine-config.ts': ({ validateMachineConfig }) => {
+  'src/domain/machine-config/validate/validate-machine-config.ts': ({ validateMachineConfig }) => {
     const validate = remembered(validateMachineConfig);
     return {
       validateMachineConfig: (text, version) =>

@@ -3,30 +3,30 @@
  * the product: load.cjs lets them take the place of what its modules export.
  */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
-import * as machineEnd from '../../src/domain/planner/plan-machine-end';
-import * as departures from '../../src/domain/planner/observe-departures';
+import * as machineEnd from '../../src/domain/planner/teardown/plan-machine-teardown';
+import * as departures from '../../src/domain/planner/observe/observe-departures';
 import * as table from '../../src/domain/planner/disruption-table';
-import * as membership from '../../src/domain/planner/observe-membership';
-import * as bootstrap from '../../src/domain/planner/plan-bootstrap';
-import * as restore from '../../src/domain/planner/plan-restore';
-import type {
-  ClusterSnapshot,
-  MachineRequestView,
-  MachineView,
-} from '../../src/domain/planner/cluster-snapshot';
-import type { Decision } from '../../src/domain/planner/choose-disruption';
-import { controlPlaneSet } from '../../src/domain/planner/cluster-snapshot';
-import { step, type ClusterStep } from '../../src/domain/planner/cluster-step';
-import { observeKubernetes } from '../../src/domain/planner/observe-kubernetes';
-import { observeRollout } from '../../src/domain/planner/observe-talos-versions';
+import * as membership from '../../src/domain/planner/observe/observe-membership';
+import * as bootstrap from '../../src/domain/planner/provision/plan-bootstrap';
+import * as restore from '../../src/domain/planner/backups/plan-restore';
+import {
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+  controlPlaneSet,
+} from '../../src/domain/planner/model/cluster-snapshot';
+import type { Decision } from '../../src/domain/planner/model/cluster-plan';
+import { step, type ClusterStep } from '../../src/domain/planner/model/cluster-step';
+import { observeKubernetes } from '../../src/domain/planner/observe/observe-kubernetes';
+import { observeRollout } from '../../src/domain/planner/observe/observe-talos-versions';
 import * as counting from '../../src/domain/quorum/etcd-membership';
 import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-membership';
 import * as lastWord from '../../src/domain/version/judge-upgrade-call';
-import * as departure from '../../src/reconcile/cluster/execute-departure';
+import * as departure from '../../src/reconcile/cluster/membership/execute-departure';
 import * as presence from '../../src/domain/machine/machine-presence';
-import * as lastCopy from '../../src/domain/planner/last-copy';
-import * as backups from '../../src/domain/planner/judge-backups';
-import * as repair from '../../src/domain/planner/plan-repair';
+import * as lastCopy from '../../src/domain/planner/remediation/last-copy';
+import * as backups from '../../src/domain/planner/backups/backup-conditions';
+import * as repair from '../../src/domain/planner/remediation/plan-repair';
 
 interface Change {
   readonly module: object;
@@ -36,7 +36,7 @@ interface Change {
 const { headcount } = counting;
 const { observeMembership } = membership;
 const { DISRUPTIONS } = table;
-const { planMachineEnd } = machineEnd;
+const { planMachineTeardown } = machineEnd;
 const { removeMember } = departure;
 
 const takenFor = (known: Membership, health: EtcdMember['health']): Membership =>
@@ -111,7 +111,7 @@ export const MUTANTS = {
     {
       module: machineEnd,
       by: {
-        planMachineEnd: (
+        planMachineTeardown: (
           snapshot: ClusterSnapshot,
           machine: MachineView,
           request: MachineRequestView | undefined,
@@ -119,7 +119,7 @@ export const MUTANTS = {
         ) => {
           const fields = { requestId: request?.id ?? '', reason: 'ResetSkipped' } as const;
           return request === undefined || request.gateOpenedAt !== undefined
-            ? planMachineEnd(snapshot, machine, request, requestedAt)
+            ? planMachineTeardown(snapshot, machine, request, requestedAt)
             : { steps: [step('OpenGate', request.name, 'mutant', fields)], waiting: [] };
         },
       },

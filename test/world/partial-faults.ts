@@ -2,15 +2,15 @@
  * Faults that make a live machine look dead. Unlike those in incidents.ts they last up to hours and hit any machine, also the
  * only one of a control plane. Most of them destroy nothing, so no acknowledged write may be lost.
  */
-import type { History } from './history';
 import type { Machine } from './universe/machine';
+import type { IncidentTarget } from './incident-target';
 
 const MINUTE = 60_000;
 
-type Fault = (history: History, luck: number) => void;
+type Fault = (history: IncidentTarget, luck: number) => void;
 
 /** From one minute to three hours, mostly short. The run does not end before the fault does. */
-function endOf(history: History, luck: number): number {
+function endOf(history: IncidentTarget, luck: number): number {
   const end = history.world.clock.now + MINUTE * (1 + 179 * ((luck * 997) % 1) ** 3);
   history.faultsUntil = Math.max(history.faultsUntil, end);
   history.world.center.lastHarmAt = history.world.clock.now;
@@ -18,7 +18,7 @@ function endOf(history: History, luck: number): number {
 }
 
 const onOne =
-  (harm: (machine: Machine, end: number, history: History) => void): Fault =>
+  (harm: (machine: Machine, end: number, history: IncidentTarget) => void): Fault =>
   (history, luck) => {
     const machines = history.world.center.machines.filter((m) => m.exists);
     const machine = machines[Math.floor(luck * machines.length)];

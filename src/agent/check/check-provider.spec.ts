@@ -7,7 +7,7 @@ import { ProviderCheck } from './check-provider';
 import { CheckStage, type CheckLimits } from './check-stage';
 import { LocalProviderService } from './local-provider-service';
 import { PROMISE_NAMES, type PromiseName, type Verdict } from './promises';
-import { OUTLASTED_SECONDS, SmallAgent, type Flaw, type Memory } from './small-agent.fake';
+import { OUTLASTED_SECONDS, SmallAgent, type Flaw, type Memory } from '../../../test/fakes/small-agent';
 
 /** Of what an agent does nobody waits to the end: only a busy machine needs that long. */
 const LIMITS: CheckLimits = {

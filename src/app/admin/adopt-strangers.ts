@@ -2,9 +2,9 @@
  * Machines that took somebody's place since the backup: no row owns them, and they know whose they are. One that answers to
  * the certificates of a cluster is a machine of that cluster.
  */
-import { adoptMachine, type StrangeMachine } from '../../infrastructure/prisma/adopt-machine';
+import { adoptMachine, type StrangeMachine } from '../../infrastructure/prisma/providers/adopt-machine';
 import type { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import type { RecoveredCluster } from '../../infrastructure/prisma/prisma-recovered-clusters';
+import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 import type { TalosMachines } from '../../reconcile/ports/talos-machines';
 

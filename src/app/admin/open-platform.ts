@@ -1,11 +1,11 @@
 /** What the commands of operators work with; opened for one command. */
-import { PgPlatformRecords } from '../../infrastructure/prisma/export-platform-records';
+import { PgPlatformRecords } from '../../infrastructure/prisma/platform-backups/export-platform-records';
 import { AppPrisma, SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
-import { PrismaAuditLog } from '../../infrastructure/prisma/prisma-audit-log';
-import { PrismaOutbox } from '../../infrastructure/prisma/prisma-outbox';
-import { PrismaRecoveredClusters } from '../../infrastructure/prisma/prisma-recovered-clusters';
+import { PrismaAuditLog } from '../../infrastructure/prisma/audit/prisma-audit-log';
+import { PrismaOutbox } from '../../infrastructure/prisma/events/prisma-outbox';
+import { PrismaRecoveredClusters } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
 import { PrismaTenantUnitOfWork } from '../../infrastructure/prisma/prisma-tenant-unit-of-work';
-import { PrismaSecretStore } from '../../infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../../infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../../infrastructure/secrets/stored-cluster-secrets';
 import { ClientIdentities } from '../../infrastructure/talos/client-identities';
 import { GrpcTalosMachines } from '../../infrastructure/talos/grpc-talos-machines';
@@ -55,7 +55,7 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
     ),
     adoption: () => {
       const { current, second } = secretKeys(values);
-      const store = new PrismaSecretStore(system, current, second);
+      const store = new PrismaSecretRepository(system, current, second);
       return { system, secrets: new StoredClusterSecrets({ store, serviceAccountKeys, now }), talos };
     },
     inPlatformTenant: async (work) => {

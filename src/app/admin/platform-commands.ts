@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { counted } from '../../domain/shared/counted';
 import { DomainError } from '../../domain/shared/errors';
-import { importPlatformRecords } from '../../infrastructure/prisma/import-platform-records';
+import { importPlatformRecords } from '../../infrastructure/prisma/platform-backups/import-platform-records';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
 import type { PlatformArchive, PlatformBackup } from '../../reconcile/backup/platform-archive';
 import { findItsCluster } from './adopt-strangers';

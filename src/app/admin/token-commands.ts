@@ -1,7 +1,7 @@
 /** `quorate-admin token`: restores access when no operator token works. */
 import type { Command } from 'commander';
-import { PrismaAuditLog } from '../../infrastructure/prisma/prisma-audit-log';
-import { PrismaTokenRepository } from '../../infrastructure/prisma/prisma-token.repository';
+import { PrismaAuditLog } from '../../infrastructure/prisma/audit/prisma-audit-log';
+import { PrismaTokenRepository } from '../../infrastructure/prisma/access/prisma-token.repository';
 import { hashToken, newApiToken } from '../../modules/access/api-token';
 import { newId } from '../../platform/ids';
 import { openPlatform, type OpenPlatform } from './open-platform';

@@ -1,13 +1,13 @@
-/** A change of a cluster on its way to the server: shown and not made with --dry-run, else agreed to where it destroys. */
+/** Sends a cluster change: previews it with --dry-run, and asks for confirmation if it is destructive. */
 import type { SyncPreview, SyncedTemplate } from '../api/api-types';
 import { CliError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import { plain } from '../output/plain-text';
 import { printOne } from '../output/print-result';
-import { finishOperation, finishUnchanged, type WaitFlags } from './finish-operation';
-import { previewText } from './preview-text';
+import { finishOperation, finishUnchanged, type WaitFlags } from './operations/finish-operation';
+import { previewText } from './templates/preview-text';
 import { durationFlag, type Session } from './session';
-import { PREVIEW, warn } from './template-looks';
+import { PREVIEW, warn } from './templates/template-views';
 
 export interface ChangeFlags extends WaitFlags {
   readonly dryRun?: boolean;
@@ -19,7 +19,7 @@ export interface Change {
   readonly path: string;
   readonly body: object;
   readonly query: Readonly<Record<string, string>>;
-  /** What shows it without a word about refusals: those are told by the change itself. */
+  /** Fetches the preview without failing on a refusal, which the real request reports. */
   readonly look: () => Promise<SyncPreview>;
 }
 
@@ -42,8 +42,8 @@ export async function carryOut(session: Session, change: Change, flags: ChangeFl
 }
 
 /**
- * What a change would destroy is shown before it happens, and asked about where somebody can answer. The token holds it to
- * what was shown; one that destroys nothing needs none.
+ * Shows a destructive change, and asks for confirmation on a terminal. The returned preview token limits the change
+ * to what was shown.
  */
 async function agreedTo(
   { terminal }: Session,

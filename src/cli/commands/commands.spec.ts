@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { FakeApiServer, fakeOperation, problem } from '../api/api-server.fake';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeApiServer, fakeOperation, problem } from '../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 
 let server: FakeApiServer;
 let terminal: FakeTerminal;

@@ -1,6 +1,6 @@
-/** `--dry-run` of what an operator does to something that is stuck. */
+/** `--dry-run` for operator actions on stuck objects. */
 import { printOne, type Shape } from '../output/print-result';
-import { foreseenText, type Foreseen } from './preview-text';
+import { foreseenText, type Foreseen } from './templates/preview-text';
 import type { Session, SessionFlags } from './session';
 
 export interface DryRunFlags extends SessionFlags {

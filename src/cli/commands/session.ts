@@ -1,4 +1,4 @@
-/** What every command that talks to a server starts with. */
+/** Common setup for commands that call the server. */
 import { ApiClient } from '../api/api-client';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import { usageError } from '../cli-error';
@@ -6,7 +6,7 @@ import { formatOf, type Format } from '../output/print-result';
 import { parseDuration } from '../output/relative-age';
 import type { Terminal } from '../terminal/terminal';
 
-/** Flags of every such command. */
+/** Flags shared by all commands that call the server. */
 export interface SessionFlags extends TargetFlags {
   readonly output?: string;
 }
@@ -19,7 +19,7 @@ export interface Session {
 }
 
 export async function openSession(terminal: Terminal, flags: SessionFlags): Promise<Session> {
-  const format = formatOf(flags.output); // a wrong flag is told before anybody looks for a server
+  const format = formatOf(flags.output); // report an invalid flag before resolving the server
   const api = new ApiClient(await resolveTarget(terminal, flags));
   return { terminal, api, format, now: terminal.now() };
 }
@@ -32,14 +32,14 @@ export function durationFlag(flag: string, text: string): number {
   return ms;
 }
 
-/** `a,b`: several names in one flag. */
+/** Parses a comma-separated list of names. */
 export const namesFlag = (text: string): string[] =>
   text
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
 
-/** `longest`: what the server allows, to be told in the words of the flag. */
+/** `longest` is the server's maximum, in the flag's own syntax. */
 export function secondsFlag(flag: string, text: string, longest?: string): number {
   const ms = durationFlag(flag, text);
   if (longest !== undefined && ms > durationFlag(flag, longest)) {

@@ -3,12 +3,7 @@ import type { Command, Option } from 'commander';
 import { plain } from '../output/plain-text';
 import { FORMATS } from '../output/print-result';
 import type { Terminal } from '../terminal/terminal';
-import { namesOf } from './names';
-
-export interface Candidate {
-  readonly word: string;
-  readonly about: string;
-}
+import { namesOf, type Candidate } from './names';
 
 /** Instead of candidates: the shell completes names of files itself. */
 export const FILES = ':files';

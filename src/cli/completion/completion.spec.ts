@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { FakeApiServer, fakeOperation } from '../api/api-server.fake';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeApiServer, fakeOperation } from '../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 import { completionScript } from './completion-script';
 
 let server: FakeApiServer;

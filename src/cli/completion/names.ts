@@ -4,8 +4,6 @@ import { ApiClient } from '../api/api-client';
 import { readConfigFile } from '../config/config-file';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import type { Terminal } from '../terminal/terminal';
-import type { Candidate } from './complete';
-import type { JoinToken } from '../commands/machine-actions';
 
 /** Whoever types waits no longer. */
 const PATIENCE_MS = 1000;
@@ -52,7 +50,7 @@ const SOURCES: Readonly<Record<string, (read: Read, owner: string) => Promise<Na
   ),
   'token-id': listed(
     (provider) => `providers/${provider}/join-tokens`,
-    (t: JoinToken) => [t.id, t.state],
+    (t: api.JoinToken) => [t.id, t.state],
   ),
   provider: listed(
     () => 'providers',
@@ -115,4 +113,9 @@ export async function namesOf(
   } catch {
     return [];
   }
+}
+
+export interface Candidate {
+  readonly word: string;
+  readonly about: string;
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { FakeApiServer } from '../api/api-server.fake';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeApiServer } from '../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 import { configPath } from './config-file';
 
 let server: FakeApiServer;

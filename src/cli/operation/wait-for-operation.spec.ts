@@ -1,6 +1,6 @@
-import { FakeApiServer, fakeOperation, problem, type Reply } from '../api/api-server.fake';
+import { FakeApiServer, fakeOperation, problem, type Reply } from '../../../test/fakes/api-server';
 import type { OperationStep } from '../api/api-types';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 
 let server: FakeApiServer;
 let terminal: FakeTerminal;

@@ -1,6 +1,6 @@
 import { parse, parseAllDocuments } from 'yaml';
-import { FakeApiServer } from '../api/api-server.fake';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeApiServer } from '../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 
 let server: FakeApiServer;
 let terminal: FakeTerminal;

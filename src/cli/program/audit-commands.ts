@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/audit-actions';
+import type * as actions from '../commands/audit/audit-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, type ProgramContext } from './declare-leaf';
 
 type VerifyFlags = Parameters<typeof actions.verify>[1];
 
 export function declareAuditCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/audit-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/audit/audit-actions') as typeof actions;
   const audit = group(program, 'audit', 'The audit trail: list, export, verify');
   leaf(audit, {
     usage: 'list',

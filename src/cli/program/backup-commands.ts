@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/backup-actions';
-import type * as buckets from '../commands/bucket-actions';
+import type * as actions from '../commands/backups/backup-actions';
+import type * as buckets from '../commands/backups/bucket-actions';
 import type { SessionFlags } from '../commands/session';
 import { REASON } from './cluster-control-commands';
 import { group, leaf, option, required, WATCH, type ProgramContext } from './declare-leaf';
@@ -12,7 +12,7 @@ type DownloadFlags = Parameters<(typeof actions)['download']>[2];
 type RestoreFlags = Parameters<(typeof actions)['restore']>[2];
 
 export function declareBackupCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/backup-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/backups/backup-actions') as typeof actions;
   const backup = group(program, 'backup', 'Backups of etcd: list, take, restore, download');
   leaf(backup, {
     usage: 'list',
@@ -54,7 +54,7 @@ export function declareBackupCommands(program: Command, { terminal }: ProgramCon
 }
 
 function declareBucketCommands(backup: Command, terminal: ProgramContext['terminal']): void {
-  const load = (): typeof buckets => require('../commands/bucket-actions') as typeof buckets;
+  const load = (): typeof buckets => require('../commands/backups/bucket-actions') as typeof buckets;
   const bucket = group(backup, 'bucket', 'A bucket of your own for backups: show, set, remove');
   leaf(bucket, {
     usage: 'show',

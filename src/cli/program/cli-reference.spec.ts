@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 import { buildProgram } from './build-program';
 
 const FILE = path.resolve(__dirname, '../../../docs/reference/cli.md');

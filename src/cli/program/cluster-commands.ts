@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/cluster-actions';
+import type * as actions from '../commands/clusters/cluster-actions';
 import type { SessionFlags } from '../commands/session';
 import type { WatchFlags } from '../watch/show';
 import { declareClusterControlCommands, declareUpgradeControlCommands } from './cluster-control-commands';
@@ -15,7 +15,7 @@ type FlagsOf<K extends 'remove' | 'retryUpgrade'> = Parameters<(typeof actions)[
 
 export function declareClusterCommands(program: Command, context: ProgramContext): void {
   const { terminal } = context;
-  const load = (): typeof actions => require('../commands/cluster-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/clusters/cluster-actions') as typeof actions;
   const cluster = group(program, 'cluster', 'List, explain, scale, upgrade, delete; get a kubeconfig');
   cluster.commandsGroup('Look:');
   leaf(cluster, {

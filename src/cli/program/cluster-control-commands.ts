@@ -1,12 +1,12 @@
 import type { Command, Option } from 'commander';
-import type * as actions from '../commands/cluster-control-actions';
+import type * as actions from '../commands/clusters/cluster-control-actions';
 import type { SessionFlags } from '../commands/session';
 import { leaf, option, required, type ProgramContext } from './declare-leaf';
 import { CONFIRM, WAIT } from './template-commands';
 
 type RotateFlags = Parameters<(typeof actions)['rotateCa']>[2];
 
-const load = (): typeof actions => require('../commands/cluster-control-actions') as typeof actions;
+const load = (): typeof actions => require('../commands/clusters/cluster-control-actions') as typeof actions;
 export const REASON = (): Option => required('--reason <text>', 'why; explain and the audit trail show it');
 
 export const DRY_RUN = (): Option => option('--dry-run', 'say what would happen, and change nothing');

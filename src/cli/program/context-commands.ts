@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander';
-import type * as actions from '../commands/context-actions';
+import type * as actions from '../commands/access/context-actions';
 import type * as asked from '../completion/complete';
 import type * as scripts from '../completion/completion-script';
 import type { SessionFlags } from '../commands/session';
@@ -8,7 +8,7 @@ import { group, leaf, option, SERVER, type ProgramContext } from './declare-leaf
 type LoginFlags = Parameters<typeof actions.login>[2];
 type VersionFlags = Parameters<typeof actions.version>[2];
 
-const load = (): typeof actions => require('../commands/context-actions') as typeof actions;
+const load = (): typeof actions => require('../commands/access/context-actions') as typeof actions;
 
 function declareContexts(program: Command, { terminal }: ProgramContext): void {
   const context = group(program, 'context', 'Servers that you are logged in to').alias('config');

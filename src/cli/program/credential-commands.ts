@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/credential-actions';
-import type * as plugin from '../commands/kubernetes-credential';
+import type * as actions from '../commands/credentials/credential-actions';
+import type * as plugin from '../commands/credentials/kubernetes-credential';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
 const FILE = () => option('--file <path>', 'write it there, readable by nobody else, instead of printing it');
 
 /** Of `quorate cluster`. */
 export function declareCredentialCommands(cluster: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/credential-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/credentials/credential-actions') as typeof actions;
   leaf(cluster, {
     usage: 'kubeconfig <name>',
     about: 'Issue a short-lived kubeconfig',
@@ -37,7 +37,7 @@ export function declareCredentialCommands(cluster: Command, { terminal }: Progra
 
 /** What other programs run. */
 export function declareCredentialPlugins(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof plugin => require('../commands/kubernetes-credential') as typeof plugin;
+  const load = (): typeof plugin => require('../commands/credentials/kubernetes-credential') as typeof plugin;
   leaf(group(program, 'credential', 'Credentials for other programs: kubectl runs it'), {
     usage: 'kubernetes',
     about: 'Print a client certificate for kubectl, a new one when half of its hour is over',

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/fleet-actions';
+import type * as actions from '../commands/fleet/fleet-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, type ProgramContext } from './declare-leaf';
 import { declareFleetUpgradeCommands } from './fleet-upgrade-commands';
 
 export function declareFleetCommands(program: Command, context: ProgramContext): void {
   const { terminal } = context;
-  const load = (): typeof actions => require('../commands/fleet-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/fleet/fleet-actions') as typeof actions;
   const fleet = group(program, 'fleet', 'All tenants at one glance: is the installation well?');
   leaf(fleet, {
     usage: 'status',

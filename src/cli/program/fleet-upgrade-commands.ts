@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/fleet-upgrade-actions';
+import type * as actions from '../commands/upgrades/fleet-upgrade-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
@@ -7,7 +7,7 @@ const ID = '01930b6e-7c00-7000-8000-000000000000';
 
 /** The commands of `quorate fleet upgrade`. */
 export function declareFleetUpgradeCommands(fleet: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/fleet-upgrade-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/upgrades/fleet-upgrade-actions') as typeof actions;
   const upgrade = group(
     fleet,
     'upgrade',

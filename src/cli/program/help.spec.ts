@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { parseDuration } from '../output/relative-age';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 import { buildProgram } from './build-program';
 
 const terminal = new FakeTerminal();

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/machine-actions';
+import type * as actions from '../commands/machines/machine-actions';
 import type { SessionFlags } from '../commands/session';
 import type { WatchFlags } from '../watch/show';
 import { group, leaf, option, required, WATCH, type ProgramContext } from './declare-leaf';
 
 type FlagsOf<K extends 'createProvider' | 'createJoinToken'> = Parameters<(typeof actions)[K]>[2];
 
-const load = (): typeof actions => require('../commands/machine-actions') as typeof actions;
+const load = (): typeof actions => require('../commands/machines/machine-actions') as typeof actions;
 
 function declareMachines(program: Command, { terminal }: ProgramContext): void {
   leaf(group(program, 'machine', "Machines of the tenant's own providers"), {

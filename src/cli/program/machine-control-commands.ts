@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/machine-control-actions';
+import type * as actions from '../commands/machines/machine-control-actions';
 import type { SessionFlags } from '../commands/session';
 import { DRY_RUN, REASON } from './cluster-control-commands';
 import { leaf, type ProgramContext } from './declare-leaf';
 import { WAIT } from './template-commands';
 
-const load = (): typeof actions => require('../commands/machine-control-actions') as typeof actions;
+const load = (): typeof actions => require('../commands/machines/machine-control-actions') as typeof actions;
 type RemediateFlags = Parameters<(typeof actions)['remediate']>[2];
 
 /** The commands of `quorate cluster` about one of its machines. */

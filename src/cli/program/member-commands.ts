@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/member-actions';
+import type * as actions from '../commands/access/member-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
 type AddFlags = Parameters<typeof actions.add>[2];
 
 export function declareMemberCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/member-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/access/member-actions') as typeof actions;
   const member = group(program, 'member', 'Who may log in, by groups of an identity provider');
   leaf(member, {
     usage: 'list',

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander';
-import type * as actions from '../commands/operation-actions';
+import type * as actions from '../commands/operations/operation-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, WATCH, type ProgramContext } from './declare-leaf';
 
@@ -15,7 +15,7 @@ const LIST = (): Option[] => [
 ];
 
 export function declareTimelineCommand(cluster: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/operation-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   leaf(cluster, {
     usage: 'timeline <name>',
     about: 'List what happened to a cluster, newest first: events, conditions and operations',
@@ -26,7 +26,7 @@ export function declareTimelineCommand(cluster: Command, { terminal }: ProgramCo
 }
 
 export function declareOperationCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/operation-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   const operation = group(program, 'operation', 'Long-running operations: list, get, watch');
   leaf(operation, {
     usage: 'list',
@@ -68,7 +68,7 @@ export function declareOperationCommands(program: Command, { terminal }: Program
 }
 
 export function declareOptionsCommand(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/operation-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   leaf(program, {
     usage: 'options',
     about: 'Show the sizes, versions and providers to choose from',

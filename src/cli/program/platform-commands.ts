@@ -1,11 +1,11 @@
 import { Option, type Command } from 'commander';
-import type * as breakers from '../commands/breaker-actions';
-import type * as actions from '../commands/platform-actions';
+import type * as breakers from '../commands/fleet/breaker-actions';
+import type * as actions from '../commands/fleet/platform-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, required, type ProgramContext } from './declare-leaf';
 
 export function declarePlatformCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/platform-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/fleet/platform-actions') as typeof actions;
   const platform = group(
     program,
     'platform',
@@ -37,7 +37,7 @@ export function declarePlatformCommands(program: Command, { terminal }: ProgramC
     examples: ['quorate platform unfreeze --tenant platform'],
     run: (_, flags: SessionFlags) => load().unfreeze(terminal, flags),
   });
-  const loadBreakers = (): typeof breakers => require('../commands/breaker-actions') as typeof breakers;
+  const loadBreakers = (): typeof breakers => require('../commands/fleet/breaker-actions') as typeof breakers;
   leaf(platform, {
     usage: 'breakers',
     about: 'Operators only: list the circuit breakers that pause automatic remediation',

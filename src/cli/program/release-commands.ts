@@ -1,10 +1,10 @@
 import { Option, type Command } from 'commander';
-import type * as actions from '../commands/release-actions';
+import type * as actions from '../commands/fleet/release-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
 export function declareReleaseCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/release-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/fleet/release-actions') as typeof actions;
   const release = group(
     program,
     'release',

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/scale-actions';
+import type * as actions from '../commands/templates/scale-actions';
 import { leaf, type ProgramContext } from './declare-leaf';
 import { CHANGE } from './template-commands';
 
 /** The commands of `quorate cluster` that ask for more machines, fewer, or others. */
 export function declareScaleCommands(cluster: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/scale-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/templates/scale-actions') as typeof actions;
   leaf(cluster, {
     usage: 'scale <name> <set=number...>',
     about: 'Give machine sets another number of machines, as a sync of the template with them would',

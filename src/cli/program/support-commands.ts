@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/support-actions';
+import type * as actions from '../commands/access/support-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
@@ -8,7 +8,7 @@ type ElevateFlags = Parameters<typeof actions.elevate>[2];
 type AllowFlags = Parameters<typeof actions.allow>[1];
 
 export function declareSupportCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/support-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/access/support-actions') as typeof actions;
   const support = group(program, 'support', "Sessions of the platform's staff in this tenant");
   leaf(support, {
     usage: 'list',

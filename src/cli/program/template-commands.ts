@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
-import type * as actions from '../commands/template-actions';
+import type * as actions from '../commands/templates/template-actions';
 import type { SessionFlags } from '../commands/session';
-import type * as looks from '../commands/template-looks';
+import type * as looks from '../commands/templates/template-views';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
 type FlagsOf<K extends 'validate' | 'sync' | 'status' | 'remove'> = Parameters<(typeof actions)[K]>[1];
@@ -29,8 +29,8 @@ export const CONFIRM = (): Option[] => [
 ];
 
 export function declareTemplateCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/template-actions') as typeof actions;
-  const loadLooks = (): typeof looks => require('../commands/template-looks') as typeof looks;
+  const load = (): typeof actions => require('../commands/templates/template-actions') as typeof actions;
+  const loadLooks = (): typeof looks => require('../commands/templates/template-views') as typeof looks;
   const template = group(program, 'template', 'Cluster templates: validate, diff, sync, export, delete');
   leaf(template, {
     usage: 'validate',

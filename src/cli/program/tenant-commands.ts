@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
-import type * as actions from '../commands/tenant-actions';
-import type { QuotaFlags } from '../commands/tenant-actions';
+import type * as actions from '../commands/access/tenant-actions';
+import type { QuotaFlags } from '../commands/access/tenant-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
 type FlagsOf<K extends 'create' | 'createToken' | 'rotateToken'> = Parameters<(typeof actions)[K]>[2];
 
 export function declareTenantCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/tenant-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/access/tenant-actions') as typeof actions;
   const tenant = group(program, 'tenant', 'Tenants: list, create, set quotas');
   leaf(tenant, {
     usage: 'list',
@@ -36,7 +36,7 @@ export function declareTenantCommands(program: Command, { terminal }: ProgramCon
 }
 
 export function declareTokenCommands(program: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/tenant-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/access/tenant-actions') as typeof actions;
   const token = group(program, 'token', 'API tokens of the tenant');
   leaf(token, {
     usage: 'list',

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander';
-import type * as actions from '../commands/upgrade-actions';
+import type * as actions from '../commands/upgrades/upgrade-actions';
 import { leaf, option, type ProgramContext } from './declare-leaf';
 import { WAIT } from './template-commands';
 
@@ -11,7 +11,7 @@ const VERSIONS = (): Option[] => [
 
 /** The commands of `quorate cluster` that ask for other versions. */
 export function declareUpgradeCommands(cluster: Command, { terminal }: ProgramContext): void {
-  const load = (): typeof actions => require('../commands/upgrade-actions') as typeof actions;
+  const load = (): typeof actions => require('../commands/upgrades/upgrade-actions') as typeof actions;
   leaf(cluster, {
     usage: 'plan-upgrade <name>',
     about: 'Show what other versions would mean: allowed or not, what is waited for, which machine when',

@@ -1,7 +1,7 @@
 /** A list that changes, for pipes and logs: everything once, then a line for each item that is new or has changed. */
 import type { Session } from '../commands/session';
 import { columnsOf, documentOf, isTable, tableText } from '../output/print-result';
-import type { View } from './follow-view';
+import type { View } from './view';
 
 export class ChangeLines<T> {
   /** By name: the item, and what was told of it. */

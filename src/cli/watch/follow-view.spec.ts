@@ -1,5 +1,5 @@
-import { FakeApiServer, problem, type Reply } from '../api/api-server.fake';
-import { FakeTerminal } from '../terminal/terminal.fake';
+import { FakeApiServer, problem, type Reply } from '../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../test/fakes/terminal';
 
 let server: FakeApiServer;
 let terminal: FakeTerminal;

@@ -1,23 +1,13 @@
 /** A list that is shown until somebody ends it: on a screen drawn over itself, elsewhere a line for each change. */
 import { mayPass } from '../api/may-pass';
 import type { Session } from '../commands/session';
-import { isTable, tableText, type ListShape } from '../output/print-result';
+import { isTable, tableText } from '../output/print-result';
 import { fit } from '../output/render-table';
 import { canDraw, LiveText } from '../terminal/live-text';
 import { ChangeLines } from './change-lines';
 import { ServerChanges } from './server-changes';
 import { plain } from '../output/plain-text';
-
-export interface View<T> {
-  /** Of the API's watch: their changes make it old. */
-  readonly kinds: readonly string[];
-  readonly read: () => Promise<readonly T[]>;
-  readonly shape: (now: number) => ListShape<T>;
-  /** Instead of a table. */
-  readonly text?: (item: T, now: number) => string;
-  /** The newest first, and perhaps not all: what is in it no more is not gone. */
-  readonly isHistory?: true;
-}
+import type { View } from './view';
 
 /** `lost` says why what is shown may be old. */
 export type Show<T> = (items: readonly T[], lost: string | undefined) => Promise<void>;

@@ -1,7 +1,8 @@
 /** What a command shows: once, or with `--watch` until somebody ends it. */
 import type { Session, SessionFlags } from '../commands/session';
 import { printList, printOne } from '../output/print-result';
-import { followView, type View } from './follow-view';
+import { followView } from './follow-view';
+import type { View } from './view';
 
 export interface WatchFlags extends SessionFlags {
   readonly watch?: boolean;

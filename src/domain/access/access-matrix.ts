@@ -1,4 +1,4 @@
-/** Who may do what (behavior table 10): every resource and verb with the roles that may use it. Not listed = refused. */
+/** Who may do what: every resource and verb with the roles that may use it. Not listed = refused. */
 import type { AccessRole } from './roles';
 
 /**

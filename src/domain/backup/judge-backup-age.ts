@@ -1,5 +1,5 @@
 /**
- * Is the newest backup new enough? One missed turn is nobody's concern, the second is an alert (behavior table 11). What
+ * Is the newest backup new enough? One missed turn is nobody's concern, the second is an alert. What
  * disrupts the only etcd member of a cluster asks for more: a verified backup within the limit.
  */
 

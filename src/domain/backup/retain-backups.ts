@@ -1,5 +1,5 @@
 /**
- * Which backups may go (behavior table 11): the last ones are kept, then the newest of each hour, day and week. The newest
+ * Which backups may go: the last ones are kept, then the newest of each hour, day and week. The newest
  * verified one is kept whatever the numbers say, and the newest that an etcd was started from; a deleted cluster keeps what it had until its retention ends.
  */
 

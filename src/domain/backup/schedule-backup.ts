@@ -1,5 +1,5 @@
 /**
- * When a cluster is backed up next (behavior table 11): once per interval, spread over the clock so that clusters do not
+ * When a cluster is backed up next: once per interval, spread over the clock so that clusters do not
  * come all at once, and once after any number of missed turns. A failed one is tried again soon, later each time.
  */
 

@@ -1,4 +1,4 @@
-/** The tenant's patches of a spec with their weights (behavior table 8): cluster 100.., machine set 200.., machine 400... */
+/** The tenant's patches of a spec with their weights: cluster 100.., machine set 200.., machine 400... */
 import type { ClusterSpec, PatchSpec } from './cluster-spec';
 
 export interface TenantPatchDraft {

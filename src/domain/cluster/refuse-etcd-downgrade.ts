@@ -2,10 +2,10 @@
  * An older etcd cannot read what a newer one wrote, and a patch may name the image of etcd: neither a patch that pins it
  * nor one that is taken away may lead a living control plane back by a minor. Source: etcd's upgrade guides.
  */
-import { readPatch } from '../machine-config/apply-patch';
+import { readPatch } from '../machine-config/merge/apply-patch';
 import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-document';
-import { versionOfImage } from '../machine-config/kubernetes-images';
-import { placeholderDocuments } from '../machine-config/placeholder-documents';
+import { versionOfImage } from '../machine-config/render/kubernetes-images';
+import { placeholderDocuments } from '../machine-config/render/placeholder-documents';
 import { findRelease, type ReleaseCatalogue } from '../releases/release';
 import { DomainError, type Violation } from '../shared/errors';
 import { compareVersions, minorOf } from '../version/parse-version';

@@ -2,7 +2,7 @@
  * What a template becomes: the cluster, its machine sets and machines, every patch with its weight, every manifest. For
  * people and reviews, so contents are redacted; `printTemplate` is what can be synced again.
  */
-import { redactConfig } from '../machine-config/redact-config';
+import { redactConfig } from '../machine-config/secrets/redact-config';
 import { isManaged, type ClusterSpec, type MachineSetSpec, type MachineSpec } from './cluster-spec';
 import { listMachineSets } from './list-machine-sets';
 import { listTenantPatches, type TenantPatchDraft } from './list-tenant-patches';

@@ -1,6 +1,6 @@
 import { A_SPEC } from '../../../test/support/a-cluster';
 import type { ClusterSpec, MachineSetSpec, MachineSource } from './cluster-spec';
-import { resizeSpec, type SizeWish } from './resize-spec';
+import { resizeSpec, type ScaleRequest } from './resize-spec';
 
 const workers = (name: string, source: MachineSource): MachineSetSpec => ({
   ...A_SPEC.controlPlane,
@@ -20,7 +20,7 @@ const sizes = ({ controlPlane, workers: sets }: ClusterSpec): unknown[] =>
     source.kind === 'machines' ? source.machineIds.length : source.size,
   );
 
-test.each<[string, ClusterSpec, SizeWish, unknown[] | string]>([
+test.each<[string, ClusterSpec, ScaleRequest, unknown[] | string]>([
   ['another size of a managed control plane', managed, { size: 'xl' }, ['xl', 2, 2]],
   ['more workers', managed, { machines: { gpu: 5 } }, ['m', 5, 2]],
   ['no workers', managed, { machines: { gpu: 0 } }, ['m', 0, 2]],
@@ -40,7 +40,7 @@ test('what stays as it is stays the same value, so that a sync finds nothing to 
 });
 
 test('a refusal offers what would be accepted', () => {
-  const remedies = (wish: SizeWish): string[] =>
+  const remedies = (wish: ScaleRequest): string[] =>
     resizeSpec(managed, wish).violations.map(({ remedy }) => remedy);
   expect(remedies({ machines: { 'control-planes': 3 } })).toEqual(['Ask for a size: m (3), l (3).']);
   expect(remedies({ machines: { cpu: 1 } })).toEqual([

@@ -4,7 +4,7 @@ import { SIZE_TIERS } from '../tiers/size-tiers';
 import { CONTROL_PLANE_SET, type ClusterSpec, type MachineSetSpec, type MachineSource } from './cluster-spec';
 import { setPath } from './set-path';
 
-export interface SizeWish {
+export interface ScaleRequest {
   /** A size tier: of managed control planes. */
   readonly size?: string | undefined;
   /** By name of the set. */
@@ -16,7 +16,7 @@ export interface ResizedSpec {
   readonly violations: readonly Violation[];
 }
 
-export function resizeSpec(before: ClusterSpec, { size, machines = {} }: SizeWish): ResizedSpec {
+export function resizeSpec(before: ClusterSpec, { size, machines = {} }: ScaleRequest): ResizedSpec {
   const violations: Violation[] = [];
   const sets = [before.controlPlane, ...before.workers];
   const unknown = Object.keys(machines).filter((name) => !sets.some((set) => set.name === name));

@@ -14,9 +14,9 @@ const NOW = new Date('2026-06-01T12:00:00Z');
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
 const HOUR = 3_600_000;
 
-const condition = (type: string, reason: string, since = ago(HOUR)): Condition => ({
+const condition = (type: Condition['type'], reason: Condition['reason'], since = ago(HOUR)): Condition => ({
   type,
-  status: reason === 'Fine' ? 'True' : 'False',
+  status: reason === 'Healthy' ? 'True' : 'False',
   reason,
   message: `${reason} in words`,
   lastTransitionTime: since.toISOString(),
@@ -27,13 +27,13 @@ const old: MemberCluster = {
   state: 'Ready',
   isDeleting: false,
   isObserved: true,
-  conditions: [condition('Ready', 'Fine'), condition('TalosUpToDate', 'Fine')],
+  conditions: [condition('Ready', 'Healthy'), condition('TalosUpToDate', 'Healthy')],
 };
 const asked: MemberCluster = { ...old, talosVersion: '1.13.6' };
-const lacking = (reason: string): MemberCluster => ({
+const lacking = (reason: Condition['reason']): MemberCluster => ({
   ...asked,
   state: 'Upgrading',
-  conditions: [condition('Ready', 'Fine'), condition('TalosUpToDate', reason)],
+  conditions: [condition('Ready', 'Healthy'), condition('TalosUpToDate', reason)],
 });
 const degraded = (forMs: number): MemberCluster => ({
   ...asked,

@@ -2,7 +2,7 @@
  * Other versions for the managed clusters of all tenants: a few first, and the rest when those have stayed well (ADR 25).
  * Where a run stands follows from how its clusters are; nothing that was sent has to be remembered.
  */
-import { HALTS } from '../planner/plan-cluster';
+import { HALTS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import { counted } from '../shared/counted';
 import { saidAt } from '../shared/said-at';

@@ -20,7 +20,7 @@ export interface ConfigMap {
   [key: string]: ConfigValue;
 }
 
-/** What makes two documents the same one; the v1alpha1 document has neither apiVersion, kind nor name. */
+/** Identifies a config document. The v1alpha1 document has no apiVersion, kind or name. */
 export interface DocumentIdentity {
   readonly apiVersion: string;
   readonly kind: string;
@@ -32,7 +32,7 @@ const NUMBER =
 const typedNumber = (text: string): number | NumberText =>
   String(Number(text)) === text ? Number(text) : new NumberText(text);
 
-/** Undefined for a plain word that is no number. */
+/** Undefined if the plain scalar is not a number. */
 export const readNumber = (text: string): number | NumberText | undefined =>
   NUMBER.test(text) ? typedNumber(text) : undefined;
 
@@ -45,16 +45,16 @@ const numberText: ScalarTag = {
   stringify: ({ value }) => (value as NumberText).text,
 };
 
-/** What Talos's reader takes for the end of a line, or not at all; and a tab that begins a block. */
+/** Characters that Talos's YAML parser treats as line breaks or rejects. */
 const UNPRINTED = /[\x7f-\x9f\u2028\u2029\ufeff]/g;
 const TAB_FIRST = /^\n*\t/;
 
-/** Such texts are written as JSON, which is YAML too. */
+/** Prints strings with such characters, or a leading tab, as JSON strings. */
 const escapedText: ScalarTag = {
   identify: (value) => typeof value === 'string' && (value.search(UNPRINTED) >= 0 || TAB_FIRST.test(value)),
   default: true,
   tag: 'tag:yaml.org,2002:str',
-  // No plain word is one.
+  // Never matches when parsing.
   test: /(?!)/,
   resolve: (text) => text,
   stringify: ({ value }) =>
@@ -64,7 +64,7 @@ const escapedText: ScalarTag = {
     ),
 };
 
-// The core schema's own numbers still serve for printing; parsing meets `numberText` first.
+// `numberText` comes first for parsing. The core schema's number tags are still used for printing.
 const customTags = (tags: Tags): Tags => [numberText, escapedText, ...tags];
 
 /** @throws DomainError `invalid` CONFIG_NOT_YAML. */
@@ -89,7 +89,7 @@ export function parseConfigDocuments(yaml: string): ConfigMap[] {
   return out;
 }
 
-/** `yaml-1.1`: Talos's parser reads some plain words by the older rules, so those are quoted. */
+/** Quotes strings such as `yes`, which Talos's parser reads by YAML 1.1 rules. */
 export function printConfigDocuments(documents: readonly ConfigMap[]): string {
   return documents
     .map((d) =>
@@ -104,7 +104,7 @@ export function printConfigDocuments(documents: readonly ConfigMap[]): string {
     .join('---\n');
 }
 
-/** As its author wrote it; a list or a mapping as JSON. */
+/** A scalar's original text, or JSON for a list or mapping. */
 export function textOf(value: ConfigValue): string {
   if (value instanceof NumberText) {
     return value.text;

@@ -1,6 +1,6 @@
-/** Everything that one machine's config is made of. `renderMachineConfig` turns it into YAML; nothing else decides. */
+/** The complete input of `renderMachineConfig`. */
 import type { ComponentVersions } from '../kubernetes/components';
-import type { SecretsBundle } from './secrets-bundle';
+import type { SecretsBundle } from './secrets/secrets-bundle';
 
 export interface WeightedPatch {
   readonly name: string;
@@ -11,20 +11,20 @@ export interface WeightedPatch {
   readonly content: string;
 }
 
-/** What a config is made of before any patch. */
+/** The input of the base config, before patches. */
 export interface MachineConfigBase {
   readonly clusterName: string;
   readonly role: 'control-plane' | 'worker';
   readonly hostname: string;
   /** https URL that kubelets and clients use. */
   readonly endpoint: string;
-  /** Without v: what the machine runs, or installs. */
+  /** The version that the machine runs or installs, without the `v` prefix. */
   readonly talosVersion: string;
-  /** Without v: what the cluster was created with. Its layout stays for good, as every later Talos reads it. */
+  /** The Talos version at cluster creation. It fixes the config layout, which every later Talos can read. */
   readonly contractVersion: string;
-  /** Without v. */
+  /** Without the `v` prefix. */
   readonly kubernetesVersion: string;
-  /** Those that have another version, while an upgrade is under way. */
+  /** Per-component versions during an upgrade. */
   readonly kubernetesComponents?: ComponentVersions;
   readonly installDisk: string;
   /** Image Factory schematic. */

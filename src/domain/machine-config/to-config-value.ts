@@ -1,4 +1,4 @@
-/** From the tree that keeps what people wrote to the values of a config: plain words get the types of YAML 1.2. */
+/** Converts a YAML syntax tree to config values, typing plain scalars by YAML 1.2. */
 import { isNull, type YamlNode, type YamlScalar } from '../yaml/yaml-tree';
 import { NumberText, readNumber, type ConfigScalar, type ConfigValue } from './config-document';
 

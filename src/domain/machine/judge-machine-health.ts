@@ -1,21 +1,22 @@
 /**
- * Whether one machine is as it should be (behavior table 5): a condition for each thing that must hold, and their sum. What
+ * Whether one machine is as it should be: a condition for each thing that must hold, and their sum. What
  * cannot be told is `Unknown`, which is neither healthy nor a reason to act.
  */
 import type { ConditionDraft, ConditionStatus } from '../shared/condition';
 import { oncePer } from '../shared/once-per';
 import type { MachineFacts } from './machine-facts';
+import type { ConditionType, ConditionReason } from '../shared/condition-names';
 
 export type MachineRole = 'control-plane' | 'worker';
 
 export interface HealthVerdict {
   readonly status: ConditionStatus;
   /** CamelCase, stable. */
-  readonly reason: string;
+  readonly reason: ConditionReason;
   readonly message: string;
 }
 
-const verdict = (status: ConditionStatus, reason: string, message: string): HealthVerdict => ({
+const verdict = (status: ConditionStatus, reason: ConditionReason, message: string): HealthVerdict => ({
   status,
   reason,
   message,
@@ -27,7 +28,7 @@ const NEEDED: Readonly<Record<MachineRole, readonly string[]>> = {
 };
 
 interface Check {
-  readonly type: string;
+  readonly type: ConditionType;
   readonly of: readonly MachineRole[];
   readonly judge: (facts: MachineFacts, role: MachineRole) => HealthVerdict;
 }

@@ -1,5 +1,5 @@
 /** May this patch be stored? Its shape is what Talos loads, and it touches nothing that Quorate owns. */
-import { DOCUMENT_KINDS, FIRST_CONTRACT_WITH_GAPS, kindSince } from '../machine-config/document-kinds';
+import { DOCUMENT_KINDS, FIRST_CONTRACT_WITH_GAPS, kindSince } from '../machine-config/schema/document-kinds';
 import { compareVersions, minorOf } from '../version/parse-version';
 import type { Report } from '../yaml/report';
 import { suggestKey } from '../yaml/suggest-key';

@@ -1,6 +1,6 @@
 /** A JSON6902 patch as it was written: its operations with their places, and what is wrong with their form. */
-import { JSON_PATCH_OPS } from '../machine-config/json-patch';
-import { parsePointer } from '../machine-config/json-pointer';
+import { JSON_PATCH_OPS } from '../machine-config/merge/json-patch';
+import { parsePointer } from '../machine-config/merge/json-pointer';
 import { entryOf, type Place, type YamlNode } from '../yaml/yaml-tree';
 
 export interface WrittenPointer {

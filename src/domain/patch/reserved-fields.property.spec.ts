@@ -1,7 +1,7 @@
 /** Whatever is written: what is accepted leaves the reserved fields as they were, and what reaches one is refused. */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { applyPatch } from '../machine-config/apply-patch';
+import { applyPatch } from '../machine-config/merge/apply-patch';
 import {
   identityOf,
   isMap,
@@ -9,8 +9,8 @@ import {
   type ConfigMap,
   type ConfigValue,
 } from '../machine-config/config-document';
-import { fixtureInput } from '../machine-config/machine-config-fixtures';
-import { renderMachineConfig } from '../machine-config/render-machine-config';
+import { fixtureInput } from '../../../test/support/machine-config-fixtures';
+import { renderMachineConfig } from '../machine-config/render/render-machine-config';
 import { DomainError } from '../shared/errors';
 import { Report } from '../yaml/report';
 import { readYaml } from '../yaml/read-yaml';

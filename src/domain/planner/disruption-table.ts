@@ -1,25 +1,25 @@
 /**
- * Who may disrupt a control plane, highest rank first (behavior table 2). A cluster that is paused or being deleted never
- * comes here. What is not a row disrupts nothing: requests, secrets, first configs, status.
+ * The planners that may disrupt a control plane, highest priority first. Machine requests, secrets, first configs and
+ * status disrupt nothing and are not listed.
  */
-import { planConfigReboots } from './plan-config-reboots';
-import { planConfigRollout } from './plan-config-rollout';
-import type { DisruptionRow } from './choose-disruption';
-import { unlessHeld } from './hold-upgrades';
-import { planKubernetesUpgrade } from './plan-kubernetes-upgrade';
-import { planJoins } from './plan-joins';
-import { planMachineRemoval } from './plan-machine-removal';
-import { planMembershipRepair } from './plan-membership-repair';
-import { planRemediation } from './plan-remediation';
-import { planRestoreStart, planRestoreWipe } from './plan-restore';
-import { planTalosUpgrade } from './plan-talos-upgrade';
+import { planConfigReboots } from './config/plan-config-reboots';
+import { planConfigRollout } from './config/plan-config-rollout';
+import type { DisruptionRow } from './disruption/choose-disruption';
+import { unlessHeld } from './upgrades/hold-upgrades';
+import { planKubernetesUpgrade } from './upgrades/plan-kubernetes-upgrade';
+import { planJoins } from './membership/plan-joins';
+import { planMachineRemoval } from './membership/plan-machine-removal';
+import { planMembershipRepair } from './membership/plan-membership-repair';
+import { planRemediation } from './remediation/plan-remediation';
+import { planRestoreStart, planRestoreWipe } from './backups/plan-restore';
+import { planTalosUpgrade } from './upgrades/plan-talos-upgrade';
 
 export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'RestoreStart', decide: planRestoreStart },
   { name: 'MembershipRepair', decide: planMembershipRepair },
   { name: 'MachineRemoval', decide: planMachineRemoval },
   { name: 'Remediation', decide: planRemediation },
-  // Below those that give it the machines it needs.
+  // Ranks below the planners that supply the machines for the restore.
   { name: 'Restore', decide: planRestoreWipe },
   { name: 'Join', decide: planJoins },
   { name: 'ConfigRollout', decide: planConfigRollout },

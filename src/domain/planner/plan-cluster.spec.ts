@@ -1,8 +1,8 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
-import { BOOTSTRAP_SETTLE_MS } from './plan-bootstrap';
-import { CONFIG_SETTLE_MS, REJECTED_AGAIN_MS } from './config-status';
+import { BOOTSTRAP_SETTLE_MS } from './provision/plan-bootstrap';
+import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './config/config-status';
 import { planCluster } from './plan-cluster';
-import { ASKING_LIMIT_MS, RESET_DEADLINE_MS } from './plan-machine-end';
+import { ASKING_LIMIT_MS, RESET_DEADLINE_MS } from './teardown/plan-machine-teardown';
 
 /** `Type target` of each step, in order. */
 const stepsOf = (given: SnapshotBuilder): string[] =>
@@ -101,7 +101,7 @@ describe('building a cluster', () => {
     {
       name: 'the same is tried again in the end',
       given: aCluster(1)
-        .at(later(REJECTED_AGAIN_MS))
+        .at(later(REJECTED_RETRY_MS))
         .machine('a', 'maintenance', { configRejection: { hash: 'hash', message: 'no', at: T0 } }),
       steps: ['ApplyConfig a'],
     },
@@ -325,9 +325,12 @@ describe('what is said about it', () => {
     expect(readyOf(given)).toBe(ready);
   });
 
-  test('no rung of the ladder is done before those that it stands on', () => {
-    const { ladder } = planCluster(aCluster(3).with({ hasSecrets: false }).build());
-    expect(ladder.map((rung) => rung.state)).toEqual(['running', ...ladder.slice(1).map(() => 'pending')]);
+  test('no stage of the progress is done before those that it stands on', () => {
+    const { progress } = planCluster(aCluster(3).with({ hasSecrets: false }).build());
+    expect(progress.map((stage) => stage.state)).toEqual([
+      'running',
+      ...progress.slice(1).map(() => 'pending'),
+    ]);
   });
 
   test('a cluster that was ready is Degraded, one that is being built is Provisioning', () => {

@@ -1,9 +1,9 @@
 /** What people reported of other control planes, and what this planner does there. Rows that a table of their own has are not here. */
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import type { EtcdMemberFact } from '../machine/machine-facts';
-import { STARTUP_LIMIT_MS, UNHEALTHY_LIMIT_MS } from './unhealthy-machines';
+import { STARTUP_LIMIT_MS, UNHEALTHY_LIMIT_MS } from './remediation/unhealthy-machines';
 import { planCluster } from './plan-cluster';
-import { STRAY_AFTER_MS, UNSTARTED_AFTER_MS } from './plan-membership-repair';
+import { STRAY_AFTER_MS, UNSTARTED_AFTER_MS } from './membership/plan-membership-repair';
 
 const NOW = later(3_600_000);
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);

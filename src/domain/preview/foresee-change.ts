@@ -1,5 +1,5 @@
 /** What an operator's word would do to a machine or a cluster that is stuck: told before it is given. */
-import type { Refusal } from '../planner/plan';
+import type { Refusal } from '../planner/model/plan';
 import { counted } from '../shared/counted';
 import type { Consequence } from './list-consequences';
 

@@ -1,14 +1,14 @@
 import type { Condition } from '../shared/condition';
 import { preflightUpgrade, upgradeOrder, type PreflightMachine } from './preflight-upgrade';
 
-const holds = (type: string, status: Condition['status'] = 'True'): Condition => ({
+const holds = (type: Condition['type'], status: Condition['status'] = 'True'): Condition => ({
   type,
   status,
-  reason: 'R',
+  reason: 'Healthy',
   message: `${type} ${status}`,
   lastTransitionTime: '2026-01-01T00:00:00Z',
 });
-const WELL = [
+const WELL: Condition['type'][] = [
   'EtcdHealthy',
   'APIServerAvailable',
   'ControlPlaneReady',

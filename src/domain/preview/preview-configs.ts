@@ -7,11 +7,11 @@ import type { ClusterSpec, MachineSetSpec, MachineSpec } from '../cluster/cluste
 import { listMachineSets } from '../cluster/list-machine-sets';
 import { listTenantPatches } from '../cluster/list-tenant-patches';
 import { parseConfigDocuments } from '../machine-config/config-document';
-import { fieldsThatReboot } from '../machine-config/judge-reboot';
+import { fieldsThatReboot } from '../machine-config/reboot-fields';
 import type { MachineConfigInput, WeightedPatch } from '../machine-config/machine-config-input';
-import { PLACEHOLDER_SECRETS } from '../machine-config/placeholder-secrets';
-import { redactConfig } from '../machine-config/redact-config';
-import { renderMachineConfig } from '../machine-config/render-machine-config';
+import { PLACEHOLDER_SECRETS } from '../machine-config/render/placeholder-secrets';
+import { redactConfig } from '../machine-config/secrets/redact-config';
+import { renderMachineConfig } from '../machine-config/render/render-machine-config';
 
 export type ConfigEffect = 'install' | 'none' | 'live' | 'reboot' | 'remove';
 

@@ -1,8 +1,8 @@
 /**
- * What an agent may do with a machine request now (behavior table 9): make a machine while one is wanted, destroy it
+ * What an agent may do with a machine request now: make a machine while one is wanted, destroy it
  * only when its end was asked for and the gate is open, and nothing while another agent's lease lives.
  */
-import type { RequestPhase } from '../planner/cluster-snapshot';
+import type { RequestPhase } from '../planner/model/cluster-snapshot';
 
 export type RequestAction = 'provision' | 'deprovision';
 

@@ -1,4 +1,4 @@
-/** Health of a provider by its last heartbeat (behavior table 9): Healthy within 30 s, Degraded to 2 min, Offline after. */
+/** Health of a provider by its last heartbeat: Healthy within 30 s, Degraded to 2 min, Offline after. */
 
 export const PROVIDER_HEALTH = ['Healthy', 'Degraded', 'Offline', 'NeverSeen'] as const;
 export type ProviderHealth = (typeof PROVIDER_HEALTH)[number];

@@ -1,5 +1,5 @@
 /**
- * What a complete inventory of a provider says of the machines that are known (behavior table 9): one that nobody asked
+ * What a complete inventory of a provider says of the machines that are known: one that nobody asked
  * for is recorded and never adopted; one that two reports in a row do not name is gone; one that comes back under the
  * same reference and id is there again, unless it went while the report was on its way. Rows of other providers are not
  * touched.

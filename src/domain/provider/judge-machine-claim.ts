@@ -1,5 +1,5 @@
 /**
- * Whether a request may have the machine that an agent reports for it (behavior table 9): a machine of another request,
+ * Whether a request may have the machine that an agent reports for it: a machine of another request,
  * of another provider, or already part of a cluster is refused.
  */
 

@@ -1,8 +1,8 @@
 /**
- * Whether a report about a request counts (behavior table 9): only with the fencing token of the current claim. What was
+ * Whether a report about a request counts: only with the fencing token of the current claim. What was
  * reported before is accepted again and changes nothing; anything else is stale.
  */
-import type { RequestPhase } from '../planner/cluster-snapshot';
+import type { RequestPhase } from '../planner/model/cluster-snapshot';
 import { actionOfPhase, nextPhase, type ReportKind } from './request-phases';
 
 export interface HeldView {

@@ -1,4 +1,4 @@
-import { REQUEST_PHASES, type RequestPhase } from '../planner/cluster-snapshot';
+import { REQUEST_PHASES, type RequestPhase } from '../planner/model/cluster-snapshot';
 import { checkProviderPatches } from './check-provider-patches';
 import { chooseAction, type ClaimableView } from './choose-action';
 import { judgeMachineClaim, type KnownMachine } from './judge-machine-claim';

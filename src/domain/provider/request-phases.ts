@@ -1,5 +1,5 @@
-/** How a machine request moves (behavior table 9): which report of an agent fits which phase, and what it leads to. */
-import type { RequestPhase } from '../planner/cluster-snapshot';
+/** How a machine request moves: which report of an agent fits which phase, and what it leads to. */
+import type { RequestPhase } from '../planner/model/cluster-snapshot';
 import type { RequestAction } from './choose-action';
 
 export const REPORTS = ['claim', 'progress', 'provisioned', 'failure', 'deprovisioned'] as const;

@@ -6,9 +6,9 @@
  */
 import type { ClusterSpec, MachineSetSpec, MachineSpec } from '../cluster/cluster-spec';
 import { setPath } from '../cluster/set-path';
-import { applyPatch } from '../machine-config/apply-patch';
+import { applyPatch } from '../machine-config/merge/apply-patch';
 import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-document';
-import { placeholderDocuments } from '../machine-config/placeholder-documents';
+import { placeholderDocuments } from '../machine-config/render/placeholder-documents';
 import { isKnownContract, talosContract } from '../machine-config/talos-contract';
 import { DomainError, type Violation } from '../shared/errors';
 import type { ImageVerdict } from './judge-image-fields';

@@ -1,12 +1,13 @@
 /** Conditions: what is true of an object, why, and since when. `Unknown` is a value and never means `False`. */
+import type { ConditionType, ConditionReason } from './condition-names';
 
 export type ConditionStatus = 'True' | 'False' | 'Unknown';
 
 export interface Condition {
-  readonly type: string;
+  readonly type: ConditionType;
   readonly status: ConditionStatus;
   /** CamelCase, stable; tools match on it. */
-  readonly reason: string;
+  readonly reason: ConditionReason;
   /** For people; names no hidden object. */
   readonly message: string;
   /** ISO 8601; moves only when `status` does. */

@@ -1,4 +1,4 @@
-/** When a support session may be opened and elevated (behavior table 10): managed control planes or the tenant's word. */
+/** When a support session may be opened and elevated: managed control planes or the tenant's word. */
 import { DomainError } from '../shared/errors';
 
 export const SUPPORT_SECONDS = { default: 3600, longest: 8 * 3600 } as const;

@@ -1,4 +1,4 @@
-/** How far a support session reaches (behavior table 10): the clusters that it names, to read; to act only where elevated. */
+/** How far a support session reaches: the clusters that it names, to read; to act only where elevated. */
 import type { SupportRole } from '../access/roles';
 
 export interface SupportCluster {

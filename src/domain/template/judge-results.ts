@@ -10,13 +10,13 @@ import {
   type PatchSpec,
 } from '../cluster/cluster-spec';
 import { setPath } from '../cluster/set-path';
-import { readPatch } from '../machine-config/apply-patch';
+import { readPatch } from '../machine-config/merge/apply-patch';
 import { identityOf, isMap, type ConfigMap, type ConfigValue } from '../machine-config/config-document';
-import type { Finding } from '../machine-config/config-rules';
-import { PLACEHOLDER_HOSTNAME, placeholderDocuments } from '../machine-config/placeholder-documents';
-import { withOneHostname } from '../machine-config/render-machine-config';
+import type { Finding } from '../machine-config/validate/config-rules';
+import { PLACEHOLDER_HOSTNAME, placeholderDocuments } from '../machine-config/render/placeholder-documents';
+import { withOneHostname } from '../machine-config/render/render-machine-config';
 import { isKnownContract } from '../machine-config/talos-contract';
-import { validateDocuments } from '../machine-config/validate-machine-config';
+import { validateDocuments } from '../machine-config/validate/validate-machine-config';
 import { managedPatches } from '../patch/managed-patches';
 import { DomainError, type Violation } from '../shared/errors';
 import type { Place } from '../yaml/yaml-tree';

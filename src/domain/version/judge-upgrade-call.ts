@@ -1,4 +1,4 @@
-/** The last word before an upgrade is sent to a machine (behavior table 3): judged by what it runs now, not by what was planned. */
+/** The last word before an upgrade is sent to a machine: judged by what it runs now, not by what was planned. */
 import { DomainError } from '../shared/errors';
 import { compareVersions, readVersion } from './parse-version';
 

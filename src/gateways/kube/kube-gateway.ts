@@ -6,7 +6,7 @@ import { createServer, connect, type Server, type Socket } from 'node:net';
 import { Places } from '../../platform/places';
 import { within } from '../../platform/within';
 import { ClusterListeners } from './cluster-listeners';
-import { EndpointDirectory } from './endpoint-directory';
+import { EndpointRepository } from './endpoint.repository';
 import { joinSockets } from './join-sockets';
 import { isTls, MAX_HELLO_BYTES, readServerName } from './read-server-name';
 
@@ -43,7 +43,7 @@ export class KubeGateway {
   private preloadedAt: number | undefined;
 
   constructor(
-    private readonly directory: EndpointDirectory,
+    private readonly directory: EndpointRepository,
     private readonly options: GatewayOptions,
   ) {
     this.perCluster = new Places(options.connectionsPerCluster);

@@ -5,7 +5,7 @@ import type { TLSSocket } from 'node:tls';
 import { DomainError } from '../../domain/shared/errors';
 import type { ProviderAgent } from '../../modules/providers/provider-agent';
 import { readAgentUri } from '../../modules/providers/provider-ca';
-import type { ProviderDirectory } from '../../modules/providers/provider-directory';
+import type { ProviderRepository } from '../../modules/providers/provider.repository';
 
 type AnyCall = Pick<ServerUnaryCall<unknown, unknown>, 'getAuthContext'>;
 type PeerCertificate = ReturnType<TLSSocket['getPeerCertificate']>;
@@ -24,7 +24,7 @@ const refusal = (): DomainError =>
 export async function authenticateAgent(
   call: AnyCall,
   caPem: string,
-  directory: ProviderDirectory,
+  directory: ProviderRepository,
   now: Date,
 ): Promise<ProviderAgent> {
   const presented = (call.getAuthContext() as { sslPeerCertificate?: PeerCertificate }).sslPeerCertificate;

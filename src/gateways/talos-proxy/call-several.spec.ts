@@ -10,7 +10,7 @@ import {
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { callSeveral } from './call-several';
-import { say, startFoulMachine } from './foul-machine.fake';
+import { say, startFoulMachine } from '../../../test/fakes/foul-machine';
 import { GrpcAnswer } from './grpc-answer';
 import { frameOf, statusTrailers } from './grpc-wire';
 

@@ -11,7 +11,7 @@ import {
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { forwardCall } from './forward-call';
-import { say, startFoulMachine } from './foul-machine.fake';
+import { say, startFoulMachine } from '../../../test/fakes/foul-machine';
 import { GrpcAnswer } from './grpc-answer';
 
 const POST = { ':method': 'POST' };

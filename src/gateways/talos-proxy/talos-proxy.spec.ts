@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { CertificateAuthority } from '../../infrastructure/pki/certificate-authority';
 import { toStandardLabel } from '../../infrastructure/pki/pem-labels';
-import { say } from './foul-machine.fake';
+import { say } from '../../../test/fakes/foul-machine';
 import { TalosProxy } from './talos-proxy';
 
 test('whoever neither reads nor hangs up does not keep it from stopping', async () => {

@@ -5,7 +5,7 @@ import { newId } from '../../platform/ids';
 import type { OpenNetworks } from '../../platform/network/open-networks';
 import { within } from '../../platform/within';
 import type { BackupStore } from '../../reconcile/ports/backup-store';
-import type { SecretStore } from '../../reconcile/ports/secret-store';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import type { SystemPrisma } from '../prisma/prisma-clients';
 import { guardedAgents, refusedAddress } from './guarded-agents';
 import { S3BackupStore } from './s3-backup-store';
@@ -20,7 +20,7 @@ const secretOf = (bucketId: string): string => `backup-bucket:${bucketId}`;
 export class TenantBuckets extends BackupBuckets {
   constructor(
     private readonly prisma: SystemPrisma,
-    private readonly secrets: SecretStore,
+    private readonly secrets: SecretRepository,
     private readonly networks: OpenNetworks,
     private readonly idleMs = IDLE_MS,
   ) {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ExtensionCatalogue } from '../../modules/clusters/ports/extension-catalogue';
+import { ExtensionCatalogue } from '../../modules/templates/ports/extension-catalogue';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { callImageFactory, type ImageFactoryOptions } from './call-image-factory';
 

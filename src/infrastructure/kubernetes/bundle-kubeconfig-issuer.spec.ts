@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 import { generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../pki/rsa-key-pool';

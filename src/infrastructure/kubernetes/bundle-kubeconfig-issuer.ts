@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
-import { trustedBundle } from '../../domain/machine-config/rotate-authorities';
-import type { CertificateAndKey } from '../../domain/machine-config/secrets-bundle';
+import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
+import type { CertificateAndKey } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
 import {
   KubeconfigIssuer,

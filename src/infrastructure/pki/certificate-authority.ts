@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { CertificateAndKey } from '../../domain/machine-config/secrets-bundle';
+import type { CertificateAndKey } from '../../domain/machine-config/secrets/secrets-bundle';
 import { exportKeyPem, generateKeyPair, importPrivateKey, signingAlgorithm, type KeyKind } from './key-pairs';
 import { x509, type CryptoKey } from './webcrypto';
 

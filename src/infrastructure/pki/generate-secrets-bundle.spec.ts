@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { generateSecretsBundle } from './generate-secrets-bundle';
 import { toStandardLabel } from './pem-labels';
 import { RsaKeyPool } from './rsa-key-pool';

@@ -1,5 +1,5 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import type { Authorities, SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { Authorities, SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { talosContract } from '../../domain/machine-config/talos-contract';
 import { CertificateAuthority } from './certificate-authority';
 

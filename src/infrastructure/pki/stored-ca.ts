@@ -1,14 +1,14 @@
 import { isIP } from 'node:net';
-import type { CertificateAndKey } from '../../domain/machine-config/secrets-bundle';
+import type { CertificateAndKey } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { CertificateWithKey } from '../../modules/providers/provider-ca';
-import type { SecretStore } from '../../reconcile/ports/secret-store';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { CertificateAuthority } from './certificate-authority';
 
 /** Renewed with the process: replicas do not live for a month. */
 const SERVER_TTL_MS = 90 * 24 * 3_600_000;
 
 export interface StoredCaOptions {
-  readonly store: SecretStore;
+  readonly store: SecretRepository;
   readonly now: () => Date;
   /** Of the secret. */
   readonly secret: string;

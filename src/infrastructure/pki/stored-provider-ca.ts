@@ -5,7 +5,7 @@ import {
   type AgentCertificate,
   type CertificateWithKey,
 } from '../../modules/providers/provider-ca';
-import type { SecretStore } from '../../reconcile/ports/secret-store';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { StoredCa } from './stored-ca';
 
 const AGENT_TTL_MS = 24 * 3_600_000;
@@ -14,7 +14,7 @@ export class StoredProviderCa extends ProviderCa {
   private readonly ca: StoredCa;
 
   constructor(
-    store: SecretStore,
+    store: SecretRepository,
     private readonly now: () => Date,
   ) {
     super();

@@ -1,13 +1,13 @@
 import type { CertificateWithKey } from '../../modules/providers/provider-ca';
 import { callerUri, TalosDoorCa, type TalosCallerId } from '../../modules/talos-access/talos-door-ca';
-import type { SecretStore } from '../../reconcile/ports/secret-store';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { StoredCa } from './stored-ca';
 
 export class StoredTalosDoorCa extends TalosDoorCa {
   private readonly ca: StoredCa;
 
   constructor(
-    store: SecretStore,
+    store: SecretRepository,
     private readonly now: () => Date,
   ) {
     super();

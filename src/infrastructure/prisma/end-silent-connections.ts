@@ -1,15 +1,15 @@
 import type { Socket } from 'node:net';
 import type { Client, ClientBase } from 'pg';
 
-/** Who only listens asks nothing that could stay unanswered: the kernel asks, by itself only after two hours. */
+/** A connection that only listens needs TCP keepalive to notice a dead peer. The kernel default is two hours. */
 export const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelayMillis: 30_000 } as const;
 
-/** No statement takes as long. */
+/** Longer than any statement takes. */
 const SILENCE_MS = 60_000;
 
 /**
- * A host that is gone without a word answers nothing, and the kernel waits for it for a quarter of an hour, while another
- * one may have taken its place. For `onConnect` of a pool.
+ * A pool's `onConnect` hook that closes unresponsive connections. After a failover the kernel would wait about 15
+ * minutes for the old host.
  */
 export const endSilentConnections =
   (silenceMs = SILENCE_MS) =>

@@ -1,4 +1,4 @@
-/** Prisma hands a search on as a pattern of LIKE, in which `_` and `%` would stand for anything. */
+/** Escapes `_` and `%`, because Prisma passes the search text to LIKE as a pattern. */
 export const partOfName = (search: string): { contains: string; mode: 'insensitive' } => ({
   contains: search.replaceAll(/[\\%_]/g, String.raw`\$&`),
   mode: 'insensitive',

@@ -1,4 +1,4 @@
-/** The two logins of the database; which one a class asks for says whose rows it can see. */
+/** The two database clients. The one that a class injects decides which tenants' rows it can see. */
 import { PrismaPg } from '@prisma/adapter-pg';
 import { PrismaClient } from '../../generated/prisma/client';
 import { endSilentConnections } from './end-silent-connections';
@@ -9,9 +9,9 @@ interface Options {
   readonly silenceMs?: number;
 }
 
-/** Prisma writes times without an offset and drops the one it reads: both are right in UTC and nowhere else. */
+/** Prisma ignores time zone offsets when writing and reading, which is correct only in UTC. */
 const IN_UTC = '-c TimeZone=UTC';
-/** A process that hangs in a transaction would keep its rows from all others; one that works ends it sooner by itself. */
+/** Stops a hung process from holding row locks forever. */
 const LET_GO = '-c idle_in_transaction_session_timeout=30s';
 const adapter = ({ url, poolSize, silenceMs }: Options) =>
   new PrismaPg({
@@ -22,10 +22,10 @@ const adapter = ({ url, poolSize, silenceMs }: Options) =>
     onConnect: endSilentConnections(silenceMs),
   });
 const transactionOptions = { maxWait: 10_000, timeout: 20_000 };
-/** Otherwise Prisma notes for each query which line of ours asked, in case that it fails; only pictures of code need that. */
+/** Other formats capture a stack trace for every query, only to print source excerpts in errors. */
 const errorFormat = 'minimal';
 
-/** Role quorate_app: row-level security decides. Only the tenant unit of work uses it. */
+/** Role quorate_app, under row-level security. Only the tenant unit of work uses it. */
 export class AppPrisma extends PrismaClient {
   constructor(options: Options) {
     super({ adapter: adapter(options), transactionOptions, errorFormat });

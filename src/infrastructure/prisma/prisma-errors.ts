@@ -1,4 +1,4 @@
-/** The one place that reads Prisma's errors: with a driver adapter the constraint's name is all there is. */
+/** Interprets Prisma errors. With a driver adapter, a violation is identified only by its constraint name. */
 
 import { DomainError } from '../../domain/shared/errors';
 
@@ -10,7 +10,7 @@ export function violatedConstraint(error: unknown): string | undefined {
   return causeOf(error)?.constraint?.index ?? '';
 }
 
-/** What a caller is told when the database cannot answer just now; any other error as it is. */
+/** Converts a transient database error to an `unavailable` error, and returns others unchanged. */
 export const refusalOf = (error: unknown): unknown =>
   isPassing(error)
     ? new DomainError(
@@ -24,26 +24,26 @@ export const refusalOf = (error: unknown): unknown =>
       )
     : error;
 
-/** With the next attempt it may be over. */
+/** Whether the error is transient. */
 function isPassing(error: unknown): boolean {
   const { kind, originalCode = '' } = causeOf(error) ?? {};
   return (
     PASSING.includes(String(codeOf(error))) ||
     kind === 'DatabaseNotReachable' ||
     PASSING_STATES.test(originalCode) ||
-    // The driver's own, when a connection ends under a statement.
+    // The pg driver's error when a connection closes during a statement.
     (error instanceof Error && error.message.startsWith('Connection terminated'))
   );
 }
 
-/** No connection to be had, no transaction, write conflict, too many connections, nobody there. */
+/** Pool timeout, transaction error, write conflict, too many connections, server unreachable. */
 const PASSING = ['P2024', 'P2028', 'P2034', 'P2037', 'P1001'];
 /** Lost connections, serialization failures, deadlocks, too many connections, a server that stops or starts. */
 const PASSING_STATES = /^(08...|40001|40P01|53300|57P0[123])$/;
 
 interface DriverCause {
   readonly kind?: string;
-  /** SQLSTATE; raw statements have it here alone. */
+  /** The SQLSTATE. Raw queries report it only here. */
   readonly originalCode?: string;
   readonly constraint?: { readonly index?: string };
 }

@@ -31,7 +31,7 @@ export class PrismaTenantUnitOfWork extends TenantUnitOfWork {
   private transaction<T>(tenantId: string, work: (tx: TenantTx) => Promise<T>): Promise<T> {
     const reach = currentReach();
     return this.prisma.$transaction(async (client) => {
-      // true = until the end of this transaction, on its own connection
+      // The `true` argument limits each setting to this transaction.
       await (reach === undefined
         ? client.$executeRaw`SELECT set_config('app.tenant_id', ${tenantId}, true)`
         : confine(client, tenantId, reach));
@@ -42,7 +42,7 @@ export class PrismaTenantUnitOfWork extends TenantUnitOfWork {
   }
 }
 
-/** Roles that see less, and can do less: prisma/migrations, support_sessions and cluster_tokens. */
+/** Restricted database roles, defined in the support_sessions and cluster_tokens migrations. */
 const CONFINED = {
   support: { role: 'quorate_support', setting: 'app.support_clusters' },
   token: { role: 'quorate_cluster', setting: 'app.clusters' },
@@ -65,8 +65,8 @@ async function confine(
 }
 
 /**
- * For sums over a whole tenant, such as its quota: whoever is for single clusters counts the others too, and sees none. And
- * for what belongs to the caller, and to no cluster.
+ * Lifts a token's cluster scope for tenant-wide totals such as quotas, and for rows that belong to the caller instead
+ * of a cluster.
  */
 export async function acrossTenant<T>(tx: TenantTx, work: () => Promise<T>): Promise<T> {
   const reach = currentReach();

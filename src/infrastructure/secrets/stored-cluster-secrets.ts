@@ -1,8 +1,8 @@
-import { turnAuthorities } from '../../domain/machine-config/rotate-authorities';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import { rotateCas } from '../../domain/machine-config/secrets/rotate-cas';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterSecrets, type Heritage } from '../../reconcile/ports/cluster-secrets';
-import type { SecretStore } from '../../reconcile/ports/secret-store';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { generateAuthorities, generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { BoundedCache } from '../../platform/bounded-cache';
 
@@ -11,7 +11,7 @@ const CACHED_BUNDLES = 256;
 const CACHED_MS = 5 * 60_000;
 
 export interface StoredClusterSecretsOptions {
-  readonly store: SecretStore;
+  readonly store: SecretRepository;
   readonly serviceAccountKeys: { take(): Promise<string> };
   readonly now: () => Date;
 }
@@ -78,7 +78,7 @@ export class StoredClusterSecrets extends ClusterSecrets {
     if (revisionOf(bundle) !== revision) {
       return;
     }
-    const next = turnAuthorities(bundle, await generateAuthorities(this.options.now()));
+    const next = rotateCas(bundle, await generateAuthorities(this.options.now()));
     if (await isUnderstood(next)) {
       await this.options.store.replace(nameOf(clusterId), revision, bytesOf(next));
     }

@@ -1,6 +1,6 @@
 /** The platform's own certificates: how long one is used, and when it is another one. */
-import { turnAuthorities } from '../../domain/machine-config/rotate-authorities';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import { rotateCas } from '../../domain/machine-config/secrets/rotate-cas';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { generateAuthorities, generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { ClientIdentities } from './client-identities';
 
@@ -34,7 +34,7 @@ test('each turn of the authorities makes it another one at once', async () => {
   let bundle = secrets;
   for (let turn = 0; turn <= 3; turn += 1) {
     seen.add((await identities.kubernetesAdmin(bundle)).crt);
-    bundle = turnAuthorities(bundle, await generateAuthorities(new Date(now)));
+    bundle = rotateCas(bundle, await generateAuthorities(new Date(now)));
   }
   expect(seen.size).toBe(4);
 });

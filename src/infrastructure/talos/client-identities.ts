@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { trustedBundle } from '../../domain/machine-config/rotate-authorities';
+import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
 import type {
   Authorities,
   CertificateAndKey,
   SecretsBundle,
-} from '../../domain/machine-config/secrets-bundle';
+} from '../../domain/machine-config/secrets/secrets-bundle';
 import { CertificateAuthority, type LeafRequest } from '../pki/certificate-authority';
 import { toStandardLabel } from '../pki/pem-labels';
 import { BoundedCache } from '../../platform/bounded-cache';

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { COMPONENT_NAMES, COMPONENTS } from '../../domain/kubernetes/components';
 import type { ContainerFact, MachineFacts } from '../../domain/machine/machine-facts';
-import { versionOfImage } from '../../domain/machine-config/kubernetes-images';
+import { versionOfImage } from '../../domain/machine-config/render/kubernetes-images';
 import { listResources, readResourceYaml } from './read-resource';
 import type { TalosConnection } from './talos-connection';
 

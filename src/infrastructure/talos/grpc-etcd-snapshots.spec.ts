@@ -1,6 +1,6 @@
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { CertificateAuthority } from '../pki/certificate-authority';
-import { startFakeTalos, type FakeTalosOptions } from './fake-talos-server';
+import { startFakeTalos, type FakeTalosOptions } from '../../../test/fakes/talos-server';
 import { GrpcEtcdSnapshots } from './grpc-etcd-snapshots';
 
 beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'Date'] }));

@@ -1,9 +1,9 @@
 import { EtcdMemberAlarm_AlarmType } from '../../generated/proto/talos/machine/machine';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../pki/rsa-key-pool';
 import { ClientIdentities } from './client-identities';
-import { resourceOf, startFakeTalos } from './fake-talos-server';
+import { resourceOf, startFakeTalos } from '../../../test/fakes/talos-server';
 import { GrpcMachineWatches } from './grpc-machine-watches';
 
 const { NONE, NOSPACE } = EtcdMemberAlarm_AlarmType;

@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import { whyNotJoin } from '../../domain/machine/judge-join';
 import { ContainerDriver, ContainerdNamespace } from '../../generated/proto/talos/common/common';
@@ -23,7 +23,7 @@ import {
   startFakeTalos,
   type FakeTalos,
   type FakeTalosOptions,
-} from './fake-talos-server';
+} from '../../../test/fakes/talos-server';
 import { GrpcTalosMachines } from './grpc-talos-machines';
 import type { ClientIdentity } from './talos-connection';
 

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { status } from '@grpc/grpc-js';
 import type { MachineDisk } from '../../domain/disk/choose-install-disk';
-import { trustedBundle } from '../../domain/machine-config/rotate-authorities';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import { refuseIllegalUpgrade } from '../../domain/version/judge-upgrade-call';
 import type { MachineFacts } from '../../domain/machine/machine-facts';

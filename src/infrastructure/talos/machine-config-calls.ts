@@ -2,7 +2,7 @@
 import { status } from '@grpc/grpc-js';
 import { isScalar, parseAllDocuments } from 'yaml';
 import { parseConfigDocuments } from '../../domain/machine-config/config-document';
-import { fieldsThatReboot, rebootsByItself } from '../../domain/machine-config/judge-reboot';
+import { fieldsThatReboot, rebootsByItself } from '../../domain/machine-config/reboot-fields';
 import {
   ApplyConfigurationRequest_Mode as Mode,
   MachineServiceService,

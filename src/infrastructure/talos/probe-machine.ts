@@ -1,6 +1,6 @@
 import { hasFlagError } from '../../domain/kubernetes/find-fatal-error';
-import { trustedBundle } from '../../domain/machine-config/rotate-authorities';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { ConfiguredTarget, TalosTarget } from '../../reconcile/ports/talos-machines';
 import { doesKubernetesAnswer, isKubernetesReady } from '../kubernetes/kubernetes-readiness';

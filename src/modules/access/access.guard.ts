@@ -6,7 +6,7 @@ import { explainRefusal } from '../../domain/access/explain-refusal';
 import { DomainError } from '../../domain/shared/errors';
 import { actorOf, setRequestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
-import { TenantDirectory } from '../tenancy/tenant-directory';
+import { TenantRepository } from '../tenancy/tenant.repository';
 import { Authenticator } from './authenticator';
 import { RequestCredentials } from './credential';
 import { DenialLog } from './denial-log';
@@ -20,7 +20,7 @@ export class AccessGuard implements CanActivate {
   constructor(
     private readonly credentials: RequestCredentials,
     private readonly authenticator: Authenticator,
-    private readonly tenants: TenantDirectory,
+    private readonly tenants: TenantRepository,
     private readonly denials: DenialLog,
     private readonly supportTrail: SupportTrail,
     private readonly rates: RequestRates,

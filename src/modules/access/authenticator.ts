@@ -5,7 +5,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { isUuid } from '../../platform/http/names';
 import { hashToken, isSupportToken } from './api-token';
 import type { BrowserCredential, Credential } from './credential';
-import { TokenDirectory, type StoredToken } from './token-directory';
+import { TokenLookupRepository, type StoredToken } from './token-lookup.repository';
 
 const TOUCH_EVERY_MS = 60_000;
 /** No page was open: an open one has a watch, which asks at least this often. */
@@ -19,7 +19,7 @@ export interface BrowserEntry {
 
 @Injectable()
 export class Authenticator {
-  constructor(private readonly tokens: TokenDirectory) {}
+  constructor(private readonly tokens: TokenLookupRepository) {}
 
   /** The same refusal for a wrong, an expired and a revoked token: nobody learns which. */
   async authenticate(token: Credential | undefined): Promise<Principal> {

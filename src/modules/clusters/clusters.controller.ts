@@ -16,13 +16,11 @@ import {
   presentCluster,
   presentClusterMachine,
   presentClusterSummary,
-  retryUpgrade,
   summarizeClusters,
 } from './clusters.schemas';
 import { explainCluster, presentExplain } from './explain.schemas';
 import { DeleteCluster } from './commands/delete-cluster.command';
 import { IssueKubeconfig } from './commands/issue-kubeconfig.command';
-import { RetryUpgrade } from './commands/retry-upgrade.command';
 import {
   CountClusters,
   ExplainCluster,
@@ -71,14 +69,6 @@ export class ClustersController {
     const operation = await this.commands.execute(
       new DeleteCluster(invocationOf(call), call.params.cluster, call.ifMatch),
     );
-    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
-  }
-
-  @Route(retryUpgrade)
-  async retryUpgrade(
-    @Checked() call: Call<typeof retryUpgrade>,
-  ): Promise<Answer<ResponseOf<typeof retryUpgrade>>> {
-    const operation = await this.commands.execute(new RetryUpgrade(invocationOf(call), call.params.cluster));
     return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
   }
 

@@ -264,19 +264,6 @@ export const deleteCluster = declareRoute({
   response: OperationView,
 });
 
-export const retryUpgrade = declareRoute({
-  id: 'retryUpgrade',
-  method: 'POST',
-  path: 'tenants/{tenant}/clusters/{cluster}/upgrade:retry',
-  tag: 'Clusters',
-  summary:
-    'Tries an upgrade again that halted at a machine which rolled back or did not come back, or that was aborted',
-  access: { resource: 'cluster', verb: 'retry-upgrade' },
-  params: ClusterParams,
-  status: 202,
-  response: OperationView,
-});
-
 export const listClusterMachines = declareRoute({
   id: 'listClusterMachines',
   method: 'GET',

@@ -1,8 +1,8 @@
 /** Where the run of upgrades and reboots of a cluster stands, from what its row says. */
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
-import type { UpgradeHold } from '../../domain/planner/cluster-snapshot';
-import { CONFIG_HALTS } from '../../domain/planner/config-conditions';
-import { upgradeHoldOf as holdOf } from '../../domain/planner/hold-upgrades';
+import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
+import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
+import { upgradeHoldOf as holdOf } from '../../domain/planner/upgrades/hold-upgrades';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterRow } from './cluster.repository';
 

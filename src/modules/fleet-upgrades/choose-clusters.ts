@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { isBehind } from '../../domain/fleet/plan-fleet-upgrade';
 import { DomainError } from '../../domain/shared/errors';
-import { PlanUpgrade } from '../clusters/queries/plan-upgrade.query';
-import { FleetUpgradeBook, type Candidate } from './fleet-upgrade-book';
+import { PlanUpgrade } from '../upgrades/queries/plan-upgrade.query';
+import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
 import type { FleetUpgradeWish } from './fleet-upgrade.repository';
 
 /** The platform accepts nothing for a tenant. */
@@ -29,7 +29,7 @@ export const versionsOf = ({
 @Injectable()
 export class ClusterChoice {
   constructor(
-    private readonly book: FleetUpgradeBook,
+    private readonly book: FleetUpgradeRunRepository,
     private readonly queries: QueryBus,
   ) {}
 

@@ -3,10 +3,10 @@ import { CommandBus } from '@nestjs/cqrs';
 import { planFleetUpgrade, type MemberChange } from '../../domain/fleet/plan-fleet-upgrade';
 import { DomainError } from '../../domain/shared/errors';
 import { Lifecycle } from '../../platform/lifecycle/lifecycle';
-import { StartUpgrade } from '../clusters/commands/start-upgrade.command';
-import { FreezeBook } from '../freeze/freeze-book';
+import { StartUpgrade } from '../upgrades/commands/start-upgrade.command';
+import { FreezeRepository } from '../freeze/freeze.repository';
 import { NO_TERMS, whyRefused } from './choose-clusters';
-import { FleetUpgradeBook, type ClaimedFleetUpgrade } from './fleet-upgrade-book';
+import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
 
 const EVERY_MS = 5_000;
 /** Whoever claimed and died is followed by another. */
@@ -30,8 +30,8 @@ export class FleetUpgradeRunner implements OnModuleInit {
   constructor(
     private readonly lifecycle: Lifecycle,
     private readonly commands: CommandBus,
-    private readonly book: FleetUpgradeBook,
-    private readonly freezes: FreezeBook,
+    private readonly book: FleetUpgradeRunRepository,
+    private readonly freezes: FreezeRepository,
   ) {}
 
   onModuleInit(): void {

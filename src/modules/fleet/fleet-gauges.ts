@@ -3,9 +3,9 @@
  * same, so rules take the largest.
  */
 import type { Metrics, Reading } from '../../platform/metrics/metrics';
-import { FLEET_SIGNALS, type FleetDirectory, type FleetFigures } from './fleet-directory';
+import { FLEET_SIGNALS, type FleetRepository, type FleetFigures } from './fleet.repository';
 
-export function exposeFleet(metrics: Metrics, directory: FleetDirectory): void {
+export function exposeFleet(metrics: Metrics, directory: FleetRepository): void {
   const count = sharedWhileRead(() => directory.count());
   const gauge = (
     name: string,

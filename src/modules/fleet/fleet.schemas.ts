@@ -11,7 +11,7 @@ import {
   type FleetCluster,
   type FleetFigures,
   type FleetOperation,
-} from './fleet-directory';
+} from './fleet.repository';
 
 const access = { resource: 'fleet', verb: 'get' } as const;
 const Seconds = z.number().min(0);

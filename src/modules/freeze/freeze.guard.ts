@@ -5,14 +5,14 @@ import { DomainError } from '../../domain/shared/errors';
 import { saidAt } from '../../domain/shared/said-at';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
-import { FreezeBook } from './freeze-book';
+import { FreezeRepository } from './freeze.repository';
 
 const ASK_AGAIN_MS = 60_000;
 
 /** After the door check, and for every route: the one place where a freeze holds writes back. */
 @Injectable()
 export class FreezeGuard implements CanActivate {
-  constructor(private readonly book: FreezeBook) {}
+  constructor(private readonly book: FreezeRepository) {}
 
   async canActivate(context: ExecutionContext): Promise<boolean> {
     const route = routeOf(context.getHandler());

@@ -2,14 +2,14 @@ import { CommandHandler, QueryHandler, type ICommandHandler, type IQueryHandler 
 import type { Hold } from '../../domain/shared/hold';
 import { AuditLog } from '../tenancy/audit-log';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
-import { FreezeBook } from './freeze-book';
+import { FreezeRepository } from './freeze.repository';
 import { FreezePlatform, ReadFreeze, UnfreezePlatform } from './freeze.command';
 
 const AUDITED = { object: 'platform', outcome: 'allowed' } as const;
 
 @QueryHandler(ReadFreeze)
 export class ReadFreezeHandler implements IQueryHandler<ReadFreeze> {
-  constructor(private readonly book: FreezeBook) {}
+  constructor(private readonly book: FreezeRepository) {}
 
   execute(): Promise<Hold | undefined> {
     return this.book.current();
@@ -19,7 +19,7 @@ export class ReadFreezeHandler implements IQueryHandler<ReadFreeze> {
 @CommandHandler(FreezePlatform)
 export class FreezePlatformHandler implements ICommandHandler<FreezePlatform> {
   constructor(
-    private readonly book: FreezeBook,
+    private readonly book: FreezeRepository,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
   ) {}
@@ -42,7 +42,7 @@ export class FreezePlatformHandler implements ICommandHandler<FreezePlatform> {
 @CommandHandler(UnfreezePlatform)
 export class UnfreezePlatformHandler implements ICommandHandler<UnfreezePlatform> {
   constructor(
-    private readonly book: FreezeBook,
+    private readonly book: FreezeRepository,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
   ) {}

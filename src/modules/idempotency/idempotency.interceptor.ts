@@ -7,7 +7,7 @@ import { DerivedKeys } from '../../platform/http/derived-keys';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
-import { IdempotencyStore, type IdempotencyScope } from './idempotency-store';
+import { IdempotencyRepository, type IdempotencyScope } from './idempotency.repository';
 
 const HEADERS = ['location', 'operation-id'] as const;
 const PURPOSE = 'idempotent-answer';
@@ -23,7 +23,7 @@ interface Kept {
 export class IdempotencyInterceptor implements NestInterceptor {
   constructor(
     private readonly work: TenantUnitOfWork,
-    private readonly store: IdempotencyStore,
+    private readonly store: IdempotencyRepository,
     private readonly keys: DerivedKeys,
   ) {}
 

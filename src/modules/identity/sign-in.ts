@@ -12,7 +12,7 @@ import {
   type Person,
   type Unconfirmed,
 } from './identity-providers';
-import { SignInDirectory, type OfferedRole } from './sign-in-directory';
+import { SignInRepository, type OfferedRole } from './sign-in.repository';
 
 /** Which login somebody wants. */
 export interface LoginWish {
@@ -80,7 +80,7 @@ const secret = (): string => randomBytes(32).toString('base64url');
 export class SignIn {
   constructor(
     private readonly providers: IdentityProviders,
-    private readonly directory: SignInDirectory,
+    private readonly directory: SignInRepository,
     private readonly keys: DerivedKeys,
     private readonly publicUrl: PublicUrl,
   ) {}

@@ -8,7 +8,7 @@ import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import type { AgentCall } from './provider-agent';
 import { ProviderAgentRepository } from './provider-agent.repository';
 import { ProviderCa, type AgentCertificate } from './provider-ca';
-import { ProviderDirectory } from './provider-directory';
+import { ProviderRepository } from './provider.repository';
 
 const CONTRACT_VERSION = 'v1';
 
@@ -31,7 +31,7 @@ export interface RegisteredAgent extends AgentCertificate {
 @Injectable()
 export class AgentRegistration {
   constructor(
-    private readonly directory: ProviderDirectory,
+    private readonly directory: ProviderRepository,
     private readonly ca: ProviderCa,
     private readonly work: TenantUnitOfWork,
     private readonly agents: ProviderAgentRepository,

@@ -14,7 +14,7 @@ import {
 import { judgeReport } from '../../domain/provider/judge-report';
 import { planRetry } from '../../domain/provider/plan-retry';
 import { actionOfPhase, type ReportKind } from '../../domain/provider/request-phases';
-import type { RequestPhase } from '../../domain/planner/cluster-snapshot';
+import type { RequestPhase } from '../../domain/planner/model/cluster-snapshot';
 import { DomainError } from '../../domain/shared/errors';
 import { AuditLog } from '../tenancy/audit-log';
 import { Outbox } from '../tenancy/outbox';

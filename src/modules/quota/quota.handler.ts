@@ -1,7 +1,7 @@
 import { CommandHandler, QueryHandler, type ICommandHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../tenancy/audit-log';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
-import { QuotaBook } from './quota-book';
+import { QuotaRepository } from './quota.repository';
 import { ReadQuota, type QuotaUse } from './read-quota.query';
 import { WriteQuota } from './write-quota.command';
 
@@ -9,7 +9,7 @@ import { WriteQuota } from './write-quota.command';
 export class ReadQuotaHandler implements IQueryHandler<ReadQuota> {
   constructor(
     private readonly work: TenantUnitOfWork,
-    private readonly quotas: QuotaBook,
+    private readonly quotas: QuotaRepository,
   ) {}
 
   execute({ tenantId }: ReadQuota): Promise<QuotaUse> {
@@ -24,7 +24,7 @@ export class ReadQuotaHandler implements IQueryHandler<ReadQuota> {
 export class WriteQuotaHandler implements ICommandHandler<WriteQuota> {
   constructor(
     private readonly work: TenantUnitOfWork,
-    private readonly quotas: QuotaBook,
+    private readonly quotas: QuotaRepository,
     private readonly audit: AuditLog,
   ) {}
 

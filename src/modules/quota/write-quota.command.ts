@@ -1,6 +1,6 @@
 import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../tenancy/invocation';
-import type { QuotaLimits } from './quota-book';
+import type { QuotaLimits } from './quota.repository';
 
 export class WriteQuota extends Command<void> {
   constructor(

@@ -10,7 +10,7 @@ import {
 } from '../../domain/version/version-policy';
 import type { VersionContext } from '../../domain/version/version-verdict';
 import { Config } from '../../platform/config/config';
-import { ReleaseBook, type PolicySubject } from './release-book';
+import { ReleaseCatalogRepository, type PolicySubject } from './release-catalog.repository';
 
 export interface RulesFor extends PolicySubject {
   readonly managed: boolean;
@@ -21,7 +21,7 @@ export interface RulesFor extends PolicySubject {
 export class VersionRules {
   constructor(
     private readonly config: Config,
-    private readonly book: ReleaseBook,
+    private readonly book: ReleaseCatalogRepository,
   ) {}
 
   async contextFor({ managed, ...subject }: RulesFor): Promise<VersionContext> {

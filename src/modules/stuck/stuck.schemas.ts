@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { TenantParams, Time, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import type { StuckRow, UnownedMachine } from './stuck-directory';
+import type { StuckRow, UnownedMachine } from './stuck.repository';
 
 const fields = {
   kind: z.string().describe('Cluster, Machine or MachineRequest; further kinds may come.'),

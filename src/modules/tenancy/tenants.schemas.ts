@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Name, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import type { TenantRow } from './tenant-directory';
+import type { TenantRow } from './tenant.repository';
 
 const DisplayName = z
   .string()

@@ -2,7 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { DomainError } from '../../domain/shared/errors';
-import { AGENT_CODES, INTERNAL_CODES, TALOS_CODES } from './codes-elsewhere';
+import { AGENT_CODES } from './codes/agent-codes';
+import { TALOS_CODES } from './codes/talos-proxy-codes';
+import { INTERNAL_CODES } from './codes/internal-codes';
 import { toProblem } from './problem';
 import { PROBLEM_CODES } from './problem-codes';
 

@@ -1,7 +1,7 @@
 /** RFC 9457 problem details: the one shape of every refusal. */
 import { z } from 'zod';
 import { DomainError } from '../../domain/shared/errors';
-import type { ProblemCode } from './problem-code';
+import type { ProblemCode } from './codes/problem-code';
 import { PROBLEM_CODES } from './problem-codes';
 
 export const ViolationView = z

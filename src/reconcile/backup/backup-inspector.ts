@@ -4,7 +4,7 @@ import { AGAIN_MS, DRILL_EVERY_MS, READ_EVERY_MS } from '../../domain/backup/sch
 import type { RestoreDrill } from '../ports/restore-drill';
 import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
-import type { StoredBackup } from './backup-book';
+import type { StoredBackup } from './backup-schedule.repository';
 import type { BackupTools } from './take-backup';
 
 const LOOK_MS = 60_000;

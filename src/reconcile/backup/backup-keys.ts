@@ -3,10 +3,10 @@
  * tokens of its service accounts with them. Apart from the cluster's own secrets, since it outlives them.
  */
 import { randomBytes } from 'node:crypto';
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
 import type { Heritage } from '../ports/cluster-secrets';
-import type { SecretStore } from '../ports/secret-store';
+import type { SecretRepository } from '../ports/secret.repository';
 
 interface Stored extends Heritage {
   /** 32 bytes, base64. */
@@ -16,7 +16,7 @@ interface Stored extends Heritage {
 const nameOf = (clusterId: string): string => `backup:${clusterId}`;
 
 export class BackupKeys {
-  constructor(private readonly secrets: SecretStore) {}
+  constructor(private readonly secrets: SecretRepository) {}
 
   /** Made with the first backup. */
   async ensure(clusterId: string, bundle: SecretsBundle): Promise<Uint8Array> {

@@ -7,7 +7,7 @@ import {
 } from '../../domain/backup/retain-backups';
 import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
-import type { BackupTask, DueTurn } from './backup-book';
+import type { BackupTask, DueTurn } from './backup-schedule.repository';
 import { INTERRUPTED, takeBackup, type BackupOutcome, type BackupTools } from './take-backup';
 
 export interface BackupWorkerOptions {

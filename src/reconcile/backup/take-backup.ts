@@ -6,11 +6,11 @@ import type { ClusterSecrets } from '../ports/cluster-secrets';
 import type { EtcdSnapshots } from '../ports/etcd-snapshots';
 import { reasonOf } from '../runtime/reason-of';
 import type { BackupArchive, StoredSnapshot } from './backup-archive';
-import type { BackupBook, BackupTask } from './backup-book';
+import type { BackupScheduleRepository, BackupTask } from './backup-schedule.repository';
 import type { BackupKeys } from './backup-keys';
 
 export interface BackupTools {
-  readonly book: BackupBook;
+  readonly book: BackupScheduleRepository;
   readonly archive: BackupArchive;
   readonly keys: BackupKeys;
   readonly secrets: ClusterSecrets;

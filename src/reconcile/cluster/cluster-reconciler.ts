@@ -1,21 +1,22 @@
-/** The cluster's reconciler: looks at its machines and rows, asks the planner, shows the plan, takes its steps. */
-import type { ClusterPlan } from '../../domain/planner/cluster-plan';
-import type { ClusterSnapshot } from '../../domain/planner/cluster-snapshot';
-import type { ClusterStep } from '../../domain/planner/cluster-step';
-import { failingCondition } from '../../domain/planner/failing-condition';
-import { lookAhead } from '../../domain/planner/look-ahead';
+/** Reconciles a cluster: loads its rows, probes its machines, plans, writes the status and executes the steps. */
+import type { ClusterPlan } from '../../domain/planner/model/cluster-plan';
+import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
+import type { ClusterStep } from '../../domain/planner/model/cluster-step';
+import { failingCondition } from '../../domain/planner/status/failing-condition';
+import { lookAhead } from '../../domain/planner/status/look-ahead';
 import { planCluster } from '../../domain/planner/plan-cluster';
 import type { MachineWatches } from '../ports/machine-watches';
 import type { ObjectWatch } from '../runtime/idle-watch';
 import type { Lease } from '../runtime/lease';
 import type { Reconciler } from '../runtime/reconciler';
-import { buildSnapshot } from './build-snapshot';
+import { buildSnapshot } from './observe/build-snapshot';
 import type { ClusterRows } from './cluster-rows';
-import { executeStep, type StepTools } from './execute-step';
-import { probeMachines, withFacts } from './probe-machines';
+import { executeStep } from './execute-step';
+import type { StepTools } from './step-tools';
+import { probeMachines, withFacts } from './observe/probe-machines';
 import { findSet, targetOf } from './step-target';
-import { statusWrite } from './status-write';
-import { withImages } from './wanted-image';
+import { statusWrite } from './status/status-write';
+import { withImages } from './provision/wanted-image';
 
 export interface ObservedCluster {
   readonly rows: ClusterRows;

@@ -1,18 +1,17 @@
-/** What the store reads of one cluster, at one point in time. */
-import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+/** One cluster's stored state at one point in time. */
+import type { ClusterSpec, ManifestSpec } from '../../domain/cluster/cluster-spec';
 import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { MachineMark } from '../../domain/machine/machine-marks';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
-import type { MachineProjection } from '../../domain/planner/cluster-plan';
-import type { StuckObject } from '../../domain/planner/find-stuck';
+import type { MachineProjection, StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Presence } from '../../domain/machine/machine-presence';
 import type { Repair } from '../../domain/machine/repair';
 import type {
   BackupView,
   BootstrapManifests,
   ConfigRejection,
-  DiscoveryLook,
+  DiscoveryCheck,
   Drain,
   MachineKubernetes,
   MachineRequestView,
@@ -25,27 +24,29 @@ import type {
   SentUpgrade,
   StrayMember,
   UpgradeHold,
-} from '../../domain/planner/cluster-snapshot';
-import type { CaRotationView } from '../../domain/planner/ca-rotation-view';
-import type { TimedRung } from '../../domain/planner/merge-ladder';
-import type { Explain } from '../../domain/planner/plan';
+} from '../../domain/planner/model/cluster-snapshot';
+import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view';
+import type { TimedStage } from '../../domain/planner/status/merge-progress';
+import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
 import type { Hold } from '../../domain/shared/hold';
-import type { ManifestRecord } from './manifest-records';
+import type { YamlVersion } from '../../domain/manifest/manifest-json';
+import type { ObjectRef } from '../../domain/manifest/read-manifest';
+import type { ManifestView } from '../../domain/planner/model/manifest-view';
 
 export interface ClusterRow {
   readonly id: string;
   readonly tenantId: string;
   readonly name: string;
   readonly managed: boolean;
-  /** The kubelets of its control plane do not register. */
+  /** Control-plane kubelets do not register as Nodes. */
   readonly hiddenNodes: boolean;
-  /** Without v. */
+  /** Without the `v` prefix. */
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
   readonly upgradeRetriedAt?: Date;
   readonly pause?: Hold;
-  /** Of the whole installation. */
+  /** The installation-wide freeze. */
   readonly freeze?: Hold;
   readonly upgradeHold?: UpgradeHold;
   readonly generation: number;
@@ -61,7 +62,7 @@ export interface ClusterRow {
   /** Of its service-account tokens. */
   readonly issuer?: string;
   readonly hasSecrets: boolean;
-  /** How often the bundle was replaced. */
+  /** How many times the secrets bundle was replaced. */
   readonly secretsRevision: number;
   readonly affiliatesCleaned: boolean;
   readonly deleteRequestedAt?: Date;
@@ -71,8 +72,8 @@ export interface ClusterRow {
   readonly bootstrappedAt?: Date;
   readonly membershipChange?: MembershipChange;
   readonly strays: readonly StrayMember[];
-  readonly discovery?: DiscoveryLook;
-  /** What the Image Factory said to each schematic, by the key of `wantedImage`. */
+  readonly discovery?: DiscoveryCheck;
+  /** The Image Factory's response for each schematic, by the key from `wantedImage`. */
   readonly schematics: Readonly<Record<string, SchematicAnswer>>;
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
@@ -83,11 +84,11 @@ export interface ClusterRow {
   readonly goodPatches?: readonly PatchRow[];
   /** By set id. `hash` is of the patches that failed. */
   readonly revertedSets?: Readonly<Record<string, ConfigRejection>>;
-  /** By the name of the manifest. */
+  /** Keyed by manifest name. */
   readonly manifests: Readonly<Record<string, ManifestRecord>>;
 }
 
-/** The id under which it makes images, or why there is none. */
+/** The schematic's ID at the Image Factory, or the error. */
 type SchematicAnswer =
   | { readonly id: string }
   | { readonly failure: { readonly at: Date; readonly message: string } };
@@ -111,7 +112,7 @@ export interface MachineRow extends Presence {
   readonly configAppliedAt?: Date;
   readonly resetSentAt?: Date;
   readonly upgrade?: SentUpgrade;
-  /** Absent before its first config. */
+  /** Absent until the machine's first config. */
   readonly kubernetes?: MachineKubernetes;
   readonly firstSeenAt: Date;
   readonly repair?: Repair;
@@ -125,7 +126,7 @@ export interface OperationRow {
   readonly kind: string;
   readonly generation: number;
   readonly state: string;
-  readonly steps: readonly TimedRung[];
+  readonly steps: readonly TimedStage[];
   readonly message: string;
   readonly createdAt: Date;
 }
@@ -135,7 +136,7 @@ export interface PatchRow extends WeightedPatch {
   readonly machineId?: string;
 }
 
-/** The machine is called by its id in the tenant's list. */
+/** Identifies the machine by the ID that the tenant sees. */
 export interface MarkRow extends MachineMark {
   readonly machineId: string;
 }
@@ -145,7 +146,7 @@ export interface NamedMachineRow {
   readonly availability: 'free' | 'allocated' | 'taken' | 'absent';
 }
 
-/** A machine as its tenant last saw it; its conditions know since when they hold. */
+/** The stored tenant view of a machine, with condition transition times. */
 export interface ProjectionRow extends Omit<MachineProjection, 'conditions'> {
   readonly conditions: readonly Condition[];
 }
@@ -160,6 +161,21 @@ export interface ClusterRows {
   readonly marks: readonly MarkRow[];
   readonly patches: readonly PatchRow[];
   readonly projections: readonly ProjectionRow[];
-  /** Pending and running ones. */
+  /** Pending and running operations. */
   readonly operations: readonly OperationRow[];
+}
+
+export interface ManifestRecord {
+  readonly mode: ManifestSpec['mode'];
+  /** Hash of the content that was last applied. */
+  readonly hash?: string;
+  /** Replaces `hash` when a restore has undone the last apply. */
+  readonly revertedHash?: string;
+  readonly appliedAt?: Date;
+  /** The YAML version that the content with `hash` was read by. Absent in records of release 0.1, which used 1.2. */
+  readonly yaml?: YamlVersion;
+  /** The objects that the manifest created. In `full` mode they are deleted with it. */
+  readonly objects: readonly ObjectRef[];
+  /** The latest failure, with the hash of the content that failed. */
+  readonly failure?: NonNullable<ManifestView['failure']> & { readonly hash: string };
 }

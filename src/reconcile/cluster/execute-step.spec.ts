@@ -1,10 +1,11 @@
 import { A_SPEC } from '../../../test/support/a-cluster';
-import { PLACEHOLDER_SECRETS } from '../../domain/machine-config/placeholder-secrets';
-import type { ClusterStep } from '../../domain/planner/cluster-step';
+import { PLACEHOLDER_SECRETS } from '../../domain/machine-config/render/placeholder-secrets';
+import type { ClusterStep } from '../../domain/planner/model/cluster-step';
 import { DomainError } from '../../domain/shared/errors';
 import type { Lease } from '../runtime/lease';
 import type { ClusterRows } from './cluster-rows';
-import { executeStep, type StepTools } from './execute-step';
+import { executeStep } from './execute-step';
+import type { StepTools } from './step-tools';
 
 const EARLIER = new Date('2026-01-01T00:00:00Z');
 const NOW = new Date('2026-01-01T00:10:00Z');
@@ -45,7 +46,7 @@ test.each([
   ['the registry that a patch names', undefined, 'registry.test/mine', 'registry.test/mine:v1.13.9'],
 ])('a machine is upgraded by an image from %s', async (_what, schematicId, patched, expected) => {
   const images: string[] = [];
-  const store = { telling: () => store, recordUpgradeSent: () => undefined };
+  const store = { withEvent: () => store, recordUpgradeSent: () => undefined };
   const tools = {
     store,
     secrets: { load: () => Promise.resolve(PLACEHOLDER_SECRETS) },
@@ -83,7 +84,7 @@ test.each([
 ])('a Node that the Kubernetes API does not let go %s', async (_what, minutes, expected) => {
   const told: (string | undefined)[] = [];
   const store = {
-    telling: ({ message }: { message: string }) => ({
+    withEvent: ({ message }: { message: string }) => ({
       endRestore: async () => void told.push(/is lost(.*)/.exec(message)?.[1]),
     }),
   };

@@ -1,14 +1,8 @@
-/** Carries out one planned step. No decisions here: the planner made them, and it derives the next ones from what is seen. */
-import { ROTATION_TURNS } from '../../domain/machine-config/rotate-authorities';
-import type { ClusterStep } from '../../domain/planner/cluster-step';
+/** Executes one planned step. All decisions belong in the planner. */
+import { ROTATION_PHASES } from '../../domain/machine-config/secrets/rotate-cas';
+import type { ClusterStep } from '../../domain/planner/model/cluster-step';
 import { assertNever } from '../../domain/shared/assert-never';
 import { DomainError } from '../../domain/shared/errors';
-import type { ClusterSecrets } from '../ports/cluster-secrets';
-import type { ClusterNodes } from '../ports/cluster-nodes';
-import type { Discovery } from '../ports/discovery';
-import type { KubernetesObjects } from '../ports/kubernetes-objects';
-import type { Schematics } from '../ports/schematics';
-import type { TalosMachines } from '../ports/talos-machines';
 import type { Lease } from '../runtime/lease';
 import {
   endRemediation,
@@ -18,38 +12,32 @@ import {
   remediate,
   removeMember,
   removeTraces,
-} from './execute-departure';
-import { restartSystemWorkloads, takeAuthorityTurn } from './execute-ca-rotation';
-import { bootstrap } from './execute-bootstrap';
-import { applyConfig, normal, oneLine, rebootIntoConfig, recordFailedInstall } from './execute-config';
-import { cleanAffiliates, deleteAffiliates, lookAtAffiliates } from './execute-discovery';
-import { drainNode, giveUpDrain, uncordonNode } from './execute-drain';
-import { restartKubelet } from './execute-node-return';
-import { endComponent, pullImages, upgradeComponent, upgradeKubeProxy } from './execute-kubernetes';
-import { applyManifest, removeManifest } from './execute-manifest';
-import { recordBootstrapped, syncBootstrapManifests } from './execute-bootstrap-manifests';
-import { beginRestore, createSecrets, endRestore, recover, type RestoreTools } from './execute-restore';
-import { repairMachine } from './execute-repair';
-import { rollBackConfig } from './execute-rollback';
-import { endUpgrade, upgradeTalos } from './execute-upgrade';
+} from './membership/execute-departure';
+import { restartSystemWorkloads, advanceCaRotation } from './config/execute-ca-rotation';
+import { bootstrap } from './provision/execute-bootstrap';
+import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
+import { normal, oneLine } from './step-events';
+import { cleanAffiliates, deleteAffiliates, lookAtAffiliates } from './membership/execute-discovery';
+import { drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
+import { restartKubelet } from './remediation/execute-node-return';
+import {
+  endComponent,
+  pullImages,
+  upgradeComponent,
+  upgradeKubeProxy,
+} from './upgrades/execute-kubernetes-upgrade';
+import { applyManifest, removeManifest } from './manifests/execute-manifest';
+import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-bootstrap-manifests';
+import { beginRestore, createSecrets, endRestore, recover } from './backups/execute-restore';
+import { repairMachine } from './remediation/execute-repair';
+import { rollBackConfig } from './config/execute-rollback';
+import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
-import type { ClusterStore } from './cluster-store';
-import { endpointUrl, type ConfigSurroundings } from './machine-config-inputs';
-import { patchesHash } from './reverted-patches';
+import { endpointUrl } from './config/machine-config-inputs';
+import { patchesHash } from './config/reverted-patches';
 import { findMachine, findSet, targetOf } from './step-target';
-import { outdatedSchematics } from './wanted-image';
-
-export interface StepTools extends RestoreTools {
-  readonly store: ClusterStore;
-  readonly secrets: ClusterSecrets;
-  readonly talos: TalosMachines;
-  readonly nodes: ClusterNodes;
-  readonly discovery: Discovery;
-  readonly schematics: Schematics;
-  readonly kubernetes: KubernetesObjects;
-  readonly around: ConfigSurroundings;
-  readonly now: () => Date;
-}
+import { outdatedSchematics } from './provision/wanted-image';
+import type { StepTools } from './step-tools';
 
 /** Partitions that hold a machine's identity and data; without them it comes back in maintenance mode. */
 const WIPED_PARTITIONS = ['STATE', 'EPHEMERAL'];
@@ -108,14 +96,16 @@ export async function executeStep(
     case 'RecordBootstrapped':
       return recordBootstrapped(tools, rows, lease);
     case 'BeginCaRotation':
-      return store.beginCaRotation(lease, cluster, cluster.secretsRevision + ROTATION_TURNS);
+      return store.beginCaRotation(lease, cluster, cluster.secretsRevision + ROTATION_PHASES);
     case 'TurnAuthorities':
-      return takeAuthorityTurn(tools, rows, lease);
+      return advanceCaRotation(tools, rows, lease);
     case 'RestartSystemWorkloads':
       return restartSystemWorkloads(tools, step, rows, lease);
     case 'EndCaRotation':
       return store
-        .telling(normal('AuthoritiesReplaced', 'whatever the old certificate authorities signed is refused'))
+        .withEvent(
+          normal('AuthoritiesReplaced', 'whatever the old certificate authorities signed is refused'),
+        )
         .endCaRotation(lease, cluster.id);
     case 'RequestDeprovision':
       return store.requestDeprovision(lease, step.requestId, now());
@@ -135,7 +125,7 @@ export async function executeStep(
       return repairMachine(tools, step, rows, lease);
     case 'CancelRebuild':
       return store
-        .telling(normal('RebuildCancelled', `${step.target} is running again; the cluster keeps its data`))
+        .withEvent(normal('RebuildCancelled', `${step.target} is running again; the cluster keeps its data`))
         .cancelRebuild(lease, cluster, now());
     case 'Remediate':
       return remediate(tools, step, rows, lease);
@@ -197,7 +187,7 @@ export async function executeStep(
   }
 }
 
-/** A factory that fails is a fact, no failure of the pass: only what needs the image waits for it. */
+/** An Image Factory error is recorded, not thrown, so only the work that needs the image waits. */
 async function registerSchematic(
   { store, schematics, now, around }: StepTools,
   { key, text }: Extract<ClusterStep, { type: 'RegisterSchematic' }>,
@@ -225,6 +215,6 @@ async function reset(tools: StepTools, machineId: string, rows: ClusterRows, lea
     reboot: true,
   });
   await tools.store
-    .telling(normal('MachineReset', `${machine.hostname}: it is being wiped`))
+    .withEvent(normal('MachineReset', `${machine.hostname}: it is being wiped`))
     .recordReset(lease, machineId, tools.now());
 }

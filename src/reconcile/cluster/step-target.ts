@@ -1,4 +1,4 @@
-/** What the steps share: the rows that a plan names, and the address and secrets of a machine. */
+/** Looks up the set, machine, address and credentials that a step refers to. */
 import type { ClusterSecrets } from '../ports/cluster-secrets';
 import type { ConfiguredTarget } from '../ports/talos-machines';
 import type { ClusterRows, MachineRow } from './cluster-rows';

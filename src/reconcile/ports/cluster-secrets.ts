@@ -1,4 +1,4 @@
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 
 /** What a cluster that begins from another one's backup takes over. */
 export interface Heritage {
@@ -20,7 +20,7 @@ export abstract class ClusterSecrets {
    */
   abstract load(clusterId: string, revision?: number): Promise<SecretsBundle>;
   /**
-   * Takes the next turn of `turnAuthorities` after that revision, if `isUnderstood` says so of the bundle that it leads to.
+   * Takes the next turn of `rotateCas` after that revision, if `isUnderstood` says so of the bundle that it leads to.
    * Nothing when it was taken already.
    */
   abstract turn(

@@ -1,4 +1,4 @@
-import type { SecretsBundle } from '../../domain/machine-config/secrets-bundle';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { MachineDisk } from '../../domain/disk/choose-install-disk';
 import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import type { MachineFacts } from '../../domain/machine/machine-facts';

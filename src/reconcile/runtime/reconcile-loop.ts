@@ -1,11 +1,11 @@
 /** The only code that knows the order: acquire -> {observe, plan, status, steps}* -> release. One call is one pass. */
-import type { Plan, Step } from '../../domain/planner/plan';
+import type { Plan, Step } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { backoffMs, patientMs, slowResyncMs, type Jitter, type Wait } from './backoff';
 import { WATCHED_MS, type IdleWatch, type ObjectWatch } from './idle-watch';
 import { FencedOut, type Lease } from './lease';
-import type { Acquisition, LeaseStore } from './lease-store';
+import type { Acquisition, LeaseRepository } from './lease.repository';
 import type { PassResult, ReconcileLog, ReconcileMetrics } from './reconcile-metrics';
 import type { ReconcileQueue } from './reconcile-queue';
 import type { Reconciler } from './reconciler';
@@ -29,7 +29,7 @@ export const LOOP_DEFAULTS = { leaseMs: 30_000, maxRounds: 8, parallelSteps: 4, 
 
 export interface LoopParts<Snapshot, S extends Step> {
   readonly reconciler: Reconciler<Snapshot, S>;
-  readonly leases: LeaseStore;
+  readonly leases: LeaseRepository;
   readonly journal: StepJournal;
   readonly queue: Pick<ReconcileQueue, 'hint' | 'wake'>;
   readonly metrics: ReconcileMetrics;

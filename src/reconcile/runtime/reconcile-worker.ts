@@ -1,13 +1,13 @@
 /** Runs what the queue hands out, through fair shares, until it is stopped. */
 import { FairShare } from './fair-share';
-import type { LeaseStore } from './lease-store';
+import type { LeaseRepository } from './lease.repository';
 import { reasonOf } from './reason-of';
 import type { ReconcileLog, PassResult } from './reconcile-metrics';
 import type { ReconcileQueue } from './reconcile-queue';
 
 interface Parts {
   readonly queue: ReconcileQueue;
-  readonly leases: Pick<LeaseStore, 'tenantOf' | 'bury'>;
+  readonly leases: Pick<LeaseRepository, 'tenantOf' | 'bury'>;
   readonly loop: { run(key: string): Promise<PassResult> };
   readonly log: ReconcileLog;
 }

@@ -1,4 +1,4 @@
-import type { Plan, Step } from '../../domain/planner/plan';
+import type { Plan, Step } from '../../domain/planner/model/plan';
 import type { ObjectWatch } from './idle-watch';
 import type { Lease } from './lease';
 

@@ -1,4 +1,4 @@
-import type { Step } from '../../domain/planner/plan';
+import type { Step } from '../../domain/planner/model/plan';
 import type { Lease } from './lease';
 
 /** Write-ahead: a step has a row before its effect is sent, so that no effect is without a trace. */

@@ -1,4 +1,4 @@
-import type { Step } from '../../domain/planner/plan';
+import type { Step } from '../../domain/planner/model/plan';
 import { batches } from './take-steps';
 
 const free = (type: string): Step => ({ type, target: '', because: '', disruptive: false, deadlineMs: 1 });

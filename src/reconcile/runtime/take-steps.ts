@@ -1,5 +1,5 @@
 /** Takes the steps of one plan: free ones in order, and the first disruptive one as the last. Journal before effect. */
-import type { Step } from '../../domain/planner/plan';
+import type { Step } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
 import { within } from '../../platform/within';
 import { FencedOut, type Lease } from './lease';

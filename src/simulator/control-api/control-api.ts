@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { z } from 'zod';
 import { FAULT_KINDS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
-import type { SimulatedDataCenter } from '../simulated-data-center';
 import { POWER_SWITCHES } from './control-api-types';
+import type { DataCenter } from './data-center';
 
 const MAX_BODY = 64 * 1024;
 /** The Image Factory has its door here. */
@@ -57,7 +57,7 @@ export interface RunningControlApi {
 }
 
 export async function startControlApi(
-  dataCenter: SimulatedDataCenter,
+  dataCenter: DataCenter,
   host: string,
   port: number,
   token: string,
@@ -82,7 +82,7 @@ export async function startControlApi(
 }
 
 async function respond(
-  dataCenter: SimulatedDataCenter,
+  dataCenter: DataCenter,
   token: string,
   request: http.IncomingMessage,
 ): Promise<Answer> {
@@ -113,7 +113,7 @@ async function respond(
 }
 
 async function route(
-  dataCenter: SimulatedDataCenter,
+  dataCenter: DataCenter,
   method: string,
   url: URL,
   body: () => Promise<unknown>,
@@ -147,7 +147,7 @@ async function route(
 }
 
 async function routeMachine(
-  dataCenter: SimulatedDataCenter,
+  dataCenter: DataCenter,
   method: string,
   ref: string,
   url: URL,

@@ -1,10 +1,10 @@
 import { request } from 'node:https';
 import { bootstrapManifests } from './bootstrap-manifests';
-import { FakeClusterCa, type FakeIdentity } from './cluster-identity.fake';
+import { FakeClusterCa, type FakeIdentity } from '../../../test/fakes/cluster-identity';
 import { startKubelet, type Kubelet } from './kubelet';
 import { isJsonObject, listAt, textAt, type JsonObject } from './kube-object';
 import { startKubernetesApi, type KubernetesApi } from './kubernetes-api';
-import { MemoryEtcdStore } from './memory-etcd-store.fake';
+import { MemoryEtcdStore } from '../../../test/fakes/memory-etcd-store';
 
 const SERVER_NAME = 'demo.clusters.quorate.internal';
 const NODES = ['demo-cp-1', 'demo-cp-2', 'demo-cp-3'];

@@ -1,11 +1,11 @@
 /** What a node tells the discovery service of itself; only a graceful reset takes it back. */
 import { seal } from '../discovery/affiliate-codec';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 
 const TTL_MS = 30 * 60_000;
 export const REFRESH_MS = TTL_MS / 2;
 
-export function announceNode({ config, record, hostname, talosVersion, world }: SimulatedMachine): void {
+export function announceNode({ config, record, hostname, talosVersion, world }: Machine): void {
   const endpoint = config?.discoveryEndpoint;
   if (config === undefined || endpoint === undefined || record.nodeId === undefined) {
     return;
@@ -34,7 +34,7 @@ export function announceNode({ config, record, hostname, talosVersion, world }: 
   });
 }
 
-export function withdrawNode({ config, record, world }: SimulatedMachine): void {
+export function withdrawNode({ config, record, world }: Machine): void {
   if (config?.discoveryEndpoint === undefined || record.nodeId === undefined) {
     return;
   }

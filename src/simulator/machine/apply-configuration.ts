@@ -7,13 +7,13 @@ import {
   type ApplyConfigurationRequest,
   type ApplyConfigurationResponse,
 } from '../../generated/proto/talos/machine/machine';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { failedPrecondition, invalidArgument, unimplemented } from './talos-error';
 
 const ONE_MIB = 1 << 20;
 
 export async function applyConfiguration(
-  machine: SimulatedMachine,
+  machine: Machine,
   request: ApplyConfigurationRequest,
 ): Promise<ApplyConfigurationResponse> {
   if (machine.fault.kind === 'reject-config') {
@@ -30,7 +30,7 @@ export async function applyConfiguration(
     : onNode(machine, request, judgement);
 }
 
-function judge(machine: SimulatedMachine, { data }: ApplyConfigurationRequest): Judgement {
+function judge(machine: Machine, { data }: ApplyConfigurationRequest): Judgement {
   if (data.length > ONE_MIB) {
     throw invalidArgument('configuration is too large');
   }
@@ -45,7 +45,7 @@ function judge(machine: SimulatedMachine, { data }: ApplyConfigurationRequest): 
 }
 
 function inMaintenance(
-  machine: SimulatedMachine,
+  machine: Machine,
   { mode, dryRun }: ApplyConfigurationRequest,
   { config, warnings }: Judgement,
 ): ApplyConfigurationResponse {
@@ -73,7 +73,7 @@ function inMaintenance(
 }
 
 async function onNode(
-  machine: SimulatedMachine,
+  machine: Machine,
   { mode, dryRun }: ApplyConfigurationRequest,
   { config, warnings }: Judgement,
 ): Promise<ApplyConfigurationResponse> {

@@ -6,9 +6,8 @@ import { status } from '@grpc/grpc-js';
 import type { NodeConfig } from '../config/node-config';
 import type { RunningEtcdMember } from '../etcd/etcd-engine';
 import type { BackendChoice } from './kube-backend';
-import { clusterTopic, type MachineWorld } from './machine-world';
+import { clusterTopic, type MachineWorld, type Machine } from './machine-world';
 import { pause, unlessAborted } from './notifier';
-import type { SimulatedMachine } from './simulated-machine';
 import { TalosError } from './talos-error';
 
 const CHOICE_KEY = '/quorate-simulator/kubernetes-backend';
@@ -19,7 +18,7 @@ const FORCED = simulated('it was created with SIMULATOR_KUBERNETES=simulated');
 
 /** Waits for etcd quorum on a control plane, and for a control plane on a worker. */
 export async function chooseBackend(
-  machine: SimulatedMachine,
+  machine: Machine,
   config: NodeConfig,
   signal: AbortSignal,
 ): Promise<BackendChoice> {
@@ -45,7 +44,7 @@ export async function chooseBackend(
 }
 
 /** Refuses the first config of a control plane whose real processes would not fit into the host's memory. */
-export function reserveMemory(machine: SimulatedMachine, config: NodeConfig): void {
+export function reserveMemory(machine: Machine, config: NodeConfig): void {
   const { world, record } = machine;
   if (config.role !== 'controlplane') {
     return;
@@ -62,7 +61,7 @@ export function reserveMemory(machine: SimulatedMachine, config: NodeConfig): vo
   }
 }
 
-const choiceOfPeers = (machine: SimulatedMachine, config: NodeConfig): BackendChoice | undefined =>
+const choiceOfPeers = (machine: Machine, config: NodeConfig): BackendChoice | undefined =>
   machine.world.controlPlanes(config, machine).flatMap(({ kube }) => kube?.backend?.choice ?? [])[0];
 
 async function readOrDecide(

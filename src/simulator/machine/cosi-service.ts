@@ -3,12 +3,13 @@ import { status, type Server } from '@grpc/grpc-js';
 import { stringify } from 'yaml';
 import { StateService, type Resource, type StateServer } from '../../generated/proto/talos/cosi/state';
 import { isAdmin, type Caller } from './authorize-call';
-import { RESOURCE_TYPES, type ResourceType, type ResourceView } from './cosi-specs';
+import { RESOURCE_TYPES } from './cosi-specs';
+import type { ResourceType, ResourceView } from './resource-definitions';
 import { serverStream, unary } from './serve-call';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { TalosError } from './talos-error';
 
-export function cosiService(server: Server, machine: SimulatedMachine): void {
+export function cosiService(server: Server, machine: Machine): void {
   const versions = new Map<string, { text: string; version: number; updated: Date }>();
   const resource = (type: string, { namespace }: ResourceType, view: ResourceView): Resource => {
     const text = stringify(view.spec ?? {});

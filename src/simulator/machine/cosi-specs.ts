@@ -2,25 +2,9 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { discoveredVolumes, diskViews, systemDiskOf } from './disks';
 import { unmetConditions } from './machine-health';
-import { defineResource } from './resource-definitions';
-import type { SimulatedMachine, Stage } from './simulated-machine';
+import { defineResource, type ResourceView, type ResourceType } from './resource-definitions';
+import type { Machine, Stage } from './machine-world';
 import { systemVolumes } from './system-volumes';
-
-export interface ResourceView {
-  readonly id: string;
-  readonly spec: unknown;
-  readonly proto?: Uint8Array;
-}
-
-export interface ResourceType {
-  readonly namespace: string;
-  readonly sensitive?: boolean;
-  /** The first Talos minor that has it. */
-  readonly since?: number;
-  /** What `talosctl get` prints of its spec: titles, and where each is as a JSONPath. */
-  readonly columns?: Readonly<Record<string, string>>;
-  readonly view: (machine: SimulatedMachine) => Promise<ResourceView[]>;
-}
 
 const STAGES: Readonly<Record<Stage, number>> = {
   booting: 1,
@@ -39,7 +23,7 @@ const texts = (...values: readonly string[]): Uint8Array => {
   return writer.finish();
 };
 
-export async function machineStatus(machine: SimulatedMachine): Promise<ResourceView[]> {
+export async function machineStatus(machine: Machine): Promise<ResourceView[]> {
   const unmet = await unmetConditions(machine);
   const writer = new BinaryWriter();
   writer.uint32(8).int32(STAGES[machine.stage]);
@@ -55,7 +39,7 @@ export async function machineStatus(machine: SimulatedMachine): Promise<Resource
   return [{ id: 'machine', spec: { stage: machine.stage, status }, proto: writer.finish() }];
 }
 
-async function affiliates(machine: SimulatedMachine): Promise<ResourceView[]> {
+async function affiliates(machine: Machine): Promise<ResourceView[]> {
   if (machine.config === undefined) {
     return [];
   }
@@ -65,7 +49,7 @@ async function affiliates(machine: SimulatedMachine): Promise<ResourceView[]> {
   }));
 }
 
-async function members(machine: SimulatedMachine): Promise<ResourceView[]> {
+async function members(machine: Machine): Promise<ResourceView[]> {
   if (machine.config === undefined) {
     return [];
   }
@@ -75,7 +59,7 @@ async function members(machine: SimulatedMachine): Promise<ResourceView[]> {
   }));
 }
 
-type Affiliate = ReturnType<SimulatedMachine['world']['affiliates']>[number];
+type Affiliate = ReturnType<Machine['world']['affiliates']>[number];
 
 function describe(affiliate: Affiliate, more: Record<string, unknown>): Record<string, unknown> {
   const { nodeId, addresses, hostname, machineType, operatingSystem, apiServerPort } = affiliate;
@@ -90,7 +74,7 @@ function describe(affiliate: Affiliate, more: Record<string, unknown>): Record<s
   };
 }
 
-async function nodeStatus(machine: SimulatedMachine): Promise<ResourceView[]> {
+async function nodeStatus(machine: Machine): Promise<ResourceView[]> {
   const node = await machine.kube?.nodeState();
   if (node === undefined) {
     return [];
@@ -104,7 +88,7 @@ async function nodeStatus(machine: SimulatedMachine): Promise<ResourceView[]> {
   ];
 }
 
-async function staticPods({ kube, hostname }: SimulatedMachine): Promise<ResourceView[]> {
+async function staticPods({ kube, hostname }: Machine): Promise<ResourceView[]> {
   return (kube?.staticPods() ?? []).map(({ name, status }) => ({
     id: `kube-system/${name}-${hostname}`,
     spec: status,
@@ -112,13 +96,13 @@ async function staticPods({ kube, hostname }: SimulatedMachine): Promise<Resourc
 }
 
 /** Of a control plane alone; each is shown as the list of its objects. */
-async function manifests({ config, kube }: SimulatedMachine): Promise<ResourceView[]> {
+async function manifests({ config, kube }: Machine): Promise<ResourceView[]> {
   const made = config?.role === 'controlplane' ? kube?.manifests() : undefined;
   return Object.entries(made ?? {}).map(([id, objects]) => ({ id, spec: objects }));
 }
 
 /** A factory writes the id of the schematic down as one more extension, the last. */
-async function extensionStatuses({ schematicId, world }: SimulatedMachine): Promise<ResourceView[]> {
+async function extensionStatuses({ schematicId, world }: Machine): Promise<ResourceView[]> {
   const extensions = (world.imageFactory.extensionsOf(schematicId) ?? []).map((name) => ({
     name: name.slice(name.lastIndexOf('/') + 1),
     version: 'simulated',
@@ -131,8 +115,8 @@ async function extensionStatuses({ schematicId, world }: SimulatedMachine): Prom
 }
 
 const whenConfigured =
-  (view: (machine: SimulatedMachine) => ResourceView[]) =>
-  async (machine: SimulatedMachine): Promise<ResourceView[]> =>
+  (view: (machine: Machine) => ResourceView[]) =>
+  async (machine: Machine): Promise<ResourceView[]> =>
     machine.config === undefined ? [] : view(machine);
 
 export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {

@@ -2,18 +2,12 @@
 import type { NodeConfig } from '../config/node-config';
 import { fieldAt, type KubeObject } from '../kubernetes/kube-object';
 import { isNodeReady, type SimulatedNode } from '../kubernetes/node-objects';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import type { StaticPodSpec } from './static-pod-specs';
-
-export interface NodeState {
-  readonly ready: boolean;
-  readonly unschedulable: boolean;
-  readonly labels: Record<string, string>;
-  readonly annotations: Record<string, string>;
-}
+import type { NodeState } from './machine-services';
 
 export function describeNode(
-  machine: SimulatedMachine,
+  machine: Machine,
   config: NodeConfig,
   pods: readonly StaticPodSpec[],
 ): SimulatedNode {

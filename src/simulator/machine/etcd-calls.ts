@@ -1,10 +1,10 @@
 /** The calls about etcd: control planes only. */
 import { status } from '@grpc/grpc-js';
 import type { EtcdStatusResponse, MachineServiceServer } from '../../generated/proto/talos/machine/machine';
-import type { EtcdService } from './etcd-service';
 import { clientStream, serverStream, unary } from './serve-call';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { failedPrecondition, TalosError, unimplemented } from './talos-error';
+import type { MachineEtcd } from './machine-services';
 
 type EtcdCalls = Pick<
   MachineServiceServer,
@@ -21,7 +21,7 @@ type EtcdCalls = Pick<
 
 const done = { messages: [{ metadata: undefined }] };
 
-export function etcdCalls(machine: SimulatedMachine): EtcdCalls {
+export function etcdCalls(machine: Machine): EtcdCalls {
   return {
     bootstrap: unary(machine, 'Bootstrap', async ({ recoverEtcd, recoverSkipHashCheck }) => {
       if (machine.config?.role === 'controlplane' && machine.etcd === undefined) {
@@ -83,7 +83,7 @@ export function etcdCalls(machine: SimulatedMachine): EtcdCalls {
   };
 }
 
-function etcdOf(machine: SimulatedMachine, what: string): EtcdService {
+function etcdOf(machine: Machine, what: string): MachineEtcd {
   if (machine.etcd === undefined) {
     throw unimplemented(`${what} is only available on control plane nodes`);
   }
@@ -97,7 +97,7 @@ async function* asData(chunks: AsyncIterable<Buffer>): AsyncIterable<{ metadata:
 }
 
 async function forfeit(
-  service: EtcdService,
+  service: MachineEtcd,
 ): Promise<{ messages: { metadata: undefined; member: string }[] }> {
   const member = service.requireMember();
   const { leader } = await member.status();
@@ -112,7 +112,7 @@ async function forfeit(
   return { messages: [{ metadata: undefined, member: other.name }] };
 }
 
-async function etcdStatus(service: EtcdService): Promise<EtcdStatusResponse> {
+async function etcdStatus(service: MachineEtcd): Promise<EtcdStatusResponse> {
   const report = await service.requireMember().status();
   return {
     messages: [

@@ -6,17 +6,15 @@ import { status } from '@grpc/grpc-js';
 import type { NodeConfig } from '../config/node-config';
 import { EtcdMembershipError, type EtcdSeat, type RunningEtcdMember } from '../etcd/etcd-engine';
 import { checkSnapshotHash } from './check-snapshot-hash';
-import { clusterTopic, type MachineWorld } from './machine-world';
+import { clusterTopic, type MachineWorld, type Machine } from './machine-world';
 import { pause } from './notifier';
-import type { SimulatedMachine } from './simulated-machine';
 import { failedPrecondition, TalosError, unavailable } from './talos-error';
+import type { EtcdState } from './machine-services';
 
 const PROMOTE_RETRY_MS = 500;
 const LEAVE_RETRY_MS = 1_000;
 const LEAVE_DEADLINE_MS = 30_000;
 const MAX_CRASHES = 3;
-
-export type EtcdState = 'Waiting' | 'Preparing' | 'Running' | 'Finished' | 'Failed';
 
 export class EtcdService {
   state: EtcdState = 'Waiting';
@@ -27,7 +25,7 @@ export class EtcdService {
 
   constructor(
     private readonly world: MachineWorld,
-    private readonly machine: SimulatedMachine,
+    private readonly machine: Machine,
     private readonly config: NodeConfig,
     readonly seat: EtcdSeat,
   ) {}

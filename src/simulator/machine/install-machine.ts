@@ -3,10 +3,10 @@ import { versionOfImage, type NodeConfig } from '../config/node-config';
 import { reserveMemory } from './choose-backend';
 import { findInstallDisk } from './disks';
 import { pullInstaller } from './pull-installer';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 
 /** Talos accepts a config whose disk is missing. The install then fails, and the reboot loses the unsaved config. */
-export function installMachine(machine: SimulatedMachine, config: NodeConfig): void {
+export function installMachine(machine: Machine, config: NodeConfig): void {
   const { record, world } = machine;
   reserveMemory(machine, config);
   const install = async (): Promise<void> => {

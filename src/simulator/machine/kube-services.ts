@@ -5,13 +5,13 @@ import { STATIC_PODS, versionOfImage, type NodeConfig } from '../config/node-con
 import type { SimulatedNode } from '../kubernetes/node-objects';
 import type { StopMode } from '../../platform/supervised-process';
 import { chooseBackend } from './choose-backend';
-import { describeNode, nodeStateOf, type NodeState } from './describe-node';
+import { describeNode, nodeStateOf } from './describe-node';
+import type { NodeState } from './machine-services';
 import type { KubeBackend, Manifests, RunningKubelet } from './kube-backend';
-import { clusterTopic, type MachineWorld } from './machine-world';
+import { clusterTopic, type MachineWorld, type Machine } from './machine-world';
 import { pause } from './notifier';
 import { RealBackend } from './real-backend';
 import { SimulatedBackend } from './simulated-backend';
-import type { SimulatedMachine } from './simulated-machine';
 import { StaticPodRunner, type StaticPodState } from './static-pod';
 import { StaticPodSpecs, type StaticPodSpec } from './static-pod-specs';
 import { TalosError } from './talos-error';
@@ -35,7 +35,7 @@ export class KubeServices {
 
   constructor(
     private readonly world: MachineWorld,
-    private readonly machine: SimulatedMachine,
+    private readonly machine: Machine,
     private config: NodeConfig,
   ) {}
 
@@ -89,10 +89,13 @@ export class KubeServices {
     return this.lastStatuses;
   }
 
+  get isApiServerReady(): boolean {
+    return this.pods.get('kube-apiserver')?.state().ready === true;
+  }
+
   private authorizesTalos(): boolean {
     const { world, config, machine } = this;
-    const serves = ({ kube }: SimulatedMachine): boolean =>
-      kube?.pods.get('kube-apiserver')?.state().ready === true;
+    const serves = ({ kube }: Machine): boolean => kube?.isApiServerReady === true;
     const needsNoApi = config.skipNodeRegistration || this.pods.size === 0;
     if (needsNoApi || serves(machine) || world.controlPlanes(config, machine).some(serves)) {
       this.unauthorizedSince = undefined;

@@ -10,13 +10,13 @@ import {
 } from '../../generated/proto/talos/machine/lifecycle';
 import { pullImage } from './pull-image';
 import { serverStream } from './serve-call';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { unimplemented } from './talos-error';
 import { writeTalos } from './upgrade-machine';
 
 const SINCE = 13;
 
-export function lifecycleService(server: Server, machine: SimulatedMachine): void {
+export function lifecycleService(server: Server, machine: Machine): void {
   const requireNewTalos = (service: string): void => {
     if (machine.talosMinor < SINCE) {
       throw unimplemented(`unknown service machine.${service}`);

@@ -1,5 +1,5 @@
 /** Which services a machine runs, how they are, and what keeps it from being ready. */
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 
 export interface ServiceReport {
   readonly id: string;
@@ -24,7 +24,7 @@ const running = (id: string): ServiceReport => ({
   message: 'simulated',
 });
 
-export async function reportServices(machine: SimulatedMachine): Promise<ServiceReport[]> {
+export async function reportServices(machine: Machine): Promise<ServiceReport[]> {
   const services = ALWAYS.map(running);
   if (machine.config === undefined) {
     return services;
@@ -44,13 +44,13 @@ export async function reportServices(machine: SimulatedMachine): Promise<Service
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-function reportKubelet({ kube }: SimulatedMachine): ServiceReport {
+function reportKubelet({ kube }: Machine): ServiceReport {
   const healthy = kube?.kubeletHealthy !== false;
   const since = kube && { since: kube.kubeletSince };
   return { ...running('kubelet'), ...since, healthy, state: healthy ? 'Running' : 'Preparing' };
 }
 
-async function reportEtcd({ etcd }: SimulatedMachine): Promise<ServiceReport> {
+async function reportEtcd({ etcd }: Machine): Promise<ServiceReport> {
   const state = etcd?.state ?? 'Waiting';
   const down = (message: string): ServiceReport => ({ id: 'etcd', state, healthy: false, message });
   if (etcd?.member === undefined) {
@@ -68,7 +68,7 @@ async function reportEtcd({ etcd }: SimulatedMachine): Promise<ServiceReport> {
 }
 
 /** Judged in the stages booting and running only; elsewhere Talos calls itself ready. */
-export async function unmetConditions(machine: SimulatedMachine): Promise<UnmetCondition[]> {
+export async function unmetConditions(machine: Machine): Promise<UnmetCondition[]> {
   if (machine.stage !== 'booting' && machine.stage !== 'running') {
     return [];
   }

@@ -12,13 +12,13 @@ import { reportServices } from './machine-health';
 import { readLog } from './read-log';
 import { resetMachine } from './reset-machine';
 import { serverStream, unary } from './serve-call';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { TalosError } from './talos-error';
 import { pullImage } from './pull-image';
 import { statusEvents } from './status-events';
 import { upgradeMachine } from './upgrade-machine';
 
-export function machineService(server: Server, machine: SimulatedMachine): void {
+export function machineService(server: Server, machine: Machine): void {
   const implementation: MachineServiceServer = {
     ...etcdCalls(machine),
     ...lifecycleCalls(machine),
@@ -63,7 +63,7 @@ const line = (text: string): { metadata: undefined; bytes: Buffer } => ({
 });
 
 /** The one file that this product reads. */
-function readFile(machine: SimulatedMachine, path: string): Buffer {
+function readFile(machine: Machine, path: string): Buffer {
   if (path !== '/proc/sys/kernel/random/boot_id') {
     throw new TalosError(status.NOT_FOUND, `stat ${path}: no such file or directory`);
   }
@@ -71,7 +71,7 @@ function readFile(machine: SimulatedMachine, path: string): Buffer {
 }
 
 function lifecycleCalls(
-  machine: SimulatedMachine,
+  machine: Machine,
 ): Pick<MachineServiceServer, 'reboot' | 'reset' | 'shutdown' | 'upgrade'> {
   const acted = (): { messages: { metadata: undefined; actorId: string }[] } => ({
     messages: [{ metadata: undefined, actorId: randomUUID() }],
@@ -108,7 +108,7 @@ function lifecycleCalls(
 }
 
 /** Talos would acknowledge the call and then find its sequences locked; the effect is the same: nothing. */
-function requireStaying(machine: SimulatedMachine): void {
+function requireStaying(machine: Machine): void {
   if (machine.leaving) {
     throw new TalosError(status.FAILED_PRECONDITION, 'the machine is already on its way down');
   }
@@ -131,7 +131,7 @@ function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number])
   return { id: report.id, state: report.state, events: { events }, health };
 }
 
-function versionOf(machine: SimulatedMachine): {
+function versionOf(machine: Machine): {
   metadata: undefined;
   version: { tag: string; sha: string; built: string; goVersion: string; os: string; arch: string };
   platform: { name: string; mode: string };

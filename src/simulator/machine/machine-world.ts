@@ -7,9 +7,11 @@ import type { BinaryResolver } from '../binaries/binary-resolver';
 import type { PortChooser } from '../choose-ports';
 import type { MemoryBudget } from '../control-plane/memory-budget';
 import type { ImageFactory } from '../image-factory/image-factory';
-import type { MachineFiles } from './machine-record';
+import type { MachineFiles, MachineRecord } from './machine-record';
 import type { Notifier } from './notifier';
-import type { SimulatedMachine } from './simulated-machine';
+import type { MachineEtcd, MachineKubernetes } from './machine-services';
+import type { Fault } from './faults';
+import type { BootBlocker } from './boot-blocker';
 
 export interface MachineWorld {
   readonly files: MachineFiles;
@@ -35,11 +37,54 @@ export interface MachineWorld {
   /** What the other members say of themselves, to who knows the cluster's secret. */
   affiliates(config: NodeConfig): Affiliate[];
   /** The other running control planes of the same cluster, as its members find them. */
-  controlPlanes(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[];
+  controlPlanes(config: NodeConfig, self: Machine): Machine[];
   log(machine: string, text: string): void;
 }
 
 /** Everything in the same cluster waits and wakes on this. */
 export function clusterTopic(config: NodeConfig): string {
   return config.clusterId === '' ? config.endpoint.href : config.clusterId;
+}
+
+export type Stage =
+  | 'booting'
+  | 'installing'
+  | 'maintenance'
+  | 'running'
+  | 'rebooting'
+  | 'shutting down'
+  | 'resetting'
+  | 'upgrading';
+
+/** A machine as its own services and its peers use it. `SimulatedMachine` documents the members. */
+export interface Machine {
+  readonly world: MachineWorld;
+  readonly record: MachineRecord;
+  stage: Stage;
+  readonly fault: Fault;
+  readonly bootId: string;
+  config: NodeConfig | undefined;
+  readonly etcd: MachineEtcd | undefined;
+  readonly kube: MachineKubernetes | undefined;
+  readonly bootBlocker: BootBlocker | undefined;
+  readonly images: Set<string>;
+  readonly leaving: boolean;
+  readonly alive: AbortSignal;
+  readonly talosVersion: string;
+  readonly talosMinor: number;
+  readonly schematicId: string;
+  readonly hostname: string;
+  readonly isCutOff: boolean;
+  controlPlanes(): Machine[];
+  leave(stage: Stage, beforeDown: () => Promise<void>, afterDown: () => Promise<void> | void): void;
+  reboot(): void;
+  powerOnAgain(): Promise<void>;
+  install(config: NodeConfig): void;
+  wantsReboot(next: NodeConfig): boolean;
+  reconfigure(next: NodeConfig): Promise<void>;
+  changeKubernetes(change: (kube: MachineKubernetes, signal: AbortSignal) => Promise<void>): void;
+  etcdLost(): void;
+  etcdFound(): void;
+  save(): void;
+  log(text: string): void;
 }

@@ -2,12 +2,11 @@
 import type { NodeConfig } from '../config/node-config';
 import { apidCertificate, type Issuer } from '../pki/certificates';
 import type { DoorKeys } from './apid';
-import { clusterTopic } from './machine-world';
-import type { SimulatedMachine } from './simulated-machine';
+import { clusterTopic, type Machine } from './machine-world';
 
 /** Waits, on a worker, until a control plane of its cluster is up. */
 export async function obtainDoorKeys(
-  machine: SimulatedMachine,
+  machine: Machine,
   config: NodeConfig,
   signal: AbortSignal,
 ): Promise<DoorKeys> {
@@ -17,11 +16,7 @@ export async function obtainDoorKeys(
   return { ...pair, clientCas: [config.osCa.crt, ...config.acceptedCas].filter((crt) => crt !== '') };
 }
 
-async function findIssuer(
-  machine: SimulatedMachine,
-  config: NodeConfig,
-  signal: AbortSignal,
-): Promise<Issuer> {
+async function findIssuer(machine: Machine, config: NodeConfig, signal: AbortSignal): Promise<Issuer> {
   const { key } = config.osCa;
   if (config.role === 'controlplane' && key !== undefined) {
     return { crt: config.osCa.crt, key };

@@ -4,7 +4,7 @@ import { versionOfInstaller } from '../config/judge-installer';
 import { versionOfImage } from '../config/node-config';
 import { pause } from './notifier';
 import { pullInstaller } from './pull-installer';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { TalosError } from './talos-error';
 import {
   ContainerDriver,
@@ -20,7 +20,7 @@ export const imageKey = (image: string, containerd: ContainerdInstance | undefin
   `${ContainerDriver[containerd?.driver ?? 0]} ${ContainerdNamespace[containerd?.namespace ?? 0]} ${image}`;
 
 export async function pullImage(
-  machine: SimulatedMachine,
+  machine: Machine,
   image: string,
   containerd: ContainerdInstance | undefined,
 ): Promise<void> {

@@ -2,11 +2,11 @@
 import { status } from '@grpc/grpc-js';
 import type { LogsRequest } from '../../generated/proto/talos/machine/machine';
 import { reportServices } from './machine-health';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { TalosError } from './talos-error';
 
 export async function readLog(
-  machine: SimulatedMachine,
+  machine: Machine,
   { namespace, id, tailLines }: LogsRequest,
 ): Promise<readonly string[]> {
   if (namespace === 'k8s.io' && id !== 'kubelet') {

@@ -11,7 +11,7 @@ import type { SimulatedNode } from '../kubernetes/node-objects';
 import { SupervisedProcess } from '../../platform/supervised-process';
 import type { Container, ContainerRequest, KubeBackend, Manifests, RunningKubelet } from './kube-backend';
 import { pause, unlessAborted } from './notifier';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 
 const PROBE_MS = 250;
 /** In older Talos the API server has no probes, so its pod is Ready as soon as the process runs. */
@@ -29,7 +29,7 @@ export class RealBackend implements KubeBackend {
   /** Set while this machine's API server is up. */
   private api: ApiClient | undefined;
 
-  constructor(private readonly machine: SimulatedMachine) {}
+  constructor(private readonly machine: Machine) {}
 
   async startContainer(request: ContainerRequest): Promise<Container> {
     const { name, config, signal } = request;

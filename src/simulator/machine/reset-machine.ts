@@ -7,11 +7,11 @@ import {
   type ResetRequest,
 } from '../../generated/proto/talos/machine/machine';
 import { withdrawNode } from './announce-node';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { systemVolumes } from './system-volumes';
 import { TalosError } from './talos-error';
 
-export function resetMachine(machine: SimulatedMachine, request: ResetRequest): void {
+export function resetMachine(machine: Machine, request: ResetRequest): void {
   const labels = request.systemPartitionsToWipe.filter((spec) => spec.wipe).map((spec) => spec.label);
   for (const { id, spec } of systemVolumes(machine.config?.text)) {
     if (labels.includes(id) && spec.location === undefined && !wipesDirectories(machine, labels)) {
@@ -45,11 +45,11 @@ export function resetMachine(machine: SimulatedMachine, request: ResetRequest): 
 }
 
 /** Talos 1.14 accepts the label of a directory together with that of its partition. */
-function wipesDirectories({ record }: SimulatedMachine, labels: readonly string[]): boolean {
+function wipesDirectories({ record }: Machine, labels: readonly string[]): boolean {
   return (semver.parse(record.installedVersion)?.minor ?? 0) >= 14 && labels.includes('EPHEMERAL');
 }
 
-async function wipe(machine: SimulatedMachine, labels: readonly string[]): Promise<void> {
+async function wipe(machine: Machine, labels: readonly string[]): Promise<void> {
   const { record, world } = machine;
   const etcd = systemVolumes(machine.config?.text).find(({ id }) => id === 'ETCD');
   if (labels.includes(etcd?.spec.type === 'partition' ? 'ETCD' : 'EPHEMERAL')) {

@@ -1,6 +1,6 @@
 /** What `talosctl get` reads first: which resources there are, under which names, and what to print of them. */
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
-import type { ResourceType, ResourceView } from './cosi-specs';
+import type { Machine } from './machine-world';
 
 export function defineResource([type, { namespace, columns = {} }]: [string, ResourceType]): ResourceView {
   const [plural = '', ...domain] = type.split('.');
@@ -41,3 +41,19 @@ const singularOf = (plural: string): string =>
     .replace(/ies$/, 'y')
     .replace(/uses$/, 'us')
     .replace(/(?<!u)s$/, '');
+
+export interface ResourceView {
+  readonly id: string;
+  readonly spec: unknown;
+  readonly proto?: Uint8Array;
+}
+
+export interface ResourceType {
+  readonly namespace: string;
+  readonly sensitive?: boolean;
+  /** The first Talos minor that has it. */
+  readonly since?: number;
+  /** What `talosctl get` prints of its spec: titles, and where each is as a JSONPath. */
+  readonly columns?: Readonly<Record<string, string>>;
+  readonly view: (machine: Machine) => Promise<ResourceView[]>;
+}

@@ -9,7 +9,7 @@ import {
 import { EtcdMembershipError } from '../etcd/etcd-engine';
 import { EtcdUnavailableError } from '../etcd/etcd-store';
 import { authorizeCall, callerOf, type Caller } from './authorize-call';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { TalosError } from './talos-error';
 
 const DEFAULT_DELAY_MS = 3_000;
@@ -17,7 +17,7 @@ const DEFAULT_DELAY_MS = 3_000;
 type Call = Pick<ServerUnaryCall<unknown, unknown>, 'metadata' | 'getAuthContext'>;
 
 /** Resolves with who calls; never when the machine hangs. */
-async function admit(machine: SimulatedMachine, method: string, call: Call): Promise<Caller> {
+async function admit(machine: Machine, method: string, call: Call): Promise<Caller> {
   const { fault } = machine;
   if (fault.kind === 'hang') {
     await new Promise(() => undefined);
@@ -34,7 +34,7 @@ async function admit(machine: SimulatedMachine, method: string, call: Call): Pro
 }
 
 export function unary<Request, Response>(
-  machine: SimulatedMachine,
+  machine: Machine,
   method: string,
   answer: (request: Request, caller: Caller) => Promise<Response> | Response,
 ): (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>) => void {
@@ -49,7 +49,7 @@ export function unary<Request, Response>(
 }
 
 export function serverStream<Request, Response>(
-  machine: SimulatedMachine,
+  machine: Machine,
   method: string,
   answer: (
     request: Request,
@@ -85,7 +85,7 @@ async function writeAll<Response>(
 }
 
 export function clientStream<Request, Response>(
-  machine: SimulatedMachine,
+  machine: Machine,
   method: string,
   answer: (requests: AsyncIterable<Request>) => Promise<Response>,
 ): (call: ServerReadableStream<Request, Response>, callback: sendUnaryData<Response>) => void {

@@ -15,11 +15,11 @@ import type {
   Manifests,
   RunningKubelet,
 } from './kube-backend';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 
 export class SimulatedBackend implements KubeBackend {
   constructor(
-    private readonly machine: SimulatedMachine,
+    private readonly machine: Machine,
     readonly choice: Extract<BackendChoice, { kind: 'simulated' }>,
   ) {}
 

@@ -16,7 +16,7 @@ import { KubeServices } from './kube-services';
 import { lifecycleService } from './lifecycle-service';
 import { machineService } from './machine-service';
 import type { MachineRecord } from './machine-record';
-import { clusterTopic, type MachineWorld } from './machine-world';
+import { clusterTopic, type MachineWorld, type Stage, type Machine } from './machine-world';
 import { pause } from './notifier';
 import { obtainDoorKeys } from './node-certificates';
 import { newNodeId, stableHostname } from './node-identity';
@@ -24,21 +24,11 @@ import { bootWritten } from './upgrade-machine';
 import { findBootBlocker, type BootBlocker } from './boot-blocker';
 import { installMachine } from './install-machine';
 
-export type Stage =
-  | 'booting'
-  | 'installing'
-  | 'maintenance'
-  | 'running'
-  | 'rebooting'
-  | 'shutting down'
-  | 'resetting'
-  | 'upgrading';
-
 const CERTIFICATE_RENEWAL_MS = 12 * 3_600_000;
 /** Ports are kept for life, and another program may have taken one since it was chosen: until that has gone. */
 const BOOT_RETRY_MS = 2_000;
 
-export class SimulatedMachine {
+export class SimulatedMachine implements Machine {
   stage: Stage = 'booting';
   fault: Fault = NO_FAULT;
   /** As the kernel makes one at every boot. */
@@ -107,7 +97,7 @@ export class SimulatedMachine {
   }
 
   /** The running control planes of its cluster, itself first. */
-  controlPlanes(): SimulatedMachine[] {
+  controlPlanes(): Machine[] {
     const others = this.config === undefined ? [] : this.world.controlPlanes(this.config, this);
     return this.etcd === undefined ? others : [this, ...others];
   }

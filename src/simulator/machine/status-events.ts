@@ -2,12 +2,12 @@
 import type { Event } from '../../generated/proto/talos/machine/machine';
 import { machineStatus } from './cosi-specs';
 import { pause } from './notifier';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 
 const LOOK_EVERY_MS = 200;
 
 export async function* statusEvents(
-  machine: SimulatedMachine,
+  machine: Machine,
   withPast: boolean,
   gone: AbortSignal,
 ): AsyncGenerator<Event> {

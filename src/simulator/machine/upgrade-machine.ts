@@ -3,7 +3,7 @@ import { status } from '@grpc/grpc-js';
 import type { UpgradeRequest } from '../../generated/proto/talos/machine/machine';
 import { findInstallerFault, versionOfInstaller } from '../config/judge-installer';
 import { pullInstaller } from './pull-installer';
-import type { SimulatedMachine } from './simulated-machine';
+import type { Machine } from './machine-world';
 import { failedPrecondition, invalidArgument, TalosError } from './talos-error';
 import { imageKey } from './pull-image';
 import type { ContainerdInstance } from '../../generated/proto/talos/common/common';
@@ -12,7 +12,7 @@ import type { ContainerdInstance } from '../../generated/proto/talos/common/comm
 const PRESERVE_SKIPS = 12;
 
 export async function upgradeMachine(
-  machine: SimulatedMachine,
+  machine: Machine,
   { image, force, preserve }: UpgradeRequest,
 ): Promise<void> {
   const version = requireInstaller(machine, image);
@@ -37,7 +37,7 @@ export async function upgradeMachine(
   );
 }
 
-function requireInstaller({ record }: SimulatedMachine, image: string): string {
+function requireInstaller({ record }: Machine, image: string): string {
   const version = versionOfInstaller(image);
   if (version === undefined) {
     throw invalidArgument(
@@ -55,7 +55,7 @@ function requireInstaller({ record }: SimulatedMachine, image: string): string {
  * causes it. What the installer refuses is no error of the call.
  */
 export function writeTalos(
-  machine: SimulatedMachine,
+  machine: Machine,
   image: string,
   containerd: ContainerdInstance | undefined,
 ): { readonly messages: readonly string[]; readonly exitCode: number } {
@@ -74,7 +74,7 @@ export function writeTalos(
 }
 
 /** At power-on: the other half of the disk, or back again when that does not come up. */
-export function bootWritten(machine: SimulatedMachine): void {
+export function bootWritten(machine: Machine): void {
   const { written } = machine.record;
   if (written === undefined) {
     return;
@@ -91,7 +91,7 @@ export function bootWritten(machine: SimulatedMachine): void {
   machine.save();
 }
 
-function whyNotRun(machine: SimulatedMachine, target: string): string | undefined {
+function whyNotRun(machine: Machine, target: string): string | undefined {
   if (machine.fault.kind === 'roll-back') {
     return 'the new system does not come up, as an injected fault has it';
   }
@@ -99,7 +99,7 @@ function whyNotRun(machine: SimulatedMachine, target: string): string | undefine
   return findInstallerFault({ host: machine.talosVersion, target, config });
 }
 
-async function requireHealthyEtcd(machine: SimulatedMachine): Promise<void> {
+async function requireHealthyEtcd(machine: Machine): Promise<void> {
   if (machine.config?.role !== 'controlplane') {
     return;
   }

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { secretKeys } from '../../../src/app/secret-keys';
 import { DirectoryBackupStore } from '../../../src/infrastructure/backup/directory-backup-store';
 import { SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
-import { PrismaSecretStore } from '../../../src/infrastructure/secrets/prisma-secret-store';
+import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
 import { BackupArchive, type BackupName } from '../../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../../src/reconcile/backup/backup-keys';
 import type { Installation } from './installation';
@@ -33,7 +33,7 @@ export async function statusOfBackup(
       SECRETS_KEY: installation.secrets.secretsKey,
       SECRETS_KEY_SECOND: undefined,
     });
-    const key = await new BackupKeys(new PrismaSecretStore(prisma, current)).load(backup.clusterId);
+    const key = await new BackupKeys(new PrismaSecretRepository(prisma, current)).load(backup.clusterId);
     const archive = new BackupArchive(new DirectoryBackupStore(join(installation.dir, 'backups')));
     await pipeline(archive.read(backup, key), createWriteStream(file, { mode: 0o600 }));
     const args = ['snapshot', 'status', file, '-w', 'json'];

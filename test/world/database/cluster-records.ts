@@ -1,10 +1,10 @@
 /**
- * What the reconciler's store reads and writes in one statement each (src/infrastructure/prisma/read-cluster-records.ts and
+ * What the reconciler's store reads and writes in one statement each (src/infrastructure/prisma/clusters/read-cluster-records.ts and
  * fenced-statements.ts), said again for tables in memory: load.cjs puts these in their place.
  */
-import type * as Statements from '../../../src/infrastructure/prisma/fenced-statements';
+import type * as Statements from '../../../src/infrastructure/prisma/clusters/fenced-statements';
 import type { SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
-import type { ClusterRecords } from '../../../src/infrastructure/prisma/read-cluster-records';
+import type { ClusterRecords } from '../../../src/infrastructure/prisma/clusters/read-cluster-records';
 import { newId } from '../../../src/platform/ids';
 import { FencedOut, type Lease } from '../../../src/reconcile/runtime/lease';
 
@@ -98,7 +98,7 @@ export const writeClusterStatus: typeof Statements.writeClusterStatus = (given, 
       };
       await tx.operation.updateMany({ where: { id, state: { in: ['Pending', 'Running'] } }, data });
     }
-    for (const { type, reason, message } of status.happenings) {
+    for (const { type, reason, message } of status.events) {
       const key = { tenantId, clusterId, type, reason, message };
       await tx.event.upsert({
         where: { tenantId_clusterId_type_reason_message: key },

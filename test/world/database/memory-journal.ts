@@ -1,5 +1,5 @@
 /** The step journal as `PgStepJournal` keeps it, in the world's tables. */
-import type { Step } from '../../../src/domain/planner/plan';
+import type { Step } from '../../../src/domain/planner/model/plan';
 import { newId } from '../../../src/platform/ids';
 import { FencedOut, type Lease } from '../../../src/reconcile/runtime/lease';
 import { StepJournal } from '../../../src/reconcile/runtime/step-journal';

@@ -1,6 +1,10 @@
-/** Leases and fences as `PgLeaseStore` keeps them, in the world's tables. */
+/** Leases and fences as `PgLeaseRepository` keeps them, in the world's tables. */
 import { FencedOut, type Lease } from '../../../src/reconcile/runtime/lease';
-import { LeaseStore, type Acquisition, type Release } from '../../../src/reconcile/runtime/lease-store';
+import {
+  LeaseRepository,
+  type Acquisition,
+  type Release,
+} from '../../../src/reconcile/runtime/lease.repository';
 import type { Row } from './match-row';
 import type { MemoryDatabase } from './memory-database';
 import type { Table } from './table';
@@ -8,7 +12,7 @@ import type { Table } from './table';
 const held = ({ key, owner, fence }: Lease): Row => ({ key, owner, fence });
 const after = (ms: number): Date => new Date(Date.now() + ms);
 
-export class MemoryLeases extends LeaseStore {
+export class MemoryLeases extends LeaseRepository {
   private readonly keys: Table;
 
   constructor(private readonly database: MemoryDatabase) {

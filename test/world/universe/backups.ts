@@ -1,7 +1,7 @@
 /** Backups of the world: of each only what counts is kept, the last write that is in it. Who takes them is never in a hurry. */
 import type { Row } from '../database/match-row';
 import type { MemoryDatabase } from '../database/memory-database';
-import type { RestoreTools } from '../../../src/reconcile/cluster/execute-restore';
+import type { RestoreTools } from '../../../src/reconcile/cluster/step-tools';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
 import { DomainError } from '../../../src/domain/shared/errors';
 import type { Clock } from './clock';

@@ -1,6 +1,6 @@
 /** A machine as it really is, whatever anybody believes of it. */
-import { trustedBundle } from '../../../src/domain/machine-config/rotate-authorities';
-import type { SecretsBundle } from '../../../src/domain/machine-config/secrets-bundle';
+import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
+import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
 import type { ClaimedRequest } from '../../../src/modules/providers/machine-request.repository';
 import type { Clock } from './clock';

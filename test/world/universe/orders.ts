@@ -2,9 +2,9 @@
 import type { ClusterSpec } from '../../../src/domain/cluster/cluster-spec';
 import { listMachineSets } from '../../../src/domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../src/domain/cluster/list-tenant-patches';
-import { PrismaClusterRepository } from '../../../src/infrastructure/prisma/prisma-cluster.repository';
-import { PrismaOperationRepository } from '../../../src/infrastructure/prisma/prisma-operation.repository';
-import { PrismaOutbox } from '../../../src/infrastructure/prisma/prisma-outbox';
+import { PrismaClusterRepository } from '../../../src/infrastructure/prisma/clusters/prisma-cluster.repository';
+import { PrismaOperationRepository } from '../../../src/infrastructure/prisma/events/prisma-operation.repository';
+import { PrismaOutbox } from '../../../src/infrastructure/prisma/events/prisma-outbox';
 import { PrismaTenantUnitOfWork } from '../../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
 import { ClusterOperations } from '../../../src/modules/clusters/cluster-operations';
 import type { ClusterRow } from '../../../src/modules/clusters/cluster.repository';

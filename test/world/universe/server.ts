@@ -1,12 +1,12 @@
 /** A worker process of the platform: the real loop, reconciler, executor and adapters; it may die or freeze between any two effects. */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterPlan } from '../../../src/domain/planner/cluster-plan';
-import { PrismaClusterStore } from '../../../src/infrastructure/prisma/prisma-cluster-store';
-import { PrismaFencedWrites } from '../../../src/infrastructure/prisma/reconcile-fenced-writes';
+import type { ClusterPlan } from '../../../src/domain/planner/model/cluster-plan';
+import { PrismaClusterStateRepository } from '../../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
+import { PrismaFencedWrites } from '../../../src/infrastructure/prisma/reconcile/reconcile-fenced-writes';
 import { ClusterReconciler, type ObservedCluster } from '../../../src/reconcile/cluster/cluster-reconciler';
-import type { ClusterStep } from '../../../src/domain/planner/cluster-step';
-import type { StepTools } from '../../../src/reconcile/cluster/execute-step';
+import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
+import type { StepTools } from '../../../src/reconcile/cluster/step-tools';
 import type { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
 import type { Discovery } from '../../../src/reconcile/ports/discovery';
 import { LOOP_DEFAULTS, ReconcileLoop } from '../../../src/reconcile/runtime/reconcile-loop';
@@ -74,7 +74,7 @@ export class Server {
     const { system } = database;
     const tell = (facts: { readonly error?: string }, message: string): void =>
       world.note(actor.name, message, facts.error ?? '');
-    const store = new PrismaClusterStore(system, new PrismaFencedWrites(system));
+    const store = new PrismaClusterStateRepository(system, new PrismaFencedWrites(system));
     const nodes = new KubeDoor(world);
     const reconciler = new CheckedReconciler(world, {
       store: this.frail(store),

@@ -1,5 +1,5 @@
 /** The Talos API of the world's machines, as one server process reaches it: calls travel, get lost, and are refused as Talos refuses them. */
-import { trustedBundle } from '../../../src/domain/machine-config/rotate-authorities';
+import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { DomainError } from '../../../src/domain/shared/errors';

@@ -1,6 +1,6 @@
 /** Secrets of clusters without cryptography: what counts is whose they are, which authority signed them, and that they are made and destroyed once. */
-import { turnAuthorities } from '../../../src/domain/machine-config/rotate-authorities';
-import type { SecretsBundle } from '../../../src/domain/machine-config/secrets-bundle';
+import { rotateCas } from '../../../src/domain/machine-config/secrets/rotate-cas';
+import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { newId } from '../../../src/platform/ids';
 import { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
@@ -57,7 +57,7 @@ export class WorldSecrets extends ClusterSecrets {
     isUnderstood: (next: SecretsBundle) => Promise<boolean>,
   ): Promise<void> {
     const fresh = authority(`authority ${revision}`);
-    const next = turnAuthorities(await this.load(clusterId), { os: fresh, k8s: fresh });
+    const next = rotateCas(await this.load(clusterId), { os: fresh, k8s: fresh });
     if (next.revision === revision + 1 && (await isUnderstood(next))) {
       const data = { envelope: Buffer.from(JSON.stringify(next)), revision: revision + 1 };
       if (this.secrets.change({ clusterId, revision }, data).length > 0) {

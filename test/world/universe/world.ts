@@ -1,10 +1,10 @@
 /** One world: tenants, providers, machines, a database and servers, under one clock and one seed. */
-import type { SecretsBundle } from '../../../src/domain/machine-config/secrets-bundle';
-import { PrismaMachineRequestRepository } from '../../../src/infrastructure/prisma/prisma-machine-request.repository';
-import { PrismaOutbox } from '../../../src/infrastructure/prisma/prisma-outbox';
-import { PrismaProviderMachineRepository } from '../../../src/infrastructure/prisma/prisma-provider-machine.repository';
+import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
+import { PrismaMachineRequestRepository } from '../../../src/infrastructure/prisma/providers/prisma-machine-request.repository';
+import { PrismaOutbox } from '../../../src/infrastructure/prisma/events/prisma-outbox';
+import { PrismaProviderMachineRepository } from '../../../src/infrastructure/prisma/providers/prisma-provider-machine.repository';
 import { PrismaTenantUnitOfWork } from '../../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
-import { PrismaPowerOperationRepository } from '../../../src/infrastructure/prisma/prisma-power-operation.repository';
+import { PrismaPowerOperationRepository } from '../../../src/infrastructure/prisma/remediation/prisma-power-operation.repository';
 import { AgentPower } from '../../../src/modules/providers/agent-power';
 import { AgentReports } from '../../../src/modules/providers/agent-reports';
 import { AgentLeaseSettings, AgentWork } from '../../../src/modules/providers/agent-work';

@@ -12,7 +12,7 @@ import { DownloadBackup } from '../../ui/download-backup';
 import { Notice } from '../../ui/notice';
 import { Empty, Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import { RestoreWizard } from './restore-wizard';
 
 export function BackupsPage() {

@@ -1,6 +1,6 @@
 /** What every page of one cluster has: its name, how it is, and the way to the others. */
 import { useQuery } from '@tanstack/react-query';
-import { Link, NavLink, Outlet, useOutletContext, useParams } from 'react-router';
+import { Link, NavLink, Outlet, useParams } from 'react-router';
 import type { Cluster } from '../../api/clusters';
 import { asProblem } from '../../api/problem';
 import { clusterQuery, type ClusterRef } from '../../api/cluster';
@@ -12,6 +12,7 @@ import { Age } from '../../ui/time';
 import { Kubeconfig } from './kubeconfig';
 import { ResumeButton } from './pause';
 import classes from './cluster.module.css';
+import type { ClusterContext } from './cluster-context';
 
 const TABS = {
   '': 'Overview',
@@ -22,11 +23,6 @@ const TABS = {
   timeline: 'Timeline',
   settings: 'Settings',
 } as const;
-
-export interface ClusterContext extends ClusterRef {
-  readonly found: Cluster;
-}
-export const useCluster = (): ClusterContext => useOutletContext<ClusterContext>();
 
 /** On a phone there is no room for all of them. */
 function showCurrent(tabs: HTMLElement | null): void {

@@ -18,7 +18,7 @@ import { Missing } from '../template/missing';
 import { TemplateEditor } from '../template/template-editor';
 import { MachineFields } from '../template/template-form';
 import { usePreview } from '../template/use-preview';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import classes from '../template/template.module.css';
 
 export function ConfigPage() {

@@ -7,7 +7,7 @@ import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Moment } from '../../ui/time';
-import type { ClusterContext } from './cluster-frame';
+import type { ClusterContext } from './cluster-context';
 import classes from '../../ui/ask.module.css';
 
 const HOURS = { '1': '1 hour', '8': '8 hours', '24': '1 day' };

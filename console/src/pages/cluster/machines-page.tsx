@@ -15,7 +15,7 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { State, Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { spaced } from '../../ui/words';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import { toneOfMachine } from './machine-tone';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/machines/{machine}';

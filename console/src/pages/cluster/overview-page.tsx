@@ -8,7 +8,7 @@ import { Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { nameOfOperation } from '../../ui/words';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import { Conditions } from './conditions';
 import { Explanation } from './explanation';
 import { QuorumRing } from './quorum-ring';

@@ -3,7 +3,7 @@ import { useAct } from '../../api/act';
 import { answer, api } from '../../api/client';
 import { ActionButton, refusalOf } from '../../ui/action-button';
 import { Ask } from '../../ui/ask';
-import type { ClusterContext } from './cluster-frame';
+import type { ClusterContext } from './cluster-context';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}';
 

@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { machinesQuery } from '../../api/cluster';
 import { PlainTable } from '../../ui/plain-table';
 import { State } from '../../ui/state';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import { toneOfMachine } from './machine-tone';
 
 export function Rollout() {

@@ -6,7 +6,7 @@ import { answer, api } from '../../api/client';
 import { ActionButton, refusalOf } from '../../ui/action-button';
 import { Ask } from '../../ui/ask';
 import { Section } from '../../ui/page';
-import { useCluster, type ClusterContext } from './cluster-frame';
+import { useCluster, type ClusterContext } from './cluster-context';
 import { PauseButton, ResumeButton } from './pause';
 import classes from './settings.module.css';
 

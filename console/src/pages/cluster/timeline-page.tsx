@@ -5,7 +5,7 @@ import { Empty, Section } from '../../ui/page';
 import { Glyph, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { spaced } from '../../ui/words';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import classes from './cluster.module.css';
 
 const toneOfEntry = (type: string, reason: string): Tone =>

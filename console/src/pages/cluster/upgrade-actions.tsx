@@ -3,7 +3,7 @@ import { answer, api } from '../../api/client';
 import { ActionButton, refusalOf } from '../../ui/action-button';
 import { Ask } from '../../ui/ask';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import classes from '../../ui/page.module.css';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade';

@@ -12,7 +12,7 @@ import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
 import { useUrlState } from '../../ui/use-url-state';
 import { spaced } from '../../ui/words';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import classes from './cluster.module.css';
 import upgrade from './upgrade.module.css';
 

@@ -8,7 +8,7 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { State, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { nameOfOperation } from '../../ui/words';
-import { useCluster } from './cluster-frame';
+import { useCluster } from './cluster-context';
 import { Rollout } from './rollout';
 import { HoldUpgrade, UpgradeActions, type Hold } from './upgrade-actions';
 import { UpgradeChoice } from './upgrade-choice';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Work, WorkRequest } from '../../sdk/infra-provider';
 import { LibvirtProvider, type LibvirtProviderOptions } from './libvirt-provider';
-import { FakeVirsh } from './virsh.fake';
+import { FakeVirsh } from '../../../../test/fakes/virsh';
 
 const GIB = 2 ** 30;
 const ID = '0192f0c1-5a0f-7b1c-9a57-0d8a0c3a1f01';

@@ -9,7 +9,7 @@ import { ClusterRepository } from '../cluster.repository';
 import { existing } from '../existing-cluster';
 import { judgeSource, restoreOf } from '../restore-source';
 import { RestoreCluster } from './restore-cluster.command';
-import { REBUILD_ACTOR } from '../../../domain/planner/plan-restore';
+import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
 
 /** In place: the reconciler wipes the control plane and begins its etcd from the backup. */
 @CommandHandler(RestoreCluster)

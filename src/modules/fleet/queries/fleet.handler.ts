@@ -1,17 +1,17 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page } from '../../../platform/http/paging';
 import {
-  FleetDirectory,
+  FleetRepository,
   type FleetAgent,
   type FleetCluster,
   type FleetFigures,
   type FleetOperation,
-} from '../fleet-directory';
+} from '../fleet.repository';
 import { CountFleet, ListFleetAgents, ListFleetClusters, ListFleetOperations } from './fleet.query';
 
 @QueryHandler(CountFleet)
 export class CountFleetHandler implements IQueryHandler<CountFleet> {
-  constructor(private readonly fleet: FleetDirectory) {}
+  constructor(private readonly fleet: FleetRepository) {}
 
   execute(): Promise<FleetFigures> {
     return this.fleet.count();
@@ -20,7 +20,7 @@ export class CountFleetHandler implements IQueryHandler<CountFleet> {
 
 @QueryHandler(ListFleetClusters)
 export class ListFleetClustersHandler implements IQueryHandler<ListFleetClusters> {
-  constructor(private readonly fleet: FleetDirectory) {}
+  constructor(private readonly fleet: FleetRepository) {}
 
   execute({ page, wish }: ListFleetClusters): Promise<Page<FleetCluster>> {
     return this.fleet.clusters(page, wish);
@@ -29,7 +29,7 @@ export class ListFleetClustersHandler implements IQueryHandler<ListFleetClusters
 
 @QueryHandler(ListFleetOperations)
 export class ListFleetOperationsHandler implements IQueryHandler<ListFleetOperations> {
-  constructor(private readonly fleet: FleetDirectory) {}
+  constructor(private readonly fleet: FleetRepository) {}
 
   execute({ page, kind }: ListFleetOperations): Promise<Page<FleetOperation>> {
     return this.fleet.operations(page, kind);
@@ -38,7 +38,7 @@ export class ListFleetOperationsHandler implements IQueryHandler<ListFleetOperat
 
 @QueryHandler(ListFleetAgents)
 export class ListFleetAgentsHandler implements IQueryHandler<ListFleetAgents> {
-  constructor(private readonly fleet: FleetDirectory) {}
+  constructor(private readonly fleet: FleetRepository) {}
 
   execute({ page }: ListFleetAgents): Promise<Page<FleetAgent>> {
     return this.fleet.agents(page);

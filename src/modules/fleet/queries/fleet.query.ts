@@ -1,6 +1,6 @@
 import { Query } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../../platform/http/paging';
-import type { FleetAgent, FleetCluster, FleetFigures, FleetOperation, FleetWish } from '../fleet-directory';
+import type { FleetAgent, FleetCluster, FleetFigures, FleetOperation, FleetWish } from '../fleet.repository';
 
 export class CountFleet extends Query<FleetFigures> {}
 

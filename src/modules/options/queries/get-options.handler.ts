@@ -5,7 +5,7 @@ import { listOffers, type Offer } from '../../../domain/version/offer-talos';
 import type { VersionPolicy } from '../../../domain/version/version-policy';
 import { Config } from '../../../platform/config/config';
 import type { ResponseOf } from '../../../platform/http/route';
-import { ManagedCatalogue } from '../../clusters/ports/managed-catalogue';
+import { ManagedCatalogue } from '../../templates/ports/managed-catalogue';
 import { VersionRules } from '../../releases/version-rules';
 import type { getOptions } from '../options.schemas';
 import { GetOptions } from './get-options.query';

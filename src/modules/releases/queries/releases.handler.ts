@@ -1,7 +1,7 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { optionalTimeOf } from '../../../platform/http/names';
 import type { ResponseOf } from '../../../platform/http/route';
-import { ReleaseBook } from '../release-book';
+import { ReleaseCatalogRepository } from '../release-catalog.repository';
 import { presentRelease, type listReleases } from '../releases.schemas';
 import { VersionRules } from '../version-rules';
 import { ListReleases } from './releases.query';
@@ -10,7 +10,7 @@ import { ListReleases } from './releases.query';
 export class ListReleasesHandler implements IQueryHandler<ListReleases> {
   constructor(
     private readonly rules: VersionRules,
-    private readonly book: ReleaseBook,
+    private readonly book: ReleaseCatalogRepository,
   ) {}
 
   async execute(): Promise<ResponseOf<typeof listReleases>> {

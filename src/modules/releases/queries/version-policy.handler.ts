@@ -1,6 +1,6 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import type { PolicySubject } from '../release-book';
+import type { PolicySubject } from '../release-catalog.repository';
 import { VersionPolicyRepository, type PolicyKey } from '../version-policy.repository';
 import { VersionRules } from '../version-rules';
 import { GetVersionPolicy, type PolicyFound } from './version-policy.query';

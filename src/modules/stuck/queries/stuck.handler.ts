@@ -3,7 +3,7 @@ import type { Page } from '../../../platform/http/paging';
 import { ClusterRepository, type ClusterRow } from '../../clusters/cluster.repository';
 import { existing } from '../../clusters/existing-cluster';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
-import { StuckDirectory } from '../stuck-directory';
+import { StuckRepository } from '../stuck.repository';
 import { ListStuck, ListStuckAnywhere, type StuckAnywhere } from './stuck.query';
 
 @QueryHandler(ListStuck)
@@ -24,7 +24,7 @@ export class ListStuckHandler implements IQueryHandler<ListStuck> {
 
 @QueryHandler(ListStuckAnywhere)
 export class ListStuckAnywhereHandler implements IQueryHandler<ListStuckAnywhere> {
-  constructor(private readonly directory: StuckDirectory) {}
+  constructor(private readonly directory: StuckRepository) {}
 
   async execute({ page }: ListStuckAnywhere): Promise<StuckAnywhere> {
     const unowned = page.after === undefined ? await this.directory.unowned() : [];

@@ -1,7 +1,7 @@
 import { Query } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import type { ClusterRow } from '../../clusters/cluster.repository';
-import type { StuckCluster, UnownedMachine } from '../stuck-directory';
+import type { StuckCluster, UnownedMachine } from '../stuck.repository';
 
 export class ListStuck extends Query<Page<ClusterRow>> {
   constructor(

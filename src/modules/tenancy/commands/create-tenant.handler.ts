@@ -1,13 +1,13 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../audit-log';
-import { TenantDirectory } from '../tenant-directory';
+import { TenantRepository } from '../tenant.repository';
 import { TenantUnitOfWork } from '../tenant-unit-of-work';
 import { CreateTenant } from './create-tenant.command';
 
 @CommandHandler(CreateTenant)
 export class CreateTenantHandler implements ICommandHandler<CreateTenant> {
   constructor(
-    private readonly tenants: TenantDirectory,
+    private readonly tenants: TenantRepository,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
   ) {}

@@ -3,7 +3,7 @@ import { admitTokenMaker, admitTokenRole } from '../../../domain/access/admit-to
 import { hashToken, newApiToken } from '../../access/api-token';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { findNamed } from '../../clusters/existing-cluster';
-import { QuotaBook } from '../../quota/quota-book';
+import { QuotaRepository } from '../../quota/quota.repository';
 import { AuditLog, type AuditEntry } from '../audit-log';
 import { Outbox } from '../outbox';
 import { TenantUnitOfWork } from '../tenant-unit-of-work';
@@ -17,7 +17,7 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
     private readonly tokens: TokenRepository,
     private readonly clusters: ClusterRepository,
     private readonly outbox: Outbox,
-    private readonly quotas: QuotaBook,
+    private readonly quotas: QuotaRepository,
     private readonly audit: AuditLog,
   ) {}
 

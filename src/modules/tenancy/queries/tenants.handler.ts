@@ -1,12 +1,12 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Page } from '../../../platform/http/paging';
-import { TenantDirectory, type TenantRow } from '../tenant-directory';
+import { TenantRepository, type TenantRow } from '../tenant.repository';
 import { GetTenant, ListTenants } from './tenants.query';
 
 @QueryHandler(ListTenants)
 export class ListTenantsHandler implements IQueryHandler<ListTenants> {
-  constructor(private readonly tenants: TenantDirectory) {}
+  constructor(private readonly tenants: TenantRepository) {}
 
   async execute({ principal, page }: ListTenants): Promise<Page<TenantRow>> {
     if (principal.isPlatform) {
@@ -19,7 +19,7 @@ export class ListTenantsHandler implements IQueryHandler<ListTenants> {
 
 @QueryHandler(GetTenant)
 export class GetTenantHandler implements IQueryHandler<GetTenant> {
-  constructor(private readonly tenants: TenantDirectory) {}
+  constructor(private readonly tenants: TenantRepository) {}
 
   async execute({ name }: GetTenant): Promise<TenantRow> {
     const found = await this.tenants.find(name);

@@ -1,7 +1,7 @@
 import { Query } from '@nestjs/cqrs';
 import type { Principal } from '../../../domain/access/principal';
 import type { Page, PageRequest } from '../../../platform/http/paging';
-import type { TenantRow } from '../tenant-directory';
+import type { TenantRow } from '../tenant.repository';
 
 export class ListTenants extends Query<Page<TenantRow>> {
   constructor(

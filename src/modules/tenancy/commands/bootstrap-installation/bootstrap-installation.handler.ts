@@ -1,14 +1,14 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { hashToken } from '../../../access/api-token';
 import { BootstrapInstallation } from './bootstrap-installation.command';
-import { InstallationStore } from './installation-store';
+import { InstallationRepository } from './installation.repository';
 
 export const PLATFORM_TENANT = 'platform';
 export const DEMO_TENANT = 'demo';
 
 @CommandHandler(BootstrapInstallation)
 export class BootstrapInstallationHandler implements ICommandHandler<BootstrapInstallation> {
-  constructor(private readonly store: InstallationStore) {}
+  constructor(private readonly store: InstallationRepository) {}
 
   async execute({ seed }: BootstrapInstallation): Promise<readonly string[]> {
     const platform = await this.store.ensureTenant({

@@ -1,0 +1,207 @@
+import { ApiClient } from '../../api/api-client';
+import { ApiError } from '../../api/read-problem';
+import type { Caller, Tenant } from '../../api/api-types';
+import { CliError, usageError } from '../../cli-error';
+import { readConfigFile, writeConfigFile, type Context } from '../../config/config-file';
+import { endpointOf, resolveTarget } from '../../config/resolve-target';
+import { EXIT } from '../../exit-codes';
+import { formatOf, printList, printOne } from '../../output/print-result';
+import type { Terminal } from '../../terminal/terminal';
+import { logInByBrowser } from './browser-login';
+import { logInByDevice } from './device-login';
+import { openSession, type SessionFlags } from '../session';
+
+interface LoginFlags {
+  readonly tokenStdin?: boolean;
+  readonly browser?: boolean;
+  readonly device?: boolean;
+  readonly issuer?: string;
+  readonly tenant?: string;
+  readonly cluster?: string;
+  readonly context?: string;
+}
+
+async function readToken(terminal: Terminal, fromStdin: boolean): Promise<string> {
+  if (!fromStdin && !terminal.stdinIsTty) {
+    throw usageError('login needs a token', 'pipe it in: quorate login <url> --token-stdin < token.txt');
+  }
+  const token = (fromStdin ? await terminal.readStdin() : await terminal.ask('Token: ', true)).trim();
+  if (token === '' || /\s/.test(token)) {
+    throw usageError(token === '' ? 'the token is empty' : 'the token holds blanks or several lines');
+  }
+  return token;
+}
+
+function tokenFor(terminal: Terminal, endpoint: string, flags: LoginFlags): Promise<string> {
+  if (flags.device === true) {
+    return logInByDevice(terminal, endpoint, flags);
+  }
+  return flags.browser === true
+    ? logInByBrowser(terminal, endpoint, flags)
+    : readToken(terminal, flags.tokenStdin === true);
+}
+
+/** A tenant's token sees one tenant. An operator's sees several, so the operator must name one. */
+async function checkedTenant(endpoint: string, token: string, wanted: string | undefined): Promise<string> {
+  const api = new ApiClient({ endpoint, token, tenant: wanted ?? '', source: 'login' });
+  if (wanted !== undefined) {
+    return (await api.get<Tenant>(`tenants/${encodeURIComponent(wanted)}`)).name;
+  }
+  const tenants = await api.list<Tenant>('tenants', {}, 2);
+  return tenants.length === 1 ? (tenants[0]?.name ?? '') : '';
+}
+
+export async function login(terminal: Terminal, url: string, flags: LoginFlags): Promise<void> {
+  const endpoint = endpointOf(url);
+  const token = await tokenFor(terminal, endpoint, flags);
+  const tenant = await checkedTenant(endpoint, token, flags.tenant);
+  const { contexts } = await readConfigFile(terminal);
+  const { hostname } = new URL(endpoint);
+  // Two installations may share a tenant name. Overwriting a context would lose a token that is shown only once.
+  const isTaken = contexts.some((other) => other.name === tenant && other.endpoint !== endpoint);
+  const usual = tenant === '' ? hostname : isTaken ? `${tenant}@${hostname}` : tenant;
+  const name = flags.context ?? usual;
+  const context: Context = { name, endpoint, tenant, token };
+  const others = contexts.filter((other) => other.name !== name);
+  const file = await writeConfigFile(terminal, { currentContext: name, contexts: [...others, context] });
+  const where = tenant === '' ? 'no tenant chosen: add --tenant NAME to commands' : `tenant ${tenant}`;
+  terminal.err(
+    `Logged in to ${endpoint} (${where}) as context ${name}, kept in ${file}\nNext: quorate cluster list\n`,
+  );
+}
+
+export async function whoami(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api, format } = await openSession(terminal, flags);
+  const { endpoint, source } = api.target;
+  const caller = await api.get<Caller>('whoami');
+  const tenant =
+    api.target.tenant === ''
+      ? null
+      : (await api.get<Tenant>(`tenants/${encodeURIComponent(api.target.tenant)}`)).name;
+  const { support = null } = caller;
+  const me = {
+    endpoint,
+    tenant,
+    role: caller.role,
+    token: { name: caller.name, tenant: caller.tenant },
+    support,
+    source,
+  };
+  const shape = { noun: 'tenant', name: () => tenant ?? '', columns: [] };
+  const text = [
+    `endpoint  ${endpoint}`,
+    `tenant    ${tenant ?? 'none chosen'}`,
+    `role      ${caller.role} (token ${caller.name} of tenant ${caller.tenant})`,
+    ...(support === null ? [] : [`support   ${supportText(support)}`]),
+    `from      ${source}`,
+  ];
+  await printOne(terminal, format, me, shape, () => `${text.join('\n')}\n`);
+}
+
+/** Prints only the link on stdout, so that a script can open it. */
+export async function printConsoleLink(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api } = await openSession(terminal, flags);
+  try {
+    const { url, expiresAt } = await api.post<{ url: string; expiresAt: string }>('sign-in-links', {});
+    terminal.out(`${url}\n`);
+    terminal.err(`It signs one browser in, until ${expiresAt}.\n`);
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.problem.code !== 'SIGN_IN_LINKS_DISABLED') {
+      throw error;
+    }
+    terminal.out(`${api.target.endpoint}/\n`);
+    terminal.err('Sign in there: this server makes no links that do it.\n');
+  }
+}
+
+const supportText = ({ reason, expiresAt, clusters }: NonNullable<Caller['support']>): string => {
+  const seen = clusters.map(({ name, elevated }) => (elevated ? `${name} (may act)` : name));
+  return `in ${seen.join(', ')} until ${expiresAt}: ${reason}`;
+};
+
+export async function getContexts(terminal: Terminal, flags: { readonly output?: string }): Promise<void> {
+  const { contexts, currentContext } = await readConfigFile(terminal);
+  const shown = contexts.map(({ name, endpoint, tenant }) => ({
+    name,
+    endpoint,
+    tenant,
+    current: name === currentContext,
+  }));
+  await printList(terminal, formatOf(flags.output), shown, {
+    noun: 'context',
+    name: (c) => c.name,
+    none: 'No contexts. Make one: quorate login <url> --token-stdin',
+    columns: [
+      { title: 'CURRENT', cell: (c) => (c.current ? '*' : ' ') },
+      { title: 'NAME', cell: (c) => c.name },
+      { title: 'TENANT', cell: (c) => c.tenant },
+      { title: 'ENDPOINT', cell: (c) => c.endpoint },
+    ],
+  });
+}
+
+export async function useContext(terminal: Terminal, name: string): Promise<void> {
+  const config = await readConfigFile(terminal);
+  if (!config.contexts.some((context) => context.name === name)) {
+    throw new CliError(`there is no context "${name}"`, {
+      exitCode: EXIT.notFound,
+      next: 'quorate context get-contexts',
+    });
+  }
+  await writeConfigFile(terminal, { ...config, currentContext: name });
+  terminal.err(`Using context ${name}\n`);
+}
+
+export async function deleteContext(terminal: Terminal, name: string): Promise<void> {
+  const { contexts, currentContext } = await readConfigFile(terminal);
+  if (!contexts.some((context) => context.name === name)) {
+    throw new CliError(`there is no context "${name}"`, {
+      exitCode: EXIT.notFound,
+      next: 'quorate context get-contexts',
+    });
+  }
+  const rest = contexts.filter((context) => context.name !== name);
+  await writeConfigFile(terminal, {
+    currentContext: currentContext === name ? undefined : currentContext,
+    contexts: rest,
+  });
+  terminal.err(`Deleted context ${name}\n`);
+}
+
+/** The token stays valid until it expires or is revoked: it may be in use elsewhere. */
+export async function logout(terminal: Terminal, named: string | undefined): Promise<void> {
+  const name = named ?? (await readConfigFile(terminal)).currentContext;
+  if (name === undefined) {
+    throw new CliError('you are not logged in to any server', {
+      exitCode: EXIT.denied,
+      next: 'quorate context get-contexts',
+    });
+  }
+  await deleteContext(terminal, name);
+}
+
+/** Adds the server's version if a server is configured and answers quickly. */
+export async function version(
+  terminal: Terminal,
+  client: string,
+  flags: SessionFlags & { readonly client?: boolean },
+): Promise<void> {
+  const format = formatOf(flags.output);
+  const server = flags.client === true ? undefined : await serverVersion(terminal, flags);
+  const shape = { noun: 'version', name: () => client, columns: [] };
+  const text = `client  ${client}\n${server === undefined ? '' : `server  ${server}\n`}`;
+  await printOne(terminal, format, { client, server: server ?? null }, shape, () => text);
+}
+
+async function serverVersion(terminal: Terminal, flags: SessionFlags): Promise<string | undefined> {
+  try {
+    const api = new ApiClient(await resolveTarget(terminal, flags));
+    const { info } = await api.get<{ info?: { version?: string } }>('openapi.json', { timeoutMs: 2000 });
+    return info?.version;
+  } catch (error) {
+    terminal.err(
+      `The server's version is not known: ${error instanceof Error ? error.message : String(error)}\n`,
+    );
+    return undefined;
+  }
+}

@@ -1,0 +1,157 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { chainHash, follows, NO_ROWS, type AuditHead } from '../../../modules/audit/audit-chain';
+import { endLineOf, lineOf } from '../../../modules/audit/audit.schemas';
+import { FakeApiServer } from '../../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../../test/fakes/terminal';
+
+const TENANT = '01930b6e-7c00-7000-8000-000000000001';
+
+/** An export as the server writes it: three rows and the end. */
+function exportLines(): { lines: string[]; head: AuditHead } {
+  let head = NO_ROWS;
+  const lines = [1, 2, 3].map((n) => {
+    const facts = {
+      tenantId: TENANT,
+      seq: BigInt(n),
+      at: new Date(Date.UTC(2026, 5, n)),
+      actor: 'token:ci',
+      action: 'token.create',
+      object: `token/t${n}`,
+      outcome: 'allowed',
+      requestId: `req-${n}`,
+      detail: { role: 'viewer', after: [{ z: 1, a: null }] },
+    };
+    const row = { ...facts, prevHash: head.hash, hash: chainHash(head.hash, facts) };
+    expect(follows(head, row)).toBe(true);
+    head = { seq: row.seq, hash: row.hash };
+    return JSON.stringify(lineOf(row));
+  });
+  return { lines: [...lines, JSON.stringify(endLineOf(TENANT, head))], head };
+}
+
+describe('quorate audit', () => {
+  let server: FakeApiServer;
+  let terminal: FakeTerminal;
+  beforeEach(async () => {
+    server = await FakeApiServer.start();
+    terminal = new FakeTerminal();
+    terminal.env = {
+      ...terminal.env,
+      QUORATE_ENDPOINT: server.url,
+      QUORATE_TOKEN: 't0ken',
+      QUORATE_TENANT: 'acme',
+    };
+  });
+  afterEach(async () => {
+    terminal.remove();
+    await server.stop();
+  });
+
+  const { lines } = exportLines();
+  const whole = `${lines.join('\n')}\n`;
+  const offline = (text: string): Promise<number> => {
+    const file = path.join(terminal.cwd, 'trail.jsonl');
+    writeFileSync(file, text);
+    return terminal.run('audit', 'verify', '--file', file, '--offline');
+  };
+
+  test('an export is printed as it comes, and holds by itself', async () => {
+    server.on('GET tenants/acme/audit:export', { body: whole });
+    expect(await terminal.run('audit', 'export')).toBe(0);
+    expect(terminal.stdout).toBe(whole);
+    expect(await offline(terminal.stdout)).toBe(0);
+    expect(terminal.stderr).toContain('3 rows');
+  });
+
+  const without = (index: number): string => lines.filter((_, at) => at !== index).join('\n');
+  test.each([
+    {
+      what: 'a changed actor',
+      text: whole.replace('token:ci', 'token:cj'),
+      why: 'line 1: row 1 was changed',
+    },
+    { what: 'a changed detail', text: whole.replace('"z":1', '"z":2'), why: 'row 1 was changed' },
+    { what: 'a flipped hash', text: whole.replace(/"hash":"./, '"hash":"x'), why: 'row 1 was changed' },
+    { what: 'a missing first row', text: without(0), why: 'line 1: row 1 is missing' },
+    { what: 'a missing row', text: without(1), why: 'line 2: row 2 is missing' },
+    { what: 'a missing last row', text: without(2), why: 'line 3: the export ends at row 3, the rows at 2' },
+    { what: 'a missing end', text: without(3), why: 'line 4: the end is missing' },
+    { what: 'a row behind the end', text: `${whole}${lines[0] ?? ''}\n`, why: 'line 5: something follows' },
+    { what: 'half a line', text: whole.slice(0, 40), why: 'line 1: it is not JSON' },
+    { what: 'no line at all', text: '', why: 'the end is missing' },
+  ])('$what shows offline', async ({ text, why }) => {
+    expect(await offline(text)).toBe(1);
+    expect(terminal.stderr).toContain(why);
+  });
+
+  test('no byte of an export can be flipped unseen', async () => {
+    const unseen: number[] = [];
+    for (let at = 0; at < whole.length; at += 7) {
+      const flipped = String.fromCharCode(whole.charCodeAt(at) ^ 1);
+      if ((await offline(whole.slice(0, at) + flipped + whole.slice(at + 1))) === 0) {
+        unseen.push(at);
+      }
+    }
+    expect(unseen).toEqual([]);
+  });
+
+  test('verify asks the server whether the end of the export is still in its trail', async () => {
+    const file = path.join(terminal.cwd, 'trail.jsonl');
+    writeFileSync(file, whole);
+    const fault = { seq: 3, reason: 'AnchorNotFound' };
+    server.on('GET tenants/acme/audit:verify', { body: { intact: false, rows: 2, fault } });
+    expect(await terminal.run('audit', 'verify', '--file', file)).toBe(1);
+    expect(terminal.stderr).toContain('not intact at row 3');
+    expect(server.asked.at(-1)?.path).toMatch(/audit:verify\?seq=3&hash=[0-9a-f]{64}$/);
+    server.on('GET tenants/acme/audit:verify', { body: { intact: true, rows: 9, fault: null } });
+    expect(await terminal.run('audit', 'verify')).toBe(0);
+  });
+
+  test('follow prints what was, and each row that comes once, until Ctrl-C', async () => {
+    const row = (seq: number) => {
+      const at = `2026-06-01T11:00:0${Math.floor(seq / 2)}.000Z`;
+      return { seq, at, actor: 'token:ci', action: 'token.create', object: 'token/x', outcome: 'allowed' };
+    };
+    const answers = [[2, 1], [3, 2], [3], [5, 4, 3]];
+    server.on('GET tenants/acme/audit', () => {
+      const seqs = answers.shift() ?? [];
+      if (answers.length === 0) {
+        terminal.pressCtrlC();
+      }
+      return { body: { items: seqs.map(row), nextPageToken: '' } };
+    });
+    expect(await terminal.run('audit', 'list', '--follow')).toBe(0);
+    expect(terminal.stdout.match(/^\d+/gm)).toEqual(['1', '2', '3', '4', '5']);
+    expect(server.asked.at(-1)?.path).toContain('from=2026-06-01T11%3A00%3A01.000Z');
+  });
+
+  test.each([
+    { format: 'yaml', lines: /^---\nseq: 1\n.*^---\nseq: 2\n/ms },
+    { format: 'name', lines: /^audit\/1\naudit\/2\n$/ },
+  ])('follow waits for a server that restarts, and writes $format', async ({ format, lines }) => {
+    const row = { at: '2026-06-01T11:00:00.000Z', actor: 'token:ci', action: 'token.create' };
+    const rows = [1, 2].map((seq) => ({ seq, ...row, object: 'token/x', outcome: 'allowed' }));
+    const answers = [{ body: { items: rows.slice(0, 1) } }, { hangUp: true }, { hangUp: true }];
+    server.on('GET tenants/acme/audit', () => {
+      const next = answers.shift();
+      if (next === undefined) {
+        terminal.pressCtrlC();
+      }
+      return next ?? { body: { items: [...rows].reverse() } };
+    });
+    expect(await terminal.run('audit', 'list', '--follow', '-o', format)).toBe(0);
+    expect(terminal.stdout).toMatch(lines);
+    expect(terminal.stderr.match(/trying again/g)).toHaveLength(1);
+  });
+
+  test('list asks with its filter, and refuses what is no time', async () => {
+    const row = { seq: 7, at: '2026-06-01T11:00:00.000Z', actor: 'token:ci', action: 'token.create' };
+    const items = [{ ...row, object: 'token/x', outcome: 'allowed' }];
+    server.on('GET tenants/acme/audit', { body: { items, nextPageToken: '' } });
+    expect(await terminal.run('audit', 'list', '--actor', 'token:ci', '--from', '2026-06-01')).toBe(0);
+    expect(terminal.stdout).toMatch(/^7 .*token:ci +token\.create +token\/x +allowed/m);
+    expect(server.asked.at(-1)?.path).toContain('from=2026-06-01T00%3A00%3A00.000Z&actor=token%3Aci');
+    expect(await terminal.run('audit', 'list', '--from', 'yesterday')).toBe(2);
+  });
+});

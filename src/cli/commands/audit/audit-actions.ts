@@ -1,0 +1,128 @@
+import type { AuditRow, AuditVerdict } from '../../api/api-types';
+import { mayPass } from '../../api/may-pass';
+import { CliError, usageError } from '../../cli-error';
+import { documentOf, isTable, printList, printOne } from '../../output/print-result';
+import { auditShape, auditVerdictShape } from '../../output/shapes';
+import type { Terminal } from '../../terminal/terminal';
+import { openSession, type SessionFlags } from '../session';
+import { verifyExport, type ExportEnd } from './verify-export';
+
+export interface AuditListFlags extends SessionFlags {
+  readonly from?: string;
+  readonly to?: string;
+  readonly actor?: string;
+  readonly action?: string;
+  readonly object?: string;
+  readonly outcome?: string;
+  readonly limit: string;
+  readonly follow?: boolean;
+}
+
+const FOLLOW_MS = 2_000;
+
+export async function list(terminal: Terminal, flags: AuditListFlags): Promise<void> {
+  const limit = Number(flags.limit);
+  if (!Number.isInteger(limit) || limit < 1) {
+    throw usageError(`--limit ${flags.limit} is not a number of rows`, 'write it as 50');
+  }
+  const { api, format, now } = await openSession(terminal, flags);
+  const { actor, action, object, outcome } = flags;
+  const query = {
+    from: timeFlag('--from', flags.from),
+    to: timeFlag('--to', flags.to),
+    actor,
+    action,
+    object,
+    outcome,
+  };
+  const rows = await api.list<AuditRow>(api.inTenant('audit'), query, limit);
+  if (flags.follow !== true) {
+    return printList(terminal, format, rows, auditShape(now));
+  }
+  const print = async (newestFirst: readonly AuditRow[]): Promise<void> => {
+    for (const row of [...newestFirst].reverse()) {
+      terminal.out(isTable(format) ? lineOf(row) : await documentOf(format, row, auditShape(now)));
+    }
+  };
+  const interrupted = new AbortController();
+  const stopListening = terminal.onInterrupt(() => interrupted.abort());
+  let [newest] = rows;
+  let isLost = false;
+  await print(rows);
+  while (!interrupted.signal.aborted) {
+    await terminal.pause(FOLLOW_MS, interrupted.signal);
+    // Start at the last row's time, inclusive: more rows may share its millisecond.
+    const since = { ...query, ...(newest && { from: newest.at }) };
+    const seen = newest?.seq ?? 0;
+    try {
+      const found = await api.list<AuditRow>(api.inTenant('audit'), since);
+      const later = found.filter((row) => row.seq > seen);
+      newest = later[0] ?? newest;
+      isLost = false;
+      await print(later);
+    } catch (error) {
+      if (!mayPass(error)) {
+        throw error;
+      }
+      terminal.err(isLost ? '' : `${error.message}; trying again\n`);
+      isLost = true;
+    }
+  }
+  stopListening();
+}
+
+const lineOf = ({ seq, at, actor, action, object, outcome }: AuditRow): string =>
+  `${[seq, at, actor, action, object, outcome].join('  ')}\n`;
+
+export async function exportTrail(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api } = await openSession(terminal, flags);
+  for await (const text of api.stream(api.inTenant('audit:export'))) {
+    terminal.out(text);
+  }
+}
+
+export async function verify(
+  terminal: Terminal,
+  flags: SessionFlags & { readonly file?: string; readonly offline?: boolean },
+): Promise<void> {
+  const end = flags.file === undefined ? undefined : await endOf(flags.file);
+  if (end !== undefined) {
+    terminal.err(`${flags.file ?? ''} is intact: ${String(end.seq)} rows\n`);
+  }
+  if (flags.offline === true) {
+    if (end === undefined) {
+      throw usageError('--offline needs an export', 'add --file FILE');
+    }
+    return;
+  }
+  const { api, format } = await openSession(terminal, flags);
+  const query = end === undefined ? {} : { seq: String(end.seq), hash: end.hash };
+  const verdict = await api.get<AuditVerdict>(api.inTenant('audit:verify'), { query, timeoutMs: 600_000 });
+  await printOne(terminal, format, verdict, auditVerdictShape);
+  if (verdict.fault !== null) {
+    throw new CliError(`the audit trail is not intact at row ${String(verdict.fault.seq)}`, {
+      why: [verdict.fault.reason],
+      next: 'keep the exports that you have, and tell whoever runs the installation',
+    });
+  }
+}
+
+async function endOf(file: string): Promise<ExportEnd> {
+  const verdict = await verifyExport(file).catch((error: unknown) => {
+    throw usageError(`${file} cannot be read`, error instanceof Error ? error.message : String(error));
+  });
+  if (!verdict.intact) {
+    throw new CliError(`${file} is not intact`, {
+      why: [`line ${String(verdict.line)}: ${verdict.reason}`],
+      next: 'take another export: quorate audit export > trail.jsonl',
+    });
+  }
+  return verdict.end;
+}
+
+function timeFlag(flag: string, text: string | undefined): string | undefined {
+  if (text !== undefined && Number.isNaN(Date.parse(text))) {
+    throw usageError(`${flag} ${text} is not a time`, 'write it as 2026-12-01T08:00:00Z');
+  }
+  return text === undefined ? undefined : new Date(text).toISOString();
+}

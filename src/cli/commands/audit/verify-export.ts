@@ -1,0 +1,104 @@
+/** Verifies offline that an audit export is complete and unmodified. */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { createInterface } from 'node:readline';
+
+export interface ExportEnd {
+  readonly tenantId: string;
+  readonly seq: number;
+  readonly hash: string;
+}
+
+export type ExportVerdict =
+  | { readonly intact: true; readonly end: ExportEnd }
+  | { readonly intact: false; readonly line: number; readonly reason: string };
+
+interface Line {
+  readonly tenantId: string;
+  readonly seq: number;
+  readonly at: string;
+  readonly actor: string;
+  readonly action: string;
+  readonly object: string;
+  readonly outcome: string;
+  readonly requestId: string;
+  readonly detail: unknown;
+  readonly prevHash: string;
+  readonly hash: string;
+}
+
+const GENESIS = '0'.repeat(64);
+
+/** The server's hash: SHA-256 of the previous hash and the row's fields in a fixed order. */
+function hashOf(previous: string, row: Line): string {
+  const canonical = JSON.stringify([
+    row.tenantId,
+    String(row.seq),
+    row.at,
+    row.actor,
+    row.action,
+    row.object,
+    row.outcome,
+    row.requestId,
+    sorted(row.detail),
+  ]);
+  return createHash('sha256').update(Buffer.from(previous, 'hex')).update(canonical).digest('hex');
+}
+
+function sorted(value: unknown): unknown {
+  if (Array.isArray(value)) {
+    return value.map(sorted);
+  }
+  if (typeof value === 'object' && value !== null) {
+    const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+    return entries.map(([key, inner]) => [key, sorted(inner)]);
+  }
+  return value;
+}
+
+function parse(text: string): Partial<Line & { readonly end: ExportEnd }> | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === 'object' && value !== null ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** File errors are thrown, not reported in the verdict. */
+export async function verifyExport(file: string): Promise<ExportVerdict> {
+  let [line, seq, hash, tenantId]: [number, number, string, string | undefined] = [0, 0, GENESIS, undefined];
+  let end: ExportEnd | undefined;
+  const wrong = (reason: string): ExportVerdict => ({ intact: false, line, reason });
+  for await (const text of createInterface({ input: createReadStream(file), crlfDelay: Infinity })) {
+    line += 1;
+    const row = parse(text);
+    if (row === undefined) {
+      return wrong('it is not JSON');
+    }
+    if (end !== undefined) {
+      return wrong('something follows the end');
+    }
+    if (row.end !== undefined) {
+      end = row.end;
+      if (end.seq !== seq || end.hash !== hash || end.tenantId !== (tenantId ?? end.tenantId)) {
+        return wrong(
+          `the export ends at row ${String(end.seq)}, the rows at ${String(seq)}: some are missing`,
+        );
+      }
+      continue;
+    }
+    if (row.seq !== seq + 1 || row.prevHash !== hash) {
+      return wrong(`row ${String(seq + 1)} is missing, or the one before it was changed`);
+    }
+    if (row.tenantId !== (tenantId ?? row.tenantId)) {
+      return wrong('the row is of another tenant');
+    }
+    if (row.hash !== hashOf(hash, row as Line)) {
+      return wrong(`row ${String(row.seq)} was changed`);
+    }
+    [seq, hash, tenantId] = [row.seq, row.hash, row.tenantId];
+  }
+  line += 1;
+  return end === undefined ? wrong('the end is missing: the export was cut off') : { intact: true, end };
+}

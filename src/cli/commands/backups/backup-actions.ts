@@ -1,0 +1,97 @@
+/** Backups of etcd: list, take, restore, download. */
+import { basename } from 'node:path';
+import type { Backup, BackupDownload, Operation } from '../../api/api-types';
+import { usageError } from '../../cli-error';
+import { follow } from '../../operation/follow';
+import { printForPrograms, printOne } from '../../output/print-result';
+import { duration } from '../../output/relative-age';
+import { backupShape } from '../../output/shapes';
+import { confirmName, type Confirmation } from '../../terminal/confirm-name';
+import type { Terminal } from '../../terminal/terminal';
+import { showList, type WatchFlags } from '../../watch/show';
+import { clusterPath } from '../clusters/cluster-path';
+import { finishOperation, type WaitFlags } from '../operations/finish-operation';
+import { saveDownload } from './save-download';
+import { durationFlag, openSession, type SessionFlags } from '../session';
+
+export async function list(
+  terminal: Terminal,
+  { cluster, ...flags }: WatchFlags & { readonly cluster?: string },
+): Promise<void> {
+  const session = await openSession(terminal, flags);
+  const { api } = session;
+  const read = () => api.list<Backup>(api.inTenant('backups'), { cluster });
+  // Backups have no watch kind, but each new one updates its cluster.
+  await showList(session, { kinds: ['Cluster'], read, shape: backupShape, isHistory: true }, flags);
+}
+
+export async function create(
+  terminal: Terminal,
+  cluster: string,
+  flags: SessionFlags & WaitFlags,
+): Promise<void> {
+  const timeoutMs = durationFlag('--timeout', flags.timeout);
+  const session = await openSession(terminal, flags);
+  const { api, format, now } = session;
+  const asked = await api.post<{ askedAt: string }>(clusterPath(session, cluster, ':back-up'), {});
+  if (flags.wait !== true) {
+    terminal.err(`Asked for. Next: quorate backup list --cluster ${cluster}\n`);
+    return printForPrograms(terminal, format, asked);
+  }
+  const read = async (): Promise<Backup | undefined> => {
+    const [newest] = await api.list<Backup>(api.inTenant('backups'), { cluster }, 1);
+    return newest !== undefined && newest.takenAt >= asked.askedAt ? newest : undefined;
+  };
+  const taken = await follow<Backup | undefined>(
+    terminal,
+    {
+      first: undefined,
+      read,
+      isOver: (backup) => backup !== undefined,
+      show: () => undefined,
+      note: (text) => terminal.err(`${text}\n`),
+      late: () => ({
+        message: `there is no new backup of ${cluster} after ${duration(timeoutMs)}`,
+        why: 'its machines or the store do not answer',
+      }),
+      resume: `quorate cluster explain ${cluster}`,
+    },
+    { timeoutMs },
+  );
+  if (taken !== undefined) {
+    await printOne(terminal, format, taken, backupShape(now));
+  }
+}
+
+export async function restore(
+  terminal: Terminal,
+  [cluster, backup]: readonly [string, string],
+  { reason, ...flags }: SessionFlags & WaitFlags & Confirmation & { readonly reason: string },
+): Promise<void> {
+  durationFlag('--timeout', flags.timeout);
+  await confirmName(terminal, cluster, flags, {
+    doing: 'restoring',
+    danger: `This wipes the control plane of ${cluster}. What was written since the backup is lost.`,
+  });
+  const session = await openSession(terminal, flags);
+  const path = clusterPath(session, cluster, ':restore');
+  return finishOperation(session, await session.api.post<Operation>(path, { backup, reason }), flags);
+}
+
+export async function download(
+  terminal: Terminal,
+  backup: string,
+  { file, link, ...flags }: SessionFlags & { readonly file?: string; readonly link?: boolean },
+): Promise<void> {
+  if (file !== undefined && link === true) {
+    throw usageError('--file and --link exclude each other', 'the link is for another machine to follow');
+  }
+  const { api } = await openSession(terminal, flags);
+  const path = api.inTenant(`backups/${encodeURIComponent(backup)}:download`);
+  const made = await api.post<BackupDownload>(path, {});
+  if (link === true) {
+    terminal.out(`${made.url}\n`);
+    return;
+  }
+  await saveDownload(terminal, file ?? basename(made.fileName), { ...made, content: api.follow(made.url) });
+}

@@ -1,0 +1,61 @@
+/** Saves a download. The target file appears only after it is complete and verified. */
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { open, rename, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { UnreachableError } from '../../api/api-client';
+import { CliError } from '../../cli-error';
+import { EXIT } from '../../exit-codes';
+import type { Terminal } from '../../terminal/terminal';
+
+export interface Download {
+  readonly content: AsyncIterable<Uint8Array>;
+  readonly bytes: number;
+  /** Hex-encoded. */
+  readonly sha256: string;
+}
+
+export async function saveDownload(
+  terminal: Terminal,
+  target: string,
+  { content, bytes, sha256 }: Download,
+): Promise<void> {
+  const file = path.resolve(terminal.cwd, target);
+  if (existsSync(file)) {
+    throw new CliError(`${target} is there already, and is not overwritten`, {
+      exitCode: EXIT.conflict,
+      next: 'choose another --file',
+    });
+  }
+  const part = `${file}.part`;
+  const hash = createHash('sha256');
+  let written = 0;
+  try {
+    // Owner-only, because the file may contain secrets.
+    const handle = await open(part, 'w', 0o600);
+    try {
+      for await (const piece of content) {
+        hash.update(piece);
+        await handle.writeFile(piece);
+        written += piece.length;
+      }
+    } finally {
+      await handle.close();
+    }
+    if (written !== bytes || hash.digest('hex') !== sha256) {
+      throw new CliError('what came is not what was backed up', { next: 'download it again' });
+    }
+    await rename(part, file);
+  } catch (error) {
+    await rm(part, { force: true });
+    throw written > 0 && error instanceof UnreachableError ? brokeOff(written, bytes) : error;
+  }
+  terminal.err(`Wrote ${target}, ${bytes} bytes\n`);
+}
+
+const brokeOff = (written: number, bytes: number): CliError =>
+  new CliError(`the download broke off after ${written} of ${bytes} bytes`, {
+    exitCode: EXIT.unreachable,
+    why: ['the connection was lost, or the server found the backup damaged while it sent it'],
+    next: 'download it again, or another one of quorate backup list',
+  });

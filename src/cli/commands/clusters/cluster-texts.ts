@@ -1,0 +1,142 @@
+/** `cluster status` and `cluster explain` for people: problems first, healthy things in one line. */
+import { plain } from '../../output/plain-text';
+import type {
+  ClusterUpgrades,
+  UpgradeRun,
+  UpgradeTarget,
+  Cluster,
+  ClusterMachine,
+  Condition,
+  Explain,
+  Hold,
+  Operation,
+  Replacement,
+} from '../../api/api-types';
+import { relativeAge } from '../../output/relative-age';
+
+export interface ClusterStatus extends Cluster {
+  readonly machines: readonly ClusterMachine[];
+  readonly operation: Operation | null;
+}
+
+/** How many true conditions are named. `-o yaml` lists all of them. */
+const NAMED = 2;
+
+function conditionLines(conditions: readonly Condition[]): string[] {
+  const bad = conditions.filter((c) => c.status !== 'True');
+  const good = conditions.filter((c) => c.status === 'True').map((c) => c.type);
+  return [
+    ...bad.map((c) => `  ${c.status === 'False' ? '✗' : '?'} ${c.type} (${c.reason}): ${c.message}`),
+    ...(good.length === 0 ? [] : [`  ✓ ${shortList(good)}`]),
+  ];
+}
+
+function shortList(names: readonly string[]): string {
+  const rest = names.length - NAMED;
+  return rest > 1 ? `${names.slice(0, NAMED).join(', ')} and ${rest} more` : names.join(', ');
+}
+
+function machineLines(machines: readonly ClusterMachine[]): string[] {
+  const sets = [...new Set(machines.map((m) => m.set))];
+  return sets.flatMap((set) => {
+    const members = machines.filter((m) => m.set === set);
+    const ready = members.filter((m) => m.ready).length;
+    const missing = members.filter((m) => !m.ready);
+    return [
+      `  ${set}: ${ready}/${members.length} ready`,
+      ...missing.map((m) => `    ✗ ${m.name} ${m.state}${m.message === '' ? '' : `: ${m.message}`}`),
+    ];
+  });
+}
+
+/** Example: `by token:ci 5m ago: sale`. */
+export const holdWords = ({ by, at, reason }: Hold, now: number): string =>
+  plain(`by ${by} ${relativeAge(at, now)} ago: ${reason}`);
+
+export function upgradeRunText(run: UpgradeRun, now: number): string {
+  const { cluster, state, talosVersion, kubernetesVersion, hold, conditions } = run;
+  const lines = [
+    `${cluster}: ${state}${hold === null ? '' : ` ${holdWords(hold, now)}`}`,
+    `To Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
+    // After a resume, conditions still say Paused until the next reconcile.
+    ...conditionLines(conditions.filter(({ reason }) => hold !== null || reason !== 'Paused')),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+export function clusterStatusText(status: ClusterStatus, now: number): string {
+  const { name, state, managed, size, talosVersion, kubernetesVersion, operation, pause } = status;
+  const lines = [
+    `${name}: ${state}  (${managed ? `managed ${size ?? ''}` : 'own machines'}, Talos ${talosVersion}, Kubernetes ${kubernetesVersion})`,
+    ...(pause === null ? [] : [`Paused ${holdWords(pause, now)}`]),
+    'Conditions',
+    ...conditionLines(status.conditions.filter(({ type }) => type !== 'Paused')),
+    'Machines',
+    ...(status.machines.length === 0 ? ['  none yet'] : machineLines(status.machines)),
+    ...(operation === null
+      ? []
+      : [
+          `Operation ${operation.id}: ${operation.kind} ${operation.state}, ${relativeAge(operation.createdAt, now)} ago`,
+        ]),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function arithmetic(values: Readonly<Record<string, unknown>> | undefined): string {
+  const words = Object.entries(values ?? {}).map(
+    ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
+  return words.length === 0 ? '' : `  ${words.join(', ')}`;
+}
+
+function section(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+}
+
+function replacementLine(done: Replacement, now: number): string {
+  const { machine, outcome, startedAt, reason, message, attempt } = done;
+  const again = attempt > 1 ? `, attempt ${attempt}` : '';
+  const when = `${relativeAge(startedAt, now)} ago`;
+  return `${machine} ${outcome}${again}, ${when}: ${message} (${reason})${arithmetic(done.arithmetic)}`;
+}
+
+export function explainText(explain: Explain, now: number): string {
+  const lines = [
+    `${explain.cluster}: ${explain.state}, ${explain.summary}`,
+    ...section(
+      'Next',
+      explain.next.map((step) => `${step.type} ${step.target}: ${step.because}`),
+    ),
+    ...section(
+      'Waiting',
+      explain.waiting.map((wait) => `${wait.on}: ${wait.message}`),
+    ),
+    ...section(
+      'Refused',
+      explain.refused.map((r) => `${r.action} ${r.target}: ${r.reason}${arithmetic(r.arithmetic)}`),
+    ),
+    ...section(
+      'Replaced machines',
+      explain.replacements.map((done) => replacementLine(done, now)),
+    ),
+    ...(explain.conditions.length === 0 ? [] : ['Conditions', ...conditionLines(explain.conditions)]),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** Lists Talos and Kubernetes upgrade targets, newest first, with the reason for each refused one. */
+export function upgradesText({ talos, kubernetes }: ClusterUpgrades): string {
+  return [...upgradeLines('Talos', talos), ...upgradeLines('Kubernetes', kubernetes)]
+    .map((line) => `${plain(line)}\n`)
+    .join('');
+}
+
+function upgradeLines(what: string, { current, targets }: ClusterUpgrades['talos']): string[] {
+  const none = targets.length === 0 ? ['  nothing newer is known'] : [];
+  return [`${what} ${current}`, ...none, ...targets.map((target) => `  ${targetLine(target)}`)];
+}
+
+function targetLine({ version, allowed, reason = '', remedy = '', warnings }: UpgradeTarget): string {
+  const said = allowed ? warnings.map((warning) => warning.reason).join(' ') : `${reason} ${remedy}`;
+  return [version.padEnd(10), allowed ? 'yes' : 'no ', said].join(' ').trimEnd();
+}

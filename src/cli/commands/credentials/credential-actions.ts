@@ -1,0 +1,60 @@
+/** Commands that fetch a kubeconfig or a talosconfig. */
+import path from 'node:path';
+import { quickstartPath } from '../../config/quickstart';
+import type { Terminal } from '../../terminal/terminal';
+import { clusterPath } from '../clusters/cluster-path';
+import { execKubeconfig } from './exec-kubeconfig';
+import { writeCredentialFile } from './write-credential-file';
+import type { IssuedKubeconfig } from './kubernetes-credential';
+import { openSession, secondsFlag, type SessionFlags } from '../session';
+
+export interface CredentialFlags extends SessionFlags {
+  readonly file?: string;
+  readonly ttl: string;
+}
+
+const LONGEST = '24h';
+/** The shortest credential lifetime that the server allows. */
+const UNUSED_SECONDS = 60;
+
+export async function kubeconfig(
+  terminal: Terminal,
+  name: string,
+  flags: CredentialFlags & { readonly exec?: boolean },
+): Promise<void> {
+  const ttlSeconds = secondsFlag('--ttl', flags.ttl, LONGEST);
+  const session = await openSession(terminal, flags);
+  const { target } = session.api;
+  const issued = await session.api.post<IssuedKubeconfig>(clusterPath(session, name, '/kubeconfig'), {
+    ttlSeconds: flags.exec === true ? UNUSED_SECONDS : ttlSeconds,
+  });
+  const dataDir = path.dirname(quickstartPath(terminal));
+  await writeCredentialFile(terminal, flags.file, {
+    ...(flags.exec === true
+      ? {
+          text: await execKubeconfig(issued.kubeconfig, { cluster: name, target, dataDir }),
+          expiresAt: undefined,
+        }
+      : { text: issued.kubeconfig, expiresAt: issued.expiresAt }),
+    kind: 'kubeconfig',
+    namesIn: (document) =>
+      ((document as { clusters?: { name: string }[] }).clusters ?? []).map((cluster) => cluster.name),
+    next: (file) => `kubectl --kubeconfig ${file} get nodes`,
+  });
+}
+
+export async function talosconfig(terminal: Terminal, name: string, flags: CredentialFlags): Promise<void> {
+  const ttlSeconds = secondsFlag('--ttl', flags.ttl, LONGEST);
+  const session = await openSession(terminal, flags);
+  const issued = await session.api.post<{ talosconfig: string; expiresAt: string }>(
+    clusterPath(session, name, '/talosconfig'),
+    { ttlSeconds },
+  );
+  await writeCredentialFile(terminal, flags.file, {
+    text: issued.talosconfig,
+    expiresAt: issued.expiresAt,
+    kind: 'talosconfig',
+    namesIn: (document) => Object.keys((document as { contexts?: object }).contexts ?? {}),
+    next: (file) => `talosctl --talosconfig ${file} --nodes MACHINE version`,
+  });
+}

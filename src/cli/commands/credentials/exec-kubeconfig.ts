@@ -1,0 +1,41 @@
+/** A kubeconfig without a secret: it names the command that fetches one, and the server and tenant to ask. */
+import path from 'node:path';
+import type { Target } from '../../config/resolve-target';
+
+interface Kubeconfig {
+  readonly users: readonly { readonly name: string }[];
+}
+
+const COMMAND = path.resolve(__dirname, '../../../../bin/quorate.mjs');
+
+export interface ExecKubeconfigOptions {
+  readonly cluster: string;
+  readonly target: Target;
+  /** The data directory that holds a local installation's token. */
+  readonly dataDir: string;
+}
+
+/** Replaces the credential in a server-issued kubeconfig with an exec plugin. */
+export async function execKubeconfig(
+  kubeconfig: string,
+  { cluster, target, dataDir }: ExecKubeconfigOptions,
+): Promise<string> {
+  const { parse, stringify } = await import('yaml');
+  const config = parse(kubeconfig) as Kubeconfig;
+  const { endpoint, tenant, context } = target;
+  const exec = {
+    apiVersion: 'client.authentication.k8s.io/v1',
+    interactiveMode: 'Never',
+    command: process.execPath,
+    args: [
+      COMMAND,
+      ...['credential', 'kubernetes', '--cluster', cluster, '--endpoint', endpoint, '--tenant', tenant],
+      ...(context === undefined ? [] : ['--context', context]),
+    ],
+    env: [{ name: 'QUORATE_DATA_DIR', value: dataDir }],
+    installHint:
+      'This kubeconfig works where it was written: make another one with quorate cluster kubeconfig.',
+  };
+  const users = config.users.map(({ name }) => ({ name, user: { exec } }));
+  return stringify({ ...config, users }, { lineWidth: 0 });
+}

@@ -1,0 +1,99 @@
+/** What kubectl gets to use, how often the server is asked for it, and what happens while nobody answers. */
+import { parse } from 'yaml';
+import { FakeApiServer } from '../../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../../test/fakes/terminal';
+
+const MINUTE = 60_000;
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+
+let server: FakeApiServer;
+let terminal: FakeTerminal;
+beforeEach(async () => {
+  server = await FakeApiServer.start();
+  terminal = new FakeTerminal();
+  terminal.env['XDG_CACHE_HOME'] = `${terminal.cwd}/cache`;
+  Object.assign(terminal.env, {
+    QUORATE_ENDPOINT: server.url,
+    QUORATE_TOKEN: 'secret',
+    QUORATE_TENANT: 'acme',
+  });
+  issue('first');
+});
+afterEach(async () => {
+  await server.stop();
+  terminal.remove();
+});
+
+/** Valid for an hour from now. */
+function issue(certificate: string): void {
+  const user = { 'client-certificate-data': base64(certificate), 'client-key-data': base64('key') };
+  server.on('POST tenants/acme/clusters/shop/kubeconfig', {
+    status: 201,
+    body: {
+      kubeconfig: JSON.stringify({ clusters: [{ name: 'shop' }], users: [{ name: 'me@shop', user }] }),
+      expiresAt: new Date(terminal.now() + 60 * MINUTE).toISOString(),
+    },
+  });
+}
+
+/** As another kubectl than the last one. */
+function fetched(): Promise<string> {
+  terminal.callerId += 1;
+  return fetchedAgain();
+}
+
+async function fetchedAgain(): Promise<string> {
+  const code = await terminal.run('credential', 'kubernetes', '--cluster', 'shop');
+  return code === 0
+    ? (JSON.parse(terminal.stdout) as { status: { clientCertificateData: string } }).status
+        .clientCertificateData
+    : `exit code ${code}`;
+}
+
+test('a certificate is used for half of its life, then the next one is fetched', async () => {
+  expect(await fetched()).toBe('first');
+  expect(terminal.stderr).toBe('');
+  issue('second');
+  await terminal.pause(29 * MINUTE);
+  expect(await fetched()).toBe('first');
+  await terminal.pause(2 * MINUTE);
+  expect(await fetched()).toBe('second');
+  expect(server.asked).toHaveLength(2);
+});
+
+test('while nobody answers the last one serves to its end; whoever is refused has none', async () => {
+  await fetched();
+  await terminal.pause(40 * MINUTE);
+  const refused = { status: 401, body: { code: 'TOKEN_INVALID', title: 'no' } };
+  server.on('POST tenants/acme/clusters/shop/kubeconfig', refused);
+  expect(await fetched()).toBe('exit code 3');
+  server.on('POST tenants/acme/clusters/shop/kubeconfig', { hangUp: true });
+  expect(await fetched()).toBe('first');
+  await terminal.pause(21 * MINUTE);
+  expect(await fetched()).toBe('exit code 9');
+});
+
+test('whoever comes back with a certificate that has not ended was refused with it, and gets another one', async () => {
+  await fetched();
+  issue('after the authorities were replaced');
+  expect(await fetched()).toBe('first');
+  expect(await fetchedAgain()).toBe('after the authorities were replaced');
+  expect(await fetched()).toBe('after the authorities were replaced');
+});
+
+test('another token does not get what an earlier one left', async () => {
+  await fetched();
+  issue('other');
+  terminal.env['QUORATE_TOKEN'] = 'another';
+  expect(await fetched()).toBe('other');
+});
+
+test('a kubeconfig with --exec holds no secret and names the same server and tenant', async () => {
+  expect(await terminal.run('cluster', 'kubeconfig', 'shop', '--exec')).toBe(0);
+  expect(terminal.stdout).not.toContain(base64('first'));
+  const { users } = parse(terminal.stdout) as { users: { user: { exec: { args: string[] } } }[] };
+  const args = users[0]?.user.exec.args.slice(1) ?? [];
+  expect(args.join(' ')).toBe(`credential kubernetes --cluster shop --endpoint ${server.url} --tenant acme`);
+  terminal.env['QUORATE_ENDPOINT'] = undefined;
+  expect(await terminal.run(...args)).toBe(0);
+});

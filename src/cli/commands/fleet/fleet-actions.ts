@@ -1,0 +1,153 @@
+/** Operator commands that span all tenants. */
+import { printList, printOne, type ListShape } from '../../output/print-result';
+import { duration, relativeAge } from '../../output/relative-age';
+import type { Terminal } from '../../terminal/terminal';
+import { openSession, type SessionFlags } from '../session';
+
+interface Counted {
+  readonly value: string;
+  readonly count: number;
+  readonly since: string;
+}
+interface Fleet {
+  readonly at: string;
+  readonly clusters: {
+    readonly total: number;
+    readonly states: readonly { readonly value: string; readonly count: number }[];
+  };
+  readonly waits: readonly Counted[];
+  readonly signals: readonly Counted[];
+  readonly syncs: readonly {
+    readonly kind: string;
+    readonly succeeded: number;
+    readonly failed: number;
+    readonly p50Seconds: number | null;
+    readonly p95Seconds: number | null;
+  }[];
+}
+interface FleetCluster {
+  readonly tenant: string;
+  readonly name: string;
+  readonly state: string;
+  readonly waitsFor: string | null;
+  readonly waitsSince: string | null;
+  readonly message: string;
+  readonly passedAt: string | null;
+  readonly signals: readonly string[];
+}
+interface FleetOperation {
+  readonly id: string;
+  readonly tenant: string;
+  readonly cluster: string | null;
+  readonly kind: string;
+  readonly state: string;
+  readonly seconds: number;
+  readonly message: string;
+  readonly finishedAt: string;
+}
+interface FleetAgent {
+  readonly provider: string;
+  readonly name: string;
+  readonly softwareVersion: string;
+  readonly health: string;
+  readonly lastHeartbeatAt: string | null;
+  readonly leases: number;
+}
+
+const took = (seconds: number | null): string => (seconds === null ? '-' : duration(seconds * 1000));
+
+function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): string {
+  const counted = ({ value, count, since }: Counted): string =>
+    `  ${value}: ${count}, for ${relativeAge(since, now)}`;
+  const lines = [
+    `${clusters.total === 1 ? '1 cluster' : `${clusters.total} clusters`}: ${clusters.states.map(({ value, count }) => `${count} ${value}`).join(', ') || 'none'}`,
+    ...(waits.length === 0 ? ['Nothing is waited for'] : ['Waited for', ...waits.map(counted)]),
+    ...(signals.length === 0
+      ? []
+      : ['Signals (quorate fleet clusters --signal NAME)', ...signals.map(counted)]),
+    ...(syncs.length === 0 ? [] : ['Of the last day, until Ready']),
+    ...syncs.map(
+      (s) =>
+        `  ${s.kind}: half within ${took(s.p50Seconds)}, 95 % within ${took(s.p95Seconds)}; ${s.succeeded} succeeded, ${s.failed} failed`,
+    ),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+export async function status(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api, format, now } = await openSession(terminal, flags);
+  const shape = { noun: 'fleet', name: () => 'installation', columns: [] };
+  await printOne(terminal, format, await api.get<Fleet>('fleet'), shape, (fleet) => fleetText(fleet, now));
+}
+
+const clusterShape = (now: number): ListShape<FleetCluster> => ({
+  noun: 'cluster',
+  name: (c) => `${c.tenant}/${c.name}`,
+  none: 'No cluster is like that.',
+  columns: [
+    { title: 'CLUSTER', cell: (c) => `${c.tenant}/${c.name}` },
+    { title: 'STATE', cell: (c) => c.state },
+    { title: 'WAITS FOR', cell: (c) => c.waitsFor },
+    { title: 'SINCE', cell: (c) => relativeAge(c.waitsSince, now) },
+    { title: 'LAST PASS', cell: (c) => relativeAge(c.passedAt, now) },
+    { title: 'SIGNALS', cell: (c) => c.signals.join(', ') },
+    { title: 'MESSAGE', cell: (c) => c.message },
+  ],
+});
+
+interface ClusterFlags extends SessionFlags {
+  readonly signal?: string;
+  readonly state?: string;
+  readonly waitsFor?: string;
+  readonly search?: string;
+  readonly order: string;
+}
+
+export async function clusters(terminal: Terminal, flags: ClusterFlags): Promise<void> {
+  const { signal, state, waitsFor, search, order } = flags;
+  const { api, format, now } = await openSession(terminal, flags);
+  const found = await api.list<FleetCluster>('fleet/clusters', { signal, state, waitsFor, search, order });
+  await printList(terminal, format, found, clusterShape(now));
+}
+
+const operationShape = (now: number): ListShape<FleetOperation> => ({
+  noun: 'operation',
+  name: (o) => o.id,
+  none: 'No operation ended within the last day.',
+  columns: [
+    { title: 'TOOK', cell: (o) => took(o.seconds) },
+    { title: 'KIND', cell: (o) => o.kind },
+    { title: 'CLUSTER', cell: (o) => `${o.tenant}/${o.cluster ?? ''}` },
+    { title: 'STATE', cell: (o) => o.state },
+    { title: 'ENDED', cell: (o) => relativeAge(o.finishedAt, now) },
+    { title: 'MESSAGE', cell: (o) => o.message },
+  ],
+});
+
+export async function operations(
+  terminal: Terminal,
+  { kind, ...flags }: SessionFlags & { readonly kind?: string },
+): Promise<void> {
+  const { api, format, now } = await openSession(terminal, flags);
+  const found = await api.list<FleetOperation>('fleet/operations', { kind }, 50);
+  await printList(terminal, format, found, operationShape(now));
+}
+
+const agentShape = (now: number): ListShape<FleetAgent> => ({
+  noun: 'agent',
+  name: (a) => a.name,
+  none: 'No agent has joined.',
+  columns: [
+    { title: 'PROVIDER', cell: (a) => a.provider },
+    { title: 'AGENT', cell: (a) => a.name },
+    { title: 'HEALTH', cell: (a) => a.health },
+    { title: 'HEARD', cell: (a) => relativeAge(a.lastHeartbeatAt, now) },
+    { title: 'VERSION', cell: (a) => a.softwareVersion },
+    { title: 'LEASES', cell: (a) => a.leases },
+  ],
+});
+
+export async function agents(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api, format, now } = await openSession(terminal, flags);
+  await printList(terminal, format, await api.list<FleetAgent>('fleet/agents'), agentShape(now));
+}

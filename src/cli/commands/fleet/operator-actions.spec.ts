@@ -1,0 +1,144 @@
+import { FakeApiServer } from '../../../../test/fakes/api-server';
+import { FakeTerminal } from '../../../../test/fakes/terminal';
+
+let server: FakeApiServer;
+let terminal: FakeTerminal;
+beforeEach(async () => {
+  server = await FakeApiServer.start();
+  terminal = new FakeTerminal();
+  terminal.env = {
+    ...terminal.env,
+    QUORATE_ENDPOINT: server.url,
+    QUORATE_TOKEN: 't0ken',
+    QUORATE_TENANT: 'acme',
+  };
+});
+afterEach(async () => {
+  terminal.remove();
+  await server.stop();
+});
+
+const quota = (clusters: number): object => ({
+  clusters: { limit: clusters, used: 3 },
+  machines: { limit: 50, used: 0 },
+  tokens: { limit: 10, used: 1 },
+});
+
+test('tenant quota shows what there may be, and is', async () => {
+  server.on('GET tenants/acme/quota', { body: quota(5) });
+  expect(await terminal.run('tenant', 'quota')).toBe(0);
+  expect(terminal.stdout).toBe(
+    'OF         USED   LIMIT\nclusters   3      5\nmachines   0      50\ntokens     1      10\n',
+  );
+});
+
+test('tenant quota sets one limit and leaves the others as they are', async () => {
+  server.on('GET tenants/acme/quota', { body: quota(5) }).on('PUT tenants/acme/quota', { body: quota(20) });
+  expect(await terminal.run('tenant', 'quota', '--clusters', '20')).toBe(0);
+  expect(server.asked.at(-1)?.body).toEqual({ clusters: 20, machines: 50, tokens: 10 });
+});
+
+test('tenant quota asks nobody when a number is none', async () => {
+  expect(await terminal.run('tenant', 'quota', '--tokens', 'many')).toBe(2);
+  expect(server.asked).toEqual([]);
+});
+
+test('release withdraw and restore name the release as the server does', async () => {
+  const withdrawn = { reason: 'etcd loses writes', use: '1.13.9' };
+  server
+    .on('POST releases/1.13.8:withdraw', { body: { version: '1.13.8', withdrawn } })
+    .on('POST releases/1.13.8:restore', { body: { version: '1.13.8', withdrawn: null } });
+  const why = ['--reason', withdrawn.reason, '--use', withdrawn.use];
+  expect(await terminal.run('release', 'withdraw', 'v1.13.8', ...why)).toBe(0);
+  expect(server.asked.at(-1)?.body).toEqual(withdrawn);
+  expect(terminal.stdout).toContain('no        etcd loses writes   1.13.9');
+  expect(await terminal.run('release', 'restore', '1.13.8')).toBe(0);
+  expect(terminal.stdout).toContain('yes');
+});
+
+test('a field of a version policy is set, and the others stay as they are written', async () => {
+  const found = {
+    ...{ scope: 'tenant', subject: 'acme', version: 3 },
+    policy: { managedMinimum: '1.13.0', supportGraceDays: 9 },
+    effective: { managedMinimum: '1.13.0', supportGraceDays: 9, endOfSupport: 'warn' },
+  };
+  server
+    .on('GET version-policies/tenants/acme', { body: found })
+    .on('PUT version-policies/tenants/acme', { body: found });
+  expect(await terminal.run('release', 'policy', 'tenant/acme')).toBe(0);
+  expect(terminal.stdout).toContain('managedMinimum: 1.13.0  (set here)');
+  expect(terminal.stdout).toContain('endOfSupport: warn\n');
+  const set = ['--managed-minimum', '', '--only', '1.13.9,1.14.0', '--prereleases', 'refuse'];
+  expect(await terminal.run('release', 'policy', 'tenant/acme', ...set)).toBe(0);
+  expect(server.asked.at(-1)?.body).toEqual({
+    ...{ supportGraceDays: 9, talosVersions: ['1.13.9', '1.14.0'], allowPrereleases: false },
+  });
+  expect(await terminal.run('release', 'policy', 'acme')).toBe(2);
+  expect(terminal.stderr).toContain('tenant/NAME');
+  expect(await terminal.run('release', 'policy', 'tenant/acme', '--grace-days', 'sixty')).toBe(2);
+  server.on('GET version-policies/installation', { body: { ...found, scope: 'installation', subject: '' } });
+  expect(await terminal.run('release', 'policy', '-o', 'name')).toBe(0);
+  expect(terminal.stdout).toBe('policy/installation\n');
+});
+
+test('fleet says what waits, for how long, and which clusters are behind a signal', async () => {
+  const since = '2026-06-01T11:55:00.000Z';
+  const waits = [{ value: 'QuorumLost', count: 2, since }];
+  const signals = [{ value: 'inquorate', count: 2, since }];
+  const syncs = [{ kind: 'create', succeeded: 9, failed: 1, p50Seconds: 42, p95Seconds: 300 }];
+  const clusters = { total: 12, states: [{ value: 'Ready', count: 12 }] };
+  const row = {
+    tenant: 'globex',
+    name: 'shop',
+    state: 'Degraded',
+    waitsFor: 'QuorumLost',
+    waitsSince: since,
+  };
+  server.on('GET fleet', { body: { at: since, clusters, waits, signals, syncs } }).on('GET fleet/clusters', {
+    body: {
+      items: [{ ...row, message: '1 of 3', passedAt: since, signals: ['inquorate'] }],
+      nextPageToken: '',
+    },
+  });
+  expect(await terminal.run('fleet', 'status')).toBe(0);
+  expect(terminal.stdout).toContain('12 clusters: 12 Ready\nWaited for\n  QuorumLost: 2, for 5m\n');
+  expect(terminal.stdout).toContain('create: half within 42s, 95 % within 5m; 9 succeeded, 1 failed');
+  expect(await terminal.run('fleet', 'clusters', '--signal', 'inquorate')).toBe(0);
+  expect(server.asked.at(-1)?.path).toBe('fleet/clusters?signal=inquorate&order=waitsSince&pageSize=500');
+  expect(terminal.stdout).toContain('globex/shop');
+});
+
+test('a fleet upgrade is foreseen, started and held', async () => {
+  const run = {
+    ...{ id: 'u-1', talosVersion: '1.13.9', kubernetesVersion: null, state: 'Running', reason: 'a hole' },
+    ...{ message: 'stage 1 of 3', by: 'token:ann', startedAt: '2026-06-01T11:55:00.000Z' },
+  };
+  const line = ['fleet', 'upgrade', 'start', '--talos', 'v1.13.9', '--reason', 'a hole', '--stages', '2,5%'];
+  server.on('POST fleet/upgrades', {
+    body: { consequences: [{ what: 'at first 2 clusters', destructive: false }] },
+  });
+  expect(await terminal.run(...line, '--dry-run')).toBe(0);
+  expect(terminal.stdout).toContain('at first 2 clusters');
+  server.on('POST fleet/upgrades', { status: 201, body: run });
+  expect(await terminal.run(...line, '--only', 'acme, globex')).toBe(0);
+  expect(server.asked.at(-1)?.body).toEqual({
+    ...{ talosVersion: 'v1.13.9', tenants: ['acme', 'globex'], stages: ['2', '5%'], soakSeconds: 3600 },
+    ...{ atOnce: 5, stopAfter: 1, reason: 'a hole' },
+  });
+  server.on('POST fleet/upgrades/u-1:pause', { body: { ...run, state: 'Paused' } });
+  expect(await terminal.run('fleet', 'upgrade', 'pause', 'u-1')).toBe(0);
+  expect(terminal.stdout).toContain('Paused');
+  expect(await terminal.run('fleet', 'upgrade', 'start', '--reason', 'why')).toBe(2);
+  expect(terminal.stderr).toContain('add --talos VERSION');
+  // Of an empty variable, perhaps: all tenants are not what was meant.
+  const asked = server.asked.length;
+  expect(await terminal.run(...line, '--only', '')).toBe(2);
+  expect(server.asked).toHaveLength(asked);
+});
+
+test('a join token is revoked by ID, and its secret is never sent', async () => {
+  server.on('DELETE tenants/acme/providers/rack/join-tokens/id-1', { status: 204 });
+  expect(await terminal.run('provider', 'revoke-token', 'rack', 'qj_secret', '--tenant', 'acme')).toBe(2);
+  expect(await terminal.run('provider', 'revoke-token', 'rack', 'id-1', '--tenant', 'acme')).toBe(0);
+  expect(server.asked).toHaveLength(1);
+});

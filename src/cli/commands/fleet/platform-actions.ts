@@ -1,0 +1,98 @@
+import { printOne, type Shape } from '../../output/print-result';
+import { relativeAge } from '../../output/relative-age';
+import { renderTable } from '../../output/render-table';
+import type { Terminal } from '../../terminal/terminal';
+import { openSession, type SessionFlags } from '../session';
+
+interface Freeze {
+  readonly frozen: boolean;
+  readonly since: string | null;
+  readonly reason: string | null;
+  readonly by: string | null;
+}
+
+const shape: Shape<Freeze> = {
+  noun: 'platform',
+  name: ({ frozen }) => (frozen ? 'frozen' : 'open'),
+  columns: [],
+};
+
+const textOf = ({ frozen, since, reason, by }: Freeze, now: number): string =>
+  frozen
+    ? `Changes are frozen for ${relativeAge(since, now)}${by === null ? '' : ` by ${by}`}: ${reason}\n`
+    : 'Changes go on.\n';
+
+/** Available to every user, so that tenants can see why changes are frozen. */
+export async function status(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api, format, now } = await openSession(terminal, flags);
+  await printOne(terminal, format, await api.get<Freeze>('freeze'), shape, (freeze) => textOf(freeze, now));
+}
+
+export async function freeze(
+  terminal: Terminal,
+  { reason, ...flags }: SessionFlags & { readonly reason: string },
+): Promise<void> {
+  const { api, format, now } = await openSession(terminal, flags);
+  const frozen = await api.put<Freeze>('freeze', { reason });
+  await printOne(terminal, format, frozen, shape, (one) => textOf(one, now));
+}
+
+export async function unfreeze(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api } = await openSession(terminal, flags);
+  await api.delete('freeze');
+  terminal.err('Changes go on.\n');
+}
+
+interface Installation {
+  readonly settings: readonly {
+    readonly name: string;
+    readonly source: string;
+    readonly value: string | null;
+    readonly withheld: boolean;
+  }[];
+  readonly key: {
+    readonly keyId: string;
+    readonly since: string | null;
+    readonly secrets: number;
+    readonly behind: number;
+  };
+  readonly backups: {
+    readonly standing: 'Fresh' | 'Due' | 'Missed' | 'Off';
+    readonly newestAt: string | null;
+    readonly kept: number;
+  };
+}
+
+const INSTALLATION: Shape<Installation> = { noun: 'platform', name: () => 'installation', columns: [] };
+
+const BACKUPS: Readonly<Record<Installation['backups']['standing'], string>> = {
+  Fresh: 'current',
+  Due: 'due',
+  Missed: 'overdue, the log of the workers says why',
+  Off: 'none, since there is no store for them',
+};
+
+function installationText({ settings, key, backups }: Installation, now: number): string {
+  const table = renderTable(settings, [
+    { title: 'SETTING', cell: ({ name }) => name },
+    { title: 'VALUE', cell: ({ value, withheld }) => (withheld ? '(set, not shown)' : value) },
+    { title: 'FROM', cell: ({ source }) => source },
+  ]);
+  const since = key.since === null ? '' : `, in use for ${relativeAge(key.since, now)}`;
+  const newest =
+    backups.newestAt === null
+      ? ''
+      : `; the newest is ${relativeAge(backups.newestAt, now)} old, and ${backups.kept} are kept`;
+  return [
+    `Key of the secrets: ${key.keyId}${since}; ${key.behind} of ${key.secrets} secrets are under another one`,
+    `Backups of the platform: ${BACKUPS[backups.standing]}${newest}`,
+    '',
+    table,
+  ].join('\n');
+}
+
+export async function show(terminal: Terminal, flags: SessionFlags): Promise<void> {
+  const { api, format, now } = await openSession(terminal, flags);
+  const found = await api.get<Installation>('installation');
+  await printOne(terminal, format, found, INSTALLATION, (one) => installationText(one, now));
+}

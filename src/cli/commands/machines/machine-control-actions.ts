@@ -1,0 +1,44 @@
+/** Commands that lock, keep and remediate a machine. */
+import type { ClusterMachine, Operation } from '../../api/api-types';
+import { printOne } from '../../output/print-result';
+import { clusterMachineShape } from '../../output/shapes';
+import type { Terminal } from '../../terminal/terminal';
+import { clusterPath } from '../clusters/cluster-path';
+import { finishOperation, type WaitFlags } from '../operations/finish-operation';
+import { foresee, type DryRunFlags } from '../foresee';
+import { durationFlag, openSession } from '../session';
+
+export type MarkVerb = 'lock' | 'unlock' | 'keep' | 'unkeep' | 'force-end';
+export type MarkFlags = DryRunFlags & { readonly reason?: string };
+
+const verbPath = (machine: string, verb: string): string =>
+  `/machines/${encodeURIComponent(machine)}:${verb}`;
+
+export async function mark(
+  terminal: Terminal,
+  [cluster, machine]: readonly [string, string],
+  verb: MarkVerb,
+  { reason, dryRun, ...flags }: MarkFlags,
+): Promise<void> {
+  const session = await openSession(terminal, flags);
+  const path = clusterPath(session, cluster, verbPath(machine, verb));
+  const body = reason === undefined ? {} : { reason };
+  if (dryRun === true) {
+    return foresee(session, path, body);
+  }
+  const marked = await session.api.post<ClusterMachine>(path, body);
+  await printOne(terminal, session.format, marked, clusterMachineShape(session.now));
+}
+
+export async function remediate(
+  terminal: Terminal,
+  [cluster, machine]: readonly [string, string],
+  { reason, dryRun, ...flags }: DryRunFlags & WaitFlags & { readonly reason: string },
+): Promise<void> {
+  durationFlag('--timeout', flags.timeout);
+  const session = await openSession(terminal, flags);
+  const path = clusterPath(session, cluster, verbPath(machine, 'remediate'));
+  return dryRun === true
+    ? foresee(session, path, { reason })
+    : finishOperation(session, await session.api.post<Operation>(path, { reason }), flags);
+}

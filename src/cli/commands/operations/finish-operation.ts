@@ -1,0 +1,65 @@
+/** After a command that started an operation: wait for it or say how to, then print it. */
+import { isFinal, type Cluster, type Operation } from '../../api/api-types';
+import { headline } from '../../operation/operation-ladder';
+import { waitForOperation } from '../../operation/wait-for-operation';
+import { isReady, waitForReady } from '../../operation/wait-for-ready';
+import { isTable, printOne } from '../../output/print-result';
+import { operationShape } from '../../output/shapes';
+import { durationFlag, type Session } from '../session';
+
+export interface WaitFlags {
+  readonly wait?: boolean;
+  readonly timeout: string;
+}
+
+export async function finishOperation(session: Session, started: Operation, flags: WaitFlags): Promise<void> {
+  const { terminal, api } = session;
+  const timeoutMs = durationFlag('--timeout', flags.timeout);
+  const operation =
+    flags.wait === true
+      ? { ...started, ...(await waitForOperation(api, terminal, started, { timeoutMs })) }
+      : started;
+  await printOperation(session, operation, { wasFollowed: flags.wait === true });
+  const hint = nextCommand(operation);
+  if (hint !== undefined) {
+    terminal.err(`Next: ${hint}\n`);
+  }
+}
+
+/** Skips the summary when the progress display has already printed it on the same terminal. */
+export async function printOperation(
+  { terminal, format, now }: Session,
+  operation: Operation,
+  { wasFollowed }: { readonly wasFollowed: boolean },
+): Promise<void> {
+  const isOnScreen = wasFollowed && terminal.stdoutIsTty && terminal.stderrIsTty;
+  if (!isTable(format) || !isOnScreen) {
+    await printOne(terminal, format, operation, operationShape(now), (o) => `${headline(o)}\n`);
+  }
+}
+
+function nextCommand({ state, kind, cluster, id }: Operation): string | undefined {
+  if (state !== 'Succeeded') {
+    return `quorate operation watch ${id}`;
+  }
+  return kind === 'create' && cluster !== null ? kubeconfigOf(cluster) : undefined;
+}
+
+const kubeconfigOf = (cluster: string): string =>
+  `quorate cluster kubeconfig ${cluster} --file ${cluster}.kubeconfig`;
+
+/** After a sync without changes, follows an earlier operation if it still runs, and otherwise the cluster's state. */
+export async function finishUnchanged(session: Session, latest: Operation, flags: WaitFlags): Promise<void> {
+  const { terminal, api, format, now } = session;
+  const name = latest.cluster ?? '';
+  if (!isFinal(latest)) {
+    terminal.err(`Unchanged: ${name} is being made what the template says\n`);
+    return finishOperation(session, latest, flags);
+  }
+  const timeoutMs = durationFlag('--timeout', flags.timeout);
+  const first = await api.get<Cluster>(api.inTenant(`clusters/${encodeURIComponent(name)}`));
+  const cluster = flags.wait === true ? await waitForReady(api, terminal, first, { timeoutMs }) : first;
+  const text = `${name}: unchanged, ${cluster.state}\n`;
+  await printOne(terminal, format, latest, operationShape(now), () => text);
+  terminal.err(`Next: ${isReady(cluster) ? kubeconfigOf(name) : `quorate cluster explain ${name}`}\n`);
+}

@@ -1,0 +1,80 @@
+/** Formats a sync preview: changed fields, config diffs by group, then the effects on machines. */
+import { createColors } from 'picocolors';
+import type { PreviewGroup, SyncPreview } from '../../api/api-types';
+import { plain, type Verbatim } from '../../output/plain-text';
+import { wantsColor, type Terminal } from '../../terminal/terminal';
+
+/** The consequences of a change, without its diff. */
+export type Foreseen = Pick<SyncPreview, 'consequences'>;
+type Colors = ReturnType<typeof createColors>;
+
+const SIGNS = { added: '+', removed: '-', changed: '~' } as const;
+
+export function previewText(preview: SyncPreview, terminal: Terminal): Verbatim {
+  const colors = createColors(wantsColor(terminal, terminal.stdoutIsTty));
+  const cluster = plain(preview.cluster);
+  const { managed, action, changes, groups, consequences } = preview;
+  const kind = managed ? 'managed cluster' : 'cluster';
+  if (action === 'none') {
+    return { verbatim: `${kind} ${cluster} is already what the template says\n` };
+  }
+  const fields = changes.map((change) => `  ${fieldLine(change, colors)}`);
+  const steps = consequenceLines(consequences, colors);
+  const blocks = [
+    [
+      action === 'refused'
+        ? `a sync of ${kind} ${cluster} would be refused`
+        : `would ${action} ${kind} ${cluster}`,
+      ...fields,
+    ],
+    ...groups.filter(({ diff }) => diff !== '').map((group) => groupLines(group, colors)),
+    steps.length === 0 ? [] : ['what happens:', ...steps],
+  ];
+  const text = blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+  return { verbatim: `${text}\n` };
+}
+
+const consequenceLines = (consequences: SyncPreview['consequences'], colors: Colors): string[] =>
+  consequences.map(({ what, destructive }, index) => {
+    const line = `  ${index + 1}. ${plain(what)}`;
+    return destructive ? colors.red(line) : line;
+  });
+
+export function foreseenText({ consequences }: Foreseen, terminal: Terminal): Verbatim {
+  const colors = createColors(wantsColor(terminal, terminal.stdoutIsTty));
+  return { verbatim: `${['what would happen:', ...consequenceLines(consequences, colors)].join('\n')}\n` };
+}
+
+function fieldLine(
+  { path, change, before, after }: SyncPreview['changes'][number],
+  { green, red, yellow }: Colors,
+): string {
+  const value = change === 'changed' ? `${before ?? ''} -> ${after ?? ''}` : (after ?? before ?? '');
+  const color = { added: green, removed: red, changed: yellow }[change];
+  return color(plain(`${SIGNS[change]} ${path}${value.replaceAll(' -> ', '') === '' ? '' : `: ${value}`}`));
+}
+
+function groupLines(
+  { machineSet, machine, machines, effect, reboot, diff }: PreviewGroup,
+  colors: Colors,
+): string[] {
+  const who = machine ?? `${machines === 1 ? '1 machine' : `${machines} machines`} of set ${machineSet}`;
+  const cost = effect === 'reboot' ? `with a reboot, for ${reboot.join(', ')}` : 'without a reboot';
+  return [colors.bold(plain(`config of ${who}, ${cost}`)), ...diffLines(diff, colors)];
+}
+
+/** Colors a unified diff and drops its file headers. */
+function diffLines(diff: string, { green, red, cyan, dim }: Colors): string[] {
+  return diff
+    .trimEnd()
+    .split('\n')
+    .filter((line) => !/^(?:={5,}|---|\+\+\+|Index:)/.test(line))
+    .map((line) => {
+      const text = `  ${plain(line)}`;
+      const color = { '+': green, '-': red, '@': cyan }[line.charAt(0)] ?? dim;
+      return color(text);
+    });
+}

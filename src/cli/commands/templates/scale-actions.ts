@@ -1,0 +1,37 @@
+/** Commands that change a cluster's machine counts or control-plane size. */
+import type { SyncPreview } from '../../api/api-types';
+import { usageError } from '../../cli-error';
+import type { Terminal } from '../../terminal/terminal';
+import { carryOut, type ChangeFlags } from '../carry-out';
+import { clusterPath } from '../clusters/cluster-path';
+import { openSession, type SessionFlags } from '../session';
+
+type Flags = SessionFlags & ChangeFlags;
+
+export async function scale(
+  terminal: Terminal,
+  [name = '', ...counts]: readonly string[],
+  flags: Flags,
+): Promise<void> {
+  return change(terminal, name, { machines: Object.fromEntries(counts.map(readCount)) }, flags);
+}
+
+export async function resize(terminal: Terminal, name: string, size: string, flags: Flags): Promise<void> {
+  return change(terminal, name, { size }, flags);
+}
+
+function readCount(text: string): [string, number] {
+  const [, set, count] = /^([^=]+)=(\d{1,4})$/.exec(text) ?? [];
+  if (set === undefined) {
+    const next = 'write set=number: gpu=3; a managed control plane has sizes: quorate cluster resize';
+    throw usageError(`${JSON.stringify(text)} is no machine set with its number`, next);
+  }
+  return [set, Number(count)];
+}
+
+async function change(terminal: Terminal, name: string, body: object, flags: Flags): Promise<void> {
+  const session = await openSession(terminal, flags);
+  const path = clusterPath(session, name, ':scale');
+  const look = (): Promise<SyncPreview> => session.api.post(path, body, { query: { dryRun: 'true' } });
+  return carryOut(session, { path, body, query: {}, look }, flags);
+}

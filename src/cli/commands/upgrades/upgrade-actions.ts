@@ -1,0 +1,80 @@
+/** Commands that plan and start a cluster upgrade. */
+import type { SyncedTemplate, UpgradePlan } from '../../api/api-types';
+import { usageError } from '../../cli-error';
+import { plain } from '../../output/plain-text';
+import { printOne } from '../../output/print-result';
+import type { Terminal } from '../../terminal/terminal';
+import { clusterPath } from '../clusters/cluster-path';
+import { finishOperation, finishUnchanged, type WaitFlags } from '../operations/finish-operation';
+import { durationFlag, openSession, type SessionFlags } from '../session';
+import { warn } from '../templates/template-views';
+
+export interface VersionFlags extends SessionFlags {
+  readonly talos?: string;
+  readonly kubernetes?: string;
+  readonly allowUnprotected?: boolean;
+}
+
+const wishOf = ({ talos, kubernetes, allowUnprotected = false }: VersionFlags): object => ({
+  ...(talos !== undefined && { talosVersion: talos }),
+  ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
+  allowUnprotected,
+});
+
+export async function planUpgrade(terminal: Terminal, name: string, flags: VersionFlags): Promise<void> {
+  const session = await openSession(terminal, flags);
+  const path = clusterPath(session, name, '/upgrade:plan');
+  const plan = await session.api.post<UpgradePlan>(path, wishOf(flags));
+  const shape = { noun: 'cluster', name: (p: UpgradePlan) => p.cluster, columns: [] };
+  await printOne(terminal, session.format, plan, shape, planText);
+}
+
+export async function startUpgrade(
+  terminal: Terminal,
+  name: string,
+  flags: VersionFlags & WaitFlags,
+): Promise<void> {
+  if (flags.talos === undefined && flags.kubernetes === undefined) {
+    throw usageError('say which version: --talos, --kubernetes, or both');
+  }
+  durationFlag('--timeout', flags.timeout);
+  const session = await openSession(terminal, flags);
+  const path = clusterPath(session, name, '/upgrade:start');
+  const { warnings, ...operation } = await session.api.post<SyncedTemplate>(path, wishOf(flags));
+  warn(terminal, warnings);
+  const finish = operation.unchanged ? finishUnchanged : finishOperation;
+  return finish(session, operation, flags);
+}
+
+const SIGNS = { passed: 'ok     ', waits: 'waits  ', warning: 'warning' } as const;
+
+function planText(plan: UpgradePlan): string {
+  const { cluster, allowed, operations, violations, warnings, checks, consequences, machines } = plan;
+  if (allowed && operations.length === 0) {
+    return `${plain(cluster)}: nothing to do, it is on these versions already\n`;
+  }
+  const order = machines.map((m) => `${m.name}${m.reboots ? ', reboots' : ''}`);
+  const section = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+  const lines = [
+    `${cluster}: ${allowed ? 'allowed' : 'refused'}`,
+    ...section(
+      'Why not',
+      violations.map((v) => `${v.reason} ${v.remedy}`),
+    ),
+    ...section(
+      'Warnings',
+      warnings.map((w) => `${w.reason} ${w.remedy}`),
+    ),
+    ...section(
+      'Before it begins',
+      checks.map((check) => `${SIGNS[check.status]} ${check.name}: ${check.message}`),
+    ),
+    ...section(
+      'What happens',
+      consequences.map((one, index) => `${index + 1}. ${one.what}`),
+    ),
+    ...section('Machines, in their order', order),
+  ];
+  return `${lines.map(plain).join('\n')}\n`;
+}

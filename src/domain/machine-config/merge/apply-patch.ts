@@ -1,0 +1,38 @@
+/** One patch as its author wrote it, applied to the documents of a config: strategic merge, or JSON6902. */
+import { DomainError } from '../../shared/errors';
+import { Report } from '../../yaml/report';
+import { readYaml } from '../../yaml/read-yaml';
+import { isMap, type ConfigMap } from '../config-document';
+import { applyJsonPatch } from './json-patch';
+import { mergeDocuments } from './strategic-merge';
+import { toConfigValue } from '../to-config-value';
+
+/**
+ * Uses the same parser as validation, so aliases, merge keys and numbers mean the same in both. @throws DomainError
+ * `invalid` if the patch cannot be parsed or applied.
+ */
+export function applyPatch(documents: readonly ConfigMap[], text: string): ConfigMap[] {
+  return readPatch(text)(documents);
+}
+
+/** The patch, read once and applied to any number of configs. */
+export function readPatch(text: string): (documents: readonly ConfigMap[]) => ConfigMap[] {
+  const report = new Report();
+  const nodes = readYaml({ text, file: '' }, report);
+  const [fault] = report.violations;
+  if (fault !== undefined) {
+    throw new DomainError('invalid', 'CONFIG_NOT_YAML', fault.reason, { help: fault.remedy });
+  }
+  const written = nodes.map(toConfigValue).filter((document) => document !== null);
+  const [first, ...others] = written;
+  if (Array.isArray(first) && others.length === 0) {
+    return (documents) => applyJsonPatch(documents, first);
+  }
+  const patch = written.map((document) => {
+    if (!isMap(document)) {
+      throw new DomainError('invalid', 'CONFIG_NOT_YAML', 'each document must be a mapping');
+    }
+    return document;
+  });
+  return (documents) => mergeDocuments(documents, patch);
+}

@@ -1,0 +1,61 @@
+/**
+ * Which changed fields make a machine reboot. Talos compares the v1alpha1 document alone: every other kind is applied to
+ * the running machine. Source: `CanApplyImmediate` in Talos 1.13.
+ */
+import { minorsUp } from '../version/parse-version';
+import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-document';
+
+const LIVE_TOP = ['debug', 'cluster'];
+const LIVE_MACHINE = [
+  ...['ca', 'acceptedCAs', 'time', 'certSANs', 'install', 'network', 'sysfs', 'sysctls', 'logging'],
+  ...['controlPlane', 'kubelet', 'kernel', 'registries', 'pods', 'seccompProfiles'],
+  ...['nodeAnnotations', 'nodeLabels', 'nodeTaints'],
+];
+const LIVE_FEATURES = [
+  'kubernetesTalosAPIAccess',
+  'kubePrism',
+  'hostDNS',
+  'imageCache',
+  'nodeAddressSortAlgorithm',
+];
+
+/** From 1.14 Talos accepts every change without a reboot, although some fields still take effect only at boot. */
+export const rebootsByItself = (talosVersion: string): boolean => (minorsUp('1.14', talosVersion) ?? 0) < 0;
+
+/** Paths such as `machine.files`, sorted; none means that the change is applied without a reboot. */
+export function fieldsThatReboot(before: readonly ConfigMap[], after: readonly ConfigMap[]): string[] {
+  return changed(before.find(isV1Alpha1), after.find(isV1Alpha1), '').sort();
+}
+
+const LIVE: Readonly<Record<string, readonly string[]>> = {
+  '': LIVE_TOP,
+  machine: LIVE_MACHINE,
+  'machine.features': LIVE_FEATURES,
+};
+
+function changed(before: ConfigValue | undefined, after: ConfigValue | undefined, path: string): string[] {
+  const live = LIVE[path];
+  if (live === undefined) {
+    return JSON.stringify(sorted(before)) === JSON.stringify(sorted(after)) ? [] : [path];
+  }
+  const [left, right] = [isMap(before) ? before : {}, isMap(after) ? after : {}];
+  const keys = [...new Set([...Object.keys(left), ...Object.keys(right)])].filter(
+    (key) => !live.includes(key),
+  );
+  return keys.flatMap((key) => changed(left[key], right[key], path === '' ? key : `${path}.${key}`));
+}
+
+/** Sorts mapping keys, because Talos ignores their order when comparing. */
+function sorted(value: ConfigValue | undefined): ConfigValue {
+  if (Array.isArray(value)) {
+    return value.map(sorted);
+  }
+  if (!isMap(value)) {
+    return value ?? null;
+  }
+  return Object.fromEntries(
+    Object.keys(value)
+      .sort()
+      .map((key) => [key, sorted(value[key])]),
+  );
+}

@@ -1,0 +1,92 @@
+/** The `cluster` section before any patch, as `talosctl gen config` lays it out for each Talos contract. */
+import { COMPONENT_NAMES, type KubernetesComponent } from '../../kubernetes/components';
+import type { ConfigMap } from '../config-document';
+import type { MachineConfigBase } from '../machine-config-input';
+import { acceptedCas, base64Pem, keyPair } from './pem-fields';
+import type { TalosContract } from '../talos-contract';
+
+export function baseClusterSection(input: MachineConfigBase, contract: TalosContract): ConfigMap {
+  const { secrets } = input;
+  const isControlPlane = input.role === 'control-plane';
+  return {
+    id: secrets.cluster.id,
+    secret: secrets.cluster.secret,
+    controlPlane: { endpoint: input.endpoint },
+    clusterName: input.clusterName,
+    network: { dnsDomain: 'cluster.local', ...subnets(input.endpoint) },
+    token: secrets.bootstrapToken,
+    ca: isControlPlane ? keyPair(secrets.certs.k8s) : { crt: base64Pem(secrets.certs.k8s.crt), key: '' },
+    ...acceptedCas(secrets, 'k8s'),
+    ...(isControlPlane ? controlPlaneOnly(input, contract) : {}),
+    discovery: discovery(input),
+    ...(isControlPlane ? { etcd: { ca: keyPair(secrets.certs.etcd) } } : {}),
+  };
+}
+
+/** A literal IPv6 endpoint means a cluster of IPv6 only. */
+function subnets(endpoint: string): ConfigMap {
+  return isIpv6(hostOf(endpoint))
+    ? { podSubnets: ['fc00:db8:10::/56'], serviceSubnets: ['fc00:db8:20::/112'] }
+    : { podSubnets: ['10.244.0.0/16'], serviceSubnets: ['10.96.0.0/12'] };
+}
+
+/** Pins every image tag. An omitted one would follow Talos's default and change with a Talos upgrade. */
+function controlPlaneOnly(input: MachineConfigBase, contract: TalosContract): ConfigMap {
+  const { secrets, kubernetesVersion, kubernetesComponents = {} } = input;
+  const image = (component: KubernetesComponent): string =>
+    `registry.k8s.io/${COMPONENT_NAMES[component]}:v${kubernetesComponents[component] ?? kubernetesVersion}`;
+  return {
+    secretboxEncryptionSecret: secrets.secretboxEncryptionSecret,
+    aggregatorCA: keyPair(secrets.certs.k8sAggregator),
+    serviceAccount: { key: base64Pem(secrets.certs.k8sServiceAccountKey) },
+    apiServer: apiServer(input, image('apiServer'), contract),
+    controllerManager: { image: image('controllerManager') },
+    proxy: { image: image('proxy') },
+    scheduler: { image: image('scheduler') },
+  };
+}
+
+function apiServer(
+  { endpoint, certSANs }: MachineConfigBase,
+  image: string,
+  contract: TalosContract,
+): ConfigMap {
+  const names = contract <= 11 ? [hostOf(endpoint), ...certSANs] : certSANs;
+  return {
+    image,
+    ...(names.length > 0 ? { certSANs: [...new Set(names)] } : {}),
+    ...(contract <= 11 ? { disablePodSecurityPolicy: true } : {}),
+    admissionControl: [{ name: 'PodSecurity', configuration: podSecurity() }],
+    auditPolicy: { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'Metadata' }] },
+  };
+}
+
+function podSecurity(): ConfigMap {
+  return {
+    apiVersion: 'pod-security.admission.config.k8s.io/v1alpha1',
+    kind: 'PodSecurityConfiguration',
+    defaults: {
+      enforce: 'baseline',
+      'enforce-version': 'latest',
+      audit: 'restricted',
+      'audit-version': 'latest',
+      warn: 'restricted',
+      'warn-version': 'latest',
+    },
+    exemptions: { usernames: [], runtimeClasses: [], namespaces: ['kube-system'] },
+  };
+}
+
+/** The Kubernetes discovery registry stays off: it needs registered Nodes and is broken since Kubernetes 1.32. */
+function discovery({ discoveryEndpoint }: MachineConfigBase): ConfigMap {
+  const service: ConfigMap = discoveryEndpoint === undefined ? {} : { endpoint: discoveryEndpoint };
+  return { enabled: true, registries: { kubernetes: { disabled: true }, service } };
+}
+
+/** Host of an https URL, an IPv6 literal without its brackets. */
+function hostOf(endpoint: string): string {
+  const authority = /^https?:\/\/([^/?#]*)/.exec(endpoint)?.[1] ?? '';
+  return /^\[([^\]]*)\]/.exec(authority)?.[1] ?? authority.replace(/:\d*$/, '');
+}
+
+const isIpv6 = (host: string): boolean => host.includes(':');

@@ -1,0 +1,70 @@
+/** The `machine` section before any patch, as `talosctl gen config` lays it out for each Talos contract. */
+import { installerImage } from './installer-image';
+import type { ConfigMap } from '../config-document';
+import type { MachineConfigBase } from '../machine-config-input';
+import { acceptedCas, base64Pem, keyPair } from './pem-fields';
+import type { TalosContract } from '../talos-contract';
+
+const KUBE_PRISM_PORT = 7445;
+
+export function baseMachineSection(input: MachineConfigBase, contract: TalosContract): ConfigMap {
+  const { role, secrets } = input;
+  const isControlPlane = role === 'control-plane';
+  return {
+    type: isControlPlane ? 'controlplane' : 'worker',
+    token: secrets.trustdToken,
+    // A worker trusts the CA and asks trustd for its certificate: it must not hold the key.
+    ca: isControlPlane ? keyPair(secrets.certs.os) : { crt: base64Pem(secrets.certs.os.crt), key: '' },
+    ...acceptedCas(secrets, 'os'),
+    certSANs: [...input.certSANs],
+    kubelet: kubelet(input),
+    ...network(input, contract),
+    install: install(input, contract),
+    features: features(contract),
+    ...(isControlPlane
+      ? { nodeLabels: { 'node.kubernetes.io/exclude-from-external-load-balancers': '' } }
+      : {}),
+  };
+}
+
+function kubelet({
+  kubernetesVersion,
+  kubernetesComponents,
+  skipNodeRegistration,
+}: MachineConfigBase): ConfigMap {
+  return {
+    image: `ghcr.io/siderolabs/kubelet:v${kubernetesComponents?.kubelet ?? kubernetesVersion}`,
+    defaultRuntimeSeccompProfileEnabled: true,
+    // Talos sets an unregistered kubelet to AlwaysAllow, so any client certificate of the cluster could use its API.
+    // Its only client is Talos, which connects to 127.0.0.1.
+    ...(skipNodeRegistration ? { skipNodeRegistration: true, extraConfig: { address: '127.0.0.1' } } : {}),
+    disableManifestsDirectory: true,
+  };
+}
+
+/** Since Talos 1.12 the hostname is a separate document. 1.12 still needs this section; 1.13 does not. */
+function network({ hostname }: MachineConfigBase, contract: TalosContract): ConfigMap {
+  if (contract <= 11) {
+    return { network: { hostname } };
+  }
+  return contract === 12 ? { network: {} } : {};
+}
+
+function install(input: MachineConfigBase, contract: TalosContract): ConfigMap {
+  return {
+    disk: input.installDisk,
+    image: installerImage(input),
+    wipe: false,
+    ...(contract >= 12 ? { grubUseUKICmdline: true } : {}),
+  };
+}
+
+function features(contract: TalosContract): ConfigMap {
+  return {
+    // Always on, and omitted, since Talos 1.12.
+    ...(contract <= 11 ? { rbac: true, stableHostname: true, apidCheckExtKeyUsage: true } : {}),
+    diskQuotaSupport: true,
+    kubePrism: { enabled: true, port: KUBE_PRISM_PORT },
+    hostDNS: { enabled: true, forwardKubeDNSToHost: true },
+  };
+}

@@ -1,0 +1,32 @@
+/**
+ * Sets the endpoint after all patches. KubePrism always balances over it, without SNI, so a machine with KubePrism gets the
+ * cluster's own gateway port. Talos also makes the endpoint the issuer and audience of service-account tokens; both are
+ * pinned, so that tokens stay valid when the endpoint moves.
+ */
+import { isV1Alpha1, valueAt, type ConfigMap } from '../config-document';
+import type { MachineConfigInput } from '../machine-config-input';
+import { mergeDocuments } from '../merge/strategic-merge';
+
+const ISSUER_FLAGS = ['service-account-issuer', 'api-audiences'];
+
+export function withEndpoint(documents: ConfigMap[], input: MachineConfigInput): ConfigMap[] {
+  const { role, kubePrismEndpoint = input.endpoint, issuer = input.endpoint } = input;
+  if (kubePrismEndpoint === input.endpoint && issuer === input.endpoint) {
+    return documents;
+  }
+  const main = documents.find(isV1Alpha1) ?? {};
+  // A patch has replaced the section with documents, and Talos refuses both together. The issuer must not move.
+  if (role === 'control-plane' && valueAt(main, 'cluster.apiServer') === undefined) {
+    return mergeDocuments(documents, [{ cluster: { controlPlane: { endpoint: issuer } } }]);
+  }
+  const endpoint =
+    valueAt(main, 'machine.features.kubePrism.enabled') === false ? input.endpoint : kubePrismEndpoint;
+  const pinned =
+    role === 'control-plane' && endpoint !== issuer
+      ? ISSUER_FLAGS.filter((flag) => valueAt(main, `cluster.apiServer.extraArgs.${flag}`) === undefined)
+      : [];
+  const extraArgs = Object.fromEntries(pinned.map((flag) => [flag, issuer]));
+  return mergeDocuments(documents, [
+    { cluster: { controlPlane: { endpoint }, ...(pinned.length > 0 && { apiServer: { extraArgs } }) } },
+  ]);
+}

@@ -1,0 +1,18 @@
+/** Machine configs store certificates and keys as base64 of the whole PEM text. */
+import type { ConfigMap } from '../config-document';
+import { alsoTrusted } from '../secrets/rotate-cas';
+import type { Authorities, CertificateAndKey, SecretsBundle } from '../secrets/secrets-bundle';
+
+/** Standard base64 with padding. PEM is ASCII, so each character is one byte. */
+export const base64Pem = (pem: string): string => btoa(pem);
+
+export const keyPair = ({ crt, key }: CertificateAndKey): { crt: string; key: string } => ({
+  crt: base64Pem(crt),
+  key: base64Pem(key),
+});
+
+/** Empty except during a CA rotation. */
+export function acceptedCas(secrets: SecretsBundle, of: keyof Authorities): ConfigMap {
+  const accepted = alsoTrusted(secrets, of).map((crt) => ({ crt: base64Pem(crt) }));
+  return accepted.length === 0 ? {} : { acceptedCAs: accepted };
+}

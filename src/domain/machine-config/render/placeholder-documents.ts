@@ -1,0 +1,31 @@
+/** A base config with placeholders for all machine-specific values, for validation and previews. */
+import type { ClusterSpec } from '../../cluster/cluster-spec';
+import type { ConfigMap } from '../config-document';
+import type { MachineConfigBase } from '../machine-config-input';
+import { PLACEHOLDER_SECRETS } from './placeholder-secrets';
+import { baseDocuments } from './render-machine-config';
+
+/** A hostname that no user would choose. */
+export const PLACEHOLDER_HOSTNAME = 'placeholder-machine';
+
+/** @param contractVersion the Talos version at cluster creation, without the `v` prefix. */
+export function placeholderDocuments(
+  { name, talosVersion, kubernetesVersion }: ClusterSpec,
+  role: MachineConfigBase['role'],
+  contractVersion: string,
+): ConfigMap[] {
+  return baseDocuments({
+    clusterName: name,
+    role,
+    hostname: PLACEHOLDER_HOSTNAME,
+    endpoint: 'https://endpoint:6443',
+    talosVersion,
+    contractVersion,
+    kubernetesVersion,
+    installDisk: '/dev/sda',
+    schematicId: 'schematic',
+    certSANs: [],
+    skipNodeRegistration: false,
+    secrets: PLACEHOLDER_SECRETS,
+  });
+}

@@ -1,0 +1,93 @@
+/**
+ * One machine's config: the base that Talos itself would generate for its version, then every patch by weight. Always
+ * rendered from scratch, since appended lists make a second application of the same patch a different config.
+ */
+import { DomainError } from '../../shared/errors';
+import { applyPatch } from '../merge/apply-patch';
+import { baseClusterSection } from './base-cluster-section';
+import { baseMachineSection } from './base-machine-section';
+import { withEndpoint } from './cluster-endpoint';
+import { identityOf, isV1Alpha1, printConfigDocuments, valueAt, type ConfigMap } from '../config-document';
+import { installerImage } from './installer-image';
+import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from '../machine-config-input';
+import { mergeDocuments } from '../merge/strategic-merge';
+import { talosContract } from '../talos-contract';
+
+/**
+ * The YAML text to hand to Talos; equal inputs give equal text.
+ * @throws DomainError `invalid` when a patch cannot be applied; it names the patch.
+ */
+export function renderMachineConfig(input: MachineConfigInput): string {
+  return printConfigDocuments(renderDocuments(input));
+}
+
+/** The config's installer image, which a patch may override. Upgrades use it too. */
+export function installerOf(input: MachineConfigInput): string {
+  return installerIn(renderDocuments(input)) ?? installerImage(input);
+}
+
+function renderDocuments(input: MachineConfigInput): ConfigMap[] {
+  const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
+  return withOneHostname(
+    withInstallerTag(withEndpoint(documents, input), input.talosVersion),
+    input.hostname,
+  );
+}
+
+/** The config documents before patches. */
+export function baseDocuments(input: MachineConfigBase): ConfigMap[] {
+  const contract = talosContract(input.contractVersion);
+  const v1alpha1: ConfigMap = {
+    version: 'v1alpha1',
+    debug: false,
+    persist: true,
+    machine: baseMachineSection(input, contract),
+    cluster: baseClusterSection(input, contract),
+  };
+  // A fixed host name excludes `auto`: Talos refuses both together.
+  const hostname = { apiVersion: 'v1alpha1', kind: 'HostnameConfig', hostname: input.hostname };
+  return contract >= 12 ? [v1alpha1, hostname] : [v1alpha1];
+}
+
+/** Drops the base HostnameConfig if a patch sets the hostname in v1alpha1, as was usual before Talos 1.12. */
+export function withOneHostname(documents: ConfigMap[], hostname: string): ConfigMap[] {
+  const named = documents.some((d) => isV1Alpha1(d) && Boolean(valueAt(d, 'machine.network.hostname')));
+  return named
+    ? documents.filter((d) => identityOf(d).kind !== 'HostnameConfig' || d['hostname'] !== hostname)
+    : documents;
+}
+
+/** Adds the cluster's Talos version to an untagged installer image, which would otherwise install the latest. */
+function withInstallerTag(documents: ConfigMap[], talosVersion: string): ConfigMap[] {
+  const image = installerIn(documents);
+  return image === undefined || /[:@][^/]*$/.test(image)
+    ? documents
+    : mergeDocuments(documents, [{ machine: { install: { image: `${image}:v${talosVersion}` } } }]);
+}
+
+function installerIn(documents: readonly ConfigMap[]): string | undefined {
+  const image = valueAt(documents.find(isV1Alpha1) ?? {}, 'machine.install.image');
+  return typeof image === 'string' && image !== '' ? image : undefined;
+}
+
+/** Stable: patches of one weight keep the order in which they were given. */
+function byWeight(patches: readonly WeightedPatch[]): WeightedPatch[] {
+  return [...patches].sort((a, b) => a.weight - b.weight);
+}
+
+function applyWeighted(documents: ConfigMap[], patch: WeightedPatch): ConfigMap[] {
+  try {
+    return applyPatch(documents, patch.content);
+  } catch (error) {
+    if (!(error instanceof DomainError)) {
+      throw error;
+    }
+    // Do not reveal the contents of a platform or provider patch.
+    const owner = patch.origin === 'managed' ? 'platform' : 'provider';
+    const what = patch.origin === 'tenant' ? `patch "${patch.name}"` : `a patch of the ${owner}`;
+    throw new DomainError('invalid', 'PATCH_NOT_APPLICABLE', `${what}: ${error.message}`, {
+      ...error.options,
+      cause: error,
+    });
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * Redacts secrets in a patch, config or manifest, and keeps the rest of the text as written. A doubtful value is
+ * redacted, because a leak cannot be undone.
+ */
+import {
+  Composer,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  type Alias,
+  type Document,
+  type Node,
+  type Pair,
+  type Scalar,
+} from 'yaml';
+import { parseBounded } from '../../yaml/yaml-limits';
+import { parsePointer } from '../merge/json-pointer';
+import { holdsSecret, isKeyOfKeys, isSecretName } from './secret-names';
+
+export const REDACTED = '**REDACTED**';
+
+/** Quoted, because a plain YAML scalar cannot start with an asterisk. */
+const IN_PLACE = `"${REDACTED}"`;
+
+export function redactConfig(text: string): string {
+  const documents = readDocuments(text);
+  if (documents === undefined) {
+    return `# ${REDACTED}: this is not YAML, so that nothing can be told apart in it\n`;
+  }
+  const found = documents.flatMap((document) => new SecretFinder(document).find());
+  const distinct = [...new Map(found.map((spot) => [spot.start, spot])).values()];
+  const redacted = distinct
+    .sort((a, b) => b.start - a.start)
+    .reduce((rest, { start, end, by }) => rest.slice(0, start) + by + rest.slice(end), text);
+  return redacted.replaceAll(COMMENTED, `$1${REDACTED}`);
+}
+
+/** The values that `redactConfig` hides, and those inside the files and manifests among them. */
+export function secretValues(text: string): readonly string[] {
+  const values = (readDocuments(text) ?? []).flatMap((document) =>
+    new SecretFinder(document).find().map(({ value }) => value),
+  );
+  return values.flatMap((value) => [
+    value,
+    ...(value.includes('\n') && value.length < text.length ? secretValues(value) : []),
+  ]);
+}
+
+/** A value that was commented out is as secret as one that was not. */
+const COMMENTED = /^(\s*#.*?(?:password|passphrase|secret|token|auth|key)["']?\s*[:=]\s*)\S.*$/gim;
+
+function readDocuments(text: string): readonly Document[] | undefined {
+  const parsed = parseBounded(text, () => undefined);
+  if (!('tokens' in parsed)) {
+    return undefined;
+  }
+  const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, version: '1.2' });
+  const documents = [...composer.compose(parsed.tokens, true, text.length)];
+  return documents.some(({ errors }) => errors.length > 0) ? undefined : documents;
+}
+
+interface Spot {
+  readonly start: number;
+  readonly end: number;
+  readonly by: string;
+  readonly value: string;
+}
+
+type Path = readonly string[];
+
+class SecretFinder {
+  private readonly spots: Spot[] = [];
+  /** Anchors already visited, per key name. Nested aliases would otherwise take exponential time. */
+  private readonly followed = new Map<Node, Set<string>>();
+
+  constructor(private readonly document: Document) {}
+
+  find(): readonly Spot[] {
+    if (this.document.contents !== null) {
+      this.visit(this.document.contents, []);
+    }
+    return this.spots;
+  }
+
+  private visit(node: Node, path: Path): void {
+    if (isAlias(node)) {
+      // The secret's text is at the anchor, whose own key may look harmless.
+      const target = this.follow(node, path.slice(-2).join('.'));
+      if (target !== undefined) {
+        this.visit(target, path);
+      }
+    } else if (isSeq(node)) {
+      node.items.forEach((item) => this.visit(item as Node, path));
+    } else if (isMap(node)) {
+      this.visitMap(node.items as Pair<Node, Node | null>[], path);
+    } else if (isScalar(node)) {
+      this.visitScalar(node, path);
+    }
+  }
+
+  private visitMap(pairs: readonly Pair<Node, Node | null>[], path: Path): void {
+    const text = (name: string): string | undefined =>
+      textOf(pairs.find(({ key }) => textOf(key) === name)?.value);
+    const isSecretManifest = text('kind') === 'Secret';
+    // {op, path, value} of a JSON6902 patch, and {name, value} of a container's environment.
+    const pointed = text('op') === undefined ? undefined : parsePointer(text('path') ?? '');
+    for (const { key, value } of pairs) {
+      const name = textOf(key) ?? '';
+      if (value === null) {
+        continue;
+      }
+      if (isSecretManifest && (name === 'data' || name === 'stringData')) {
+        this.redactAll(value);
+      } else if (name === 'value' && pointed !== undefined) {
+        this.visit(
+          value,
+          pointed.filter((step) => !/^(?:-|\d+)$/.test(step)),
+        );
+      } else if (name === 'value' && isSecretName(text('name') ?? '')) {
+        this.redactAll(value);
+      } else {
+        this.visit(value, [...path, name]);
+      }
+    }
+  }
+
+  private visitScalar(node: Scalar, path: Path): void {
+    const text = textOf(node) ?? '';
+    const name = path.at(-1) ?? '';
+    if (text === '' || /^(?:true|false|null|~)$/.test(text)) {
+      return;
+    }
+    if (isSecretName(name) || isKeyOfKeys(path, text) || holdsSecret(text)) {
+      this.redact(node, IN_PLACE);
+      return;
+    }
+    const [, variable] = /^([\w-]+)=./s.exec(text) ?? [];
+    if (variable !== undefined && isSecretName(variable)) {
+      this.redact(node, `"${variable}=${REDACTED}"`);
+    } else if (text.includes('\n') && redactConfig(text) !== text) {
+      // A manifest or a file inside the config.
+      this.redact(node, IN_PLACE);
+    }
+  }
+
+  private redactAll(node: Node): void {
+    if (isSeq(node)) {
+      node.items.forEach((item) => this.redactAll(item as Node));
+    } else if (isMap(node)) {
+      (node.items as Pair<Node, Node | null>[]).forEach(
+        ({ value }) => value !== null && this.redactAll(value),
+      );
+    } else if (isScalar(node)) {
+      this.redact(node, IN_PLACE);
+    } else if (isAlias(node)) {
+      const target = this.follow(node, '*');
+      if (target !== undefined) {
+        this.redactAll(target);
+      }
+    }
+  }
+
+  /** Undefined if the alias was already followed under this name. */
+  private follow(alias: Alias, name: string): Node | undefined {
+    const target = alias.resolve(this.document);
+    const names = target && (this.followed.get(target) ?? new Set());
+    if (target === undefined || names === undefined || names.has(name)) {
+      return undefined;
+    }
+    this.followed.set(target, names.add(name));
+    return target;
+  }
+
+  private redact(node: Scalar, by: string): void {
+    const [start, end] = node.range ?? [0, 0];
+    // A block scalar ends with its line.
+    const isBlock = node.type === 'BLOCK_LITERAL' || node.type === 'BLOCK_FOLDED';
+    this.spots.push({ start, end, value: textOf(node) ?? '', by: isBlock ? `${by}\n` : by });
+  }
+}
+
+const textOf = (node: unknown): string | undefined =>
+  isScalar(node) && typeof node.value === 'string' ? node.value : undefined;

@@ -1,0 +1,61 @@
+import { parseConfigDocuments, valueAt } from '../config-document';
+import { fixtureInput, fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
+import { renderMachineConfig } from '../render/render-machine-config';
+import { ROTATION_PHASES, trustedBundle, rotateCas } from './rotate-cas';
+import type { Authorities, SecretsBundle } from './secrets-bundle';
+
+const fresh: Authorities = { os: { crt: 'new os', key: 'K' }, k8s: { crt: 'new k8s', key: 'K' } };
+const other: Authorities = { os: { crt: 'other', key: 'K' }, k8s: { crt: 'other', key: 'K' } };
+
+/** The bundle as it was made, and after each turn of one rotation. */
+const turns: SecretsBundle[] = [fixtureSecrets];
+for (let turn = 0; turn < ROTATION_PHASES; turn += 1) {
+  turns.push(rotateCas(turns.at(-1) ?? fixtureSecrets, turn === 0 ? fresh : other));
+}
+
+const { os: old } = fixtureSecrets.certs;
+
+it.each([
+  ['as it was made', 0, old.crt, old.crt],
+  ['the new one is trusted besides the old', 1, old.crt, `${old.crt}new os`],
+  ['the new one issues', 2, 'new os', `new os${old.crt}`],
+  ['the old one is trusted no more', 3, 'new os', 'new os'],
+])('%s', (_what, turn, issuer, trusted) => {
+  const bundle = turns[turn] ?? fixtureSecrets;
+  expect(bundle.certs.os.crt).toBe(issuer);
+  expect(trustedBundle(bundle, 'os')).toBe(trusted);
+});
+
+it('leaves no private key of an authority that issues no more, and everything else as it was', () => {
+  const last = turns[ROTATION_PHASES];
+  expect(JSON.stringify(turns[2])).not.toContain(JSON.stringify(old.key));
+  expect(last).toEqual({
+    ...fixtureSecrets,
+    revision: ROTATION_PHASES,
+    certs: { ...fixtureSecrets.certs, ...fresh },
+  });
+});
+
+it('two neighbours in a rotation always accept what the other shows', () => {
+  for (const [index, one] of turns.slice(1).entries()) {
+    const before = turns[index] ?? fixtureSecrets;
+    for (const name of ['os', 'k8s'] as const) {
+      expect(trustedBundle(before, name)).toContain(one.certs[name].crt);
+      expect(trustedBundle(one, name)).toContain(before.certs[name].crt);
+    }
+  }
+});
+
+it.each(['control-plane', 'worker'] as const)('a %s is told whom to trust, and only meanwhile', (role) => {
+  const accepted = turns.map((secrets) => {
+    const [main] = parseConfigDocuments(renderMachineConfig(fixtureInput({ role, secrets })));
+    return ['machine', 'cluster'].map((section) => valueAt(main ?? {}, `${section}.acceptedCAs`));
+  });
+  const crt = (pem: string) => [{ crt: btoa(pem) }];
+  expect(accepted).toEqual([
+    [undefined, undefined],
+    [crt('new os'), crt('new k8s')],
+    [crt(old.crt), crt(fixtureSecrets.certs.k8s.crt)],
+    [undefined, undefined],
+  ]);
+});

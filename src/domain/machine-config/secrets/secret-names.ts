@@ -1,0 +1,57 @@
+/** Recognizes secret names and values in Talos fields, environment variables and manifests. */
+
+/** Compared without case, `-`, `_` and `.`: `oidc-client-secret`, `TS_AUTHKEY` and `privateKey` are such names. */
+const SECRET =
+  /(?:passwords?|passwd|passphrase|secrets?|tokens?|(?:api|auth|private|access|secret|preshared|encryption|signing|license)keys?|credentials?|identitytoken)$/;
+/** Secret only as a whole name, not as a suffix. */
+const EXACT = new Set(['auth', 'authorization', 'pwd', 'dockerconfigjson', 'psk']);
+
+export function isSecretName(name: string): boolean {
+  const plain = name.toLowerCase().replaceAll(/[-_.]/g, '');
+  // An upper-case name is an environment variable, where KEY implies a secret.
+  return SECRET.test(plain) || EXACT.has(plain) || /^[A-Z0-9_]*_KEY$/.test(name);
+}
+
+/** Under these parents `key` is a private key. Elsewhere it is an ordinary Kubernetes field. */
+const HOLDERS = new Set([
+  'ca',
+  'aggregatorCA',
+  'issuingCA',
+  'serviceAccount',
+  'clientIdentity',
+  'certs',
+  'os',
+  'k8s',
+]);
+
+export function isKeyOfKeys(path: readonly string[], text: string): boolean {
+  if (path.at(-1) !== 'key') {
+    return false;
+  }
+  return HOLDERS.has(path.at(-2) ?? '') || /^[A-Za-z0-9+/_=-]{40,}$/.test(text);
+}
+
+const PEM = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
+/** Matches base64 of a PEM text, which is how machine configs store keys. */
+const BASE64_PEM = /^LS0tLS1CRUdJTi[A-Za-z0-9+/=\s]+$/;
+const URL_PASSWORD = /[a-z][a-z0-9+.-]*:\/\/[^\s/?#@]*:[^\s/?#@]+@/i;
+const NAMED_IN_TEXT = /(?:token|secret|passw(?:or)?d|passphrase|api-?key|auth-?key)=[^\s&]/i;
+const BOOTSTRAP_TOKEN = /(?:^|[^a-z0-9.])[a-z0-9]{6}\.[a-z0-9]{16}(?:$|[^a-z0-9.])/;
+const BEARER = /\b(?:bearer|basic) [A-Za-z0-9+/_.=-]{8,}/i;
+
+export function holdsSecret(text: string): boolean {
+  return (
+    PEM.test(text) ||
+    (BASE64_PEM.test(text) && PEM.test(decoded(text))) ||
+    [URL_PASSWORD, NAMED_IN_TEXT, BOOTSTRAP_TOKEN, BEARER].some((pattern) => pattern.test(text))
+  );
+}
+
+function decoded(base64: string): string {
+  try {
+    return atob(base64.replaceAll(/\s/g, ''));
+  } catch {
+    // Treat truncated or invalid base64 as a private key.
+    return '-----BEGIN PRIVATE KEY-----';
+  }
+}

@@ -1,0 +1,35 @@
+/** The secrets of one cluster, in the shape of Talos's secrets.yaml. Values are PEM text, not base64. */
+
+export interface CertificateAndKey {
+  /** PEM with its trailing newline. */
+  readonly crt: string;
+  /** PEM; Ed25519 keys carry Talos's label `ED25519 PRIVATE KEY`. */
+  readonly key: string;
+}
+
+/** The CAs that a rotation replaces: those of the Talos API and of Kubernetes. */
+export interface Authorities<T = CertificateAndKey> {
+  readonly os: T;
+  readonly k8s: T;
+}
+
+export interface SecretsBundle {
+  /** The number of CA rotation phases so far; absent if none. */
+  readonly revision?: number;
+  readonly cluster: { readonly id: string; readonly secret: string };
+  readonly bootstrapToken: string;
+  readonly secretboxEncryptionSecret: string;
+  readonly trustdToken: string;
+  readonly certs: {
+    readonly etcd: CertificateAndKey;
+    readonly k8s: CertificateAndKey;
+    readonly k8sAggregator: CertificateAndKey;
+    /** RSA 4096, PKCS#1 PEM. */
+    readonly k8sServiceAccountKey: string;
+    readonly os: CertificateAndKey;
+  };
+  /** New CAs that are trusted but do not issue yet. */
+  readonly next?: Authorities;
+  /** PEM certificates of old CAs that are still trusted but no longer issue. */
+  readonly former?: Authorities<string>;
+}

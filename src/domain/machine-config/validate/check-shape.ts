@@ -1,0 +1,124 @@
+/** Checks each config value's type. One wrong type makes Talos reject the whole config. */
+import { isMap, NumberText, textOf, type ConfigValue } from '../config-document';
+import type { Finding } from './config-rules';
+import type { FieldShape } from '../schema/field-shape';
+
+export interface ShapeOptions {
+  /** False if a newer Talos may have fields and enum values that are not listed here. */
+  readonly isComplete: boolean;
+  /** Enum values are case-insensitive. */
+  readonly anyCase?: boolean;
+}
+
+const ADDRESS = /^(?:\d{1,3}(?:\.\d{1,3}){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*(?:%\S+)?)$/;
+const DURATION = /^[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|ms|s|m|h))+$|^0$/;
+const SIZE = /^[-+]?[\d,]+(?:\.\d+)? *(?:[kMGTPE]?i?B?|%) *$/i;
+/** YAML 1.1 booleans, which Talos accepts in boolean fields. */
+const OLD_BOOLEAN = /^(?:[yYnN]|yes|no|on|off)$/;
+
+const WANTED = {
+  text: { is: (value: ConfigValue) => isScalar(value), what: 'a text' },
+  boolean: {
+    is: (value: ConfigValue) =>
+      typeof value === 'boolean' || (typeof value === 'string' && OLD_BOOLEAN.test(value)),
+    what: 'true or false, without quotes',
+  },
+  integer: { is: isInteger, what: 'a whole number, without quotes' },
+  duration: {
+    is: (value: ConfigValue) => value === 0 || (typeof value === 'string' && DURATION.test(value)),
+    what: 'a duration, such as 90s or 1h30m',
+  },
+  size: {
+    is: (value: ConfigValue) => isInteger(value) || (typeof value === 'string' && SIZE.test(value)),
+    what: 'a size, such as 10GiB or 50%',
+  },
+  flag: {
+    is: (value: ConfigValue) => (Array.isArray(value) ? value : [value]).every(isScalar),
+    what: 'a text, or a list of texts',
+  },
+  address: {
+    is: (value: ConfigValue) => typeof value === 'string' && ADDRESS.test(value),
+    what: 'an IP address, such as 192.0.2.1',
+  },
+  subnet: {
+    is: (value: ConfigValue) => typeof value === 'string' && isSubnet(value),
+    what: 'an address and a prefix length, such as 192.0.2.0/24',
+  },
+} as const;
+
+/** Whether the text is in CIDR notation. */
+export function isSubnet(text: string): boolean {
+  const [address = '', length = '', ...rest] = text.split('/');
+  const bits = address.includes(':') ? 128 : 32;
+  return rest.length === 0 && ADDRESS.test(address) && /^\d{1,3}$/.test(length) && Number(length) <= bits;
+}
+
+export const isAddress = (text: string): boolean => ADDRESS.test(text);
+
+export function checkShape(
+  value: ConfigValue,
+  shape: FieldShape,
+  path: readonly string[],
+  options: ShapeOptions,
+): Finding[] {
+  // Null is valid for every type.
+  if (value === null || shape.kind === 'any') {
+    return [];
+  }
+  switch (shape.kind) {
+    case 'fields':
+      return isMap(value)
+        ? Object.entries(value).flatMap(([key, inner]) => {
+            const known = shape.fields.get(key);
+            const at = [...path, key];
+            if (known !== undefined) {
+              return checkShape(inner, known, at, options);
+            }
+            return options.isComplete ? [unknownKey(at)] : [];
+          })
+        : [wrongType(path, 'a mapping')];
+    case 'entries':
+      return isMap(value)
+        ? Object.entries(value).flatMap(([key, inner]) =>
+            checkShape(inner, shape.of, [...path, key], options),
+          )
+        : [wrongType(path, 'a mapping')];
+    case 'list':
+      return Array.isArray(value)
+        ? value.flatMap((inner, i) => checkShape(inner, shape.of, [...path, String(i)], options))
+        : [wrongType(path, 'a list')];
+    case 'one-of':
+      return !options.isComplete || isWord(value, shape.words, options)
+        ? []
+        : [wrongType(path, `one of ${shape.words.join(', ')}`)];
+    default: {
+      const { is, what } = WANTED[shape.kind];
+      return is(value) ? [] : [wrongType(path, what)];
+    }
+  }
+}
+
+const isWord = (value: ConfigValue, words: readonly string[], { anyCase }: ShapeOptions): boolean =>
+  words.includes(anyCase === true ? textOf(value).toLowerCase() : textOf(value));
+
+const isScalar = (value: ConfigValue): boolean => !Array.isArray(value) && !isMap(value);
+
+function isInteger(value: ConfigValue): boolean {
+  return typeof value === 'number'
+    ? Number.isInteger(value)
+    : value instanceof NumberText && /^[-+]?(?:0[obx])?[0-9a-fA-F_]+$/.test(value.text);
+}
+
+const unknownKey = (path: readonly string[]): Finding => ({
+  path: path.join('.'),
+  code: 'CONFIG_KEY_UNKNOWN',
+  reason: 'Talos knows no such key',
+  remedy: 'Remove it or correct its spelling.',
+});
+
+const wrongType = (path: readonly string[], expected: string): Finding => ({
+  path: path.join('.'),
+  code: 'CONFIG_VALUE_INVALID',
+  reason: `must be ${expected}`,
+  remedy: `Write ${expected}.`,
+});

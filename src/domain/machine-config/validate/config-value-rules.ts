@@ -1,0 +1,156 @@
+/** Finds values that parse but fail Talos's validation of the whole config. */
+import { isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
+import type { Finding } from './config-rules';
+import { checkNetworkValues } from './network-value-rules';
+import { checkNodeValues } from './node-value-rules';
+
+export function checkValues(document: ConfigMap): Finding[] {
+  const type = valueAt(document, 'machine.type');
+  return [
+    ...checkInlineManifests(document),
+    ...checkRegistries(document),
+    ...checkHostDns(document),
+    ...checkLogging(document),
+    ...checkInterfaces(document),
+    ...checkKubeletConfig(document),
+    ...checkNetworkValues(document),
+    ...checkNodeValues(document),
+    ...(type === 'controlplane' ? checkCni(document) : checkForWorkers(document)),
+  ];
+}
+
+const invalid = (path: string, reason: string, remedy: string): Finding => ({
+  path,
+  code: 'CONFIG_VALUE_INVALID',
+  reason,
+  remedy,
+});
+
+function listAt(document: ConfigMap, path: string): readonly ConfigMap[] {
+  const value = valueAt(document, path);
+  // Keep a placeholder for a non-mapping entry, so that indexes in messages stay correct.
+  return Array.isArray(value) ? value.map((item) => (isMap(item) ? item : {})) : [];
+}
+
+const filled = (value: ConfigValue | undefined): boolean =>
+  value !== undefined && value !== null && value !== '';
+
+function checkInlineManifests(document: ConfigMap): Finding[] {
+  const at = 'cluster.inlineManifests';
+  const names = listAt(document, at).map(({ name }) => (typeof name === 'string' ? name.trim() : ''));
+  return names.flatMap((name, i) => {
+    if (name === '') {
+      return [invalid(`${at}.${i}.name`, 'an inline manifest needs a name', 'Name it.')];
+    }
+    return names.indexOf(name) === i
+      ? []
+      : [
+          invalid(
+            `${at}.${i}.name`,
+            `there are two inline manifests named "${name}"`,
+            'Rename one of them: lists are appended, so that the second does not replace the first.',
+          ),
+        ];
+  });
+}
+
+function checkCni(document: ConfigMap): Finding[] {
+  const at = 'cluster.network.cni';
+  const cni = valueAt(document, at);
+  if (!isMap(cni)) {
+    return [];
+  }
+  const { urls } = cni;
+  const name = typeof cni['name'] === 'string' ? cni['name'] : '';
+  if (!['flannel', 'custom', 'none'].includes(name)) {
+    return [invalid(`${at}.name`, 'is none of flannel, custom and none', 'Use one of them.')];
+  }
+  return name !== 'custom' && Array.isArray(urls) && urls.length > 0
+    ? [invalid(`${at}.urls`, `must be empty when the CNI is ${name}`, 'Use custom, or remove the URLs.')]
+    : [];
+}
+
+function checkRegistries(document: ConfigMap): Finding[] {
+  return ['mirrors', 'config'].flatMap((part) => {
+    const at = `machine.registries.${part}`;
+    return Object.entries(mapAt(document, at))
+      .filter(([, entry]) => entry === null)
+      .map(([host]) => invalid(`${at}.${host}`, 'says nothing', 'Fill it in, or take it out.'));
+  });
+}
+
+function mapAt(document: ConfigMap, path: string): ConfigMap {
+  const value = valueAt(document, path);
+  return isMap(value) ? value : {};
+}
+
+function checkHostDns(document: ConfigMap): Finding[] {
+  const at = 'machine.features.hostDNS';
+  const forwards = valueAt(document, `${at}.forwardKubeDNSToHost`) === true;
+  return forwards && valueAt(document, `${at}.enabled`) !== true
+    ? [
+        invalid(
+          `${at}.forwardKubeDNSToHost`,
+          'requires hostDNS.enabled',
+          'Set forwardKubeDNSToHost: false as well.',
+        ),
+      ]
+    : [];
+}
+
+function checkLogging(document: ConfigMap): Finding[] {
+  const at = 'machine.logging.destinations';
+  return listAt(document, at).flatMap(({ endpoint, format }, i) => [
+    ...(typeof endpoint === 'string' && /^(?:tcp|udp):\/\/[^/]/.test(endpoint)
+      ? []
+      : [invalid(`${at}.${i}.endpoint`, 'is no tcp:// or udp:// address', 'Use tcp://host:port/.')]),
+    ...(format === 'json_lines'
+      ? []
+      : [invalid(`${at}.${i}.format`, 'is no format that Talos has', 'Use json_lines.')]),
+  ]);
+}
+
+function checkInterfaces(document: ConfigMap): Finding[] {
+  const at = 'machine.network.interfaces';
+  return listAt(document, at).flatMap((device, i) => {
+    const named = filled(device['interface']);
+    const selected = filled(device['deviceSelector']);
+    if (device['ignore'] === true || named !== selected) {
+      return [];
+    }
+    return [
+      invalid(
+        `${at}.${i}`,
+        named ? 'has both interface and deviceSelector' : 'has neither interface nor deviceSelector',
+        'Give it one of the two.',
+      ),
+    ];
+  });
+}
+
+/** Kubelet fields that Talos sets and does not allow overriding. */
+const KUBELET_FIELDS =
+  'apiVersion authentication authorization cgroupRoot kind kubeletCgroups port protectKernelDefaults resolvConf ' +
+  'rotateCertificates systemCgroups staticPodPath';
+
+function checkKubeletConfig(document: ConfigMap): Finding[] {
+  const at = 'machine.kubelet.extraConfig';
+  const config = valueAt(document, at);
+  return KUBELET_FIELDS.split(' ')
+    .filter((key) => isMap(config) && Object.hasOwn(config, key))
+    .map((key) => invalid(`${at}.${key}`, 'cannot be overridden', 'Remove it.'));
+}
+
+function checkForWorkers(document: ConfigMap): Finding[] {
+  const access = 'machine.features.kubernetesTalosAPIAccess';
+  const vips = listAt(document, 'machine.network.interfaces').flatMap(({ vip }, i) =>
+    filled(vip) ? [`machine.network.interfaces.${i}.vip`] : [],
+  );
+  const forbidden = [...(valueAt(document, `${access}.enabled`) === true ? [access] : []), ...vips];
+  return forbidden.map((path) => ({
+    path,
+    code: 'CONFIG_FIELD_FORBIDDEN',
+    reason: 'must not be on a worker',
+    remedy: 'Move it to the patches of the control plane.',
+  }));
+}

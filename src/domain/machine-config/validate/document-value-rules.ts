@@ -1,0 +1,266 @@
+/** Finds values in non-v1alpha1 documents that parse but fail Talos's validation. */
+import { isAddress, isSubnet } from './check-shape';
+import { isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
+import type { Finding } from './config-rules';
+import type { FieldsShape } from '../schema/field-shape';
+import { checkEncryptionKeys } from './node-value-rules';
+
+/** `isComplete` means all enum values of this Talos version are known. */
+export function checkDocumentValues(
+  document: ConfigMap,
+  kind: string,
+  shape: FieldsShape,
+  isComplete: boolean,
+): Finding[] {
+  const named = shape.fields.has('name') && !NAMELESS.includes(kind) ? ['name'] : [];
+  const required = [...named, ...(REQUIRED[kind]?.split(' ') ?? [])];
+  return [
+    ...required
+      .filter((path) => !isFilled(valueAt(document, path)))
+      .map((path) => invalid(`${kind}.${path}`, 'is required', 'Set it.')),
+    ...(RULES[kind]?.(document, isComplete) ?? []),
+    ...(shape.fields.has('routes') ? checkLink(document, kind) : []),
+    ...(Object.hasOwn(VOLUMES, kind) ? checkVolume(document, kind) : []),
+    ...(isComplete && shape.fields.has('encryption') ? checkEncryption(document, kind) : []),
+  ];
+}
+
+function checkEncryption({ encryption }: ConfigMap, kind: string): Finding[] {
+  const at = `${kind}.encryption`;
+  const { provider, keys } = isMap(encryption) ? encryption : {};
+  const isNamed = isFilled(provider) && textOf(provider ?? '').toLowerCase() !== 'none';
+  if (!isMap(encryption) || !(isNamed || isFilled(keys))) {
+    return [];
+  }
+  return [
+    ...refuseUnless(isNamed, [`${at}.provider`, 'is required', 'Write provider: luks2.']),
+    ...checkEncryptionKeys(encryption, at),
+  ];
+}
+
+/** Matches the unspecified address, `0.0.0.0` or `::`, with or without a prefix length. */
+const UNSPECIFIED = /^(?:0(?:\.0){3}|[0:]+)(?:\/|$)/;
+
+function checkLink({ addresses, routes }: ConfigMap, kind: string): Finding[] {
+  const items = (list: ConfigValue | undefined): ConfigMap[] =>
+    Array.isArray(list) ? list.map((item) => (isMap(item) ? item : {})) : [];
+  return [
+    ...items(addresses).flatMap(({ address }, i) =>
+      refuseUnless(isFilled(address) && !UNSPECIFIED.test(textOf(address ?? '')), [
+        `${kind}.addresses.${i}.address`,
+        'is no address of a machine',
+        'Write an address and a prefix length, such as 192.0.2.5/24.',
+      ]),
+    ),
+    ...items(routes).flatMap(({ destination }, i) =>
+      refuseUnless(!isFilled(destination) || !UNSPECIFIED.test(textOf(destination ?? '')), [
+        `${kind}.routes.${i}.destination`,
+        'stands for every address',
+        'Leave the destination out: a gateway alone makes the default route.',
+      ]),
+    ),
+  ];
+}
+
+/** Volume document kinds, with their default volume type. */
+const VOLUMES: Readonly<Record<string, string>> = {
+  RawVolumeConfig: 'partition',
+  SwapVolumeConfig: 'partition',
+  UserVolumeConfig: 'partition',
+};
+
+const typeOf = ({ volumeType }: ConfigMap, kind: string): string | undefined =>
+  isFilled(volumeType) ? textOf(volumeType ?? '').toLowerCase() : VOLUMES[kind];
+
+function checkVolume(document: ConfigMap, kind: string): Finding[] {
+  const { name, provisioning } = document;
+  const type = typeOf(document, kind);
+  const written = isMap(provisioning) ? provisioning : {};
+  const sizes = ['minSize', 'maxSize'].filter((key) => isFilled(written[key]));
+  const at = `${kind}.provisioning`;
+  return [
+    ...refuseUnless(!isFilled(name) || /^[A-Za-z0-9-]{1,34}$/.test(textOf(name ?? '')), [
+      `${kind}.name`,
+      'is no name of a volume',
+      'Use at most 34 letters, digits and -.',
+    ]),
+    ...refuseUnless(type !== 'partition' || sizes.length > 0, [
+      at,
+      'has no size',
+      'Give it minSize or maxSize.',
+    ]),
+    ...refuseUnless(type !== 'disk' || (sizes.length === 0 && !isFilled(written['grow'])), [
+      at,
+      'has a size, and the volume takes the whole disk',
+      'Leave minSize, maxSize and grow out.',
+    ]),
+    ...refuseUnless(type !== 'directory' || Object.keys(written).length === 0, [
+      at,
+      'is for volumes that are no directories',
+      'Leave it out.',
+    ]),
+  ];
+}
+
+/** Kinds for which Talos does not require a name. */
+const NAMELESS = ['TrustedRootsConfig', 'PCIDriverRebindConfig'];
+
+const REQUIRED: Readonly<Record<string, string>> = {
+  BondConfig: 'links bondMode',
+  ExistingVolumeConfig: 'discovery.volumeSelector.match',
+  HCloudVIPConfig: 'link apiToken',
+  Layer2VIPConfig: 'link',
+  LinkAliasConfig: 'selector.match',
+  NetworkRuleConfig: 'portSelector.ports',
+  RawVolumeConfig: 'provisioning.diskSelector.match',
+  StaticHostConfig: 'hostnames',
+  SwapVolumeConfig: 'provisioning.diskSelector.match',
+  TCPProbeConfig: 'endpoint',
+  VLANConfig: 'parent',
+  WatchdogTimerConfig: 'device',
+  WireguardConfig: 'privateKey',
+};
+
+const SYSTEM_VOLUMES = ['STATE', 'EPHEMERAL', 'IMAGECACHE'];
+
+const RULES: Readonly<Record<string, (document: ConfigMap, isComplete: boolean) => Finding[]>> = {
+  BlackholeRouteConfig: ({ name }) =>
+    refuseUnless(!isFilled(name) || isSubnet(textOf(name ?? '')), [
+      'BlackholeRouteConfig.name',
+      'is no subnet',
+      'The name is the subnet, such as 192.0.2.0/24.',
+    ]),
+  EventSinkConfig: ({ endpoint }) =>
+    refuseUnless(matches(endpoint, /^\S+:\d+$/), [
+      'EventSinkConfig.endpoint',
+      'is no host and port',
+      'Use host:port.',
+    ]),
+  ExtensionServiceConfig: ({ configFiles, environment }) => [
+    ...refuseUnless(isFilled(configFiles) || isFilled(environment), [
+      'ExtensionServiceConfig',
+      'has neither configFiles nor environment',
+      'Give it one of the two.',
+    ]),
+    ...(Array.isArray(configFiles) ? configFiles : []).flatMap((file, i) =>
+      ['content', 'mountPath'].flatMap((key) =>
+        refuseUnless(isMap(file) && isFilled(file[key]), [
+          `ExtensionServiceConfig.configFiles.${i}.${key}`,
+          'is required',
+          'Set it.',
+        ]),
+      ),
+    ),
+  ],
+  HostnameConfig: ({ auto, hostname }) =>
+    refuseUnless(isFilled(auto) || isFilled(hostname), [
+      'HostnameConfig',
+      'has neither auto nor hostname',
+      'Give it one of the two.',
+    ]),
+  KmsgLogConfig: ({ url }) =>
+    refuseUnless(matches(url, /^(?:tcp|udp):\/\/[^/]/), [
+      'KmsgLogConfig.url',
+      'is no tcp:// or udp:// address',
+      'Use tcp://host:port/.',
+    ]),
+  KubeSpanConfig: ({ mtu }) =>
+    refuseUnless(!isFilled(mtu) || Number(mtu) >= 1280, [
+      'KubeSpanConfig.mtu',
+      'is below 1280',
+      'Use at least 1280.',
+    ]),
+  Layer2VIPConfig: ({ name }) => mustBeAddress('Layer2VIPConfig', name),
+  NetworkRuleConfig: checkPorts,
+  RegistryMirrorConfig: ({ endpoints }) =>
+    (Array.isArray(endpoints) ? endpoints : []).flatMap((endpoint, i) =>
+      refuseUnless(isMap(endpoint) && matches(endpoint['url'], /^https?:\/\/[^/]/), [
+        `RegistryMirrorConfig.endpoints.${i}.url`,
+        'is no http(s) URL',
+        'Use https://host.',
+      ]),
+    ),
+  StaticHostConfig: ({ name }) => mustBeAddress('StaticHostConfig', name),
+  TimeSyncConfig: (document) =>
+    refuseUnless(!(isMap(document['ntp']) && isMap(document['ptp'])), [
+      'TimeSyncConfig',
+      'has both ntp and ptp',
+      'Keep one of the two.',
+    ]),
+  UserVolumeConfig: (document) =>
+    typeOf(document, 'UserVolumeConfig') === 'directory'
+      ? []
+      : refuseUnless(isFilled(valueAt(document, 'provisioning.diskSelector.match')), [
+          'UserVolumeConfig.provisioning.diskSelector.match',
+          'is required',
+          'Say which disks may be used, such as !system_disk.',
+        ]),
+  VLANConfig: ({ vlanID }) =>
+    refuseUnless(Number(vlanID) >= 1 && Number(vlanID) <= 4094, [
+      'VLANConfig.vlanID',
+      'is not from 1 to 4094',
+      'Write the number of the VLAN.',
+    ]),
+  VolumeConfig: ({ name, provisioning }, isComplete) => [
+    ...refuseUnless(!isComplete || !isFilled(name) || SYSTEM_VOLUMES.includes(textOf(name ?? '')), [
+      'VolumeConfig.name',
+      `is none of ${SYSTEM_VOLUMES.join(', ')}`,
+      'Use UserVolumeConfig for a volume of your own.',
+    ]),
+    ...refuseUnless(name !== 'STATE' || !saysWhere(provisioning), [
+      'VolumeConfig.provisioning',
+      'is not for the volume STATE',
+      'Leave it out: Talos decides its size and place.',
+    ]),
+  ],
+  ZswapConfig: ({ maxPoolPercent }) =>
+    refuseUnless(
+      !isFilled(maxPoolPercent) || (Number(maxPoolPercent) >= 0 && Number(maxPoolPercent) <= 100),
+      ['ZswapConfig.maxPoolPercent', 'is not from 0 to 100', 'Write a percentage.'],
+    ),
+};
+
+function saysWhere(provisioning: ConfigValue | undefined): boolean {
+  return (
+    isMap(provisioning) &&
+    ['diskSelector.match', 'minSize', 'maxSize', 'grow'].some((path) => isFilled(valueAt(provisioning, path)))
+  );
+}
+
+const mustBeAddress = (kind: string, name: ConfigValue | undefined): Finding[] =>
+  refuseUnless(!isFilled(name) || isAddress(textOf(name ?? '')), [
+    `${kind}.name`,
+    'is no IP address',
+    'The name of this kind is an address, such as 192.0.2.1.',
+  ]);
+
+/** Accepts ports and ranges, such as `80` and `8000-8100`. */
+function checkPorts(document: ConfigMap): Finding[] {
+  const ports = valueAt(document, 'portSelector.ports');
+  return (Array.isArray(ports) ? ports : []).flatMap((port, i) => {
+    const [, from = '', to = from] = /^(\d+)(?:-(\d+))?$/.exec(textOf(port)) ?? [];
+    return refuseUnless(from !== '' && Number(from) <= Number(to) && Number(to) <= 65_535, [
+      `NetworkRuleConfig.portSelector.ports.${i}`,
+      'is no port or range of ports',
+      'Write 80, or 8000-8100.',
+    ]);
+  });
+}
+
+function isFilled(value: ConfigValue | undefined): boolean {
+  const isEmptyList = Array.isArray(value) && value.length === 0;
+  return value !== undefined && value !== null && value !== '' && !isEmptyList;
+}
+
+const matches = (value: ConfigValue | undefined, pattern: RegExp): boolean =>
+  typeof value === 'string' && pattern.test(value);
+
+const refuseUnless = (holds: boolean, fault: readonly [string, string, string]): Finding[] =>
+  holds ? [] : [invalid(...fault)];
+
+const invalid = (path: string, reason: string, remedy: string): Finding => ({
+  path,
+  code: 'CONFIG_VALUE_INVALID',
+  reason,
+  remedy,
+});

@@ -1,0 +1,97 @@
+/** Whether a Talos of a given version would take this config: the checks that `talosctl validate` makes for metal. */
+import { DomainError, type Violation } from '../../shared/errors';
+import {
+  describeDocument,
+  identityOf,
+  isV1Alpha1,
+  parseConfigDocuments,
+  type ConfigMap,
+} from '../config-document';
+import { checkShape } from './check-shape';
+import { checkConflicts } from './config-conflicts';
+import { checkTogether, checkV1Alpha1, type Finding } from './config-rules';
+import { checkValues } from './config-value-rules';
+import { DOCUMENT_SHAPES } from '../schema/document-fields';
+import { checkDocumentValues } from './document-value-rules';
+import { FIRST_CONTRACT_WITH_GAPS, kindSince } from '../schema/document-kinds';
+import { talosContract, type TalosContract } from '../talos-contract';
+import { V1ALPHA1_FIELDS } from '../schema/v1alpha1-fields';
+
+/** Returns no violations for a valid config. Paths are dotted, and start with the kind outside v1alpha1. */
+export function validateMachineConfig(yaml: string, talosVersion: string): Violation[] {
+  try {
+    return validateDocuments(parseConfigDocuments(yaml), talosVersion);
+  } catch (error) {
+    if (error instanceof DomainError) {
+      return [{ path: '', code: error.code, reason: error.message, remedy: 'Correct the YAML.' }];
+    }
+    throw error;
+  }
+}
+
+export function validateDocuments(documents: readonly ConfigMap[], talosVersion: string): Finding[] {
+  const contract = talosContract(talosVersion);
+  return [
+    ...documents.flatMap((d) => checkDocument(d, contract)),
+    ...checkDoubles(documents),
+    ...checkPresence(documents),
+    ...checkTogether(documents),
+    ...checkConflicts(documents),
+  ];
+}
+
+function checkDocument(document: ConfigMap, contract: TalosContract): Finding[] {
+  if (isV1Alpha1(document)) {
+    return [
+      ...checkShape(document, V1ALPHA1_FIELDS, [], { isComplete: true }),
+      ...checkV1Alpha1(document),
+      ...checkValues(document),
+    ];
+  }
+  const { apiVersion, kind } = identityOf(document);
+  const since = kindSince(kind) ?? (maybeLater(kind, contract) ? contract : undefined);
+  if (apiVersion === 'v1alpha1' && since !== undefined && since <= contract) {
+    return checkFieldsOf(document, kind, contract);
+  }
+  const reason =
+    since === undefined || apiVersion !== 'v1alpha1' ? 'no Talos knows this kind' : `needs Talos 1.${since}`;
+  return [{ path: kind, code: 'CONFIG_KIND_UNKNOWN', reason, remedy: 'Remove the document.' }];
+}
+
+const maybeLater = (kind: string, contract: TalosContract): boolean =>
+  contract >= FIRST_CONTRACT_WITH_GAPS && kind.endsWith('Config');
+
+function checkFieldsOf(document: ConfigMap, kind: string, contract: TalosContract): Finding[] {
+  const shape = DOCUMENT_SHAPES.get(kind);
+  if (shape === undefined) {
+    return [];
+  }
+  const isComplete = contract < FIRST_CONTRACT_WITH_GAPS;
+  return [
+    ...checkShape(document, shape, [kind], { isComplete, anyCase: true }),
+    ...checkDocumentValues(document, kind, shape, isComplete),
+  ];
+}
+
+function checkDoubles(documents: readonly ConfigMap[]): Finding[] {
+  const names = documents.map((d) => describeDocument(identityOf(d)));
+  return [...new Set(names.filter((name, i) => names.indexOf(name) !== i))].map((name) => ({
+    path: name,
+    code: 'CONFIG_DOCUMENT_DUPLICATE',
+    reason: 'the document is there twice',
+    remedy: 'Keep one.',
+  }));
+}
+
+function checkPresence(documents: readonly ConfigMap[]): Finding[] {
+  return documents.some(isV1Alpha1)
+    ? []
+    : [
+        {
+          path: '',
+          code: 'CONFIG_FIELD_MISSING',
+          reason: 'the v1alpha1 document is missing',
+          remedy: 'Add machine and cluster.',
+        },
+      ];
+}

@@ -1,0 +1,82 @@
+/** The age of a cluster's newest backup, its conditions, and the actions that it permits. */
+import {
+  coversLoss,
+  judgeBackupAge,
+  type BackupAge,
+  type BackupStanding,
+} from '../../backup/judge-backup-age';
+import { TOLD_DRILLS } from '../../backup/schedule-inspection';
+import type { ConditionDraft } from '../../shared/condition';
+import { saidAt } from '../../shared/said-at';
+import type { BackupView, ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ConditionReason } from '../../shared/condition-names';
+
+function ageOf({ now, cluster }: ClusterSnapshot): BackupAge {
+  const newestAt = cluster.backup?.newest?.takenAt;
+  return {
+    now,
+    intervalMs: cluster.spec.features.backupIntervalSeconds * 1000,
+    since: cluster.bootstrappedAt ?? now,
+    ...(newestAt && { newestAt }),
+  };
+}
+
+/** True when disrupting the only etcd member risks less than one backup interval of data. */
+export const hasFreshBackup = (snapshot: ClusterSnapshot): boolean => coversLoss(ageOf(snapshot));
+
+/**
+ * The backup for an automatic rebuild of a one-machine control plane. For a machine that no longer exists, the newest
+ * one. For a stopped machine, only one that was fresh when the machine became unreachable.
+ */
+export function rebuildSource(
+  snapshot: ClusterSnapshot,
+  { gone, history: { silentSince } }: MachineView,
+): BackupView['newest'] {
+  const isCurrent = silentSince !== undefined && coversLoss({ ...ageOf(snapshot), now: silentSince });
+  return gone || isCurrent ? snapshot.cluster.backup?.newest : undefined;
+}
+
+const REASONS: Readonly<
+  Record<Exclude<BackupStanding, 'Off'>, readonly [ConditionDraft['status'], ConditionReason]>
+> = {
+  Fresh: ['True', 'Fresh'],
+  Due: ['True', 'Due'],
+  Missed: ['False', 'BackupMissed'],
+};
+
+/** Empty when backups are off. These conditions do not affect Ready. */
+export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
+  const standing = judgeBackupAge(ageOf(snapshot));
+  if (standing === 'Off' || snapshot.cluster.bootstrappedAt === undefined) {
+    return [];
+  }
+  const newest = snapshot.cluster.backup?.newest;
+  const [status, reason] = REASONS[standing];
+  const message =
+    newest === undefined
+      ? 'there is no backup of its etcd yet'
+      : `the newest verified backup of its etcd is of ${saidAt(newest.takenAt)}`;
+  return [
+    { type: 'BackedUp', status: newest === undefined ? 'False' : status, reason, message },
+    ...drillConditions(snapshot),
+  ];
+}
+
+/** Empty until a restore drill has run. */
+function drillConditions({ cluster: { backup } }: ClusterSnapshot): ConditionDraft[] {
+  const { drill } = backup ?? {};
+  if (drill === undefined) {
+    return [];
+  }
+  const type = 'BackupsRestore';
+  return drill.failures >= TOLD_DRILLS
+    ? [
+        {
+          type,
+          status: 'False',
+          reason: 'DrillFailed',
+          message: `no etcd could be started from a backup, ${drill.failures} times in a row`,
+        },
+      ]
+    : [{ type, status: 'True', reason: 'Drilled', message: 'an etcd is started from a backup each week' }];
+}

@@ -1,0 +1,162 @@
+import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import type { RestoreView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+import { LOST_AFTER_MS } from '../remediation/quorum-loss';
+
+const MINUTE = 60_000;
+const NOW = later(24 * 60 * MINUTE);
+const ago = (minutes: number): Date => new Date(NOW.getTime() - minutes * MINUTE);
+const hourly = { ...A_SPEC, features: { ...A_SPEC.features, backupIntervalSeconds: 3600 } };
+const backedUp = (minutes: number): object => ({
+  backup: { failures: 0, newest: { id: 'newest', takenAt: ago(minutes) } },
+});
+
+/** A cluster that has served for a day. */
+const served = (replicas: number): SnapshotBuilder =>
+  aCluster(replicas).at(NOW).with({ spec: hourly, bootstrappedAt: T0, wasReady: true });
+const steps = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`);
+const refusals = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).explain.refused.map((r) => r.reason);
+const silent = (ms: number): object => ({
+  history: { healthyAt: T0, unhealthySince: new Date(NOW.getTime() - ms) },
+});
+
+describe('the one machine of a control plane', () => {
+  test('a machine of three is replaced without any backup', () => {
+    const given = served(3)
+      .with(backedUp(30))
+      .machine('a', 'ready')
+      .machine('b', 'ready')
+      .machine('c', 'gone');
+    given.members({ id: 'c', hostname: 'c', isLearner: false });
+    const [replaced] = planCluster(given.build()).steps.filter((s) => s.type === 'Remediate');
+    expect(replaced).toMatchObject({ target: 'c' });
+    expect(replaced).not.toHaveProperty('restoreFrom');
+  });
+
+  test.each([
+    [30, 'UpgradeTalos a'],
+    [90, undefined],
+  ])('it is upgraded with a backup of %i minutes: %s', (minutes, expected) => {
+    const given = served(1)
+      .with(backedUp(minutes))
+      .machine('a', 'ready')
+      .seen('a', { talosVersion: '1.13.8' });
+    expect(steps(given).find((s) => s.startsWith('Upgrade'))).toBe(expected);
+    expect(steps(given).includes('AskForBackup demo')).toBe(expected === undefined);
+  });
+
+  test('nothing of a managed cluster is wiped before its last backup, for as long as one can be had', () => {
+    const given = served(1)
+      .with({ ...backedUp(30), deleteRequestedAt: ago(1) })
+      .machine('a', 'ready');
+    expect(steps(given)).toEqual(['AskForBackup demo']);
+    given.with({ backup: { failures: 0, askedAt: ago(1) } });
+    expect(steps(given)).toEqual([]);
+    given.with({ backup: { failures: 1, askedAt: ago(1) } });
+    expect(steps(given)).toContain('ResetMachine a');
+    given.with(backedUp(0));
+    expect(steps(given)).toContain('ResetMachine a');
+  });
+});
+
+describe('a restore', () => {
+  const restore: RestoreView = {
+    backupId: 'b',
+    clusterId: 'cluster',
+    takenAt: ago(90),
+    at: ago(10),
+    by: 'admin',
+    reason: 'asked for',
+    formerNodes: ['a', 'old'],
+  };
+  const asked = served(3).with({ restore });
+  const begun = (replicas: number): SnapshotBuilder =>
+    aCluster(replicas)
+      .at(NOW)
+      .with({ spec: hourly, wasReady: true, restore: { ...restore, begunAt: ago(9) } });
+
+  test('begins before everything else', () => {
+    asked.machine('a', 'ready').machine('b', 'gone').machine('c', 'down');
+    expect(steps(asked).at(-1)).toBe('BeginRestore demo');
+  });
+
+  test('wipes every machine, and starts nothing before the last one is wiped', () => {
+    const given = begun(3)
+      .machine('a', 'ready')
+      .machine('b', 'wiped')
+      .machine('c', 'waiting', {
+        configAppliedAt: ago(1),
+      });
+    expect(steps(given)).toEqual(['ResetMachine a']);
+    given.marked('a', { resetSentAt: ago(1) });
+    expect(steps(given)).toEqual([]);
+  });
+
+  test('wipes one whose config was never answered for: its etcd is the one that is given up', () => {
+    const given = begun(2).machine('a', 'wiped').machine('b', 'ready', { configAppliedAt: undefined });
+    expect(steps(given)).toEqual(['ResetMachine b']);
+  });
+
+  test('wipes one that took a changed config in the very moment in which it began', () => {
+    const given = begun(2)
+      .machine('a', 'wiped')
+      .machine('b', 'ready', { configAppliedAt: ago(9) });
+    expect(steps(given)).toEqual(['ResetMachine b']);
+  });
+
+  test('costs no worker its place: without a control plane none is well', () => {
+    const given = begun(1)
+      .machine('a', 'wiped', { resetSentAt: ago(8) })
+      .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 1 })
+      .machine('w1', 'ready', { setId: 'w', ...silent(8 * MINUTE) })
+      .seen('w1', { nodeReady: false });
+    expect(steps(given)).toEqual(['ApplyConfig a']);
+    expect(refusals(given)).toEqual(['ControlPlaneAway']);
+  });
+
+  test('gives a wiped machine its config at once, however new the one before was', () => {
+    const tookOne = { configAppliedAt: new Date(NOW.getTime() - 1000) };
+    const given = begun(1).machine('a', 'wiped', tookOne);
+    expect(steps(given)).toEqual([]);
+    given.marked('a', { resetSentAt: NOW });
+    expect(steps(given)).toEqual(['ApplyConfig a']);
+  });
+
+  test('waits for the end of a machine that was given up and may still run', () => {
+    const given = begun(1).machine('old', 'down', silent(LOST_AFTER_MS)).leaving('old');
+    given.machine('new', 'waiting', { configAppliedAt: ago(1) });
+    expect(steps(given).filter((s) => /Pin|Bootstrap |Recover/.test(s))).toEqual([]);
+    given.marked('old', { gone: true });
+    expect(steps(given)).toContain('PinBootstrap new');
+    given.with({ bootstrapMachineId: 'new' });
+    expect(steps(given)).toContain('Recover new');
+  });
+
+  test('gives a machine its backup again when it lost it before etcd began: it never starts empty', () => {
+    const given = begun(1).machine('a', 'waiting', { configAppliedAt: ago(8) });
+    given.with({ bootstrapMachineId: 'a', bootstrapSentAt: ago(1) });
+    expect(steps(given)).toEqual([]);
+    given.with({ bootstrapSentAt: ago(6) });
+    expect(steps(given)).toEqual(['Recover a']);
+  });
+
+  test('ends with the Nodes that came back and have no machine any more', () => {
+    const given = served(1)
+      .with({ ...backedUp(5), restore: { ...restore, begunAt: ago(9) } })
+      .machine('a', 'ready');
+    const end = planCluster(given.build()).steps.find((s) => s.type === 'EndRestore');
+    expect(end).toMatchObject({ viaMachineId: 'a', staleNodes: ['old'] });
+  });
+});
+
+test.each([
+  [{}, 'BackupMissed', 'False'],
+  [backedUp(30), 'Fresh', 'True'],
+  [backedUp(90), 'Due', 'True'],
+  [backedUp(140), 'BackupMissed', 'False'],
+])('a cluster with %j says %s', (backup, reason, status) => {
+  const plan = planCluster(served(1).with(backup).machine('a', 'ready').build());
+  expect(plan.conditions.find((c) => c.type === 'BackedUp')).toMatchObject({ reason, status });
+});

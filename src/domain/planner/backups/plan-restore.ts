@@ -1,0 +1,115 @@
+/**
+ * Restores etcd from a backup. The whole control plane is wiped first, because two etcd clusters would split the
+ * cluster. It is then bootstrapped from the snapshot.
+ */
+import { confirmedPower } from '../../machine/machine-presence';
+import { saidAt } from '../../shared/said-at';
+import { type Decision, NOTHING } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { hasConfig } from '../observe/machine-health';
+import { stayingMachines } from '../observe/observe-departures';
+import { nodeNameOf } from '../../machine/reported-names';
+
+/** `by` of a restore that remediation started. */
+export const REBUILD_ACTOR = 'platform';
+
+/** If a machine is still up this long after its reset, the call is considered lost. */
+const RESET_AGAIN_MS = 5 * 60_000;
+
+/** Has the highest priority: other plans for the old etcd no longer apply. */
+export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decision {
+  const { restore, name } = cluster;
+  if (restore === undefined || restore.begunAt !== undefined) {
+    return NOTHING;
+  }
+  const lost = machines.find(
+    (m) => restore.replaces !== undefined && m.requestId === restore.replaces && m.destroyed !== true,
+  );
+  if (lost !== undefined) {
+    return awaitFence(lost);
+  }
+  const because = `its etcd is restored to what it was at ${saidAt(restore.takenAt)}`;
+  return { steps: [{ ...step('BeginRestore', name, because, {}), disruptive: true }], waiting: [] };
+}
+
+/** An automatic rebuild can be cancelled until the provider has destroyed the lost machine. */
+function awaitFence(lost: MachineView): Decision {
+  const { hostname, history } = lost;
+  const isBack = history.silentSince === undefined || confirmedPower(lost) === 'running';
+  return {
+    steps: [],
+    followUps: isBack ? [step('CancelRebuild', hostname, 'it is running again', {})] : [],
+    holds: `${hostname} is being fenced for a rebuild`,
+    waiting: [{ on: hostname, message: 'the rebuild waits for its provider to remove it' }],
+  };
+}
+
+/** The old etcd may still run. A control-plane machine that got its config now would join it. */
+export function isUnfenced(snapshot: ClusterSnapshot): boolean {
+  const { restore } = snapshot.cluster;
+  return restore !== undefined && (restore.begunAt === undefined || unwipedMachines(snapshot).length > 0);
+}
+
+/** Machines that may still run the old etcd, including those being removed. */
+export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonly MachineView[] {
+  const begunAt = cluster.bootstrappedAt === undefined ? cluster.restore?.begunAt : undefined;
+  return begunAt === undefined
+    ? []
+    : machines.filter(
+        (m) =>
+          m.role === 'control-plane' &&
+          !m.gone &&
+          hasConfig(m) &&
+          (m.configAppliedAt ?? m.firstSeenAt) <= begunAt &&
+          m.facts?.contact !== 'maintenance',
+      );
+}
+
+/** Wipes the control-plane machines that stay. The others are already being removed. */
+export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
+  const { cluster, now } = snapshot;
+  const { restore, bootstrappedAt } = cluster;
+  if (restore?.begunAt === undefined) {
+    return NOTHING;
+  }
+  if (bootstrappedAt !== undefined) {
+    return planRestoreEnd(snapshot);
+  }
+  const staying = new Set(stayingMachines(snapshot).map(({ id }) => id));
+  const unwiped = unwipedMachines(snapshot);
+  const isSent = ({ resetSentAt }: MachineView): boolean =>
+    resetSentAt !== undefined && now.getTime() - resetSentAt.getTime() < RESET_AGAIN_MS;
+  const toReset = unwiped.filter(
+    (m) =>
+      staying.has(m.id) && m.facts?.contact === 'configured' && !(isSent(m) && isSince(m, restore.begunAt)),
+  );
+  return {
+    steps: [],
+    followUps: toReset.map((m) =>
+      step('ResetMachine', m.hostname, 'its etcd begins anew from a backup', { machineId: m.id }),
+    ),
+    holds: `its etcd is being restored to what it was at ${saidAt(restore.takenAt)}`,
+    waiting: unwiped.map((m) => ({ on: m.hostname, message: 'it is wiped before etcd is restored' })),
+  };
+}
+
+const isSince = ({ resetSentAt }: MachineView, begunAt: Date | undefined): boolean =>
+  resetSentAt !== undefined && begunAt !== undefined && resetSentAt >= begunAt;
+
+/** The backup brings back the Nodes of deleted machines, so the last step removes them. */
+function planRestoreEnd({ machines, cluster }: ClusterSnapshot): Decision {
+  const via = machines.find(
+    (m) => !m.gone && m.role === 'control-plane' && m.facts?.kubernetesReady === true,
+  );
+  const living = new Set(machines.filter((m) => !m.gone).map(nodeNameOf));
+  if (via === undefined) {
+    return NOTHING;
+  }
+  const staleNodes = (cluster.restore?.formerNodes ?? []).filter((name) => !living.has(name));
+  const fields = { viaMachineId: via.id, staleNodes };
+  return {
+    ...NOTHING,
+    followUps: [step('EndRestore', cluster.name, 'its Kubernetes API answers again', fields)],
+  };
+}

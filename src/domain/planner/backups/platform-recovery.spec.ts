@@ -1,0 +1,60 @@
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { compareWithRecords } from './platform-recovery';
+import { planCluster } from '../plan-cluster';
+
+const recovery = { at: later(-1000), backupAt: later(-60_000) };
+const three = (): SnapshotBuilder =>
+  aCluster(3)
+    .with({ bootstrappedAt: T0, wasReady: true, recovery })
+    .machine('a', 'ready')
+    .machine('b', 'ready')
+    .machine('c', 'ready');
+const stranger = { id: 'd', hostname: 'd', isLearner: false };
+
+test.each<[string, SnapshotBuilder, string[]]>([
+  ['its machines are as they were', three(), []],
+  [
+    'one was replaced since',
+    three().marked('c', { gone: true, facts: undefined }).members(stranger),
+    ['its provider has no machine c', 'etcd has a member d whose machine is not known here'],
+  ],
+  [
+    'one is silent',
+    three().seen('c', { contact: 'unreachable', etcd: undefined }),
+    ['c does not answer as a machine of this cluster (unreachable)', 'c is no member of its etcd'],
+  ],
+  [
+    'one was not looked at since',
+    three().marked('a', { factsAt: later(-2000) }),
+    ['a has not been looked at since'],
+  ],
+  [
+    'its Talos was upgraded since',
+    three().seen('a', { talosVersion: '1.14.0' }),
+    ['a runs Talos 1.14.0, and its template says 1.13.9'],
+  ],
+  [
+    'its Kubernetes was upgraded since',
+    three().seen('b', { kubernetesVersions: { kubelet: '1.37.0' } }),
+    ['b runs kubelet 1.37.0, and its template says 1.36.3'],
+  ],
+  [
+    'a machine was on its way out',
+    three().leaving('c'),
+    ['c was on its way out then', 'etcd has a member c whose machine is not known here'],
+  ],
+  ['it was being deleted', three().with({ deleteRequestedAt: T0 }), ['it was being deleted then']],
+  ['it was being made', aCluster(1).with({ recovery }), ['its etcd had not been started then']],
+])('%s', (_, given, differences) => {
+  expect(compareWithRecords(given.build(), recovery)).toEqual(differences);
+});
+
+test.each([
+  ['whose machines are all lost', three().marked('a', { gone: true }).marked('b', { gone: true })],
+  ['that is new', aCluster(3).with({ recovery })],
+  ['that is being deleted', three().with({ deleteRequestedAt: T0 })],
+])('nothing is done to a cluster %s before it is released', (_, given) => {
+  const { steps, explain } = planCluster(given.build());
+  expect(steps).toEqual([]);
+  expect(explain.summary).toContain('nothing is done to it: the platform was restored');
+});

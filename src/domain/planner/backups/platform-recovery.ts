@@ -1,0 +1,118 @@
+/**
+ * After a platform restore, a cluster's records may be out of date: a replaced machine looks lost, and its
+ * replacement looks like a stray etcd member. Repairing either would harm a working cluster. So every cluster is held
+ * until an operator releases it, and a condition shows whether its machines match the records.
+ */
+import { compareVersions } from '../../version/parse-version';
+import { saidAt } from '../../shared/said-at';
+import type { ClusterPlan } from '../model/cluster-plan';
+import {
+  livingMachines,
+  type ClusterSnapshot,
+  type MachineView,
+  type RecoveryView,
+} from '../model/cluster-snapshot';
+import { observeMembership } from '../observe/observe-membership';
+import { standingOf } from '../observe/observe-talos-versions';
+
+export const RECOVERED = 'MatchesItsRecords';
+const LOOK_AGAIN_MS = 10_000;
+
+/** Describes each difference between the machines and the records. Empty means safe to release. */
+export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryView): string[] {
+  const machines = livingMachines(snapshot);
+  const unseen = machines.filter(({ factsAt }) => factsAt === undefined || factsAt <= at);
+  return [
+    ...intentions(snapshot),
+    ...unseen.map(({ hostname }) => `${hostname} has not been looked at since`),
+    ...machines.filter((m) => !unseen.includes(m)).flatMap((m) => complaintsOf(snapshot, m)),
+    ...(snapshot.cluster.bootstrappedAt === undefined ? [] : judgeMembers(snapshot)),
+  ];
+}
+
+/** Work that was in progress at backup time, whose outcome is unknown. */
+function intentions({ cluster, requests, machines }: ClusterSnapshot): string[] {
+  const there = new Set(machines.filter((m) => !m.gone).map((m) => m.requestId));
+  return [
+    ...(cluster.deleteRequestedAt === undefined ? [] : ['it was being deleted then']),
+    ...(cluster.bootstrappedAt === undefined ? ['its etcd had not been started then'] : []),
+    ...(cluster.restore === undefined ? [] : ['it was being restored then']),
+    ...requests
+      .filter(({ phase }) => phase !== 'Deprovisioned')
+      .flatMap(({ id, name, deprovisionRequestedAt }) => {
+        if (deprovisionRequestedAt !== undefined) {
+          return [`${name} was on its way out then`];
+        }
+        return there.has(id) ? [] : [`its provider has no machine ${name}`];
+      }),
+  ];
+}
+
+function complaintsOf({ cluster: { spec } }: ClusterSnapshot, machine: MachineView): string[] {
+  const { hostname, facts } = machine;
+  if (facts?.contact !== 'configured') {
+    return [`${hostname} does not answer as a machine of this cluster (${facts?.contact ?? 'unreachable'})`];
+  }
+  const { kubernetesVersions = {}, talosVersion } = facts;
+  const newer = Object.entries(kubernetesVersions).find(
+    ([, version]) => compareVersions(version, spec.kubernetesVersion) > 0,
+  );
+  return [
+    ...(standingOf(machine, spec.talosVersion) === 'ahead'
+      ? [`${hostname} runs Talos ${talosVersion}, and its template says ${spec.talosVersion}`]
+      : []),
+    ...(newer === undefined
+      ? []
+      : [`${hostname} runs ${newer[0]} ${newer[1]}, and its template says ${spec.kubernetesVersion}`]),
+  ];
+}
+
+function judgeMembers(snapshot: ClusterSnapshot): string[] {
+  const membership = observeMembership(snapshot);
+  if (!membership.known) {
+    return ['its etcd members do not agree, or do not answer'];
+  }
+  const living = livingMachines(snapshot).filter(({ role }) => role === 'control-plane');
+  const owners = new Set(membership.members.map(({ machineId }) => machineId));
+  return [
+    ...membership.members
+      .filter(({ machineId }) => !living.some(({ id }) => id === machineId))
+      .map(({ name, id }) => `etcd has a member ${name || id} whose machine is not known here`),
+    ...living
+      .filter(({ id }) => !owners.has(id))
+      .map(({ hostname }) => `${hostname} is no member of its etcd`),
+  ];
+}
+
+export function withholdRecovered(
+  plan: ClusterPlan,
+  snapshot: ClusterSnapshot,
+  recovery: RecoveryView,
+): ClusterPlan {
+  const differences = compareWithRecords(snapshot, recovery);
+  const agrees = differences.length === 0;
+  const since = `the platform was restored to what it knew at ${saidAt(recovery.backupAt)}`;
+  const message = agrees
+    ? 'its machines are what the restored records say; its operator lets it go on'
+    : `its machines are not what the restored records say: ${differences.join('; ')}`;
+  const reason = agrees ? 'AwaitsRelease' : 'Differs';
+  return {
+    ...plan,
+    steps: [],
+    conditions: [...plan.conditions, { type: RECOVERED, status: agrees ? 'True' : 'False', reason, message }],
+    explain: {
+      ...plan.explain,
+      summary: `nothing is done to it: ${since}, and ${message}`,
+      next: [],
+      refused: [
+        ...plan.explain.refused,
+        ...plan.explain.next.map(({ type, target }) => ({
+          action: type,
+          target,
+          reason: 'PlatformRestored',
+        })),
+      ],
+    },
+    requeueAfterMs: Math.max(plan.requeueAfterMs ?? 0, LOOK_AGAIN_MS),
+  };
+}

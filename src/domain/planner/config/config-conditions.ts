@@ -1,0 +1,107 @@
+/** The conditions ConfigAccepted and ConfigUpToDate. Neither is part of Ready: a machine keeps serving with its last good config. */
+import type { ConditionDraft } from '../../shared/condition';
+import { counted } from '../../shared/counted';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import {
+  currentRejection,
+  describeRejection,
+  haltedRollouts,
+  isHeldByLock,
+  waitsForReboot,
+} from './config-status';
+import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrades';
+import { awaitsUpgrade, observeRollout } from '../observe/observe-talos-versions';
+import type { ConditionReason } from '../../shared/condition-names';
+
+/** Reasons of a rollout that waits for a corrected template, or for a request to retry. */
+export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];
+
+type Cause = Pick<ConditionDraft, 'reason' | 'message'>;
+
+export function configAccepted(snapshot: ClusterSnapshot): ConditionDraft {
+  const type = 'ConfigAccepted';
+  const cause = describeRejections(snapshot, livingMachines(snapshot));
+  return cause === undefined
+    ? { type, status: 'True', reason: 'NoneRefused', message: 'no machine refuses its config' }
+    : { type, status: 'False', ...cause };
+}
+
+export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
+  const type = 'ConfigUpToDate';
+  const cause = rebooting(snapshot) ?? applying(snapshot) ?? halted(snapshot) ?? locked(snapshot);
+  return cause === undefined
+    ? { type, status: 'True', reason: 'AllApplied', message: 'every machine has its config' }
+    : { type, status: 'False', ...cause };
+}
+
+/** Of these machines, and of the sets that have fallen back to their last good patches. */
+function describeRejections({ sets }: ClusterSnapshot, machines: readonly MachineView[]): Cause | undefined {
+  const rejections = machines.flatMap((m) => {
+    const rejection = currentRejection(m);
+    return rejection === undefined
+      ? []
+      : [{ ...rejection, message: `${m.hostname} ${describeRejection(rejection)}` }];
+  });
+  const all = [...rejections, ...sets.flatMap(({ revert }) => revert ?? [])];
+  const reason = rejections.every(({ rolledBack }) => rolledBack) ? 'ConfigRolledBack' : 'ConfigRejected';
+  return all.length === 0 ? undefined : { reason, message: all.map(({ message }) => message).join('; ') };
+}
+
+const mayProceed = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  !isHeldByLock(machine) &&
+  !haltedRollouts(snapshot).has(machine.setId) &&
+  currentRejection(machine) === undefined;
+
+function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
+  const away = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
+  const waiting = livingMachines(snapshot).filter(
+    (m) => waitsForReboot(m) && mayProceed(snapshot, m) && !away.includes(m),
+  );
+  const count = away.length + waiting.length;
+  if (count === 0) {
+    return undefined;
+  }
+  const hold = upgradeHoldOf(snapshot);
+  if (hold !== undefined && away.length === 0) {
+    const message = `${counted(count, 'machine keeps', 'machines keep')} an older config: ${describeHold(hold)}`;
+    return { reason: heldReason(hold), message };
+  }
+  return {
+    reason: away.length > 0 ? 'Rebooting' : 'WaitingForReboot',
+    message: counted(
+      count,
+      'machine reboots into its changed config',
+      'machines reboot into their changed config, one after another',
+    ),
+  };
+}
+
+/** A machine that waits for a Talos upgrade is reported by TalosUpToDate. */
+function applying(snapshot: ClusterSnapshot): Cause | undefined {
+  const isDue = (m: MachineView): boolean =>
+    m.configAppliedAt !== undefined &&
+    m.configHash !== m.desiredConfigHash &&
+    mayProceed(snapshot, m) &&
+    !awaitsUpgrade(snapshot, m);
+  const count = livingMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m)).length;
+  return count === 0
+    ? undefined
+    : {
+        reason: 'Applying',
+        message: `applying and verifying a changed config on ${counted(count, 'machine')}`,
+      };
+}
+
+function halted(snapshot: ClusterSnapshot): Cause | undefined {
+  const cause = describeRejections(snapshot, [...haltedRollouts(snapshot).values()]);
+  return cause && { ...cause, message: `the config rollout halted: ${cause.message}` };
+}
+
+function locked(snapshot: ClusterSnapshot): Cause | undefined {
+  const names = livingMachines(snapshot)
+    .filter(isHeldByLock)
+    .map((m) => m.hostname);
+  return names.length === 0
+    ? undefined
+    : { reason: 'Locked', message: `${names.join(', ')} is locked and keeps an older config` };
+}

@@ -1,0 +1,101 @@
+/** Where each machine stands with the config that it should have. */
+import { oncePer } from '../../shared/once-per';
+import {
+  livingMachines,
+  type ClusterSnapshot,
+  type ClusterView,
+  type ConfigRejection,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { awaitsUpgrade } from '../observe/observe-talos-versions';
+
+/** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
+export const CONFIG_SETTLE_MS = 30_000;
+/** A rejected config is sent again after this time, in case the machine has changed. A different one is sent at once. */
+export const REJECTED_RETRY_MS = 10 * 60_000;
+/** Fewer failed installations are retried at once. From this many on, the config counts as rejected. */
+export const INSTALL_ATTEMPTS = 3;
+
+/** The rejection of the desired config. That of an older config no longer matters. */
+export function currentRejection({
+  configRejection,
+  configHash,
+  desiredConfigHash,
+}: MachineView): ConfigRejection | undefined {
+  if (configRejection?.hash !== desiredConfigHash || configHash === desiredConfigHash) {
+    return undefined;
+  }
+  const { needsReboot, failedInstalls = INSTALL_ATTEMPTS } = configRejection;
+  return needsReboot === true || failedInstalls < INSTALL_ATTEMPTS ? undefined : configRejection;
+}
+
+/** Someone has asked for another attempt since the rejection. */
+export const isRetried = (
+  { at, needsReboot }: ConfigRejection,
+  { upgradeRetriedAt }: Pick<ClusterView, 'upgradeRetriedAt'>,
+): boolean => needsReboot !== true && upgradeRetriedAt !== undefined && at < upgradeRetriedAt;
+
+/** A config that was rolled back is never retried automatically: each attempt takes a component down. */
+export function mayTryConfig({ now }: ClusterSnapshot, machine: MachineView): boolean {
+  const rejection = currentRejection(machine);
+  return (
+    rejection === undefined ||
+    (rejection.rolledBack !== true && now.getTime() - rejection.at.getTime() >= REJECTED_RETRY_MS)
+  );
+}
+
+export function describeRejection({ message, rolledBack, failedInstalls }: ConfigRejection): string {
+  if (rolledBack === true) {
+    return `was rolled back to its previous config: ${message}`;
+  }
+  return failedInstalls === undefined ? `refuses its config: ${message}` : message;
+}
+
+/** By set id, the machine at which the set's rollout has halted. A rejected first config halts nothing. */
+export const haltedRollouts = oncePer(
+  (snapshot: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
+    new Map(
+      livingMachines(snapshot)
+        .filter((m) => {
+          const rejection = currentRejection(m);
+          const isInstalled = m.configAppliedAt !== undefined && m.facts?.contact !== 'maintenance';
+          return rejection !== undefined && (rejection.rolledBack === true || (isInstalled && !m.locked));
+        })
+        .map((m) => [m.setId, m]),
+    ),
+);
+
+/** A lock holds back changes, but not the first config. */
+export const isHeldByLock = ({
+  locked,
+  configAppliedAt,
+  configHash,
+  desiredConfigHash,
+}: MachineView): boolean => locked && configAppliedAt !== undefined && configHash !== desiredConfigHash;
+
+/** The desired config needs a reboot, for which the machine waits. */
+export const waitsForReboot = ({ configRejection, configHash, desiredConfigHash }: MachineView): boolean =>
+  configRejection?.needsReboot === true &&
+  configRejection.hash === desiredConfigHash &&
+  configHash !== desiredConfigHash;
+
+/** It is installing, or has just accepted a config and has not been wiped since. */
+export const isSettling = (
+  { now }: ClusterSnapshot,
+  { configAppliedAt, resetSentAt, facts }: MachineView,
+): boolean =>
+  facts?.stage === 'installing' ||
+  (resetSentAt === undefined &&
+    configAppliedAt !== undefined &&
+    now.getTime() - configAppliedAt.getTime() < CONFIG_SETTLE_MS);
+
+/** Talos accepts configs while it boots, and a bad config can keep it from ever finishing the boot. */
+export const needsLiveConfig = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.configHash !== machine.desiredConfigHash &&
+  machine.facts?.contact === 'configured' &&
+  (machine.facts.stage === 'running' || machine.facts.stage === 'booting') &&
+  machine.awaitsImage !== true &&
+  mayTryConfig(snapshot, machine) &&
+  !isHeldByLock(machine) &&
+  !waitsForReboot(machine) &&
+  !awaitsUpgrade(snapshot, machine);

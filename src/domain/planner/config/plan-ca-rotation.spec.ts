@@ -1,0 +1,113 @@
+/** New certificate authorities: each turn waits until every machine has the one before, and is well with it. */
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { planCluster } from '../plan-cluster';
+
+const MINUTE = 60_000;
+const asked = {
+  by: 'ada',
+  at: T0,
+  reason: 'a kubeconfig leaked',
+  restart: { since: T0, triedAt: T0, done: true },
+};
+
+/** Three machines of the control plane and a worker, all well, `turnsLeft` in it. */
+const rotating = (turnsLeft?: number): SnapshotBuilder =>
+  aCluster(3)
+    .at(later(10 * MINUTE))
+    .with({
+      wasReady: true,
+      bootstrappedAt: T0,
+      caRotation: { ...asked, ...(turnsLeft !== undefined && { turnsLeft }) },
+    })
+    .set({ id: 'workers', name: 'workers', role: 'worker', replicas: 1 })
+    .machine('a', 'ready')
+    .machine('b', 'ready')
+    .machine('c', 'ready')
+    .machine('w', 'ready', { setId: 'workers' });
+
+const turnsOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).steps.flatMap(({ type }) =>
+    /Ca|Authorities|Workloads/.test(type) ? [type] : [],
+  );
+
+it.each([
+  ['begins when the cluster is well', rotating(), ['BeginCaRotation']],
+  ['turns', rotating(3), ['TurnAuthorities']],
+  ['turns again', rotating(1), ['TurnAuthorities']],
+  ['ends after the last turn', rotating(0), ['EndCaRotation']],
+  ['waits for a machine with an older config', rotating(2).marked('b', { configHash: 'old' }), []],
+  ['waits for one that does not answer', rotating(2).machine('d', 'down'), []],
+  ['waits for one that leaves, which must hear us until it is wiped', rotating(2).leaving('c'), []],
+  ['waits for a worker', rotating(2).marked('w', { configHash: 'old' }), []],
+  ['does not wait for a machine that is gone', rotating(2).machine('d', 'gone'), ['TurnAuthorities']],
+  ['is not done to a cluster that is being deleted', rotating(2).with({ deleteRequestedAt: T0 }), []],
+])('%s', (_what, given, steps) => {
+  expect(turnsOf(given)).toEqual(steps);
+});
+
+describe('kube-system', () => {
+  const { restart: _, ...hold } = asked;
+  const pending = (turnsLeft: number, triedAt?: Date): SnapshotBuilder =>
+    rotating().with({
+      caRotation: { ...hold, turnsLeft, ...(triedAt && { restart: { since: T0, triedAt, done: false } }) },
+    });
+
+  it.each([
+    ['is not restarted while the old CA signs', pending(2), ['TurnAuthorities']],
+    ['waits for the whole control plane', pending(1).marked('b', { configHash: 'old' }), []],
+    ['is restarted before the last turn', pending(1), ['RestartSystemWorkloads']],
+    ['does not wait for workers', pending(1).marked('w', { configHash: 'old' }), ['RestartSystemWorkloads']],
+    ['is not retried at once', pending(1, later(10 * MINUTE)), []],
+    ['is retried later', pending(1, T0), ['RestartSystemWorkloads']],
+  ])('%s', (_what, given, steps) => {
+    expect(turnsOf(given)).toEqual(steps);
+  });
+});
+
+it('lets clients learn of the new ones before they issue', () => {
+  const given = (turnsLeft: number, minutes: number): SnapshotBuilder =>
+    rotating().with({ caRotation: { ...asked, turnsLeft, issueAfter: later(minutes * MINUTE) } });
+  expect([3, 2, 1].map((turnsLeft) => turnsOf(given(turnsLeft, 11)))).toEqual([
+    ['TurnAuthorities'],
+    [],
+    ['TurnAuthorities'],
+  ]);
+  expect(turnsOf(given(2, 10))).toEqual(['TurnAuthorities']);
+  // What else was asked for does not wait for that.
+  expect(planCluster(given(2, 11).build()).complete).toBe(true);
+  expect(planCluster(given(2, 11).build()).explain.waiting).toEqual([
+    {
+      on: 'demo',
+      message:
+        'the new CAs start signing at 2026-01-01T00:11:00Z: fetch kubeconfigs before then, and restart pods afterwards',
+    },
+  ]);
+});
+
+it('names the machine that it waits for', () => {
+  const plan = planCluster(rotating(2).marked('b', { configHash: 'old', locked: true }).build());
+  expect(plan.explain.waiting).toContainEqual({
+    on: 'demo',
+    message: 'its new certificate authorities wait for machines to be well with their config, or to leave: b',
+  });
+  expect(plan.conditions.find(({ type }) => type === 'AuthoritiesReplaced')?.message).toBe(
+    'new certificate authorities: the new ones are trusted besides the old; it waits for 1 machine',
+  );
+});
+
+it('configures workers after the control plane, which signs their certificates', () => {
+  const given = ['a', 'b', 'c', 'w'].reduce(
+    (cluster, name) => cluster.marked(name, { desiredConfigHash: 'next' }),
+    rotating(1),
+  );
+  const targets = (snapshot: SnapshotBuilder): string[] =>
+    planCluster(snapshot.build()).steps.map(({ target }) => target);
+  expect(targets(given)).toEqual(['a']);
+  expect(planCluster(given.build()).explain.summary).toBe(
+    'the control plane is ready; waiting for demo, w, b and 1 more',
+  );
+  for (const name of ['a', 'b', 'c']) {
+    given.marked(name, { configHash: 'next' });
+  }
+  expect(targets(given)).toEqual(['w']);
+});

@@ -1,0 +1,109 @@
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import type { MachineView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+
+const stepsOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).steps.map(({ type, target, disruptive }) =>
+    disruptive ? `${type} ${target} !` : `${type} ${target}`,
+  );
+const conditionOf = (given: SnapshotBuilder): string => {
+  const found = planCluster(given.build()).conditions.find((c) => c.type === 'ConfigUpToDate');
+  return `${found?.status} ${found?.reason}`;
+};
+
+/** It said that it would take the wanted config with a reboot. */
+const asked: Partial<MachineView> = {
+  desiredConfigHash: 'new',
+  configRejection: { hash: 'new', message: 'needs a reboot', at: T0, needsReboot: true },
+};
+const sent: Partial<MachineView> = {
+  desiredConfigHash: 'new',
+  configHash: 'new',
+  upgrade: { kind: 'config', target: '1.13.9', sentAt: T0, bootId: 'boot' },
+};
+
+const three = (
+  b: Partial<MachineView>,
+  c: Partial<MachineView> = {},
+  a: Partial<MachineView> = {},
+): SnapshotBuilder =>
+  aCluster(3)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready', a)
+    .machine('b', 'ready', b)
+    .machine('c', 'ready', c);
+
+describe('configs that need a reboot', () => {
+  test.each<[string, SnapshotBuilder, string[], string]>([
+    ['none', three({}), [], 'True AllApplied'],
+    ['one machine at a time', three(asked, asked, asked), ['RebootIntoConfig b !'], 'False WaitingForReboot'],
+    ['the leader last', three({}, {}, asked), ['RebootIntoConfig a !'], 'False WaitingForReboot'],
+    ['while one is away, nobody else', three(sent, asked).seen('b', { ready: false }), [], 'False Rebooting'],
+    ['one that has not gone down yet is away as well', three(sent, asked), [], 'False Rebooting'],
+    [
+      'one that is back ends, and the next one has its turn in a new look',
+      three(sent, asked).seen('b', { bootId: 'next' }),
+      ['EndUpgrade b'],
+      'False Rebooting',
+    ],
+    [
+      'one that never went down ends as well: the call was lost',
+      three(sent, asked).at(later(2 * 60_000)),
+      ['EndUpgrade b'],
+      'False Rebooting',
+    ],
+    [
+      'not while a voter is unhealthy',
+      aCluster(3)
+        .with({ bootstrappedAt: T0, wasReady: true })
+        .machine('a', 'ready')
+        .machine('b', 'ready', asked)
+        .machine('c', 'down'),
+      [],
+      'False WaitingForReboot',
+    ],
+    [
+      'not for a config that is not wanted any more',
+      three({ ...asked, desiredConfigHash: 'hash' }),
+      [],
+      'True AllApplied',
+    ],
+    [
+      'after the upgrade of the machine, whose config it is',
+      three({ ...asked }).seen('b', { talosVersion: '1.12.11' }),
+      ['UpgradeTalos b !'],
+      'False WaitingForReboot',
+    ],
+  ])('%s', (_name, given, steps, condition) => {
+    expect(stepsOf(given)).toEqual(steps);
+    expect(conditionOf(given)).toBe(condition);
+  });
+
+  test('workers wait for the control plane, then go as many at a time as the set says', () => {
+    const workers = (b: Partial<MachineView>): SnapshotBuilder =>
+      three(b)
+        .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 3, updateParallelism: 2 })
+        .machine('g1', 'ready', { setId: 'gpu', ...asked })
+        .machine('g2', 'ready', { setId: 'gpu', ...asked, locked: true })
+        .machine('g3', 'ready', { setId: 'gpu', ...asked });
+    expect(stepsOf(workers(asked))).toEqual(['RebootIntoConfig b !']);
+    expect(stepsOf(workers({}))).toEqual(['RebootIntoConfig g1', 'RebootIntoConfig g3']);
+  });
+
+  test('a locked machine keeps its config, live or not, and that is said', () => {
+    const given = three({})
+      .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 1 })
+      .machine('g1', 'ready', { setId: 'gpu', desiredConfigHash: 'new', locked: true });
+    expect(stepsOf(given)).toEqual([]);
+    expect(conditionOf(given)).toBe('False Locked');
+    const { explain, complete } = planCluster(given.build());
+    expect(explain.waiting).toEqual([{ on: 'g1', message: 'it is locked and keeps its config' }]);
+    expect(complete).toBe(true);
+  });
+
+  test('a cluster that waits for a reboot is not complete', () => {
+    expect(planCluster(three({}).build()).complete).toBe(true);
+    const held = three(asked).seen('c', { kubernetesReady: false });
+    expect(planCluster(held.build()).complete).toBe(false);
+  });
+});

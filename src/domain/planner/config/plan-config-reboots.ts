@@ -1,0 +1,96 @@
+/**
+ * Configs that need a reboot, by the rules of an upgrade: followers first, the etcd leader
+ * last, then the worker sets by name, each drained before. What was sent is followed up where upgrades are (`planTalosUpgrade`).
+ */
+import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  controlPlaneSet,
+  livingMachines,
+  type ClusterSnapshot,
+  type MachineSetView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
+import { isLeader, isMachineReady } from '../observe/machine-health';
+import { awaitsUpgrade, isUpgrading } from '../observe/observe-talos-versions';
+import { begunFirst, drainFirst } from '../disruption/plan-drain';
+import { haltedRollouts, waitsForReboot } from './config-status';
+import { isRemediable } from '../remediation/unhealthy-machines';
+import { isStuckBooting } from './plan-machine-configs';
+
+const waitingFor = ({ hostname }: MachineView, message: string): Contribution => ({
+  steps: [],
+  waiting: [{ on: hostname, message }],
+});
+
+export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
+  const open = livingMachines(snapshot).filter(
+    (m) =>
+      waitsForReboot(m) &&
+      !m.locked &&
+      !awaitsUpgrade(snapshot, m) &&
+      !haltedRollouts(snapshot).has(m.setId) &&
+      !isStuckBooting(snapshot, m) &&
+      m.configChange === undefined,
+  );
+  const [next] = open
+    .filter((m) => m.role === 'control-plane')
+    .sort((a, b) => begunFirst(a, b) || unhealthyFirst(snapshot)(a, b) || leaderLast(a, b));
+  if (next !== undefined) {
+    return ofControlPlane(snapshot, next);
+  }
+  const [set] = snapshot.sets
+    .filter(({ id }) => open.some((m) => m.setId === id))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  return set === undefined ? NOTHING : ofWorkers(snapshot, set, open);
+}
+
+function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView): Decision {
+  if (snapshot.cluster.bootstrappedAt === undefined) {
+    return NOTHING;
+  }
+  const what = { action: 'RebootIntoConfig', what: 'its changed config needs a reboot, which' };
+  return whyNotInterrupt(snapshot, next, what) ?? rebootOf(snapshot, next);
+}
+
+function ofWorkers(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  open: readonly MachineView[],
+): Contribution {
+  const living = livingMachines(snapshot).filter((m) => m.setId === set.id);
+  const waiting = open.filter((m) => m.setId === set.id && (isMachineReady(m) || isRemediable(snapshot, m)));
+  const away = living.filter(
+    (m) => isUpgrading(m) || m.configChange !== undefined || (!isMachineReady(m) && !waiting.includes(m)),
+  ).length;
+  const free = Math.max(0, set.updateParallelism - away);
+  return joinContributions(
+    waiting
+      .sort((a, b) => begunFirst(a, b) || unhealthyFirst(snapshot)(a, b) || byHostname(a, b))
+      .map((machine, index) =>
+        index < free
+          ? rebootOf(snapshot, machine)
+          : waitingFor(
+              machine,
+              `its changed config needs a reboot, which waits for others of set ${set.name}`,
+            ),
+      ),
+  );
+}
+
+function rebootOf(snapshot: ClusterSnapshot, machine: MachineView): Decision {
+  const { id: machineId, hostname, role, facts } = machine;
+  const { bootId, talosVersion: version } = facts ?? {};
+  if (bootId === undefined || version === undefined) {
+    return waitingFor(machine, 'its changed config needs a reboot, and it does not tell its boot');
+  }
+  const drain = drainFirst(snapshot, machine, machine.configRejection?.at ?? snapshot.now);
+  if (drain !== undefined) {
+    return drain;
+  }
+  const forfeitLeadership = isLeader(machine) && (controlPlaneSet(snapshot)?.replicas ?? 0) > 1;
+  const fields = { machineId, version, bootId, forfeitLeadership };
+  const reboot = step('RebootIntoConfig', hostname, 'its changed config needs a reboot', fields);
+  return { steps: [{ ...reboot, disruptive: role === 'control-plane' }], waiting: [] };
+}

@@ -1,0 +1,176 @@
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import {
+  baselineOf,
+  NO_EVIDENCE_WAIT_MS,
+  SPEC_DELAY_MS,
+  type ConfigChange,
+} from '../../machine/config-change';
+import type { MachineFacts } from '../../machine/machine-facts';
+import type { MachineView } from '../model/cluster-snapshot';
+import { INSTALL_ATTEMPTS, REJECTED_RETRY_MS } from './config-status';
+import { CONFIG_CHANGE_LIMIT_MS as LIMIT_MS } from '../observe/observe-config-change';
+import { planCluster } from '../plan-cluster';
+import { SUPERSEDE_AFTER_MS } from './plan-config-rollout';
+import { BOOT_STUCK_MS } from './plan-machine-configs';
+
+const NOW = later(3_600_000);
+const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
+const history = { healthyAt: T0, unhealthySince: NOW };
+const old = { desiredConfigHash: 'new' };
+
+const pod = (spec: string, id: string, restarts = 0, name = 'kube-apiserver'): Partial<MachineFacts> => ({
+  staticPodSpecs: { [name]: spec },
+  staticPods: { [name]: restarts === 0 },
+  containers: { [name]: { id, restarts, ...(restarts > 0 && { waiting: 'CrashLoopBackOff' }) } },
+});
+const DOWN = { ready: false, kubernetesReady: false };
+const STALE = { ...pod('2', 'x'), kubernetesReady: false, apiServerRejectsFlags: true } as const;
+const rejected = (ms: number, more = {}) => ({
+  ...old,
+  configRejection: { hash: 'new', message: 'no', at: ago(ms), ...more },
+});
+
+/** Control-plane machines a, b, c, and workers w1, w2, ... of which two may change at once. */
+function cluster(...workers: readonly Partial<MachineView>[]): SnapshotBuilder {
+  const given = aCluster(3).at(NOW).with({ bootstrappedAt: T0, wasReady: true });
+  ['a', 'b', 'c'].forEach((name) => given.machine(name, 'ready', { history }));
+  const set = { id: 'w', name: 'w', role: 'worker', sourceKind: 'class', updateParallelism: 2 } as const;
+  given.set({ ...set, replicas: workers.length });
+  workers.forEach((worker, index) =>
+    given.machine(`w${index + 1}`, 'ready', { setId: 'w', history, ...worker }),
+  );
+  return given;
+}
+
+const outdated = (): SnapshotBuilder => cluster().marked('a', old).marked('b', old).marked('c', old);
+
+function sent(ms: number, before = pod('1', 'x'), more: Partial<ConfigChange> = {}): Partial<MachineView> {
+  const baseline = baselineOf(cluster().seen('a', before).build().machines[0]?.facts, 'control-plane');
+  const configChange = {
+    hash: 'new',
+    sentAt: ago(ms),
+    baseline,
+    previous: { hash: 'hash', sealed: '' },
+    ...more,
+  };
+  return { ...old, configHash: 'new', configChange };
+}
+
+/** Machine a got the new config `ms` ago and now reports `facts`. */
+const after = (ms: number, facts: Partial<MachineFacts>, before?: Partial<MachineFacts>): SnapshotBuilder =>
+  outdated().marked('a', sent(ms, before)).seen('a', facts);
+const scheduler = (restarts: number) =>
+  after(60_000, pod('2', 'y', restarts, 'kube-scheduler'), pod('1', 'x', 0, 'kube-scheduler'));
+const unready = (ms: number) =>
+  after(ms, { ...pod('2', 'y'), ...DOWN }).marked('a', { history: { ...history, unhealthySince: ago(ms) } });
+const booting = (marks: Partial<MachineView>) =>
+  aCluster(1)
+    .at(NOW)
+    .machine('a', 'waiting', { configAppliedAt: ago(BOOT_STUCK_MS), ...marks })
+    .seen('a', { services: {} });
+const specs = (digest: string) => ({ staticPodSpecs: { 'kube-apiserver': digest } });
+const returned = (marks: Partial<MachineView>) =>
+  aCluster(1)
+    .at(NOW)
+    .machine('a', 'wiped', { configAppliedAt: ago(60_000), ...marks });
+
+test.each<[string, SnapshotBuilder, string[]]>([
+  ['the control plane goes one machine at a time', outdated(), ['ApplyConfig a']],
+  ['the next follows a verified one', outdated().marked('a', { configHash: 'new' }), ['ApplyConfig b']],
+  ['a machine whose API server is down goes first', outdated().seen('c', DOWN), ['ApplyConfig c']],
+  ['no second API server is risked', cluster().marked('a', old).seen('c', DOWN), []],
+  ['a ready old pod is no evidence', after(NO_EVIDENCE_WAIT_MS, pod('2', 'x')), []],
+  ['nor is a new pod that fails /readyz', after(60_000, { ...pod('2', 'y'), kubernetesReady: false }), []],
+  ['a new pod that passes /readyz is', after(SPEC_DELAY_MS, pod('2', 'y')), ['EndConfigChange a']],
+  [
+    'a change that touches no pod is verified soon',
+    after(SPEC_DELAY_MS, pod('1', 'x')),
+    ['EndConfigChange a'],
+  ],
+  ['but not before Talos has derived the specs', after(SPEC_DELAY_MS - 1, pod('1', 'x')), []],
+  ['without pod statuses the rollout waits', after(NO_EVIDENCE_WAIT_MS - 1, {}, {}), []],
+  ['unless no pod spec changed', after(SPEC_DELAY_MS, specs('1'), specs('1')), ['EndConfigChange a']],
+  ['it waits for a changed spec', after(SPEC_DELAY_MS, specs('2'), specs('1')), []],
+  ['also when they have just vanished', after(NO_EVIDENCE_WAIT_MS - 1, {}), []],
+  ['and then goes by /readyz', after(NO_EVIDENCE_WAIT_MS, {}, {}), ['EndConfigChange a']],
+  ['a flag error in the log may be an old one', after(NO_EVIDENCE_WAIT_MS - 1, STALE), []],
+  [
+    'later it is rolled back, whatever the pod status says',
+    after(NO_EVIDENCE_WAIT_MS, STALE),
+    ['RollBackConfig a'],
+  ],
+  ['one crash is tolerated', after(60_000, { ...pod('2', 'y', 1), ...DOWN }), []],
+  ['a crash loop is rolled back', after(60_000, { ...pod('2', 'y', 2), ...DOWN }), ['RollBackConfig a']],
+  ['the scheduler may exit while its API server restarts', scheduler(4), []],
+  ['but not for ever', scheduler(5), ['RollBackConfig a']],
+  ['an unready machine is not replaced while it is verified', unready(LIMIT_MS - 1), []],
+  ['it is rolled back at the limit', unready(LIMIT_MS), ['RollBackConfig a']],
+  [
+    'a slow reboot does not count',
+    unready(LIMIT_MS).marked('a', { history: { ...history, returnedAt: ago(1) } }),
+    [],
+  ],
+  [
+    'a corrected config replaces a failing one',
+    unready(SUPERSEDE_AFTER_MS).marked('a', { desiredConfigHash: 'fixed' }),
+    ['ApplyConfig a'],
+  ],
+  [
+    'a config whose answer was lost is sent again',
+    after(1, pod('2', 'x')).marked('a', { configHash: undefined }),
+    ['ApplyConfig a'],
+  ],
+  [
+    'so is a rollback',
+    outdated().marked('a', sent(1, {}, { hash: 'hash', isRollback: true })),
+    ['RollBackConfig a'],
+  ],
+  [
+    'a rolled-back config is not tried again',
+    outdated().marked('a', rejected(REJECTED_RETRY_MS, { rolledBack: true })),
+    [],
+  ],
+  ['a rejected config stops at the first machine', cluster(rejected(1), old, old), []],
+  ['which alone tries again', cluster(old, rejected(REJECTED_RETRY_MS), old), ['ApplyConfig w2']],
+  ['a halt stops reboots too', cluster(rejected(1), rejected(1, { needsReboot: true })), []],
+  ['workers go as their set allows', cluster(old, old, old), ['ApplyConfig w1', 'ApplyConfig w2']],
+  ['counting unverified ones', cluster(sent(1), old, old), ['ApplyConfig w2']],
+  [
+    'a cluster that is being created updates all',
+    cluster(old, old, old).with({ wasReady: false }),
+    ['ApplyConfig w1', 'ApplyConfig w2', 'ApplyConfig w3'],
+  ],
+  ['a machine that is held in booting gets the corrected config', booting(old), ['ApplyConfig a']],
+  [
+    'even if that needs a reboot',
+    booting({ ...rejected(1, { needsReboot: true }), history: { unhealthySince: ago(BOOT_STUCK_MS) } }),
+    ['ApplyConfig a'],
+  ],
+  ['a return to maintenance mode is reported', returned({}), ['RecordFailedInstall a']],
+  ['the installation is retried', returned(rejected(1, { failedInstalls: 1 })), ['ApplyConfig a']],
+  ['but not in a loop', returned(rejected(1, { failedInstalls: INSTALL_ATTEMPTS })), []],
+])('%s', (_, given, steps) => {
+  expect(planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`)).toEqual(steps);
+});
+
+test('a timeout during a wider outage is not blamed on the config', () => {
+  const { steps } = planCluster(unready(LIMIT_MS).seen('b', DOWN).build());
+  expect(steps.map(({ type }) => type)).not.toContain('RollBackConfig');
+});
+
+test.each<[string, SnapshotBuilder, string, boolean]>([
+  ['AllApplied', cluster(), 'True', true],
+  ['Applying', cluster().marked('c', sent(1)), 'False', false],
+  ['ConfigRejected', cluster(rejected(1), old), 'False', true],
+  ['ConfigRolledBack', outdated().marked('a', rejected(1, { rolledBack: true })), 'False', true],
+])('ConfigUpToDate has the reason %s', (reason, given, status, complete) => {
+  const plan = planCluster(given.build());
+  expect(plan.conditions.find(({ type }) => type === 'ConfigUpToDate')).toMatchObject({ status, reason });
+  expect(plan.complete).toBe(complete);
+  expect((plan.requeueAfterMs ?? 0) <= 1_000).toBe(!complete);
+});
+
+test('the control plane is not ready while Talos says ready and the API server is down', () => {
+  const { conditions } = planCluster(cluster().seen('a', { ready: true, kubernetesReady: false }).build());
+  expect(conditions.find(({ type }) => type === 'ControlPlaneReady')?.status).toBe('False');
+});

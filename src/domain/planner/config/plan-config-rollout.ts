@@ -1,0 +1,171 @@
+/**
+ * Rolls a changed config out to a serving cluster without reboots: the control plane one machine at a time, workers as their
+ * set's `updateStrategy` allows. Each machine is verified before the next begins. A set halts at the first machine that
+ * rejects the config or is rolled back.
+ */
+import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  isLiving,
+  livingMachines,
+  unnamedWorkers,
+  type ClusterSnapshot,
+  type MachineSetView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { describeRejection, haltedRollouts, needsLiveConfig } from './config-status';
+import { byHostname } from '../disruption/disruption-safety';
+import { isMachineReady } from '../observe/machine-health';
+import { isChangeInFlight, observeConfigChange, unreadyApiServer } from '../observe/observe-config-change';
+import { waitingFor } from '../upgrades/prepare-component';
+
+/** After this time a corrected config may replace an unverified one on an unhealthy machine. */
+export const SUPERSEDE_AFTER_MS = 2 * 60_000;
+
+export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
+  const living = livingMachines(snapshot);
+  const outdated = isLiving(snapshot) ? living.filter((m) => needsLiveConfig(snapshot, m)) : [];
+  const free = joinContributions([
+    ...living.map((machine) => followUp(snapshot, machine)),
+    ...snapshot.sets
+      .filter(({ role }) => role === 'worker')
+      .map((set) => planWorkers(snapshot, set, outdated)),
+  ]);
+  const changing = living.find((m) => m.role === 'control-plane' && isChangeInFlight(snapshot, m));
+  const controlPlane = planControlPlane(
+    snapshot,
+    outdated.filter(({ role }) => role === 'control-plane'),
+    changing,
+  );
+  return {
+    steps: controlPlane.steps.filter(({ disruptive }) => disruptive),
+    followUps: [
+      ...planRevert(snapshot),
+      ...free.steps,
+      ...controlPlane.steps.filter(({ disruptive }) => !disruptive),
+    ],
+    waiting: [...free.waiting, ...controlPlane.waiting],
+    ...(changing && { inFlight: `${changing.hostname}: its new config is being verified` }),
+  };
+}
+
+/** Only when the patches are all that differs between the failed config and the one that was put back. One set at a time. */
+function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
+  const machine = [...haltedRollouts(snapshot).values()].find(
+    (m) => m.goodConfigHash !== undefined && m.goodConfigHash === m.configHash,
+  );
+  if (machine?.configRejection === undefined) {
+    return [];
+  }
+  const { hostname, setId, configRejection } = machine;
+  return [step('RevertPatches', hostname, `${hostname} ${describeRejection(configRejection)}`, { setId })];
+}
+
+function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
+  const verdict = observeConfigChange(snapshot, machine);
+  if (verdict === undefined) {
+    return NOTHING;
+  }
+  const { id: machineId, hostname } = machine;
+  const { outcome, message, component } = verdict;
+  switch (outcome) {
+    case 'over':
+      return { steps: [step('EndConfigChange', hostname, message, { machineId })], waiting: [] };
+    case 'roll-back': {
+      const fields = { machineId, ...(component !== undefined && { component }) };
+      return { steps: [step('RollBackConfig', hostname, message, fields)], waiting: [] };
+    }
+    case 'pending':
+    case 'stalled':
+      return waitingFor(hostname, `verifying its config: ${message}`);
+  }
+}
+
+function planControlPlane(
+  snapshot: ClusterSnapshot,
+  outdated: readonly MachineView[],
+  changing: MachineView | undefined,
+): Contribution {
+  const [next] = candidates(snapshot, outdated)
+    .filter((m) => changing === undefined || m === changing)
+    .sort((a, b) => Number(isDisrupted(b)) - Number(isDisrupted(a)));
+  const queued = outdated.filter((m) => m !== next).map((m) => describeWait(snapshot, m));
+  if (next === undefined) {
+    return joinContributions(queued);
+  }
+  const disruptive = !isDisrupted(next);
+  const down = disruptive ? unreadyApiServer(snapshot, next) : undefined;
+  const first =
+    down === undefined
+      ? { steps: [{ ...applyStep(next), disruptive }], waiting: [] }
+      : waitingFor(next.hostname, `its changed config waits for the API server of ${down.hostname}`);
+  return joinContributions([first, ...queued]);
+}
+
+/** Its API server is down, or it is the machine in flight. The config may be its cure, and takes nothing else down. */
+const isDisrupted = ({ facts, kubernetes: { sent }, configChange }: MachineView): boolean =>
+  facts?.kubernetesReady !== true ||
+  configChange !== undefined ||
+  (sent !== undefined && sent.failure === undefined);
+
+function planWorkers(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  all: readonly MachineView[],
+): Contribution {
+  const leaving = new Set(unnamedWorkers(snapshot, set));
+  const outdated = all.filter((m) => m.setId === set.id && !leaving.has(m));
+  if (outdated.length === 0) {
+    return NOTHING;
+  }
+  const able = awaitsNewIssuers(snapshot, all) ? [] : candidates(snapshot, outdated);
+  const changing = livingMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
+  // A config that cuts a machine off cannot be rolled back. Its replacement must come up before a healthy machine is risked.
+  const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
+  const fresh = able.filter((m) => m.configChange === undefined && !(isRepairing && isMachineReady(m)));
+  const next = new Set([
+    ...able.filter((m) => m.configChange !== undefined),
+    ...fresh.slice(0, Math.max(0, set.updateParallelism - changing.length)),
+  ]);
+  return joinContributions(
+    outdated.map((m) => (next.has(m) ? { steps: [applyStep(m)], waiting: [] } : describeWait(snapshot, m))),
+  );
+}
+
+/** Control-plane machines sign the workers' certificates, with the old CA until they have the new config. */
+const awaitsNewIssuers = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): boolean =>
+  snapshot.cluster.caRotation !== undefined &&
+  livingMachines(snapshot).some(
+    (m) => m.role === 'control-plane' && (outdated.includes(m) || m.configChange !== undefined),
+  );
+
+/** Unhealthy machines first. In a halted set only the machine that halted it tries again. */
+const candidates = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): MachineView[] =>
+  outdated
+    .filter((m) => (haltedRollouts(snapshot).get(m.setId) ?? m) === m && maySend(snapshot, m))
+    .sort((a, b) => Number(isMachineReady(a)) - Number(isMachineReady(b)) || byHostname(a, b));
+
+/** Overlapping changes cannot be told apart, so a second one waits unless the first is lost or clearly failing. */
+function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { configChange: change, desiredConfigHash } = machine;
+  if (change === undefined) {
+    return true;
+  }
+  const outcome = observeConfigChange(snapshot, machine)?.outcome;
+  const isFailing =
+    !isMachineReady(machine) && snapshot.now.getTime() - change.sentAt.getTime() >= SUPERSEDE_AFTER_MS;
+  return (outcome === 'pending' || outcome === 'stalled') && (change.hash === desiredConfigHash || isFailing);
+}
+
+const applyStep = ({ id: machineId, hostname }: MachineView): ClusterStep =>
+  step('ApplyConfig', hostname, 'its config changed', { machineId, mode: 'live', verify: true });
+
+function describeWait(snapshot: ClusterSnapshot, { hostname, setId }: MachineView): Contribution {
+  const halted = haltedRollouts(snapshot).get(setId);
+  return waitingFor(
+    hostname,
+    halted === undefined
+      ? 'its changed config waits for its turn'
+      : `it keeps its config: the rollout halted at ${halted.hostname}`,
+  );
+}

@@ -1,0 +1,146 @@
+/**
+ * Sends the configs that disrupt nothing: first configs, and changes to machines that do not serve yet. Changes to a serving
+ * cluster go through `plan-config-rollout.ts` and `plan-config-reboots.ts`.
+ */
+import { whyNotJoin } from '../../machine/judge-join';
+import { joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  isLiving,
+  livingMachines,
+  unnamedWorkers,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import {
+  currentRejection,
+  describeRejection,
+  haltedRollouts,
+  isHeldByLock,
+  isSettling,
+  mayTryConfig,
+  needsLiveConfig,
+  waitsForReboot,
+} from './config-status';
+import { awaitsUpgrade } from '../observe/observe-talos-versions';
+import { installStep } from '../provision/plan-install';
+import { isUnfenced } from '../backups/plan-restore';
+
+/** A boot that has not started the machine's main service after this time is taken to be stuck. */
+export const BOOT_STUCK_MS = 2 * 60_000;
+
+export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
+  if (!snapshot.cluster.hasSecrets) {
+    return { steps: [], waiting: [] };
+  }
+  // A machine being released is also in maintenance mode. A config would make it rejoin the cluster unowned.
+  const barred = new Set([
+    ...(isUnfenced(snapshot) ? snapshot.machines.filter(({ role }) => role === 'control-plane') : []),
+    ...snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set)),
+  ]);
+  return joinContributions(
+    livingMachines(snapshot)
+      .filter((machine) => !joinsLivingControlPlane(snapshot, machine) && !barred.has(machine))
+      .map((machine) => planOne(snapshot, machine)),
+  );
+}
+
+/** A first config would add this machine to a running etcd, so `planJoins` sends it, one machine at a time. */
+function joinsLivingControlPlane(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  return (
+    machine.role === 'control-plane' &&
+    machine.facts?.contact === 'maintenance' &&
+    isLiving(snapshot) &&
+    whyNotJoin(machine.facts, snapshot.cluster.spec.talosVersion) === undefined
+  );
+}
+
+function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
+  const contact = machine.facts?.contact;
+  const { hostname } = machine;
+  const rejection = currentRejection(machine);
+  if (rejection !== undefined && !mayTryConfig(snapshot, machine)) {
+    return { steps: [], waiting: [{ on: hostname, message: `it ${describeRejection(rejection)}` }] };
+  }
+  if (machine.awaitsImage === true) {
+    return { steps: [], waiting: [{ on: hostname, message: 'its image cannot be made yet' }] };
+  }
+  const unfit = whyNotJoin(machine.facts, snapshot.cluster.spec.talosVersion);
+  if (unfit !== undefined) {
+    return { steps: [], waiting: [{ on: hostname, message: `it gets no config: ${unfit}` }] };
+  }
+  if (contact === 'maintenance' && !isSettling(snapshot, machine)) {
+    const because =
+      machine.configAppliedAt === undefined ? 'it waits for its config' : 'it still waits for its config';
+    return {
+      steps: [installStep(snapshot, machine, because)],
+      waiting: [],
+    };
+  }
+  if (isHeldByLock(machine)) {
+    return { steps: [], waiting: [{ on: hostname, message: 'it is locked and keeps its config' }] };
+  }
+  return awaitsUpgrade(snapshot, machine) ? NOTHING : planChange(snapshot, machine);
+}
+
+function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
+  const { id: machineId, hostname, setId } = machine;
+  const apply = (mode: 'live' | 'reboot', because: string): Contribution => ({
+    steps: [step('ApplyConfig', hostname, because, { machineId, mode })],
+    waiting: [],
+  });
+  if (waitsForReboot(machine)) {
+    return isStuckBooting(snapshot, machine) && !haltedRollouts(snapshot).has(setId)
+      ? apply('reboot', 'it cannot finish booting, and its changed config needs a reboot')
+      : NOTHING;
+  }
+  return !isLiving(snapshot) && needsLiveConfig(snapshot, machine)
+    ? apply('live', 'its config changed')
+    : { steps: [], waiting: waitingFor(machine) };
+}
+
+/** It runs no etcd, or as a worker no kubelet, so a reboot disrupts nothing. */
+export function isStuckBooting({ now }: ClusterSnapshot, { facts, history, role }: MachineView): boolean {
+  const { unhealthySince = now, returnedAt = unhealthySince } = history;
+  return (
+    facts?.stage === 'booting' &&
+    facts.services !== undefined &&
+    facts.services[role === 'worker' ? 'kubelet' : 'etcd']?.state !== 'Running' &&
+    now.getTime() - Math.max(unhealthySince.getTime(), returnedAt.getTime()) >= BOOT_STUCK_MS
+  );
+}
+
+function waitingFor(machine: MachineView): Contribution['waiting'] {
+  const on = machine.hostname;
+  switch (machine.facts?.contact) {
+    case undefined:
+      return [{ on, message: 'it has not been looked at yet' }];
+    case 'foreign':
+      return [{ on, message: 'it answers with the certificates of another cluster; wipe it first' }];
+    case 'unreachable':
+      return [
+        {
+          on,
+          message: describeSilence(machine),
+        },
+      ];
+    case 'maintenance':
+      return [{ on, message: 'it took its config and installs' }];
+    case 'configured':
+      return machine.facts.ready === true && machine.facts.stage === 'running'
+        ? []
+        : [{ on, message: describeStage(machine) }];
+  }
+}
+
+function describeSilence({ facts, configAppliedAt }: MachineView): string {
+  if (facts?.answeredBy !== undefined) {
+    return 'another machine answers at its address';
+  }
+  return configAppliedAt === undefined ? 'it does not answer' : 'it is installing or rebooting';
+}
+
+function describeStage({ facts }: MachineView): string {
+  const unmet = facts?.unmetConditions ?? [];
+  return `it is ${facts?.stage ?? 'unknown'}${unmet.length > 0 ? `, waiting for ${unmet.join(', ')}` : ''}`;
+}

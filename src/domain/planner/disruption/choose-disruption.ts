@@ -1,0 +1,72 @@
+/**
+ * Chooses the one planner that may disrupt the control plane; the others report what they wait for. A planner with
+ * work in flight continues first. Otherwise priority decides.
+ */
+import type { Contribution, Decision } from '../model/cluster-plan';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { Refusal } from '../model/plan';
+
+export interface DisruptionRow {
+  /** A stable CamelCase name, shown as `by` in the refusals of waiting planners. */
+  readonly name: string;
+  readonly decide: (snapshot: ClusterSnapshot) => Decision;
+}
+
+interface Asked extends Decision {
+  readonly name: string;
+}
+
+interface Turn {
+  readonly by: string;
+  readonly why: string;
+  /** The chosen planner has work in flight, so it also blocks higher priorities. */
+  readonly alone: boolean;
+}
+
+/** @param rows the planners, highest priority first. */
+export function chooseDisruption(snapshot: ClusterSnapshot, rows: readonly DisruptionRow[]): Contribution {
+  const asked = rows.map((row): Asked => ({ ...row.decide(snapshot), name: row.name }));
+  const turn = turnOf(asked);
+  const rank = asked.findIndex(({ name }) => name === turn?.by);
+  const parts = asked.map((row, index) => {
+    const waits = turn !== undefined && row.name !== turn.by && (turn.alone || index > rank);
+    return waits ? held(row, turn) : taken(row);
+  });
+  const all = [...asked.flatMap((row) => row.followUps ?? []), ...parts.flatMap((p) => p.steps)];
+  return {
+    // The disruptive step goes last, because it ends the reconcile.
+    steps: [...all.filter((s) => !s.disruptive), ...all.filter((s) => s.disruptive).slice(0, 1)],
+    waiting: parts.flatMap((p) => p.waiting),
+    refused: parts.flatMap((p) => p.refused),
+  };
+}
+
+function turnOf(asked: readonly Asked[]): Turn | undefined {
+  const flying = asked.find((row) => row.inFlight !== undefined);
+  if (flying?.inFlight !== undefined) {
+    return { by: flying.name, why: flying.inFlight, alone: true };
+  }
+  const first = asked.find((row) => row.holds !== undefined || row.steps.length > 0);
+  if (first === undefined) {
+    return undefined;
+  }
+  const [next] = first.steps;
+  return { by: first.name, why: first.holds ?? `${next?.type} ${next?.target} is next`, alone: false };
+}
+
+interface Part extends Contribution {
+  readonly refused: readonly Refusal[];
+}
+
+const taken = ({ steps, waiting, refused = [] }: Asked): Part => ({ steps, waiting, refused });
+
+/** Turns a blocked planner's steps into refusals that name the blocker. */
+function held({ steps, waiting, refused = [] }: Asked, { by, why }: Turn): Part {
+  const heldBack = steps.map(({ type, target }) => ({
+    action: type,
+    target,
+    reason: 'HeldBack',
+    arithmetic: { by, why },
+  }));
+  return { steps: [], waiting, refused: [...refused, ...heldBack] };
+}

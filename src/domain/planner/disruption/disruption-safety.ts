@@ -1,0 +1,86 @@
+/** Checks whether a control-plane machine may go down: the others must be healthy, and etcd must keep quorum. */
+import { headcount, learnersOf } from '../../quorum/etcd-membership';
+import { mayDisrupt, type Refusal as QuorumRefusal } from '../../quorum/judge-membership-change';
+import type { Contribution } from '../model/cluster-plan';
+import {
+  controlPlaneSet,
+  livingMachines,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { hasFreshBackup } from '../backups/backup-conditions';
+import { isLeader, isMachineReady } from '../observe/machine-health';
+import { observeMembership } from '../observe/observe-membership';
+import { isRemediable } from '../remediation/unhealthy-machines';
+
+/** Undefined if the disruption is safe. `action` and `what` name it, such as `UpgradeTalos` and `its upgrade`. */
+export function whyNotInterrupt(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  { action, what }: { readonly action: string; readonly what: string },
+): Contribution | undefined {
+  const { hostname, facts } = machine;
+  const waiting = (why: string): Contribution => ({
+    steps: [],
+    waiting: [{ on: hostname, message: `${what} waits: ${why}` }],
+  });
+  const unfit = whyNotHealthy(snapshot, isRemediable(snapshot, machine) ? machine : undefined);
+  if (unfit !== undefined) {
+    return waiting(unfit);
+  }
+  const verdict = mayDisrupt(observeMembership(snapshot), facts?.etcd?.memberId ?? '', {
+    now: snapshot.now,
+    changeInFlight: false,
+    singleMemberCovered: snapshot.cluster.unprotectedUpgrade || hasFreshBackup(snapshot),
+  });
+  if (verdict.allowed) {
+    return undefined;
+  }
+  const { reason, arithmetic } = verdict;
+  const refusal = { action, target: hostname, reason };
+  return {
+    ...waiting(WORDS[reason] ?? reason),
+    refused: [arithmetic === undefined ? refusal : { ...refusal, arithmetic: { ...arithmetic } }],
+  };
+}
+
+const WORDS: Readonly<Partial<Record<QuorumRefusal, string>>> = {
+  BackupRequired:
+    'it holds all of etcd and there is no verified backup; a sync with allowUnprotected does it all the same',
+  TwoMembers: 'of two members none can be spared',
+  QuorumAtRisk: 'without it etcd would lose its quorum',
+};
+
+/** Describes what is unhealthy. Undefined if every etcd member and API server is healthy, ignoring `but`. */
+export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): string | undefined {
+  const membership = observeMembership(snapshot);
+  const set = controlPlaneSet(snapshot);
+  if (!membership.known || set === undefined) {
+    return 'nobody can tell the etcd members for certain';
+  }
+  const { n, healthy } = headcount(membership.members);
+  if (learnersOf(membership.members).length > 0) {
+    return 'a member is still joining';
+  }
+  if (n !== set.replicas || healthy !== n) {
+    return `${healthy} of ${n} etcd members are healthy, ${set.replicas} wanted`;
+  }
+  const unready = livingMachines(snapshot)
+    .filter(
+      (m) => m.setId === set.id && m !== but && (m.facts?.kubernetesReady !== true || !isMachineReady(m)),
+    )
+    .map((m) => m.hostname);
+  return unready.length > 0 ? `${unready.join(', ')} is not ready` : undefined;
+}
+
+/** Sorts unhealthy machines first: they serve no traffic and block the others. */
+export const unhealthyFirst =
+  (snapshot: ClusterSnapshot) =>
+  (a: MachineView, b: MachineView): number =>
+    Number(isRemediable(snapshot, b)) - Number(isRemediable(snapshot, a));
+
+/** Gives every reconcile the same machine order. */
+export const byHostname = (a: MachineView, b: MachineView): number => (a.hostname < b.hostname ? -1 : 1);
+
+export const leaderLast = (a: MachineView, b: MachineView): number =>
+  Number(isLeader(a)) - Number(isLeader(b)) || byHostname(a, b);

@@ -1,0 +1,109 @@
+/**
+ * Drains a machine before it goes down, within disruption budgets and a time limit, and uncordons machines that stay.
+ * A machine without a Node or a working kubelet is not drained.
+ */
+import { firstFew } from '../../shared/first-few';
+import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { findApiServer } from '../observe/find-api-server';
+import { upgradeHoldOf } from '../upgrades/hold-upgrades';
+import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
+import { haltedRollouts, waitsForReboot } from '../config/config-status';
+
+/** After this, the machine goes down with its remaining pods. */
+export const DRAIN_LIMIT_MS = 5 * 60_000;
+/** Delay between eviction attempts. A disruption budget recovers when other pods become ready. */
+export const DRAIN_RETRY_MS = 5_000;
+/** How long a drain waits for an available API server. */
+export const NO_API_LIMIT_MS = 60_000;
+
+/** Undefined when the machine needs no more draining. `since` is when it was first due to go down. */
+export function drainFirst(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  since: Date,
+): Decision | undefined {
+  const { id: machineId, hostname, drain, facts } = machine;
+  const { now } = snapshot;
+  const ago = (at: Date): number => now.getTime() - at.getTime();
+  const holds = `${hostname} is being drained`;
+  const wait = (message: string): Decision => ({ steps: [], holds, waiting: [{ on: hostname, message }] });
+  const isServing = facts?.contact === 'configured' && facts.nodeReady === true;
+  if (drain?.endedAt !== undefined || !isServing) {
+    return undefined;
+  }
+  if (drain !== undefined && ago(drain.startedAt) >= DRAIN_LIMIT_MS) {
+    const because = `${listed(drain.left)} did not move within ${DRAIN_LIMIT_MS / 60_000} minutes`;
+    return { steps: [step('GiveUpDrain', hostname, because, { machineId })], holds, waiting: [] };
+  }
+  const peer = findApiServer(snapshot, machine);
+  if (peer === undefined) {
+    const mayReturn = drain !== undefined || (hasPeers(snapshot, machine) && ago(since) < NO_API_LIMIT_MS);
+    return mayReturn ? wait('its pods move when a Kubernetes API answers') : undefined;
+  }
+  if (drain !== undefined && ago(drain.triedAt) < DRAIN_RETRY_MS) {
+    return wait(`${listed(drain.left)} is still on it`);
+  }
+  const because = 'its pods move before it goes down';
+  const fields = { machineId, viaMachineId: peer.id };
+  return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
+}
+
+/** Sorts machines whose drain has started first. */
+export const begunFirst = (a: MachineView, b: MachineView): number =>
+  Number(b.drain !== undefined) - Number(a.drain !== undefined);
+
+const hasPeers = (snapshot: ClusterSnapshot, { id }: MachineView): boolean =>
+  snapshot.machines.some((m) => m.setId === controlPlaneSet(snapshot)?.id && m.id !== id && !m.gone);
+
+const listed = (pods: readonly string[]): string => (pods.length === 0 ? 'what it runs' : firstFew(pods));
+
+/** Drains a worker before the reset step of its teardown. */
+export function withDrain(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  since: Date,
+  end: Contribution,
+): Contribution {
+  return end.steps.some((s) => s.type === 'ResetMachine')
+    ? (drainFirst(snapshot, machine, since) ?? end)
+    : end;
+}
+
+/** Uncordons drained machines that are back, or no longer due to go down. */
+export function planUncordon(snapshot: ClusterSnapshot): Contribution {
+  const back = snapshot.machines.filter((m) => m.drain !== undefined && !m.gone && !isToGo(snapshot, m));
+  const peer = back.length === 0 ? undefined : findApiServer(snapshot);
+  if (peer === undefined) {
+    return NOTHING;
+  }
+  const steps = back.map(({ id: machineId, hostname }) =>
+    step('UncordonNode', hostname, 'it was drained, and stays', { machineId, viaMachineId: peer.id }),
+  );
+  return { steps, waiting: [] };
+}
+
+function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const request = snapshot.requests.find((r) => r.id === machine.requestId);
+  const set = snapshot.sets.find(({ id }) => id === machine.setId);
+  const isDropped = set?.sourceKind === 'machines' && !set.wantedMachineIds.includes(machine.id);
+  const isNextToReboot =
+    ((waitsForReboot(machine) && !haltedRollouts(snapshot).has(machine.setId)) ||
+      isNextToUpgrade(snapshot, machine)) &&
+    !machine.locked &&
+    upgradeHoldOf(snapshot) === undefined;
+  return (
+    request?.deprovisionRequestedAt !== undefined ||
+    machine.removal?.requestedAt !== undefined ||
+    isDropped ||
+    isNextToReboot ||
+    (isUpgrading(machine) && !hasReturned(machine))
+  );
+}
+
+/** False after an upgrade halts, so that the machine is uncordoned. */
+function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { behind, failed } = observeRollout(snapshot);
+  return failed.length === 0 && behind.includes(machine);
+}

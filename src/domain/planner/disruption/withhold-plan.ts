@@ -1,0 +1,55 @@
+/**
+ * Holds every step, including deletion, while a cluster is paused or the installation is frozen. Probes and status
+ * updates continue, and the held steps show as refused.
+ */
+import { counted } from '../../shared/counted';
+import type { ClusterPlan } from '../model/cluster-plan';
+import type { Hold } from '../../shared/hold';
+import { saidAt } from '../../shared/said-at';
+import type { Refusal } from '../model/plan';
+
+/** Poll interval for a paused or frozen cluster. */
+const HELD_MS = 10_000;
+
+export function withholdPlan(plan: ClusterPlan, { by, at, reason }: Hold): ClusterPlan {
+  const message = `paused by ${by} at ${saidAt(at)}: ${reason}`;
+  const held = withhold(plan, message, {
+    reason: 'Paused',
+    arithmetic: { by, at: at.toISOString(), why: reason },
+  });
+  return {
+    ...held,
+    conditions: [...plan.conditions, { type: 'Paused', status: 'True', reason: 'PausedOnRequest', message }],
+  };
+}
+
+/** Tenants read the message, so it omits the operator's name. A plan without steps is unchanged. */
+export function freezePlan(plan: ClusterPlan, { at, reason }: Hold): ClusterPlan {
+  const since = at.toISOString();
+  return plan.steps.length === 0
+    ? plan
+    : withhold(plan, `the staff of the platform have frozen changes since ${since}: ${reason}`, {
+        reason: 'PlatformFrozen',
+        arithmetic: { at: since, why: reason },
+      });
+}
+
+function withhold(
+  plan: ClusterPlan,
+  message: string,
+  refusal: Pick<Refusal, 'reason' | 'arithmetic'>,
+): ClusterPlan {
+  const { summary, next, refused } = plan.explain;
+  const held = next.map(({ type, target }) => ({ action: type, target, ...refusal }));
+  return {
+    ...plan,
+    steps: [],
+    explain: {
+      ...plan.explain,
+      summary: `${message}; ${held.length === 0 ? summary : `${counted(held.length, 'step waits', 'steps wait')} for its end`}`,
+      next: [],
+      refused: [...refused, ...held],
+    },
+    requeueAfterMs: Math.max(plan.requeueAfterMs ?? 0, HELD_MS),
+  };
+}

@@ -1,0 +1,98 @@
+import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { allAt } from '../../kubernetes/components';
+import type { BootstrapManifests, ClusterView } from '../model/cluster-snapshot';
+import { LATEST_AGAIN_MS, SOONEST_AGAIN_MS } from './plan-bootstrap-manifests';
+import { planCluster } from '../plan-cluster';
+
+const { talosVersion, kubernetesVersion } = A_SPEC;
+const made = (over: Partial<BootstrapManifests> = {}): Partial<ClusterView> => ({
+  bootstrapManifests: { talosVersion, kubernetesVersion, at: T0, kept: [], ...over },
+});
+const old = made({ talosVersion: '1.12.4' });
+const failing = (since: number, at: number): Partial<ClusterView> =>
+  made({ at: later(at), failure: { since: later(since), message: 'ConfigMap coredns: denied' } });
+const held = (kind: 'paused' | 'aborted'): Partial<ClusterView> => ({
+  upgradeHold: { kind, by: 'ann', at: T0, reason: 'a feast', talosVersion, kubernetesVersion },
+});
+
+const given = (...views: Partial<ClusterView>[]): SnapshotBuilder =>
+  aCluster(1)
+    .with(Object.assign({ bootstrappedAt: T0, wasReady: true }, ...views))
+    .machine('a', 'ready')
+    .machine('w', 'ready', { setId: 'workers' })
+    .set({ id: 'workers', name: 'workers', role: 'worker', replicas: 1 });
+
+const SYNC = ['SyncBootstrapManifests'];
+
+test.each<[string, SnapshotBuilder, string[], string, boolean]>([
+  ['they are those of the cluster', given(made()), [], 'UpToDate', true],
+  ['of an older Talos', given(old), SYNC, 'Outdated', false],
+  ['of an older Kubernetes', given(made({ kubernetesVersion: '1.35.4' })), SYNC, 'Outdated', false],
+  ['of a backup', given({ bootstrapManifests: undefined }), SYNC, 'Outdated', false],
+  [
+    'a machine of the control plane is behind',
+    given(old).marked('a', { kubernetes: { versions: allAt('control-plane', '1.35.4') } }),
+    ['PullImages'],
+    'Outdated',
+    false,
+  ],
+  [
+    'a worker is away',
+    given(old)
+      .marked('w', { kubernetes: { versions: allAt('worker', '1.35.4') } })
+      .seen('w', { contact: 'unreachable' }),
+    SYNC,
+    'Outdated',
+    false,
+  ],
+  ['its Kubernetes API is silent', given(old).seen('a', { kubernetesReady: false }), [], 'Outdated', false],
+  ['upgrades are paused', given(old, held('paused')), [], 'Paused', true],
+  [
+    'upgrades were aborted on the way',
+    given(old, held('aborted')).marked('a', { kubernetes: { versions: allAt('control-plane', '1.35.4') } }),
+    [],
+    'Aborted',
+    true,
+  ],
+  [
+    'upgrades were aborted when the control plane was there',
+    given(old, held('aborted')),
+    SYNC,
+    'Aborted',
+    false,
+  ],
+  ['one has just failed, and nothing waits for it', given(failing(0, 0)), [], 'ManifestFailed', true],
+  ['it is tried again', given(failing(0, 0)).at(later(SOONEST_AGAIN_MS)), SYNC, 'ManifestFailed', false],
+  ['later and later', given(failing(0, 60_000)).at(later(119_999)), [], 'ManifestFailed', true],
+  [
+    'but in the end at a steady pace',
+    given(failing(0, 10 * LATEST_AGAIN_MS)).at(later(11 * LATEST_AGAIN_MS)),
+    SYNC,
+    'ManifestFailed',
+    false,
+  ],
+])('%s', (_what, snapshot, steps, reason, complete) => {
+  const plan = planCluster(snapshot.build());
+  const found = plan.conditions.find(({ type }) => type === 'BootstrapManifestsUpToDate');
+  expect([plan.steps.map(({ type }) => type), found?.reason, plan.complete]).toEqual([
+    steps,
+    reason,
+    complete,
+  ]);
+  expect(plan.steps.some(({ disruptive }) => disruptive)).toBe(false);
+});
+
+test('the condition names what others have set, and what fails', () => {
+  const told = (view: Partial<ClusterView>): string | undefined =>
+    planCluster(given(view).build()).conditions.find(({ type }) => type === 'BootstrapManifestsUpToDate')
+      ?.message;
+  expect(told(made({ kept: ['Deployment coredns spec.replicas (kubectl)'] }))).toContain(
+    'but for what others have set: Deployment coredns spec.replicas (kubectl)',
+  );
+  expect(told(failing(0, 0))).toBe('ConfigMap coredns: denied');
+});
+
+test('a cluster without an etcd has none', () => {
+  const plan = planCluster(aCluster(1).machine('a', 'maintenance').build());
+  expect(plan.conditions.map(({ type }) => type)).not.toContain('BootstrapManifestsUpToDate');
+});

@@ -1,0 +1,97 @@
+/**
+ * Talos creates CoreDNS, flannel, kube-proxy and their roles at bootstrap and never updates them. This updates them
+ * once the control plane is upgraded. A failure blocks nothing else.
+ */
+import type { ConditionDraft } from '../../shared/condition';
+import { firstFew } from '../../shared/first-few';
+import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrades';
+import { isMachineReady } from '../observe/machine-health';
+import { standingOf } from '../observe/observe-talos-versions';
+import { waitingFor } from '../upgrades/prepare-component';
+import type { ConditionReason } from '../../shared/condition-names';
+
+/** Bounds of the retry delay, which otherwise equals the time since the first failure. */
+export const SOONEST_AGAIN_MS = 10_000;
+export const LATEST_AGAIN_MS = 10 * 60_000;
+
+export const BOOTSTRAP_MANIFESTS = 'BootstrapManifestsUpToDate';
+const WHAT = 'the manifests of Talos';
+
+/** True if the manifests were applied for other versions, or came from a backup and have unknown versions. */
+function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }: ClusterSnapshot): boolean {
+  const isSame =
+    made?.talosVersion === spec.talosVersion && made.kubernetesVersion === spec.kubernetesVersion;
+  return bootstrappedAt !== undefined && !isSame;
+}
+
+/** False while the upgrade is paused or aborted. */
+export const awaitsManifests = (snapshot: ClusterSnapshot): boolean =>
+  areOld(snapshot) && upgradeHoldOf(snapshot) === undefined;
+
+export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution {
+  const { now, cluster } = snapshot;
+  const { failure, at = now } = cluster.bootstrapManifests ?? {};
+  const isOld = areOld(snapshot);
+  if ((!isOld && failure === undefined) || upgradeHoldOf(snapshot)?.kind === 'paused') {
+    return NOTHING;
+  }
+  const failedFor = failure === undefined ? 0 : at.getTime() - failure.since.getTime();
+  const pause = Math.min(LATEST_AGAIN_MS, Math.max(SOONEST_AGAIN_MS, failedFor));
+  if (!isOld && now.getTime() - at.getTime() < pause) {
+    return waitingFor(WHAT, failure?.message ?? '');
+  }
+  // Do not wait for workers: they tolerate a newer kube-proxy, and may be down for a long time.
+  const controlPlane = livingMachines(snapshot).filter(({ role }) => role === 'control-plane');
+  const [via] = controlPlane;
+  if (via === undefined || !controlPlane.every((machine) => isUpToDate(snapshot, machine))) {
+    return NOTHING;
+  }
+  const because = isOld ? 'the control plane has its versions' : 'some of them failed';
+  return {
+    steps: [step('SyncBootstrapManifests', cluster.name, because, { viaMachineId: via.id })],
+    waiting: [],
+  };
+}
+
+/** The config must be current too, because Talos renders the manifests from it. */
+function isUpToDate(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { kubernetes, facts, configHash, desiredConfigHash } = machine;
+  const { talosVersion, kubernetesVersion } = snapshot.cluster.spec;
+  return (
+    standingOf(machine, talosVersion) === 'current' &&
+    Object.values(kubernetes.versions).every((version) => version === kubernetesVersion) &&
+    kubernetes.sent === undefined &&
+    facts?.kubernetesReady === true &&
+    isMachineReady(machine) &&
+    configHash === desiredConfigHash &&
+    machine.configChange === undefined
+  );
+}
+
+/** Does not affect Ready: the old objects keep running. */
+export function bootstrapManifestConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
+  const { bootstrappedAt, bootstrapManifests: made, spec } = snapshot.cluster;
+  const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft[] => [
+    { type: BOOTSTRAP_MANIFESTS, status, reason, message },
+  ];
+  if (bootstrappedAt === undefined) {
+    return [];
+  }
+  const versions = `Talos ${spec.talosVersion} and Kubernetes ${spec.kubernetesVersion}`;
+  if (areOld(snapshot)) {
+    const message = `${WHAT} are not yet those of ${versions}`;
+    const hold = upgradeHoldOf(snapshot);
+    return hold === undefined
+      ? draft('False', 'Outdated', message)
+      : draft('False', heldReason(hold), `${message}: ${describeHold(hold)}`);
+  }
+  if (made?.failure !== undefined) {
+    return draft('False', 'ManifestFailed', made.failure.message);
+  }
+  const kept = made?.kept ?? [];
+  const others = kept.length === 0 ? '' : `, but for what others have set: ${firstFew(kept)}`;
+  return draft('True', 'UpToDate', `${WHAT} are those of ${versions}${others}`);
+}

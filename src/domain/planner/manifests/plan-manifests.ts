@@ -1,0 +1,86 @@
+/** Applies, re-syncs and removes the template's manifests in a running cluster. */
+import type { ConditionDraft } from '../../shared/condition';
+import { counted } from '../../shared/counted';
+import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { controlPlaneSet, livingMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
+import type { ManifestView } from '../model/manifest-view';
+import { step } from '../model/cluster-step';
+
+/**
+ * A rejected manifest is retried, because another may add the CRD it needs. These bound the delay, which otherwise
+ * equals the time since the first failure.
+ */
+export const MANIFEST_RETRY_MS = 5_000;
+export const MANIFEST_LATEST_MS = 60_000;
+/** Synced manifests are re-applied at this interval to correct drift. */
+export const MANIFEST_STEP_MS = 30 * 60_000;
+
+const isFailing = ({ failure }: ManifestView): boolean => failure !== undefined;
+
+function pauseOf({ failure }: ManifestView): number {
+  if (failure === undefined) {
+    return 0;
+  }
+  const { at, since = at, fault } = failure;
+  // Only a newer CRD or Kubernetes version can make a malformed object valid.
+  const longest = fault === 'malformed' ? MANIFEST_STEP_MS : MANIFEST_LATEST_MS;
+  return Math.min(longest, Math.max(MANIFEST_RETRY_MS, at.getTime() - since.getTime()));
+}
+
+export function planManifests(snapshot: ClusterSnapshot): Contribution {
+  const { now, manifests } = snapshot;
+  const set = controlPlaneSet(snapshot);
+  const via = livingMachines(snapshot).find((m) => m.setId === set?.id && m.facts?.kubernetesReady === true);
+  if (via === undefined || snapshot.cluster.bootstrappedAt === undefined) {
+    return NOTHING;
+  }
+  const age = (since: Date | undefined): number =>
+    since === undefined ? Infinity : now.getTime() - since.getTime();
+  const isDue = (manifest: ManifestView): boolean =>
+    age(manifest.failure?.at) >= pauseOf(manifest) &&
+    (manifest.need !== 'nothing' ||
+      (manifest.mode === 'full' && age(manifest.appliedAt) >= MANIFEST_STEP_MS));
+  return {
+    steps: manifests
+      .filter(isDue)
+      .map(({ name, need }) =>
+        need === 'removal'
+          ? step('RemoveManifest', name, 'the template no longer has it', { name, viaMachineId: via.id })
+          : step('ApplyManifest', name, 'the template has it', { name, viaMachineId: via.id }),
+      ),
+    waiting: manifests
+      .filter((manifest) => isFailing(manifest) && !isDue(manifest))
+      .map(({ name, failure }) => ({ on: `manifest ${name}`, message: failure?.message ?? '' })),
+  };
+}
+
+/** Empty for a template without manifests. */
+export function manifestConditions({ manifests }: ClusterSnapshot): ConditionDraft[] {
+  const type = 'ManifestsApplied';
+  const failing = manifests.filter(isFailing);
+  const open = manifests.filter(({ need }) => need !== 'nothing');
+  if (manifests.length === 0) {
+    return [];
+  }
+  const refused = failing.find(({ failure }) => failure?.final === true);
+  const message = (refused ?? failing[0])?.failure?.message;
+  return failing.length > 0
+    ? [{ type, status: 'False', reason: refused ? 'ManifestRefused' : 'Waiting', message: message ?? '' }]
+    : open.length > 0
+      ? [
+          {
+            type,
+            status: 'False',
+            reason: 'Applying',
+            message: `${counted(open.length, 'manifest is', 'manifests are')} not applied yet`,
+          },
+        ]
+      : [
+          {
+            type,
+            status: 'True',
+            reason: 'AllApplied',
+            message: `${counted(manifests.length, 'manifest is', 'manifests are')} applied`,
+          },
+        ];
+}

@@ -1,0 +1,61 @@
+/** Shared by all etcd membership changes: detects a pending change and picks the peer to call. */
+import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
+import type { Refusal as QuorumRefusal, Verdict } from '../../quorum/judge-membership-change';
+import type { ClusterSnapshot, MachineView, MembershipChange } from '../model/cluster-snapshot';
+import { isLeader } from '../observe/machine-health';
+import type { Refusal } from '../model/plan';
+
+/** A change that the member list does not show by then is considered lost and planned again. */
+export const CHANGE_LIMIT_MS = 60_000;
+
+/** The change that was sent but is not confirmed. With no member list, it stays pending until its time limit. */
+export function pendingChange(
+  { cluster, now }: ClusterSnapshot,
+  membership: Membership,
+): MembershipChange | undefined {
+  const change = cluster.membershipChange;
+  if (change === undefined || now.getTime() - change.sentAt.getTime() >= CHANGE_LIMIT_MS) {
+    return undefined;
+  }
+  const isDone =
+    membership.known &&
+    membership.seenAt > change.sentAt &&
+    !membership.members.some((m) => m.id === change.memberId);
+  return isDone ? undefined : change;
+}
+
+/** A healthy voter on another machine. Prefers the leader, whose member list is the newest. */
+export function findPeer(
+  snapshot: ClusterSnapshot,
+  members: readonly EtcdMember[],
+  except: string,
+): MachineView | undefined {
+  const healthy = members.filter((m) => m.id !== except && !m.isLearner && m.health === 'healthy');
+  const machines = healthy.flatMap((m) => snapshot.machines.filter(({ id }) => id === m.machineId));
+  return machines.find(isLeader) ?? machines[0];
+}
+
+export const QUORUM_MESSAGES: Readonly<Record<QuorumRefusal, string>> = {
+  MembershipUnknown: 'nobody can tell the etcd members for certain',
+  MembershipStale: 'the etcd members were not looked at just now',
+  ChangeInFlight: 'another change of the etcd members is not confirmed yet',
+  MemberNotFound: 'its etcd member is not in the list',
+  LastVoter: 'it is the last voter of etcd',
+  LearnerPending: 'another member is still joining',
+  QuorumLost: 'etcd has no quorum; only a restore can help',
+  QuorumAtRisk: 'without it etcd would lose its quorum',
+  TwoMembers: 'of two members none can be spared',
+  VoterAway: 'etcd takes nobody while one of its voters is away',
+  BackupRequired: 'it holds all of etcd and there is no verified backup',
+  SpaceAlarm: 'etcd is out of space',
+};
+
+/** Converts a quorum verdict to a refusal that includes the member counts. */
+export function refusalOf(
+  action: string,
+  target: string,
+  { reason, arithmetic }: Extract<Verdict, { allowed: false }>,
+): Refusal {
+  const refusal = { action, target, reason };
+  return arithmetic === undefined ? refusal : { ...refusal, arithmetic: { ...arithmetic } };
+}

@@ -1,0 +1,181 @@
+/**
+ * Removes one machine from a running control plane. It leaves etcd first, as confirmed by its peers; then it is
+ * reset, deprovisioned and forgotten. Resumable at any point, and never removes two members at once.
+ */
+import type { Membership } from '../../quorum/etcd-membership';
+import { mayRemove, type Verdict } from '../../quorum/judge-membership-change';
+import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
+import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { hasConfig, isLeader } from '../observe/machine-health';
+import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membership-change';
+import {
+  departureUnderWay,
+  memberOf,
+  observeDepartures,
+  type Departure,
+} from '../observe/observe-departures';
+import { observeMembership } from '../observe/observe-membership';
+import { planMachineTeardown, planRequestTeardown } from '../teardown/plan-machine-teardown';
+import { drainFirst } from '../disruption/plan-drain';
+import { planScaleDown } from './plan-scale-down';
+import { withNodeCleanup } from '../teardown/plan-node-cleanup';
+
+/** How long a machine may try to leave etcd by itself before a peer removes its member. */
+export const LEAVE_LIMIT_MS = 2 * 60_000;
+/** A machine unreachable for less than this may still return and leave etcd by itself. */
+export const SILENCE_MS = 30_000;
+
+export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
+  const membership = observeMembership(snapshot);
+  const departures = observeDepartures(snapshot);
+  const staying = departures.filter((d) => isStillIn(snapshot, membership, d));
+  const over = departures.filter((d) => !staying.includes(d)).map((d) => endOf(snapshot, d));
+  const empty = requestsWithoutMachine(snapshot).map((r) => planRequestTeardown(r, false));
+  const followUps = [...over, ...empty].flatMap((p) => p.steps);
+  const waiting = [...over, ...empty].flatMap((p) => p.waiting);
+  const [underWay] = departures.filter((d) => !d.handedOver);
+  if (underWay === undefined) {
+    const next = planScaleDown(snapshot, membership);
+    return {
+      ...next,
+      followUps: [...followUps, ...(next.followUps ?? [])],
+      waiting: [...waiting, ...next.waiting],
+    };
+  }
+  const next = nextToLeave(snapshot, membership, staying);
+  const moving = departureUnderWay(snapshot, membership);
+  const holds = moving && `${moving.machine.hostname} is leaving the control plane`;
+  return { ...(holds && { holds }), ...next, followUps, waiting: [...waiting, ...next.waiting] };
+}
+
+/** Whether the machine may still be an etcd member. With no member list, true unless it was seen to leave. */
+function isStillIn(
+  { cluster }: ClusterSnapshot,
+  membership: Membership,
+  { machine, handedOver }: Departure,
+): boolean {
+  // etcd may exist as soon as the bootstrap call is sent, before its success is recorded.
+  const hasEtcd =
+    cluster.bootstrappedAt !== undefined || (cluster.bootstrapSentAt !== undefined && !machine.gone);
+  if (handedOver || !hasEtcd || !hasConfig(machine)) {
+    return false;
+  }
+  if (membership.known) {
+    return memberOf(membership, machine.id) !== undefined;
+  }
+  // A machine that left etcd can rejoin until it is wiped.
+  const cannotReturn = machine.gone || machine.resetSentAt !== undefined;
+  return machine.removal?.leftAt === undefined || !cannotReturn;
+}
+
+/** Tears down a machine that is no longer an etcd member. */
+function endOf(snapshot: ClusterSnapshot, { machine, request, requestedAt }: Departure): Contribution {
+  const { id: machineId, hostname, removal } = machine;
+  if (removal?.leftAt === undefined && hasConfig(machine) && request?.gateOpenedAt === undefined) {
+    const because = 'no member of etcd is on it any more';
+    return { steps: [step('RecordLeft', hostname, because, { machineId })], waiting: [] };
+  }
+  const ofMachine = planMachineTeardown(snapshot, machine, request, removal?.leftAt ?? requestedAt);
+  const ofRequest = request === undefined ? NOTHING : planRequestTeardown(request, true);
+  const end = {
+    steps: [...ofMachine.steps, ...ofRequest.steps],
+    waiting: [...ofMachine.waiting, ...ofRequest.waiting],
+  };
+  return withNodeCleanup(snapshot, machine, end);
+}
+
+function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequestView[] {
+  const set = controlPlaneSet(snapshot);
+  const served = new Set(snapshot.machines.map((m) => m.requestId));
+  return snapshot.requests.filter(
+    (r) => r.setId === set?.id && r.deprovisionRequestedAt !== undefined && !served.has(r.id),
+  );
+}
+
+type Candidate = Departure & { readonly memberId: string; readonly verdict: Verdict };
+
+/** Picks a departure that keeps quorum: a dead member may have to go before a healthy one. */
+function nextToLeave(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  staying: readonly Departure[],
+): Decision {
+  const [first] = staying;
+  if (first === undefined) {
+    return NOTHING;
+  }
+  if (!membership.known) {
+    const message = `it does not leave etcd: ${QUORUM_MESSAGES.MembershipUnknown}`;
+    return { steps: [], waiting: [{ on: first.machine.hostname, message }] };
+  }
+  const change = pendingChange(snapshot, membership);
+  const candidates = staying.flatMap((d): Candidate[] => {
+    const member = memberOf(membership, d.machine.id);
+    const terms = { now: snapshot.now, changeInFlight: false };
+    return member === undefined
+      ? []
+      : [{ ...d, memberId: member.id, verdict: mayRemove(membership, member.id, terms) }];
+  });
+  const flying = candidates.find((c) => c.memberId === change?.memberId);
+  if (flying !== undefined) {
+    const inFlight = `${flying.machine.hostname} is leaving etcd`;
+    return { steps: [], inFlight, waiting: [{ on: flying.machine.hostname, message: 'it is leaving etcd' }] };
+  }
+  const next = candidates.find((c) => c.verdict.allowed);
+  const others = candidates.filter((c) => c !== next);
+  const leaving = next === undefined ? NOTHING : leave(snapshot, membership, next);
+  const queue = others.map(({ machine, verdict }) => ({
+    on: machine.hostname,
+    message: verdict.allowed
+      ? 'it leaves etcd after the other one has left'
+      : `it does not leave etcd: ${QUORUM_MESSAGES[verdict.reason]}`,
+  }));
+  return {
+    ...leaving,
+    waiting: [...leaving.waiting, ...queue],
+    refused: others.flatMap(({ machine, verdict }) =>
+      verdict.allowed ? [] : [refusalOf('LeaveEtcd', machine.hostname, verdict)],
+    ),
+  };
+}
+
+/** A reachable voter leaves etcd by itself. Otherwise, or after a timeout, a peer removes it. */
+function leave(
+  snapshot: ClusterSnapshot,
+  membership: Extract<Membership, { known: true }>,
+  { machine, memberId, requestedAt }: Candidate,
+): Decision {
+  const { now } = snapshot;
+  const { id: machineId, hostname, facts, removal, history } = machine;
+  const isLearner = membership.members.some((m) => m.id === memberId && m.isLearner);
+  const triedSince = removal?.leaveAskedAt ?? now;
+  const answers = !machine.gone && facts?.contact === 'configured' && facts.etcd !== undefined;
+  if (answers && !isLearner && now.getTime() - triedSince.getTime() < LEAVE_LIMIT_MS) {
+    // Drain first, while the kubelet can still reach an API server.
+    const drain = drainFirst(snapshot, machine, requestedAt);
+    if (drain !== undefined) {
+      return drain;
+    }
+    const fields = { machineId, memberId, forfeitLeadership: isLeader(machine) };
+    const leaving = step('LeaveEtcd', hostname, 'it is on its way out, and etcd can spare it', fields);
+    return { steps: [{ ...leaving, disruptive: true }], waiting: [] };
+  }
+  const silentSince = history.unhealthySince ?? now;
+  if (!machine.gone && !answers && now.getTime() - silentSince.getTime() < SILENCE_MS) {
+    return {
+      steps: [],
+      waiting: [{ on: hostname, message: 'it does not answer, and cannot leave etcd by itself' }],
+    };
+  }
+  const peer = findPeer(snapshot, membership.members, memberId);
+  if (peer === undefined) {
+    return {
+      steps: [],
+      waiting: [{ on: hostname, message: 'no other member answers that could remove its own' }],
+    };
+  }
+  const because = isLearner ? 'it never became a voter' : 'it cannot leave etcd by itself';
+  const removing = step('RemoveMember', hostname, because, { memberId, viaMachineId: peer.id });
+  return { steps: [{ ...removing, disruptive: true }], waiting: [] };
+}

@@ -1,0 +1,124 @@
+/**
+ * Removes stray etcd members, which count as unhealthy voters: those of lost or wiped machines, and those that never
+ * started. They are removed one at a time, by ID, through a healthy peer, after a second observation.
+ */
+import { mayRemove } from '../../quorum/judge-membership-change';
+import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
+import { counted } from '../../shared/counted';
+import { type Decision, NOTHING } from '../model/cluster-plan';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { hasConfig } from '../observe/machine-health';
+import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membership-change';
+import { knownMemberId, observeMembership } from '../observe/observe-membership';
+import { CONFIG_SETTLE_MS } from '../config/config-status';
+
+/** A member is a stray only after having been seen without a machine for this long. */
+export const STRAY_AFTER_MS = 60_000;
+/** Until this age, an unstarted member may belong to a machine that is joining. */
+export const UNSTARTED_AFTER_MS = 5 * 60_000;
+
+export function planMembershipRepair(snapshot: ClusterSnapshot): Decision {
+  const membership = observeMembership(snapshot);
+  if (!membership.known || snapshot.cluster.bootstrappedAt === undefined) {
+    return NOTHING;
+  }
+  const strays = straysOf(snapshot, membership);
+  const followUps = remark(snapshot, strays);
+  const change = pendingChange(snapshot, membership);
+  if (change !== undefined && strays.some((m) => m.id === change.memberId)) {
+    const inFlight = `the removal of etcd member ${change.memberId} is not confirmed yet`;
+    return { ...NOTHING, followUps, inFlight, waiting: [{ on: change.memberId, message: inFlight }] };
+  }
+  const [first] = strays;
+  return first === undefined
+    ? { ...NOTHING, followUps }
+    : { ...removal(snapshot, membership, first), followUps };
+}
+
+/** Unstarted members come first: they cannot vote, and they block other changes. */
+function straysOf(
+  snapshot: ClusterSnapshot,
+  membership: Extract<Membership, { known: true }>,
+): readonly EtcdMember[] {
+  const machines = new Map(snapshot.machines.map((m) => [m.id, m]));
+  return membership.members
+    .filter(({ machineId }) => machineId === undefined || wasWiped(snapshot, machines.get(machineId)))
+    .sort((a, b) => Number(b.isLearner) - Number(a.isLearner) || (a.id < b.id ? -1 : 1));
+}
+
+/** A machine back in maintenance mode has lost its etcd data, so its old member cannot return. */
+function wasWiped({ now }: ClusterSnapshot, machine: MachineView | undefined): boolean {
+  return (
+    machine?.facts?.contact === 'maintenance' &&
+    machine.configAppliedAt !== undefined &&
+    now.getTime() - machine.configAppliedAt.getTime() >= CONFIG_SETTLE_MS
+  );
+}
+
+/** Records when each stray member was first seen. */
+function remark({ cluster }: ClusterSnapshot, strays: readonly EtcdMember[]): readonly ClusterStep[] {
+  const known = cluster.strays.map((s) => s.memberId).sort();
+  const seen = strays.map((m) => m.id).sort();
+  return known.join() === seen.join()
+    ? []
+    : [
+        step('MarkStrays', cluster.name, 'what is seen of members without a machine changed', {
+          memberIds: seen,
+        }),
+      ];
+}
+
+function removal(
+  snapshot: ClusterSnapshot,
+  membership: Extract<Membership, { known: true }>,
+  stray: EtcdMember,
+): Decision {
+  const { cluster, now } = snapshot;
+  const since = cluster.strays.find((s) => s.memberId === stray.id)?.since ?? now;
+  const holds = `etcd member ${stray.id} has no machine`;
+  const wait = (message: string): Decision => ({
+    steps: [],
+    holds,
+    waiting: [{ on: `etcd member ${stray.id}`, message }],
+  });
+  const memberless = withoutMember(snapshot, membership);
+  const limit = mayBeJoining(stray, memberless) ? UNSTARTED_AFTER_MS : STRAY_AFTER_MS;
+  if (now.getTime() - since.getTime() < limit) {
+    const after = counted(limit / 60_000, 'minute');
+    return wait(`it has no machine; it is removed when that is still so after ${after}`);
+  }
+  const doubtful = unaccounted(stray, memberless);
+  if (doubtful !== undefined) {
+    return wait(`it may be the member of ${doubtful.hostname}, which does not tell its own`);
+  }
+  const verdict = mayRemove(membership, stray.id, { now, changeInFlight: false });
+  const peer = findPeer(snapshot, membership.members, stray.id);
+  if (!verdict.allowed || peer === undefined) {
+    const words = verdict.allowed ? 'no healthy member answers' : QUORUM_MESSAGES[verdict.reason];
+    const refused = verdict.allowed ? [] : [refusalOf('RemoveMember', stray.id, verdict)];
+    return { ...wait(`it has no machine and is not removed: ${words}`), refused };
+  }
+  const fields = { memberId: stray.id, viaMachineId: peer.id };
+  const remove = step('RemoveMember', stray.name || stray.id, 'no machine owns this etcd member', fields);
+  return { steps: [{ ...remove, disruptive: true }], waiting: [], holds };
+}
+
+/** A member without a name has never started, so a joining machine may be about to start it. */
+const mayBeJoining = ({ name }: EtcdMember, memberless: readonly MachineView[]): boolean =>
+  name === '' && memberless.length > 0;
+
+/** Configured machines with no entry in the etcd member list. */
+const withoutMember = (
+  snapshot: ClusterSnapshot,
+  { members }: Extract<Membership, { known: true }>,
+): readonly MachineView[] =>
+  livingMachines(snapshot).filter(
+    (m) => m.role === 'control-plane' && hasConfig(m) && !members.some(({ id }) => id === knownMemberId(m)),
+  );
+
+/** An unreachable machine might own a named member under another hostname. Unstarted members have timed out. */
+const unaccounted = ({ name }: EtcdMember, memberless: readonly MachineView[]): MachineView | undefined =>
+  name === ''
+    ? undefined
+    : memberless.find(({ facts }) => facts?.contact !== 'configured' && facts?.contact !== 'maintenance');

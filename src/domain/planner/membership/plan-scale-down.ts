@@ -1,0 +1,162 @@
+/**
+ * Chooses a control-plane machine to remove when there are too many, or one has an outdated shape. Removes one at a
+ * time, never the last, and only if etcd keeps quorum.
+ */
+import type { Membership } from '../../quorum/etcd-membership';
+import { mayRemove } from '../../quorum/judge-membership-change';
+import { counted } from '../../shared/counted';
+import { scaleDownOrder } from './scale-down-order';
+import { type Decision, NOTHING } from '../model/cluster-plan';
+import {
+  controlPlaneSet,
+  machinesByRequest,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineSetView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { hasConfig } from '../observe/machine-health';
+import { QUORUM_MESSAGES, refusalOf } from './membership-change';
+import { isVoter, memberOf } from '../observe/observe-departures';
+
+/** The number of machines to request: one extra while some have an outdated shape. */
+export function wantedRequests(set: MachineSetView, alive: readonly MachineRequestView[]): number {
+  const surge = set.role === 'control-plane' && alive.some((r) => r.outdated) ? 1 : 0;
+  return set.replicas + surge;
+}
+
+export const aliveRequests = (snapshot: ClusterSnapshot, setId: string): readonly MachineRequestView[] =>
+  snapshot.requests.filter((r) => r.setId === setId && r.deprovisionRequestedAt === undefined);
+
+export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
+  const set = controlPlaneSet(snapshot);
+  if (set === undefined) {
+    return NOTHING;
+  }
+  return set.sourceKind === 'machines'
+    ? planNamed(snapshot, set, membership)
+    : planRequested(snapshot, set, membership);
+}
+
+interface Surplus {
+  readonly machine: MachineView | undefined;
+  readonly name: string;
+  readonly giveUp: ClusterStep;
+}
+
+function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
+  const alive = aliveRequests(snapshot, set.id);
+  const count = alive.length - set.replicas;
+  if (count <= 0) {
+    return NOTHING;
+  }
+  const machines = machinesByRequest(snapshot);
+  const outdated = alive.filter((r) => r.outdated);
+  const because =
+    outdated.length > 0
+      ? 'it has another shape than its set asks for now'
+      : `the set has ${counted(count, 'machine')} more than the ${set.replicas} it asks for`;
+  const pool = [...(outdated.length > 0 ? outdated : alive)].sort(scaleDownOrder(snapshot)).map(
+    (r): Surplus => ({
+      machine: machines.get(r.id),
+      name: r.name,
+      giveUp: step('RequestDeprovision', r.name, because, { requestId: r.id }),
+    }),
+  );
+  const unready = outdated.length === 0 ? [] : alive.filter((r) => !r.outdated && !isIn(machines.get(r.id)));
+  return give(
+    snapshot,
+    membership,
+    pool,
+    count,
+    unready.map((r) => r.name),
+  );
+
+  function isIn(machine: MachineView | undefined): boolean {
+    return machine !== undefined && isVoter(membership, machine.id);
+  }
+}
+
+function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
+  const wanted = new Set(set.wantedMachineIds);
+  const pool = snapshot.machines
+    .filter((m) => m.setId === set.id && !wanted.has(m.id))
+    .sort(
+      (a, b) =>
+        Number(isVoter(membership, a.id)) - Number(isVoter(membership, b.id)) || (a.id < b.id ? -1 : 1),
+    )
+    .map(
+      (machine): Surplus => ({
+        machine,
+        name: machine.hostname,
+        giveUp: step('MarkRemoval', machine.hostname, 'the template no longer names it', {
+          machineId: machine.id,
+        }),
+      }),
+    );
+  const unready = snapshot.wanted.filter((w) => w.setId === set.id && !isVoter(membership, w.machineId));
+  return give(
+    snapshot,
+    membership,
+    pool,
+    pool.length,
+    unready.map((w) => w.hostname),
+  );
+}
+
+/** `unready` lists the replacement machines that are not ready yet. */
+function give(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  pool: readonly Surplus[],
+  count: number,
+  unready: readonly string[],
+): Decision {
+  const { bootstrappedAt, bootstrapMachineId } = snapshot.cluster;
+  // The pinned machine holds all of etcd once it is bootstrapped, which may happen in this reconcile.
+  const isInEtcd = ({ machine }: Surplus): boolean =>
+    machine !== undefined &&
+    hasConfig(machine) &&
+    (bootstrappedAt !== undefined || (machine.id === bootstrapMachineId && !machine.gone));
+  const outside = pool.filter((s) => !isInEtcd(s)).slice(0, count);
+  if (outside.length > 0) {
+    return { steps: outside.map((s) => s.giveUp), waiting: [] };
+  }
+  const [first] = pool;
+  if (first === undefined) {
+    return NOTHING;
+  }
+  const wait = (message: string): Decision => ({ steps: [], waiting: [{ on: first.name, message }] });
+  const isBroken = first.machine !== undefined && !isVoter(membership, first.machine.id);
+  if (unready.length > 0 && !isBroken) {
+    return wait(`it goes when ${unready.join(', ')} has taken its place`);
+  }
+  const judged = pool.map((s) => ({ ...s, verdict: judge(snapshot, membership, s) }));
+  const next = judged.find((s) => s.verdict === undefined || s.verdict.allowed);
+  if (next !== undefined) {
+    return { steps: [next.giveUp], waiting: [] };
+  }
+  const verdict = judged[0]?.verdict;
+  return verdict === undefined || verdict.allowed
+    ? NOTHING
+    : {
+        ...wait(`it is not given up: ${QUORUM_MESSAGES[verdict.reason]}`),
+        holds: `${first.name} is to leave the control plane`,
+        refused: [refusalOf(first.giveUp.type, first.name, verdict)],
+      };
+}
+
+/** Undefined if the machine is not an etcd member. */
+function judge(
+  { now }: ClusterSnapshot,
+  membership: Membership,
+  { machine }: Surplus,
+): ReturnType<typeof mayRemove> | undefined {
+  const terms = { now, changeInFlight: false };
+  if (!membership.known || machine === undefined) {
+    return mayRemove(membership, '', terms);
+  }
+  const member = memberOf(membership, machine.id);
+  return member === undefined ? undefined : mayRemove(membership, member.id, terms);
+}

@@ -1,0 +1,58 @@
+/**
+ * The order in which a shrinking set drops requests: unclaimed, failed, not joined, unhealthy, in the fullest failure
+ * domain, then newest. Locked and kept machines go last.
+ */
+import {
+  machinesByRequest,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+
+function rank(request: MachineRequestView, machine: MachineView | undefined): number {
+  if (request.neverClaimed) {
+    return 0;
+  }
+  if (request.phase === 'Failed') {
+    return 1;
+  }
+  if (machine?.facts?.contact !== 'configured') {
+    return 2;
+  }
+  return machine.facts.ready === true ? 4 : 3;
+}
+
+/** A comparator that sorts the first request to drop first. */
+export function scaleDownOrder(
+  snapshot: ClusterSnapshot,
+): (a: MachineRequestView, b: MachineRequestView) => number {
+  const machines = machinesByRequest(snapshot);
+  const rankOf = (r: MachineRequestView): number => rank(r, machines.get(r.id));
+  const crowdOf = crowds(snapshot, machines);
+  const isHeld = ({ id }: MachineRequestView): boolean => {
+    const machine = machines.get(id);
+    return machine?.gone === false && (machine.locked || machine.kept !== undefined);
+  };
+  return (a, b) =>
+    Number(isHeld(a)) - Number(isHeld(b)) ||
+    rankOf(a) - rankOf(b) ||
+    crowdOf(b) - crowdOf(a) ||
+    b.createdAt.getTime() - a.createdAt.getTime() ||
+    (a.id < b.id ? -1 : 1);
+}
+
+/** How many machines of its set share the failure domain of a request's machine. */
+function crowds(
+  { requests }: ClusterSnapshot,
+  machines: ReadonlyMap<string, MachineView>,
+): (request: MachineRequestView) => number {
+  const keyOf = ({ id, setId }: MachineRequestView): string | undefined => {
+    const domain = machines.get(id)?.failureDomain;
+    return domain === undefined ? undefined : `${setId} ${domain}`;
+  };
+  const counts = new Map<string | undefined, number>();
+  for (const request of requests.filter((r) => r.deprovisionRequestedAt === undefined)) {
+    counts.set(keyOf(request), (counts.get(keyOf(request)) ?? 0) + 1);
+  }
+  return (request) => (keyOf(request) === undefined ? 0 : (counts.get(keyOf(request)) ?? 0));
+}

@@ -1,0 +1,399 @@
+/** The planner's input: one cluster and everything in it, at one moment, as plain data. */
+import type { CaRotationView } from './ca-rotation-view';
+import type { ManifestView } from './manifest-view';
+import type { ClusterSpec } from '../../cluster/cluster-spec';
+import type { ComponentVersions, KubernetesComponent } from '../../kubernetes/components';
+import type { ConfigChange } from '../../machine/config-change';
+import type { MachineFacts } from '../../machine/machine-facts';
+import type { Presence } from '../../machine/machine-presence';
+import type { Repair } from '../../machine/repair';
+import type { ProviderHealth } from '../../provider/judge-heartbeat';
+import type { Hold } from '../../shared/hold';
+import type { MachineShape } from '../../tiers/size-tiers';
+import type { UnregisteredSchematic } from '../../schematic/schematic';
+
+export interface ClusterView {
+  readonly id: string;
+  readonly name: string;
+  readonly managed: boolean;
+  readonly generation: number;
+  readonly spec: ClusterSpec;
+  readonly deleteRequestedAt?: Date;
+  readonly bootstrapMachineId?: string;
+  /** Written before the bootstrap call, so the pinned machine may or may not have received it. */
+  readonly bootstrapSentAt?: Date;
+  /** The boot in which the pinned machine accepted that call. Absent until it has answered. */
+  readonly bootstrapBootId?: string;
+  readonly bootstrappedAt?: Date;
+  readonly hasSecrets: boolean;
+  readonly needsGatewayPort?: true;
+  /** The user accepted upgrading a one-machine control plane without a verified backup. */
+  readonly unprotectedUpgrade: boolean;
+  /** When a user last retried the upgrade. Earlier failures are ignored. */
+  readonly upgradeRetriedAt?: Date;
+  /** No steps run until the cluster is resumed. */
+  readonly pause?: Hold;
+  /** An operator froze the whole installation. */
+  readonly freeze?: Hold;
+  readonly upgradeHold?: UpgradeHold;
+  /** The create operation succeeded, so later problems make the cluster Degraded. */
+  readonly wasReady: boolean;
+  /** Start of the current period of availability; absent if unavailable or unknown. */
+  readonly availableSince?: Date;
+  /** The latest etcd membership change, written before it is sent. */
+  readonly membershipChange?: MembershipChange;
+  /** etcd members that belong to no machine. */
+  readonly strays: readonly StrayMember[];
+  /** The latest check of the cluster's discovery records. */
+  readonly discovery?: DiscoveryCheck;
+  /** Absent until the first backup attempt, since the installation may have no backup store. */
+  readonly backup?: BackupView;
+  readonly restore?: RestoreView;
+  /** Set from a platform restore until an operator releases the cluster. */
+  readonly recovery?: RecoveryView;
+  /** Set during a CA rotation. */
+  readonly caRotation?: CaRotationView;
+  /** Absent when the manifests' versions are unknown. */
+  readonly bootstrapManifests?: BootstrapManifests;
+}
+
+export interface RecoveryView {
+  readonly at: Date;
+  /** The time of the platform backup that the records come from. */
+  readonly backupAt: Date;
+}
+
+export interface BackupView {
+  /** The newest verified backup. */
+  readonly newest?: { readonly id: string; readonly takenAt: Date };
+  /** Consecutive failures since the newest backup. */
+  readonly failures: number;
+  /** A backup newer than this was requested. */
+  readonly askedAt?: Date;
+  /** The latest restore drill, and the number of consecutive failed drills. */
+  readonly drill?: { readonly at: Date; readonly failures: number };
+}
+
+/** An etcd restore that is requested or running. */
+export interface RestoreView extends Hold {
+  readonly backupId: string;
+  /** The cluster that the backup was taken from. */
+  readonly clusterId: string;
+  /** When the backup was taken. Later writes are lost. */
+  readonly takenAt: Date;
+  /** When the restore began. Machine state from before then is ignored. */
+  readonly begunAt?: Date;
+  /** Hostnames of the old control plane, whose Nodes are still in the backup. */
+  readonly formerNodes: readonly string[];
+  /** Of an automatic rebuild: the request of the lost machine, which is fenced before the restore begins. */
+  readonly replaces?: string;
+  /** The automatic rebuild that this restore took over from, as stored. It resumes if this one is refused. */
+  readonly superseded?: object;
+}
+
+/** The latest update of Talos's bootstrap manifests: CoreDNS, flannel, kube-proxy and their roles. */
+export interface BootstrapManifests {
+  /** The versions that the manifests were rendered for, without the `v` prefix. */
+  readonly talosVersion: string;
+  readonly kubernetesVersion: string;
+  readonly at: Date;
+  /** Fields left unchanged because another field manager set them. */
+  readonly kept: readonly string[];
+  /** The error of the first object that failed to apply. */
+  readonly failure?: { readonly since: Date; readonly message: string };
+}
+
+export interface DiscoveryCheck {
+  readonly lookedAt: Date;
+  /** Records that belong to no machine. A failed check keeps the previous list. */
+  readonly stale: readonly StaleAffiliate[];
+  /** Why the discovery service could not be queried. */
+  readonly failure?: string;
+}
+
+export interface StaleAffiliate {
+  readonly affiliateId: string;
+  readonly since: Date;
+}
+
+/** No further machine is upgraded or rebooted into a config; the one in flight finishes. */
+export interface UpgradeHold extends Hold {
+  /** A pause applies to any target version; an abort only to the versions below. */
+  readonly kind: 'paused' | 'aborted';
+  /** The target versions at the time of the pause or abort. */
+  readonly talosVersion: string;
+  readonly kubernetesVersion: string;
+}
+
+export interface MembershipChange {
+  /** The etcd member to remove, as 16 hex digits. */
+  readonly memberId: string;
+  readonly sentAt: Date;
+}
+
+export interface StrayMember {
+  readonly memberId: string;
+  readonly since: Date;
+}
+
+/** The provider and shape for a set that requests its machines. */
+export interface SetSupply {
+  readonly providerId: string;
+  readonly shape: MachineShape;
+}
+
+export interface MachineSetView {
+  readonly id: string;
+  readonly name: string;
+  readonly role: 'control-plane' | 'worker';
+  readonly sourceKind: 'managed' | 'machines' | 'class';
+  readonly replicas: number;
+  /** The set was removed from the template, and is deleted with its last machine. */
+  readonly retired: boolean;
+  /** Absent for named machines, and when the class or the alias it names does not exist (any more). */
+  readonly supply?: SetSupply;
+  readonly requestSet?: RequestSetView;
+  /** Why it uses its last good patches, not the template's. */
+  readonly revert?: ConfigRejection;
+  /** How many of the set's machines may upgrade at once. */
+  readonly upgradeParallelism: number;
+  /** How many of the set's machines may take a config change at once. */
+  readonly updateParallelism: number;
+  /** The image for new machines; absent for the default image. */
+  readonly schematicId?: string;
+  /** The set's image is not available from the Image Factory yet. */
+  readonly awaitsImage?: true;
+  /** sourceKind `machines`: the ids that the template names. */
+  readonly wantedMachineIds: readonly string[];
+}
+
+export interface RequestSetView {
+  readonly id: string;
+  readonly replicas: number;
+  /** The requested machine shape differs from the set's current one. */
+  readonly reshaped: boolean;
+}
+
+export const REQUEST_PHASES = [
+  'Pending',
+  'Claimed',
+  'Provisioning',
+  'Provisioned',
+  'Joined',
+  'Failed',
+  'Deprovisioning',
+  'Deprovisioned',
+] as const;
+export type RequestPhase = (typeof REQUEST_PHASES)[number];
+
+export interface MachineRequestView {
+  readonly id: string;
+  readonly name: string;
+  readonly setId: string;
+  readonly phase: RequestPhase;
+  readonly createdAt: Date;
+  /** No agent has claimed the request, so the provider has nothing to clean up. */
+  readonly neverClaimed: boolean;
+  readonly machineId?: string;
+  readonly deprovisionRequestedAt?: Date;
+  readonly gateOpenedAt?: Date;
+  /** Its provider refuses to destroy the machine while it may be running. */
+  readonly onlyIfStopped?: true;
+  /** The health of the request's provider. */
+  readonly providerHealth?: ProviderHealth;
+  /** A user forced deletion without waiting for the offline provider. */
+  readonly endForced?: Hold;
+  readonly lastError?: string;
+  /** The request failed permanently and is not retried. */
+  readonly givenUp: boolean;
+  /** The machine's shape differs from the one its set now asks for. */
+  readonly outdated: boolean;
+}
+
+export interface MachineView extends Presence {
+  readonly id: string;
+  readonly setId: string;
+  readonly role: 'control-plane' | 'worker';
+  readonly hostname: string;
+  readonly requestId?: string;
+  /** Set only by providers that have failure domains. */
+  readonly failureDomain?: string;
+  /** It no longer exists; see `isGone`. */
+  readonly gone: boolean;
+  readonly facts?: MachineFacts;
+  readonly factsAt?: Date;
+  /** Hash of the inputs of the config that was applied last. */
+  readonly configHash?: string;
+  readonly configAppliedAt?: Date;
+  /** Written before a config is sent, so the machine may be configured even if its response was lost. */
+  readonly configSent?: true;
+  /** Hash of the inputs of the desired config. */
+  readonly desiredConfigHash: string;
+  /** After a rollback: the same with the last good patches. */
+  readonly goodConfigHash?: string;
+  /** The image that the template asks for. If absent, the machine keeps its current image. */
+  readonly wantedSchematic?: string;
+  /** The machine's image is not available from the Image Factory yet. */
+  readonly awaitsImage?: true;
+  readonly resetSentAt?: Date;
+  readonly configRejection?: ConfigRejection;
+  readonly configChange?: ConfigChange;
+  /** The template or an operator locked the machine against changes. */
+  readonly locked: boolean;
+  /** The machine is never replaced automatically. */
+  readonly kept?: Hold;
+  /** A user asked to replace the machine. */
+  readonly replacementAsked?: Hold;
+  readonly upgrade?: SentUpgrade;
+  readonly kubernetes: MachineKubernetes;
+  readonly firstSeenAt: Date;
+  readonly repair?: Repair;
+  /** An open circuit breaker covers it. */
+  readonly remediationPaused?: true;
+  readonly removal?: Removal;
+  readonly drain?: Drain;
+}
+
+/** The machine's Node is cordoned and its pods are being evicted. */
+export interface Drain {
+  readonly startedAt: Date;
+  readonly triedAt: Date;
+  /** `namespace/name` of the pods that remained after the latest attempt. */
+  readonly left: readonly string[];
+  /** When the drain finished or timed out. */
+  readonly endedAt?: Date;
+}
+
+/** A machine's configured Kubernetes versions and upgrade progress. */
+export interface MachineKubernetes {
+  readonly versions: ComponentVersions;
+  /** The latest image pull. Images are pulled before any component restarts. */
+  readonly images?: PulledImages;
+  /** The component being upgraded. Written before the config is sent, and removed once it is ready. */
+  readonly sent?: SentComponent;
+  /** When the kubelet was last restarted to re-register its Node. Written before the call. */
+  readonly kubeletRestartedAt?: Date;
+}
+
+export interface PulledImages {
+  /** Without the `v` prefix. */
+  readonly version: string;
+  readonly at: Date;
+  /** Why the images could not be pulled. */
+  readonly failure?: string;
+  /** APIs that this version removes but clients still use, and when that was first seen. */
+  readonly dropped?: { readonly names: readonly string[]; readonly since: Date };
+}
+
+export interface SentComponent {
+  readonly component: KubernetesComponent;
+  /** The target version, without the `v` prefix. */
+  readonly target: string;
+  readonly sentAt: Date;
+  /** When the old kubelet became healthy, to tell it from the new one. Absent if it does not restart. */
+  readonly replaces?: string;
+  readonly failure?: ComponentFailure;
+}
+
+export type ComponentFailure = 'ComponentTimedOut' | 'ComponentRefused';
+
+/** Recorded milestones of a control-plane machine's removal. The rest is derived from observation. */
+export interface Removal {
+  /** Set for named machines only. Other machines use the time their request was dropped. */
+  readonly requestedAt?: Date;
+  /** When the machine was first told to leave etcd. After a timeout, a peer removes it. */
+  readonly leaveAskedAt?: Date;
+  /** When the machine was first seen missing from the etcd member list. */
+  readonly leftAt?: Date;
+}
+
+/** A Talos upgrade or config reboot in progress. Written before the call, and removed when the machine is back. */
+export interface SentUpgrade {
+  readonly kind: 'upgrade' | 'config';
+  /** The target version, without the `v` prefix. */
+  readonly target: string;
+  readonly sentAt: Date;
+  /** The target image, if the template names one. */
+  readonly schematicId?: string;
+  /** The boot ID when the call was sent. A different one means the machine has rebooted. */
+  readonly bootId: string;
+  readonly failure?: 'RolledBack' | 'UpgradeTimedOut';
+}
+
+/** Why the latest config failed on a machine. */
+export interface ConfigRejection {
+  /** Hash of the rejected config's inputs, comparable to `configHash`. */
+  readonly hash: string;
+  readonly message: string;
+  readonly at: Date;
+  /** The config is valid, but waits for a scheduled reboot. */
+  readonly needsReboot?: true;
+  /** It accepted the config, became unhealthy, and was given its previous one. */
+  readonly rolledBack?: true;
+  /** How often it has returned to maintenance mode after accepting this config. */
+  readonly failedInstalls?: number;
+}
+
+/** The replacement of an unhealthy machine, and its outcome. */
+export interface RemediationView {
+  readonly id: string;
+  readonly setId: string;
+  /** Request and hostname of the replaced machine. */
+  readonly requestId: string;
+  readonly hostname: string;
+  readonly replacementRequestId?: string;
+  /** Counts consecutive replacements for the same slot, from 1. */
+  readonly attempt: number;
+  readonly startedAt: Date;
+  readonly endedAt?: Date;
+}
+
+/** The allocation status of a machine that the template names. */
+export interface WantedMachineView {
+  readonly machineId: string;
+  readonly setId: string;
+  readonly hostname: string;
+  readonly availability: 'free' | 'allocated' | 'taken' | 'absent';
+}
+
+export interface ClusterSnapshot {
+  readonly now: Date;
+  readonly cluster: ClusterView;
+  /** In the spec's order: the control plane first. */
+  readonly sets: readonly MachineSetView[];
+  readonly requests: readonly MachineRequestView[];
+  readonly machines: readonly MachineView[];
+  readonly wanted: readonly WantedMachineView[];
+  readonly unregistered: readonly UnregisteredSchematic[];
+  readonly manifests: readonly ManifestView[];
+  /** Oldest first. Includes finished replacements while they count toward the retry limit. */
+  readonly remediations: readonly RemediationView[];
+  /** During deletion: the discovery records were removed, or the attempt timed out. */
+  readonly affiliatesCleaned: boolean;
+}
+
+export const controlPlaneSet = (s: ClusterSnapshot): MachineSetView | undefined =>
+  s.sets.find((set) => set.role === 'control-plane');
+
+/** Whether the cluster is in service, so that disruptions and joins can affect users. */
+export const isLiving = ({ cluster }: ClusterSnapshot): boolean =>
+  cluster.bootstrappedAt !== undefined && cluster.wasReady;
+
+/** Machines that exist at their provider and are not being removed. */
+export function livingMachines(s: ClusterSnapshot): readonly MachineView[] {
+  const leaving = new Set(s.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id));
+  return s.machines.filter((m) => !m.gone && (m.requestId === undefined || !leaving.has(m.requestId)));
+}
+
+/** Workers removed from the template, which are wiped and released. */
+export function unnamedWorkers(s: ClusterSnapshot, set: MachineSetView): readonly MachineView[] {
+  if (set.role !== 'worker' || set.sourceKind !== 'machines') {
+    return [];
+  }
+  const named = new Set(set.wantedMachineIds);
+  return s.machines.filter((m) => m.setId === set.id && !named.has(m.id));
+}
+
+/** Indexes machines by request ID, which keeps planning linear in the number of machines. */
+export const machinesByRequest = (s: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
+  new Map(s.machines.flatMap((m) => (m.requestId === undefined ? [] : [[m.requestId, m] as const])));

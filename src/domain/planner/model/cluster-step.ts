@@ -1,0 +1,297 @@
+/** The steps on a cluster. Each is idempotent, and the next is derived from observation, so a crash is safe. */
+import type { KubernetesComponent } from '../../kubernetes/components';
+import type { RepairAction } from '../../machine/repair';
+import type { MachineShape } from '../../tiers/size-tiers';
+import type { UnregisteredSchematic } from '../../schematic/schematic';
+import type { ComponentFailure } from './cluster-snapshot';
+import type { Step } from './plan';
+
+type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fields;
+
+export type ClusterStep =
+  | Of<'CreateSecrets'>
+  | Of<'AssignGatewayPort'>
+  | Of<'RegisterSchematic', Pick<UnregisteredSchematic, 'key' | 'text'>>
+  | Of<'CreateRequestSet', { readonly setId: string }>
+  | Of<
+      'ResizeRequestSet',
+      {
+        readonly setId: string;
+        readonly requestSetId: string;
+        readonly replicas: number;
+        /** Applies to new machine requests only. */
+        readonly shape: MachineShape;
+      }
+    >
+  /** Creates requests until the set has the given number of active ones. */
+  | Of<'CreateRequests', { readonly setId: string; readonly requestSetId: string; readonly alive: number }>
+  | Of<'AllocateMachine', { readonly machineId: string; readonly setId: string; readonly hostname: string }>
+  | Of<
+      'ApplyConfig',
+      {
+        readonly machineId: string;
+        /** `reboot` is for a machine that serves nothing; others get `RebootIntoConfig`. */
+        readonly mode: 'maintenance' | 'live' | 'reboot';
+        /** Record a `ConfigChange`, which holds the rollout until it is verified. */
+        readonly verify?: true;
+      }
+    >
+  | Of<'EndConfigChange', { readonly machineId: string }>
+  /** `component`: the one whose log may name the cause. */
+  | Of<'RollBackConfig', { readonly machineId: string; readonly component?: string }>
+  /** The set falls back to its last good patches. */
+  | Of<'RevertPatches', { readonly setId: string }>
+  /** The machine is back in maintenance mode after accepting a config, for the `count`th time. */
+  | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
+  | Of<'PinBootstrap', { readonly machineId: string; readonly insteadOf: string | null }>
+  | Of<'Bootstrap', { readonly machineId: string }>
+  /** Bootstraps etcd from a backup. */
+  | Of<'Recover', { readonly machineId: string }>
+  | Of<'RecordBootstrapped'>
+  | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' | 'request' }>
+  /** Clears the recorded state of the old etcd. */
+  | Of<'BeginRestore'>
+  | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>
+  /** Records how many phases the rotation has. */
+  | Of<'BeginCaRotation'>
+  /** The next of `rotateCas`. */
+  | Of<'TurnAuthorities'>
+  /** Rolls the workloads of kube-system, so that their pods load the new CA. */
+  | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>
+  | Of<'EndCaRotation'>
+  | Of<'RequestDeprovision', { readonly requestId: string }>
+  /** Starts the removal of a named control-plane machine. */
+  | Of<'MarkRemoval', { readonly machineId: string }>
+  /** Records the etcd members that currently belong to no machine. */
+  | Of<'MarkStrays', { readonly memberIds: readonly string[] }>
+  | Of<
+      'LeaveEtcd',
+      { readonly machineId: string; readonly memberId: string; readonly forfeitLeadership: boolean }
+    >
+  /** Asks a peer to remove a member that cannot leave by itself. */
+  | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string }>
+  | Of<'RecordLeft', { readonly machineId: string }>
+  | Of<'CheckPower', { readonly requestId: string }>
+  | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction }>
+  /** The lost machine is back before its provider destroyed it. */
+  | Of<'CancelRebuild'>
+  /** Drops an unhealthy machine and requests a replacement, in one transaction. */
+  | Of<
+      'Remediate',
+      {
+        readonly machineId: string;
+        readonly requestId: string;
+        readonly setId: string;
+        readonly reason: string;
+        readonly attempt: number;
+        readonly arithmetic: Readonly<Record<string, unknown>>;
+        /** Set when the machine was the only etcd member: its replacement restores this backup. */
+        readonly restoreFrom?: { readonly id: string; readonly takenAt: Date };
+        /** Someone asked for this rebuild, so it goes on even if the machine returns. */
+        readonly isRequested?: true;
+      }
+    >
+  /** Rejects a requested replacement and fails its operation. */
+  | Of<
+      'RefuseReplacement',
+      {
+        readonly markedId: string;
+        readonly reason: string;
+        readonly arithmetic: Readonly<Record<string, unknown>>;
+      }
+    >
+  | Of<'EndRemediation', { readonly remediationId: string; readonly outcome: RemediationOutcome }>
+  /** Cordons the Node and evicts its pods. */
+  | Of<'DrainNode', { readonly machineId: string; readonly viaMachineId: string }>
+  | Of<'GiveUpDrain', { readonly machineId: string }>
+  | Of<'UncordonNode', { readonly machineId: string; readonly viaMachineId: string }>
+  /** Restarts the kubelet so that it registers its missing Node again. */
+  | Of<'RestartKubelet', { readonly machineId: string; readonly viaMachineId: string }>
+  /** Deletes the machine's Node and discovery record. */
+  | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId: string }>
+  | Of<'ResetMachine', { readonly machineId: string }>
+  | Of<
+      'UpgradeTalos',
+      {
+        readonly machineId: string;
+        /** Current and target version, without the `v` prefix. The client refuses to downgrade a managed machine. */
+        readonly from: string;
+        readonly to: string;
+        /** The target image. If absent, the machine keeps its schematic. */
+        readonly schematicId?: string;
+        readonly bootId: string;
+        readonly forfeitLeadership: boolean;
+      }
+    >
+  | Of<
+      'RebootIntoConfig',
+      {
+        readonly machineId: string;
+        readonly version: string;
+        readonly bootId: string;
+        readonly forfeitLeadership: boolean;
+      }
+    >
+  /** Records the outcome of an upgrade or reboot. `failure` is null on success. */
+  | Of<
+      'EndUpgrade',
+      { readonly machineId: string; readonly failure: 'RolledBack' | 'UpgradeTimedOut' | null }
+    >
+  /** Pulls the images of the target Kubernetes version without restarting anything. */
+  | Of<'PullImages', { readonly machineId: string; readonly version: string }>
+  | Of<
+      'UpgradeComponent',
+      {
+        readonly machineId: string;
+        readonly component: KubernetesComponent;
+        /** The current version, without the `v` prefix. Managed components are never downgraded. */
+        readonly from: string;
+        readonly to: string;
+        /** See `SentComponent.replaces`. */
+        readonly replaces?: string;
+      }
+    >
+  /** Changes only the machine config. `SyncBootstrapManifests` updates the DaemonSet. */
+  | Of<'UpgradeKubeProxy', { readonly machineId: string; readonly version: string }>
+  /** Records the outcome of a component upgrade. `failure` is null on success. */
+  | Of<'EndComponent', { readonly machineId: string; readonly failure: ComponentFailure | null }>
+  | Of<'OpenGate', { readonly requestId: string; readonly reason: GateReason }>
+  /** With `forced`, does not wait for the provider to remove the machine. */
+  | Of<'ForgetRequest', { readonly requestId: string; readonly forced: boolean }>
+  | Of<'ReleaseMachine', { readonly machineId: string }>
+  | Of<'ForgetMachineSet', { readonly setId: string }>
+  | Of<'ApplyManifest', { readonly name: string; readonly viaMachineId: string }>
+  | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>
+  /** Applies the bootstrap manifests as the given machine renders them now. */
+  | Of<'SyncBootstrapManifests', { readonly viaMachineId: string }>
+  | Of<'LookAtAffiliates'>
+  /** Deletes the discovery records of machines that no longer exist. */
+  | Of<'DeleteAffiliates', { readonly affiliateIds: readonly string[] }>
+  | Of<'CleanAffiliates'>
+  | Of<'DeleteCluster'>;
+
+export type ClusterStepType = ClusterStep['type'];
+
+/** `Dropped` means the replacement was no longer needed. */
+export const REMEDIATION_OUTCOMES = ['Replaced', 'Failed', 'Dropped'] as const;
+export type RemediationOutcome = (typeof REMEDIATION_OUTCOMES)[number];
+
+/** Why the provider may destroy a machine; kept with the request. */
+export const GATE_REASONS = [
+  'NeverProvisioned',
+  'NeverConfigured',
+  'ResetConfirmed',
+  'ResetSkipped',
+  'MachineGone',
+] as const;
+export type GateReason = (typeof GATE_REASONS)[number];
+
+type Fields<T extends ClusterStepType> = Omit<Extract<ClusterStep, { type: T }>, keyof Step>;
+
+const SECOND = 1000;
+const MINUTE = 60 * SECOND;
+/** A step that calls Talos outlasts the deadlines of its calls, so that none is still running when the lease is released. */
+const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
+  CreateSecrets: 60 * SECOND,
+  AssignGatewayPort: 30 * SECOND,
+  RegisterSchematic: 30 * SECOND,
+  CreateRequestSet: 10 * SECOND,
+  ResizeRequestSet: 10 * SECOND,
+  CreateRequests: 10 * SECOND,
+  AllocateMachine: 10 * SECOND,
+  ApplyConfig: 5 * MINUTE,
+  EndConfigChange: 10 * SECOND,
+  RollBackConfig: 5 * MINUTE,
+  RevertPatches: 10 * SECOND,
+  RecordFailedInstall: 10 * SECOND,
+  PinBootstrap: 10 * SECOND,
+  Bootstrap: 4 * MINUTE,
+  // The snapshot upload can be several gigabytes.
+  Recover: 30 * MINUTE,
+  RecordBootstrapped: 10 * SECOND,
+  AskForBackup: 10 * SECOND,
+  // Reads and verifies the whole backup first.
+  BeginRestore: 30 * MINUTE,
+  EndRestore: 60 * SECOND,
+  BeginCaRotation: 10 * SECOND,
+  TurnAuthorities: 10 * SECOND,
+  RestartSystemWorkloads: 60 * SECOND,
+  EndCaRotation: 10 * SECOND,
+  RequestDeprovision: 10 * SECOND,
+  MarkRemoval: 10 * SECOND,
+  MarkStrays: 10 * SECOND,
+  // Transfers leadership before leaving.
+  LeaveEtcd: 5 * MINUTE,
+  RemoveMember: 2 * MINUTE,
+  RecordLeft: 10 * SECOND,
+  CheckPower: 10 * SECOND,
+  RepairMachine: 4 * MINUTE,
+  CancelRebuild: 10 * SECOND,
+  Remediate: 10 * SECOND,
+  RefuseReplacement: 10 * SECOND,
+  EndRemediation: 10 * SECOND,
+  DrainNode: 30 * SECOND,
+  GiveUpDrain: 10 * SECOND,
+  UncordonNode: 30 * SECOND,
+  RestartKubelet: 4 * MINUTE,
+  RemoveTraces: 30 * SECOND,
+  ResetMachine: 2 * MINUTE,
+  // The machine pulls the image before it answers.
+  UpgradeTalos: 15 * MINUTE,
+  RebootIntoConfig: 5 * MINUTE,
+  EndUpgrade: 10 * SECOND,
+  PullImages: 12 * MINUTE,
+  UpgradeComponent: 3 * MINUTE,
+  UpgradeKubeProxy: 10 * SECOND,
+  EndComponent: 10 * SECOND,
+  OpenGate: 10 * SECOND,
+  ForgetRequest: 10 * SECOND,
+  ReleaseMachine: 10 * SECOND,
+  ForgetMachineSet: 10 * SECOND,
+  // Makes one API call per object.
+  ApplyManifest: 60 * SECOND,
+  RemoveManifest: 60 * SECOND,
+  // About thirty objects, with a few API calls each.
+  SyncBootstrapManifests: 3 * MINUTE,
+  LookAtAffiliates: 30 * SECOND,
+  DeleteAffiliates: 30 * SECOND,
+  CleanAffiliates: 30 * SECOND,
+  DeleteCluster: 20 * SECOND,
+};
+
+/** These steps act on one machine each and can run concurrently. */
+const PARALLEL: readonly ClusterStepType[] = [
+  'ApplyConfig',
+  'EndConfigChange',
+  'RollBackConfig',
+  'CheckPower',
+  'DrainNode',
+  'RestartKubelet',
+  'ResetMachine',
+  'EndUpgrade',
+  'PullImages',
+  'EndComponent',
+  'OpenGate',
+  'RequestDeprovision',
+  'ForgetRequest',
+  'ReleaseMachine',
+  'AllocateMachine',
+];
+
+/** Builds a step. Steps that create or delete a whole cluster are not disruptive, because no quorum is at risk. */
+export function step<T extends ClusterStepType>(
+  type: T,
+  target: string,
+  because: string,
+  fields: Fields<T>,
+): ClusterStep {
+  const base: Step = {
+    type,
+    target,
+    because,
+    disruptive: false,
+    deadlineMs: DEADLINES[type],
+    parallel: PARALLEL.includes(type),
+  };
+  return { ...base, ...fields } as ClusterStep;
+}

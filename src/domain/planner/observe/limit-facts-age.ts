@@ -1,0 +1,57 @@
+/**
+ * How old a machine's facts may be before it is probed again. A changing cluster is reconciled often while most
+ * machines stay the same, and probing all of them each time would dominate a large upgrade.
+ */
+import { judgeMachineHealth } from '../../machine/judge-machine-health';
+import type { MachineView } from '../model/cluster-snapshot';
+
+/** Short, because the next machine waits for the one that reboots. */
+const REBOOTING_MS = 50;
+const MOVING_MS = 500;
+const STEADY_MS = 5_000;
+const SETTLED_MS = 20_000;
+
+type Known = Pick<
+  MachineView,
+  'facts' | 'upgrade' | 'configChange' | 'unlisted' | 'history' | 'resetSentAt' | 'drain' | 'removal'
+> & {
+  readonly kubernetes?: Pick<MachineView['kubernetes'], 'sent'>;
+};
+
+interface Terms {
+  readonly role: MachineView['role'];
+  /** No change is in progress in the cluster. */
+  readonly isSettled: boolean;
+}
+
+/** Returns the maximum age in milliseconds. */
+export function limitFactsAge(machine: Known, { role, isSettled }: Terms): number {
+  // Its provider's word is checked against the machine at once.
+  if (machine.unlisted === true && machine.history.silentSince === undefined) {
+    return 0;
+  }
+  if (machine.upgrade !== undefined && machine.upgrade.failure === undefined) {
+    return REBOOTING_MS;
+  }
+  // A replacement machine can still be starting in an otherwise settled cluster.
+  if (!isSteady(machine, role)) {
+    return MOVING_MS;
+  }
+  if (isSettled) {
+    return SETTLED_MS;
+  }
+  // Control-plane facts must be fresher, because quorum is checked before each step.
+  return role === 'worker' ? STEADY_MS : MOVING_MS;
+}
+
+/** The machine is healthy and has no recent change that could break it. */
+function isSteady({ facts, ...machine }: Known, role: MachineView['role']): boolean {
+  const isTouched = [
+    machine.kubernetes?.sent,
+    machine.resetSentAt,
+    machine.drain,
+    machine.removal,
+    machine.configChange,
+  ].some((mark) => mark !== undefined);
+  return !isTouched && facts !== undefined && judgeMachineHealth(facts, role).status === 'True';
+}

@@ -1,0 +1,96 @@
+/** Decides what becomes of an unverified config change: wait for it, accept it, or roll it back. */
+import {
+  findChangeProblem,
+  NO_EVIDENCE_WAIT_MS,
+  type ChangeProblem,
+  type ConfigChange,
+} from '../../machine/config-change';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { isAvailable } from '../status/available-condition';
+import { isUpgrading } from './observe-talos-versions';
+
+/** How long a reachable machine may take to become healthy with a new config. */
+export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
+
+export interface ChangeVerdict extends ChangeProblem {
+  /** `stalled`: it cannot be decided now, and must not hold up repairs. */
+  readonly outcome: 'pending' | 'stalled' | 'over' | 'roll-back';
+}
+
+/** Undefined: the machine has no unverified change. */
+export function observeConfigChange(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+): ChangeVerdict | undefined {
+  const { configChange: change, facts } = machine;
+  if (change === undefined) {
+    return undefined;
+  }
+  if (
+    facts?.contact === 'maintenance' ||
+    (machine.role === 'control-plane' && snapshot.cluster.bootstrappedAt === undefined)
+  ) {
+    return { outcome: 'over', message: 'the machine is being reinstalled' };
+  }
+  if (facts?.contact !== 'configured') {
+    return { outcome: 'stalled', message: 'the Talos API does not answer' };
+  }
+  if (
+    isUpgrading(machine) &&
+    (machine.upgrade?.kind === 'upgrade' || machine.upgrade?.bootId === facts.bootId)
+  ) {
+    return { outcome: 'pending', message: 'the machine is rebooting' };
+  }
+  return verify(snapshot, machine, change);
+}
+
+function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigChange): ChangeVerdict {
+  const { facts, factsAt = change.sentAt, role, configHash } = machine;
+  const isAcknowledged = configHash === change.hash;
+  if (change.isRollback === true && !isAcknowledged) {
+    return { outcome: 'roll-back', message: 'the rollback was not acknowledged' };
+  }
+  const ageMs = factsAt.getTime() - change.sentAt.getTime();
+  const problem = findChangeProblem(change, facts, role, ageMs);
+  if (problem === undefined) {
+    return isAcknowledged || ageMs >= NO_EVIDENCE_WAIT_MS
+      ? { outcome: 'over', message: 'the config is verified' }
+      : { outcome: 'pending', message: 'the config was not acknowledged' };
+  }
+  if (problem.isFinal !== true && !isOverdue(snapshot, machine, change)) {
+    return { ...problem, outcome: 'pending' };
+  }
+  if (change.previous === undefined || change.isRollback === true) {
+    return { ...problem, outcome: 'over' };
+  }
+  const isConfigAtFault = problem.isFinal === true || isRestHealthy(snapshot, machine);
+  return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };
+}
+
+/** Time spent rebooting, or without a control plane, does not count. For an old change the clock restarts only briefly. */
+function isOverdue(
+  { now, cluster }: ClusterSnapshot,
+  { history }: MachineView,
+  { sentAt }: ConfigChange,
+): boolean {
+  const elapsedMs = (since: Date = sentAt): number => now.getTime() - since.getTime();
+  const starts = [sentAt, history.returnedAt, cluster.availableSince];
+  const limitMs = elapsedMs() >= 3 * CONFIG_CHANGE_LIMIT_MS ? NO_EVIDENCE_WAIT_MS : CONFIG_CHANGE_LIMIT_MS;
+  return starts.every((since) => elapsedMs(since) >= limitMs);
+}
+
+/** A timeout is blamed on the config only when no wider outage explains it. */
+const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.role === 'worker' ? isAvailable(snapshot) : unreadyApiServer(snapshot, machine) === undefined;
+
+/** Another control-plane machine whose API server is not ready. */
+export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView): MachineView | undefined =>
+  livingMachines(snapshot).find(
+    (m) => m.role === 'control-plane' && m !== except && m.facts?.kubernetesReady !== true,
+  );
+
+/** The change is still being watched or undone. Remediation and other disruptions wait for it. */
+export function isChangeInFlight(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const outcome = observeConfigChange(snapshot, machine)?.outcome;
+  return outcome !== undefined && outcome !== 'stalled';
+}

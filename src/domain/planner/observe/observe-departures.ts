@@ -1,0 +1,85 @@
+/** Tracks the control-plane machines that are being removed. */
+import { headcount, type EtcdMember, type Membership } from '../../quorum/etcd-membership';
+import { mayRemove } from '../../quorum/judge-membership-change';
+import { oncePer } from '../../shared/once-per';
+import {
+  controlPlaneSet,
+  livingMachines,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+
+export interface Departure {
+  readonly machine: MachineView;
+  /** Absent for named machines. */
+  readonly request?: MachineRequestView;
+  readonly requestedAt: Date;
+  /** Only the provider's deprovisioning remains. */
+  readonly handedOver: boolean;
+}
+
+/** Departures, oldest request first. */
+export const observeDepartures = oncePer((snapshot: ClusterSnapshot): readonly Departure[] => {
+  const requests = new Map(snapshot.requests.map((r) => [r.id, r]));
+  return snapshot.machines
+    .filter((m) => m.role === 'control-plane')
+    .flatMap((machine): Departure[] => {
+      const request = requests.get(machine.requestId ?? '');
+      const requestedAt = request?.deprovisionRequestedAt ?? machine.removal?.requestedAt;
+      if (requestedAt === undefined) {
+        return [];
+      }
+      const handedOver = request?.gateOpenedAt !== undefined;
+      return [{ machine, requestedAt, handedOver, ...(request && { request }) }];
+    })
+    .sort(
+      (a, b) => a.requestedAt.getTime() - b.requestedAt.getTime() || (a.machine.id < b.machine.id ? -1 : 1),
+    );
+});
+
+/**
+ * The departure would break quorum while another voter is down. It waits, but must not block that voter's repair, or
+ * the two would deadlock.
+ */
+export function isStuck(snapshot: ClusterSnapshot, membership: Membership, { machine }: Departure): boolean {
+  const member = memberOf(membership, machine.id);
+  if (member === undefined) {
+    return false;
+  }
+  const verdict = mayRemove(membership, member.id, { now: snapshot.now, changeInFlight: false });
+  return !verdict.allowed && verdict.reason === 'QuorumAtRisk';
+}
+
+/**
+ * The machine has left etcd and is unreachable, so only its reset remains. A replacement need not wait for that.
+ * Upgrades must, because its older API server could return.
+ */
+const makesRoom = (snapshot: ClusterSnapshot, membership: Membership, { machine }: Departure): boolean =>
+  membership.known &&
+  headcount(membership.members).n < (controlPlaneSet(snapshot)?.replicas ?? 0) &&
+  memberOf(membership, machine.id) === undefined &&
+  machine.removal?.leftAt !== undefined &&
+  machine.facts?.contact === 'unreachable';
+
+/** A departure that still blocks other disruptions. */
+export function departureUnderWay(snapshot: ClusterSnapshot, membership: Membership): Departure | undefined {
+  return observeDepartures(snapshot).find(
+    (d) => !d.handedOver && !isStuck(snapshot, membership, d) && !makesRoom(snapshot, membership, d),
+  );
+}
+
+export function memberOf(membership: Membership, machineId: string): EtcdMember | undefined {
+  return membership.known ? membership.members.find((m) => m.machineId === machineId) : undefined;
+}
+
+/** Control-plane machines that are meant to stay. */
+export function stayingMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
+  const set = controlPlaneSet(snapshot);
+  return livingMachines(snapshot).filter((m) => m.setId === set?.id && m.removal?.requestedAt === undefined);
+}
+
+export function isVoter(membership: Membership, machineId: string): boolean {
+  const member = memberOf(membership, machineId);
+  return member !== undefined && !member.isLearner && member.health === 'healthy';
+}

@@ -1,0 +1,107 @@
+/** Compares each machine's Kubernetes components with the target version. */
+import { COMPONENT_NAMES, COMPONENTS, type KubernetesComponent } from '../../kubernetes/components';
+import { oncePer } from '../../shared/once-per';
+import { compareVersions, minorsUp, sameVersion } from '../../version/parse-version';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { isMachineReady } from './machine-health';
+
+export interface OpenComponent {
+  readonly machine: MachineView;
+  readonly component: KubernetesComponent;
+  /** The version in the machine's current config. */
+  readonly from: string;
+}
+
+export interface KubernetesRollout {
+  readonly target: string;
+  /** Components still to upgrade, in upgrade order and then by hostname. Includes locked machines. */
+  readonly open: readonly OpenComponent[];
+  /** Machines with a component upgrade whose outcome is not known yet. */
+  readonly inFlight: readonly MachineView[];
+  /** Any failed machine halts the upgrade. */
+  readonly failed: readonly MachineView[];
+  /** Machines with a component newer than the target, which is not downgraded. */
+  readonly ahead: readonly MachineView[];
+}
+
+export const observeKubernetes = oncePer((snapshot: ClusterSnapshot): KubernetesRollout => {
+  // An unconfigured machine needs no upgrade: it joins with the versions that the others run.
+  const machines = livingMachines(snapshot)
+    .filter((m) => m.configAppliedAt !== undefined)
+    .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
+  return {
+    target: snapshot.cluster.spec.kubernetesVersion,
+    open: COMPONENTS.flatMap((component) =>
+      machines.flatMap((machine) => openPart(snapshot, machine, component) ?? []),
+    ),
+    inFlight: machines.filter(({ kubernetes: { sent } }) => sent !== undefined && sent.failure === undefined),
+    failed: machines.filter((m) => hasFailed(snapshot, m)),
+    ahead: machines.filter(({ kubernetes: { versions } }) =>
+      Object.values(versions).some((version) => isAhead(snapshot, version)),
+    ),
+  };
+});
+
+function openPart(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  component: KubernetesComponent,
+): OpenComponent | undefined {
+  const { versions, sent } = machine.kubernetes;
+  const from = versions[component];
+  const target = snapshot.cluster.spec.kubernetesVersion;
+  if (from === undefined || (sent !== undefined && sent.failure === undefined)) {
+    return undefined;
+  }
+  const isBehind = !sameVersion(from, target) && !isAhead(snapshot, from);
+  // The config already has the target version, but a failed component is sent again on retry.
+  const isRetried = sent?.component === component && !hasArrived(machine) && !hasFailed(snapshot, machine);
+  return isBehind || isRetried ? { machine, component, from } : undefined;
+}
+
+/** A tenant's own machines may be downgraded within a minor version. No other downgrade is allowed. */
+function isAhead({ cluster: { managed, spec } }: ClusterSnapshot, version: string): boolean {
+  const target = spec.kubernetesVersion;
+  return compareVersions(version, target) > 0 && (managed || minorsUp(version, target) !== 0);
+}
+
+/** The upgrade to the current target failed, was not retried, and did not recover later. */
+function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
+  const { sent } = machine.kubernetes;
+  const { upgradeRetriedAt: retriedAt, spec } = cluster;
+  return (
+    sent?.failure !== undefined &&
+    sameVersion(sent.target, spec.kubernetesVersion) &&
+    (retriedAt === undefined || retriedAt < sent.sentAt) &&
+    !hasArrived(machine)
+  );
+}
+
+/** The component runs the version that was sent, and the machine is ready. */
+export function hasArrived(machine: MachineView): boolean {
+  const { kubernetes, facts, role } = machine;
+  const { sent } = kubernetes;
+  const seen = sent && facts?.kubernetesVersions?.[sent.component];
+  return (
+    sent !== undefined &&
+    seen !== undefined &&
+    sameVersion(seen, sent.target) &&
+    facts?.staticPods?.[COMPONENT_NAMES[sent.component]] !== false &&
+    facts?.services?.['kubelet']?.healthy !== false &&
+    (sent.replaces === undefined || facts?.services?.['kubelet']?.since !== sent.replaces) &&
+    isMachineReady(machine) &&
+    (role === 'worker' || facts?.kubernetesReady === true)
+  );
+}
+
+/** Only the upgraded component is unhealthy, so replacing the machine would not help. */
+export function isUnhealthyFromKubernetes(machine: MachineView): boolean {
+  const { kubernetes, facts } = machine;
+  return (
+    kubernetes.sent?.failure !== undefined &&
+    !hasArrived(machine) &&
+    facts?.contact === 'configured' &&
+    facts.stage === 'running' &&
+    facts.services?.['etcd']?.healthy !== false
+  );
+}

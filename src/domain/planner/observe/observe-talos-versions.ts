@@ -1,0 +1,83 @@
+/** Compares each machine's Talos version and image with the target. */
+import { oncePer } from '../../shared/once-per';
+import { compareVersions, readVersion } from '../../version/parse-version';
+import { isMachineReady } from './machine-health';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+
+/** `unknown`: no version reported since the latest config. A machine that is `ahead` is never downgraded. */
+export type Standing = 'current' | 'behind' | 'ahead' | 'unknown';
+
+/** When the template names an image, a machine with the target version but another image is behind. */
+export function standingOf(machine: MachineView, target: string, schematicId?: string): Standing {
+  const { facts } = machine;
+  const observed = facts?.talosVersion;
+  if (facts?.contact !== 'configured' || observed === undefined || readVersion(observed) === undefined) {
+    return 'unknown';
+  }
+  const order = compareVersions(observed, target);
+  const isOther =
+    schematicId !== undefined && facts.schematicId !== undefined && facts.schematicId !== schematicId;
+  return order > 0 ? 'ahead' : order < 0 || isOther ? 'behind' : 'current';
+}
+
+/** The machine still needs its Talos upgrade, and would reject a config for the new version until then. */
+export function awaitsUpgrade({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
+  return (
+    isUpgrading(machine) ||
+    standingOf(machine, cluster.spec.talosVersion, machine.wantedSchematic) === 'behind'
+  );
+}
+
+/** An upgrade or reboot was sent to a machine that still exists, and its outcome is not recorded yet. */
+export const isUpgrading = ({ upgrade, gone }: MachineView): boolean =>
+  upgrade !== undefined && upgrade.failure === undefined && !gone;
+
+/** The machine has rebooted into its target and is healthy, but that is not recorded yet. */
+export function hasReturned(machine: MachineView): boolean {
+  const { upgrade, facts } = machine;
+  return (
+    upgrade !== undefined &&
+    isMachineReady(machine) &&
+    facts?.bootId !== upgrade.bootId &&
+    ['current', 'ahead'].includes(standingOf(machine, upgrade.target, upgrade.schematicId))
+  );
+}
+
+export interface Rollout {
+  readonly target: string;
+  /** Machines still to upgrade, including locked ones. */
+  readonly behind: readonly MachineView[];
+  readonly inFlight: readonly MachineView[];
+  /** Machines whose upgrade to the current target failed. Any of them halts the upgrade. */
+  readonly failed: readonly MachineView[];
+  /** Machines that run a newer Talos than the target. */
+  readonly ahead: readonly MachineView[];
+}
+
+/** The upgrade to the current target failed, was not retried, and did not recover later. */
+function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
+  const { upgrade } = machine;
+  const { upgradeRetriedAt: retriedAt, spec } = cluster;
+  return (
+    upgrade?.failure !== undefined &&
+    upgrade.target === spec.talosVersion &&
+    upgrade.schematicId === machine.wantedSchematic &&
+    (retriedAt === undefined || retriedAt < upgrade.sentAt) &&
+    standingOf(machine, spec.talosVersion, machine.wantedSchematic) !== 'current'
+  );
+}
+
+export const observeRollout = oncePer((snapshot: ClusterSnapshot): Rollout => {
+  const target = snapshot.cluster.spec.talosVersion;
+  const living = livingMachines(snapshot);
+  const standing = (wanted: Standing): MachineView[] =>
+    living.filter((m) => standingOf(m, target, m.wantedSchematic) === wanted);
+  const inFlight = living.filter(isUpgrading);
+  return {
+    target,
+    behind: standing('behind').filter((m) => !inFlight.includes(m)),
+    inFlight,
+    failed: living.filter((m) => hasFailed(snapshot, m)),
+    ahead: standing('ahead'),
+  };
+});

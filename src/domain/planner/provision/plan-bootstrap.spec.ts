@@ -1,0 +1,23 @@
+import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import { BOOTSTRAP_SETTLE_MS, planBootstrap } from './plan-bootstrap';
+
+test.each([
+  {
+    name: 'it was accepted and etcd is still preparing',
+    accepted: 'boot',
+    state: 'Preparing',
+    resent: false,
+  },
+  { name: 'its answer was lost but etcd is running', state: 'Running', resent: false },
+  { name: 'its answer was lost and etcd still waits', state: 'Preparing', resent: true },
+  { name: 'the machine rebooted since', accepted: 'earlier boot', state: 'Preparing', resent: true },
+  { name: 'etcd failed', accepted: 'boot', state: 'Failed', resent: true },
+])('Bootstrap is resent: $resent, when $name', ({ accepted, state, resent }) => {
+  const snapshot = aCluster(1)
+    .at(later(5 * BOOTSTRAP_SETTLE_MS))
+    .with({ bootstrapMachineId: 'a', bootstrapSentAt: T0, ...(accepted && { bootstrapBootId: accepted }) })
+    .machine('a', 'waiting')
+    .seen('a', { services: { etcd: { state, healthy: 'unknown' } } })
+    .build();
+  expect(planBootstrap(snapshot).steps.map(({ type }) => type)).toEqual(resent ? ['Bootstrap'] : []);
+});

@@ -1,0 +1,120 @@
+/**
+ * Bootstraps etcd once, on one machine. The machine is pinned in the database before the call, so that no crash leads
+ * to a second one. The pin moves only when no machine shows an etcd member, and the pinned machine is destroyed, or
+ * is gone and was never called: if it returned, it could start a second etcd.
+ */
+import { NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  controlPlaneSet,
+  livingMachines,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { unwipedMachines } from '../backups/plan-restore';
+
+/** The shortest time between two calls. */
+export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
+/** Bootstrapping from a snapshot takes longer. */
+const RECOVERY_SETTLE_MS = 5 * 60_000;
+
+/** Machine booted with our config and its etcd waits to be bootstrapped or to join. */
+export function awaitsBootstrap({ facts }: MachineView): boolean {
+  return (
+    facts?.contact === 'configured' && facts.etcd === undefined && facts.services?.['etcd'] !== undefined
+  );
+}
+
+export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
+  const { cluster } = snapshot;
+  const set = controlPlaneSet(snapshot);
+  const awaitsRestore = cluster.restore !== undefined && cluster.restore.begunAt === undefined;
+  if (cluster.bootstrappedAt !== undefined || set === undefined || awaitsRestore) {
+    return NOTHING;
+  }
+  const machines = livingMachines(snapshot).filter((m) => m.setId === set.id);
+  const [unwiped] = unwipedMachines(snapshot);
+  if (unwiped !== undefined) {
+    const message = 'etcd is not started anywhere else before this machine is wiped or destroyed';
+    return { steps: [], waiting: [{ on: unwiped.hostname, message }] };
+  }
+  const member = machines.find((m) => m.facts?.etcd !== undefined);
+  if (member !== undefined) {
+    return {
+      steps: [step('RecordBootstrapped', member.hostname, 'its etcd has a member list', {})],
+      waiting: [],
+    };
+  }
+  const pinned = snapshot.machines.find((m) => m.id === cluster.bootstrapMachineId);
+  if (pinned?.gone === true && cluster.bootstrapSentAt !== undefined) {
+    const message =
+      'etcd may have been started on it, and its provider says that it is gone; no other machine is started until it is destroyed for certain';
+    return { steps: [], waiting: [{ on: pinned.hostname, message }] };
+  }
+  // Do not bootstrap a pinned machine that is being removed and was never called.
+  const isGivenUp =
+    cluster.bootstrapSentAt === undefined && pinned !== undefined && !machines.includes(pinned);
+  if (cluster.bootstrapMachineId === undefined || pinned === undefined || pinned.gone || isGivenUp) {
+    return pin(machines, cluster.bootstrapMachineId ?? null);
+  }
+  const { restore } = cluster;
+  return awaitsBootstrap(pinned) && !isStarting(snapshot, pinned)
+    ? {
+        steps: [
+          step(
+            restore === undefined ? 'Bootstrap' : 'Recover',
+            pinned.hostname,
+            'it is the pinned machine and its etcd waits',
+            { machineId: pinned.id },
+          ),
+        ],
+        waiting: [],
+      }
+    : {
+        steps: [],
+        waiting: [{ on: pinned.hostname, message: 'etcd starts on it as soon as it has booted' }],
+      };
+}
+
+/**
+ * Talos restarts etcd for every Bootstrap call until the data directory is filled, so a second call kills a slow start.
+ * An accepted call is repeated only when it is known to be lost: the machine rebooted, or the service ended.
+ */
+function isStarting({ now, cluster }: ClusterSnapshot, { facts }: MachineView): boolean {
+  const { bootstrapSentAt, bootstrapBootId, restore } = cluster;
+  if (bootstrapSentAt === undefined) {
+    return false;
+  }
+  const settleMs = restore === undefined ? BOOTSTRAP_SETTLE_MS : RECOVERY_SETTLE_MS;
+  const state = facts?.services?.['etcd']?.state;
+  const isAccepted = bootstrapBootId !== undefined && bootstrapBootId === (facts?.bootId ?? bootstrapBootId);
+  return (
+    now.getTime() - bootstrapSentAt.getTime() < settleMs ||
+    state === 'Running' ||
+    (isAccepted && state !== 'Failed' && state !== 'Finished')
+  );
+}
+
+/** Any machine would do. Choosing by hostname gives every reconcile the same result. */
+function pin(machines: readonly MachineView[], insteadOf: string | null): Contribution {
+  const [first] = machines.filter(awaitsBootstrap).sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
+  if (first === undefined) {
+    return NOTHING;
+  }
+  const because =
+    insteadOf === null
+      ? 'it is the first control-plane machine that waits for etcd'
+      : 'the machine pinned before is gone and never had an etcd member';
+  return {
+    steps: [step('PinBootstrap', first.hostname, because, { machineId: first.id, insteadOf })],
+    waiting: [],
+  };
+}
+
+const STARTS: readonly ClusterStep['type'][] = ['Bootstrap', 'Recover'];
+
+/** A machine that is being replaced is not bootstrapped again: a failing bootstrap would block its replacement. */
+export function skipBootstrapOnRemediated(steps: readonly ClusterStep[]): readonly ClusterStep[] {
+  const leaving = steps.filter(({ type }) => type === 'Remediate').map(({ target }) => target);
+  return steps.filter(({ type, target }) => !STARTS.includes(type) || !leaving.includes(target));
+}

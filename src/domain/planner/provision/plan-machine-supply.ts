@@ -1,0 +1,148 @@
+/**
+ * Supplies each machine set: one request per replica, or an allocation for each named machine. An oversized worker
+ * set drops its least valuable requests first.
+ */
+import { counted } from '../../shared/counted';
+import { scaleDownOrder } from '../membership/scale-down-order';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { withDrain } from '../disruption/plan-drain';
+import { planMachineTeardown } from '../teardown/plan-machine-teardown';
+import { aliveRequests, wantedRequests } from '../membership/plan-scale-down';
+import { withNodeCleanup } from '../teardown/plan-node-cleanup';
+import type { Contribution } from '../model/cluster-plan';
+import {
+  unnamedWorkers,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineSetView,
+} from '../model/cluster-snapshot';
+
+export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
+  const parts = snapshot.sets.map((set) => planSet(snapshot, set));
+  return { steps: parts.flatMap((p) => p.steps), waiting: parts.flatMap((p) => p.waiting) };
+}
+
+function planSet(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
+  const isEmpty =
+    !snapshot.machines.some((m) => m.setId === set.id) && !snapshot.requests.some((r) => r.setId === set.id);
+  if (set.retired && isEmpty) {
+    return {
+      steps: [
+        step('ForgetMachineSet', set.name, 'the template no longer names it and it is empty', {
+          setId: set.id,
+        }),
+      ],
+      waiting: [],
+    };
+  }
+  return set.sourceKind === 'machines' ? planNamed(snapshot, set) : planRequested(snapshot, set);
+}
+
+function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
+  const wanted = snapshot.wanted.filter((w) => w.setId === set.id);
+  const steps = wanted
+    .filter((w) => w.availability === 'free')
+    .map(({ machineId, hostname }) =>
+      step('AllocateMachine', hostname, `the template names it for set ${set.name}`, {
+        machineId,
+        setId: set.id,
+        hostname,
+      }),
+    );
+  const waiting = wanted
+    .filter((w) => w.availability === 'absent' || w.availability === 'taken')
+    .map((w) => ({
+      on: `machine ${w.machineId}`,
+      message: w.availability === 'absent' ? 'it has not been seen yet' : 'it belongs to another cluster',
+    }));
+  const ends = planUnwanted(snapshot, set);
+  return {
+    steps: [...steps, ...ends.flatMap((p) => p.steps)],
+    waiting: [...waiting, ...ends.flatMap((p) => p.waiting)],
+  };
+}
+
+/** Workers only: control-plane machines leave through `planScaleDown`. */
+function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribution[] {
+  return unnamedWorkers(snapshot, set).map((m) => {
+    // The removal time is not recorded, so the deadline counts from when the machine became unreachable.
+    const silentSince = m.facts?.contact === 'unreachable' ? m.history.unhealthySince : undefined;
+    const end = planMachineTeardown(snapshot, m, undefined, silentSince ?? snapshot.now);
+    // Without a removal time, the drain cannot wait for an API server either.
+    return withNodeCleanup(snapshot, m, withDrain(snapshot, m, new Date(0), end));
+  });
+}
+
+function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
+  if (set.awaitsImage === true && set.replicas > aliveRequests(snapshot, set.id).length) {
+    return { steps: [], waiting: [{ on: `set ${set.name}`, message: 'its image cannot be made yet' }] };
+  }
+  if (set.requestSet === undefined) {
+    return set.supply === undefined
+      ? {
+          steps: [],
+          waiting: [{ on: `set ${set.name}`, message: 'its machine class or provider does not exist' }],
+        }
+      : {
+          steps: [
+            step('CreateRequestSet', set.name, 'the set has no machine request set', { setId: set.id }),
+          ],
+          waiting: [],
+        };
+  }
+  const requestSetId = set.requestSet.id;
+  const alive = aliveRequests(snapshot, set.id);
+  const steps = resize(set, set.requestSet);
+  const wanted = wantedRequests(set, alive);
+  if (alive.length < wanted) {
+    const because =
+      wanted > set.replicas
+        ? 'some of its machines have another shape than it asks for now, and are replaced one by one'
+        : `${alive.length} of ${counted(set.replicas, 'machine is', 'machines are')} requested`;
+    steps.push(step('CreateRequests', set.name, because, { setId: set.id, requestSetId, alive: wanted }));
+  }
+  return { steps: [...steps, ...planSurplus(snapshot, set, alive)], waiting: waitingForProvider(alive) };
+}
+
+/** Updates the replica count and shape. Both stay unchanged if the machine class was deleted. */
+function resize(
+  { id: setId, name, replicas, supply }: MachineSetView,
+  requestSet: NonNullable<MachineSetView['requestSet']>,
+): ClusterStep[] {
+  if (supply === undefined || (requestSet.replicas === replicas && !requestSet.reshaped)) {
+    return [];
+  }
+  const because = requestSet.reshaped
+    ? 'the set asks for machines of another shape'
+    : `the set asks for ${counted(replicas, 'machine')}, the request set for ${requestSet.replicas}`;
+  const fields = { setId, requestSetId: requestSet.id, replicas, shape: supply.shape };
+  return [step('ResizeRequestSet', name, because, fields)];
+}
+
+/** Shrinks worker sets only: control-plane machines leave through `planScaleDown`. */
+function planSurplus(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  alive: readonly MachineRequestView[],
+): readonly ClusterStep[] {
+  const surplus = alive.length - set.replicas;
+  if (surplus <= 0 || set.role === 'control-plane') {
+    return [];
+  }
+  const order = [...alive].sort(scaleDownOrder(snapshot));
+  const because = `the set has ${counted(surplus, 'machine')} more than the ${set.replicas} it asks for`;
+  return order.slice(0, surplus).map((r) => step('RequestDeprovision', r.name, because, { requestId: r.id }));
+}
+
+function waitingForProvider(alive: readonly MachineRequestView[]): Contribution['waiting'] {
+  return alive
+    .filter((r) => r.machineId === undefined)
+    .map((r) => ({
+      on: r.name,
+      message: r.givenUp
+        ? 'the provider cannot make this machine'
+        : r.phase === 'Failed'
+          ? 'the provider failed and will try again'
+          : `the machine is being made (${r.phase})`,
+    }));
+}

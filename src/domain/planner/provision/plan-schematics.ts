@@ -1,0 +1,22 @@
+/** Registers the template's schematics with the Image Factory before any machine needs them. */
+import type { Contribution } from '../model/cluster-plan';
+import type { UnregisteredSchematic } from '../../schematic/schematic';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+
+/** Retry delay after an Image Factory failure. Other work continues meanwhile. */
+export const FACTORY_RETRY_MS = 60_000;
+
+export function planSchematics({ unregistered, now }: ClusterSnapshot): Contribution {
+  const isDue = ({ failure }: UnregisteredSchematic): boolean =>
+    failure === undefined || now.getTime() - failure.at.getTime() >= FACTORY_RETRY_MS;
+  const because = 'the template asks for an image that the Image Factory does not know yet';
+  return {
+    steps: unregistered
+      .filter(isDue)
+      .map(({ key, text }) => step('RegisterSchematic', 'the Image Factory', because, { key, text })),
+    waiting: unregistered
+      .filter((one) => !isDue(one) && one.optional !== true)
+      .map(({ failure }) => ({ on: 'the Image Factory', message: failure?.message ?? '' })),
+  };
+}

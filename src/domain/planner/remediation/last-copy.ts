@@ -1,0 +1,77 @@
+/**
+ * The rule that guards the last copy of a cluster's etcd data. No automatic step discards it without independent evidence:
+ * neither API of the machine answers, and its provider confirms that this machine is stopped or absent.
+ */
+import { confirmedPower } from '../../machine/machine-presence';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ClusterStep } from '../model/cluster-step';
+import { LOST_AFTER_MS } from './quorum-loss';
+
+/** An older report of the provider is no evidence. */
+export const EVIDENCE_MAX_AGE_MS = 3 * 60_000;
+
+/** Why the machine's data must be kept. Undefined: another member has the data, or it is lost already. */
+export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  if (machine.destroyed === true || !holdsLastCopy(snapshot, machine)) {
+    return undefined;
+  }
+  const { history, facts, power, unlisted, replacementAsked } = machine;
+  if (history.silentSince === undefined) {
+    return facts?.kubernetesAnswers === true
+      ? 'its Kubernetes API still answers'
+      : 'its Talos API still answers';
+  }
+  const ageOf = (at: Date): number => snapshot.now.getTime() - at.getTime();
+  // Without power operations the inventory is the provider's only word. It counts after a long silence, like a person's.
+  const isAttested = replacementAsked !== undefined || (power === undefined && unlisted === true);
+  if (isAttested && ageOf(history.silentSince) >= LOST_AFTER_MS) {
+    return undefined;
+  }
+  const isFresh = power?.report !== undefined && ageOf(power.report.at) <= EVIDENCE_MAX_AGE_MS;
+  const state = isFresh ? confirmedPower(machine) : undefined;
+  if (state === 'stopped' || state === 'absent') {
+    return undefined;
+  }
+  return state === 'running'
+    ? 'its provider reports that it is running'
+    : 'its provider has not confirmed that it is stopped';
+}
+
+/** It may have acknowledged writes, and no other voter that follows a leader answers. */
+export function holdsLastCopy({ cluster, machines }: ClusterSnapshot, machine: MachineView): boolean {
+  const { id, role, history, removal, facts } = machine;
+  const isFounder = id === cluster.bootstrapMachineId && cluster.bootstrapSentAt !== undefined;
+  const hasData =
+    cluster.bootstrappedAt === undefined
+      ? // A restored etcd serves existing clients before we have seen it start.
+        cluster.restore !== undefined && isFounder && facts?.contact === 'unreachable'
+      : isFounder || history.memberId !== undefined || history.healthyAt !== undefined;
+  return (
+    role === 'control-plane' &&
+    hasData &&
+    removal?.leftAt === undefined &&
+    !machines.some(
+      (m) => m.id !== id && !m.gone && m.facts?.etcd?.leaderId !== undefined && !m.facts.etcd.isLearner,
+    )
+  );
+}
+
+/** Applies the rule to a whole plan, whichever planner a step came from. */
+export function withoutDataLoss(
+  snapshot: ClusterSnapshot,
+  steps: readonly ClusterStep[],
+): readonly ClusterStep[] {
+  return steps.filter((step) => {
+    const machine = discardedBy(snapshot, step);
+    return machine === undefined || whyKeepData(snapshot, machine) === undefined;
+  });
+}
+
+function discardedBy({ machines }: ClusterSnapshot, step: ClusterStep): MachineView | undefined {
+  if (step.type === 'Remediate' || step.type === 'ResetMachine' || step.type === 'LeaveEtcd') {
+    return machines.find(({ id }) => id === step.machineId);
+  }
+  return step.type === 'OpenGate'
+    ? machines.find(({ requestId }) => requestId === step.requestId)
+    : undefined;
+}

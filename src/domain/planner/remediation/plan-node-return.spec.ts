@@ -1,0 +1,108 @@
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import type { MachineFacts } from '../../machine/machine-facts';
+import type { MachineView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+import { REGISTRATION_GRACE_MS, RESTART_RETRY_MS } from './plan-node-return';
+
+const kubelet = { state: 'Running', healthy: true, since: 'first start' };
+const lost: Partial<MachineFacts> = { ready: false, unmetConditions: ['nodeReady'], services: { kubelet } };
+const stopped = {
+  unmetConditions: ['services', 'nodeReady'],
+  services: { kubelet: { state: 'Finished', healthy: false } },
+};
+const rebooted = (agoMs: number) => ({
+  history: { registeredKubelet: 'earlier boot', unhealthySince: later(-agoMs) },
+});
+/** So long ago its kubelet was told to start anew. */
+const asked = (agoMs: number): Pick<MachineView, 'kubernetes'> => ({
+  kubernetes: { versions: {}, kubeletRestartedAt: later(-agoMs) },
+});
+
+/** Machines `a`, `b`, `c` and the worker `w`; those that are named have lost their Nodes. */
+function without(...names: readonly string[]): SnapshotBuilder {
+  const given = aCluster(3)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready')
+    .machine('b', 'ready')
+    .machine('c', 'ready')
+    .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 1 })
+    .machine('w', 'ready', { setId: 'w' });
+  names.forEach((name) =>
+    given.seen(name, lost).marked(name, { history: { registeredKubelet: kubelet.since } }),
+  );
+  return given;
+}
+
+test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
+  { name: 'a worker whose Node was deleted registers again', given: without('w'), restarted: ['w'] },
+  { name: 'so does a machine of the control plane', given: without('b'), restarted: ['b'] },
+  { name: 'one of them at a time, and all workers', given: without('a', 'b', 'w'), restarted: ['a', 'w'] },
+  {
+    name: 'the next one when the first is back',
+    given: without('a', 'b').marked('a', asked(RESTART_RETRY_MS - 1)),
+    restarted: [],
+  },
+  {
+    name: 'a kubelet that was told goes on trying',
+    given: without('w').marked('w', asked(RESTART_RETRY_MS - 1)),
+    restarted: [],
+  },
+  {
+    name: 'and is told again when it comes to nothing',
+    given: without('w').marked('w', asked(RESTART_RETRY_MS)),
+    restarted: ['w'],
+  },
+  {
+    name: 'a Node that is there and not ready is no matter of registering',
+    given: without('w').seen('w', { nodeReady: false }),
+    restarted: [],
+  },
+  {
+    name: 'a machine that misses more than its Node is left to itself',
+    given: without('w').seen('w', { unmetConditions: ['services', 'nodeReady'] }),
+    restarted: [],
+  },
+  {
+    name: 'without a Kubernetes API there is nothing to register with',
+    given: ['a', 'b', 'c'].reduce((all, name) => all.seen(name, { kubernetesReady: false }), without('w')),
+    restarted: [],
+  },
+  {
+    name: 'a kubelet that never registered is not restarted',
+    given: without('w').marked('w', { history: { unhealthySince: later(-5 * REGISTRATION_GRACE_MS) } }),
+    restarted: [],
+  },
+  {
+    name: 'a new kubelet process gets time to register',
+    given: without('w').marked('w', rebooted(REGISTRATION_GRACE_MS - 1)),
+    restarted: [],
+  },
+  {
+    name: 'and is restarted after it',
+    given: without('w').marked('w', rebooted(REGISTRATION_GRACE_MS)),
+    restarted: ['w'],
+  },
+  {
+    name: 'a kubelet that an interrupted restart left stopped is started',
+    given: without('w').seen('w', stopped).marked('w', asked(RESTART_RETRY_MS)),
+    restarted: ['w'],
+  },
+  {
+    name: 'a kubelet that someone else stopped stays stopped',
+    given: without('w').seen('w', stopped),
+    restarted: [],
+  },
+  { name: 'a machine on its way out needs no Node', given: without('w').leaving('w'), restarted: [] },
+])('$name', ({ given, restarted }) => {
+  const { steps } = planCluster(given.build());
+  expect(steps.filter(({ type }) => type === 'RestartKubelet').map(({ target }) => target)).toEqual(
+    restarted,
+  );
+});
+
+test('whoever waits is told why', () => {
+  expect(planCluster(without('w').build()).explain.waiting).toContainEqual({
+    on: 'w',
+    message: 'its Node is gone',
+  });
+});

@@ -1,0 +1,62 @@
+/**
+ * A kubelet retries registration until it succeeds, and never registers again. If its Node is then deleted, or lost in a
+ * restore, only a restart brings the Node back. A kubelet that has not registered yet is left alone.
+ */
+import type { Contribution } from '../model/cluster-plan';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+
+/** A restart that had no effect is repeated after this time. */
+export const RESTART_RETRY_MS = 60_000;
+/** Time for a new kubelet process to register. It is shorter than the time after which a machine is replaced. */
+export const REGISTRATION_GRACE_MS = 3 * 60_000;
+
+export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
+  const missing = livingMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
+  const lost = missing.filter((m) => wasLeftStopped(m) || hasRegistered(snapshot, m));
+  const wasJustRestarted = ({ kubernetes: { kubeletRestartedAt: at } }: MachineView): boolean =>
+    at !== undefined && snapshot.now.getTime() - at.getTime() < RESTART_RETRY_MS;
+  const isControlPlane = ({ role }: MachineView): boolean => role === 'control-plane';
+  // One control-plane kubelet at a time.
+  const next = missing.filter(isControlPlane).some(wasJustRestarted) ? undefined : lost.find(isControlPlane);
+  const peer = snapshot.machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
+  const steps = lost
+    .filter((m) => m === next || (m.role === 'worker' && !wasJustRestarted(m)))
+    .flatMap(({ id: machineId, hostname }) => {
+      const because = 'its Node is gone, and a kubelet registers when it starts';
+      return peer === undefined
+        ? []
+        : [step('RestartKubelet', hostname, because, { machineId, viaMachineId: peer.id })];
+    });
+  return { steps, waiting: lost.map(({ hostname }) => ({ on: hostname, message: 'its Node is gone' })) };
+}
+
+const lacksOnlyNode = ({ facts }: MachineView): boolean =>
+  facts?.contact === 'configured' &&
+  facts.stage === 'running' &&
+  facts.nodeReady === undefined &&
+  facts.unmetConditions?.join() === 'nodeReady';
+
+/** Talos stops the service and then starts it. If the call is cancelled in between, the kubelet stays stopped. */
+const wasLeftStopped = ({ facts, kubernetes }: MachineView): boolean =>
+  kubernetes.kubeletRestartedAt !== undefined &&
+  facts?.stage === 'running' &&
+  facts.nodeReady === undefined &&
+  facts.services?.['kubelet']?.state === 'Finished';
+
+/** This kubelet process was seen with a Node, or the machine had one before and the kubelet has had time to register. */
+function hasRegistered(
+  { now, cluster }: ClusterSnapshot,
+  { facts, history, kubernetes }: MachineView,
+): boolean {
+  const { registeredKubelet, healthyAt, unhealthySince = now } = history;
+  if (registeredKubelet !== undefined && registeredKubelet === facts?.services?.['kubelet']?.since) {
+    return true;
+  }
+  return (
+    (registeredKubelet ?? healthyAt) !== undefined &&
+    [unhealthySince, cluster.availableSince, kubernetes.kubeletRestartedAt].every(
+      (at) => at === undefined || now.getTime() - at.getTime() >= REGISTRATION_GRACE_MS,
+    )
+  );
+}

@@ -1,0 +1,27 @@
+/** Asks the provider about machines that answer on neither API. */
+import { POWER_REQUEST_TTL_MS } from '../../provider/power';
+import type { Contribution } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+
+/** A shorter silence is usually a reboot. */
+export const BRIEF_SILENCE_MS = 2 * 60_000;
+/** Long enough not to displace an operation that still waits for an agent. */
+const CHECK_PERIOD_MS = 2 * POWER_REQUEST_TTL_MS;
+
+export function planPowerChecks({ machines, now }: ClusterSnapshot): Contribution {
+  const steps = machines
+    .filter((machine) => isDue(machine, now))
+    .map(({ hostname, requestId = '' }) => step('CheckPower', hostname, 'it does not answer', { requestId }));
+  return { steps, waiting: [] };
+}
+
+function isDue({ power, unlisted, destroyed, history: { silentSince } }: MachineView, now: Date): boolean {
+  if (power === undefined || silentSince === undefined || destroyed === true) {
+    return false;
+  }
+  const ageMs = (at: Date | undefined): number => now.getTime() - (at?.getTime() ?? 0);
+  return (
+    (unlisted === true || ageMs(silentSince) >= BRIEF_SILENCE_MS) && ageMs(power.askedAt) >= CHECK_PERIOD_MS
+  );
+}

@@ -1,0 +1,151 @@
+/**
+ * Repairs unhealthy machines, and replaces those that stay unhealthy. `replacement-rules.ts` says when a machine may be
+ * replaced. A replacement that fails too is retried a few times, later each time, and then left to people.
+ */
+import { judgeMachineHealth } from '../../machine/judge-machine-health';
+import { headcount, type Membership } from '../../quorum/etcd-membership';
+import { oncePer } from '../../shared/once-per';
+import type { Decision } from '../model/cluster-plan';
+import type {
+  ClusterSnapshot,
+  MachineSetView,
+  MachineView,
+  RemediationView,
+} from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { rebuildSource } from '../backups/backup-conditions';
+import { memberOf } from '../observe/observe-departures';
+import { observeMembership } from '../observe/observe-membership';
+import { planRepair, restartingMachine } from './plan-repair';
+import { maxUnhealthy, previousOf, refuseReplacement, requestOf, type No } from './replacement-rules';
+import { healthProblems, type HealthProblem } from './unhealthy-machines';
+
+/** How long a requested replacement waits for facts fresh enough to check it. */
+const ANSWER_LIMIT_MS = 60_000;
+
+export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
+  const membership = observeMembership(snapshot);
+  const followUps = snapshot.remediations.flatMap((r) => ending(snapshot, r));
+  const parts = snapshot.sets.map((set) => ofSet(snapshot, set, membership));
+  const restarting = restartingMachine(snapshot);
+  return {
+    ...(restarting && { inFlight: `${restarting.hostname} is being restarted` }),
+    followUps: [...followUps, ...parts.flatMap((p) => p.followUps ?? [])],
+    steps: parts.flatMap((p) => p.steps).filter(({ disruptive }) => !disruptive || restarting === undefined),
+    waiting: parts.flatMap((p) => p.waiting),
+    refused: parts.flatMap((p) => p.refused ?? []),
+  };
+});
+
+function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
+  const problems = [...healthProblems(snapshot, set)].sort(
+    (a, b) =>
+      Number(hasVote(membership, a)) - Number(hasVote(membership, b)) ||
+      a.since.getTime() - b.since.getTime() ||
+      (a.machine.id < b.machine.id ? -1 : 1),
+  );
+  const ripe = problems.filter((a) => a.ripe);
+  const patient = problems
+    .filter((a) => !a.ripe && a.machine.history.healthyAt !== undefined)
+    .map((a) => ({
+      on: a.machine.hostname,
+      message: `${a.message}; it is replaced when that does not pass`,
+    }));
+  // A control-plane machine that is not a voter does not affect quorum.
+  const counted = set.role === 'worker' ? ripe : ripe.filter((a) => hasVote(membership, a));
+  const judged = ripe.map((a) => {
+    const no = refuseReplacement(snapshot, set, membership, a, counted.length);
+    return { ...a, no, repair: planRepair(snapshot, a, no?.refusal.reason) };
+  });
+  const repairs = judged.flatMap(({ repair }) => repair ?? []);
+  const next = judged.find((a) => a.no === undefined && a.repair === undefined);
+  const others = judged.filter((a) => a !== next && a.repair === undefined);
+  const queue = others.map(({ machine, message, no }) => ({
+    on: machine.hostname,
+    message: `${message}; ${no === undefined ? 'one machine at a time' : `it is not replaced: ${no.words}`}`,
+  }));
+  return {
+    followUps: others.flatMap(({ machine, no }) => answerTo(snapshot, machine, no)),
+    steps:
+      next === undefined
+        ? repairs.flatMap((r) => r.steps).slice(0, 1)
+        : [remediate(snapshot, set, next, counted.length)],
+    waiting: [...repairs.flatMap((r) => r.waiting), ...queue, ...patient],
+    refused: others.flatMap(({ no }) => (no === undefined ? [] : [no.refusal])),
+  };
+}
+
+/** Refuses a requested replacement at once, so that it cannot happen unexpectedly hours later. */
+function answerTo(
+  { now }: ClusterSnapshot,
+  machine: MachineView,
+  no: No | undefined,
+): readonly ClusterStep[] {
+  const asked = machine.replacementAsked;
+  if (asked === undefined || no === undefined) {
+    return [];
+  }
+  const { reason, arithmetic = {} } = no.refusal;
+  // Unknown or stale membership usually resolves within moments.
+  const isPassing = reason.startsWith('Membership') && now.getTime() - asked.at.getTime() < ANSWER_LIMIT_MS;
+  const markedId = machine.requestId ?? machine.id;
+  return isPassing
+    ? []
+    : [step('RefuseReplacement', machine.hostname, no.words, { markedId, reason, arithmetic })];
+}
+
+const hasVote = (membership: Membership, { machine }: HealthProblem): boolean =>
+  memberOf(membership, machine.id)?.isLearner === false;
+
+function remediate(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  { machine, reason, message }: HealthProblem,
+  unhealthy: number,
+): ClusterStep {
+  const request = requestOf(snapshot, machine.requestId);
+  const previous = request === undefined ? undefined : previousOf(snapshot, request);
+  const membership = observeMembership(snapshot);
+  const isAlone =
+    set.role === 'control-plane' && snapshot.machines.filter((m) => m.setId === set.id).length === 1;
+  const restoreFrom =
+    isAlone && snapshot.cluster.bootstrappedAt !== undefined ? rebuildSource(snapshot, machine) : undefined;
+  const replacing = step('Remediate', machine.hostname, message, {
+    machineId: machine.id,
+    requestId: machine.requestId ?? '',
+    setId: set.id,
+    reason,
+    attempt: (previous?.attempt ?? 0) + 1,
+    ...(restoreFrom && { restoreFrom, ...(machine.replacementAsked && { isRequested: true }) }),
+    arithmetic: {
+      unhealthy,
+      maxUnhealthy: maxUnhealthy(set, membership),
+      ...(membership.known && set.role === 'control-plane' && headcount(membership.members)),
+    },
+  });
+  return { ...replacing, disruptive: set.role === 'control-plane' };
+}
+
+/** A remediation ends when its replacement is healthy or no longer needed. */
+function ending(snapshot: ClusterSnapshot, remediation: RemediationView): readonly ClusterStep[] {
+  const { id: remediationId, hostname, replacementRequestId, endedAt } = remediation;
+  if (endedAt !== undefined) {
+    return [];
+  }
+  const end = (outcome: 'Replaced' | 'Failed' | 'Dropped', because: string): readonly ClusterStep[] => [
+    step('EndRemediation', hostname, because, { remediationId, outcome }),
+  ];
+  if (snapshot.remediations.some((r) => r.requestId === replacementRequestId)) {
+    return end('Failed', 'the machine in its place was unhealthy too');
+  }
+  const request = requestOf(snapshot, replacementRequestId);
+  if (request === undefined || request.deprovisionRequestedAt !== undefined) {
+    return end('Dropped', 'nobody wants a machine in its place any more');
+  }
+  const machine = snapshot.machines.find((m) => m.requestId === request.id);
+  const isHealthy =
+    machine?.facts !== undefined &&
+    !machine.gone &&
+    judgeMachineHealth(machine.facts, machine.role).status === 'True';
+  return isHealthy ? end('Replaced', `${machine.hostname} has taken its place`) : [];
+}

@@ -1,0 +1,143 @@
+/** Escalates on an unhealthy machine before it is replaced: restart the kubelet, reboot, power-cycle. None of them loses data. */
+import { confirmedPower } from '../../machine/machine-presence';
+import { REPAIR_ACTIONS, type Repair, type RepairAction } from '../../machine/repair';
+import { mayDisrupt } from '../../quorum/judge-membership-change';
+import type { Contribution } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { holdsLastCopy } from './last-copy';
+import { memberOf } from '../observe/observe-departures';
+import { observeMembership } from '../observe/observe-membership';
+import { awaitLastSnapshot } from '../backups/plan-backup';
+import { waitingFor } from '../upgrades/prepare-component';
+import type { HealthProblem } from './unhealthy-machines';
+
+const MINUTE = 60_000;
+/** How long each action gets to work before the next one. */
+export const REPAIR_WAIT_MS: Readonly<Record<RepairAction, number>> = {
+  RestartKubelet: 2 * MINUTE,
+  Reboot: 5 * MINUTE,
+  PowerCycle: 5 * MINUTE,
+  PowerOn: 5 * MINUTE,
+};
+/** A machine that fails again within this time continues with the next action. */
+export const RELAPSE_MS = 60 * MINUTE;
+
+const WORDS: Readonly<Record<RepairAction, string>> = {
+  RestartKubelet: 'restarting its kubelet',
+  Reboot: 'rebooting it',
+  PowerCycle: 'power-cycling it',
+  PowerOn: 'powering it on',
+};
+
+/** Reasons not to replace a machine that also mean: leave it alone. */
+const HANDS_OFF: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'NodeStillReady', 'RemediationPaused'];
+/** Reasons not to replace the only control-plane machine, for which a repair is all that is left. */
+const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
+
+/**
+ * The next action, or the wait for the last one. Undefined: nothing is left to try.
+ * @param refusal why the machine may not be replaced now.
+ */
+export function planRepair(
+  snapshot: ClusterSnapshot,
+  problem: HealthProblem,
+  refusal: string | undefined,
+): Contribution | undefined {
+  const { machine, message, since } = problem;
+  const { id: machineId, hostname, role } = machine;
+  if (!isRepairable(snapshot, machine) || HANDS_OFF.includes(refusal ?? '')) {
+    return undefined;
+  }
+  const last = lastRepair(snapshot, problem);
+  if (last !== undefined && isUnderWay(snapshot, last)) {
+    return waitingFor(hostname, `${message}; ${WORDS[last.action]}`);
+  }
+  const untried = REPAIR_ACTIONS.slice(last === undefined ? 0 : REPAIR_ACTIONS.indexOf(last.action) + 1);
+  const action = untried.find((one) => applies(one, machine) && isSafe(snapshot, one, machine, refusal));
+  if (action === undefined) {
+    return undefined;
+  }
+  const isRisky =
+    action !== 'RestartKubelet' && machine.facts?.etcd !== undefined && holdsLastCopy(snapshot, machine);
+  const repair = step('RepairMachine', hostname, `${message}; ${WORDS[action]}`, { machineId, action });
+  return (
+    (isRisky ? awaitLastSnapshot(snapshot, since) : undefined) ?? {
+      steps: [{ ...repair, disruptive: role === 'control-plane' }],
+      waiting: [],
+    }
+  );
+}
+
+/** The control-plane machine that is being rebooted or power-cycled. No other is disrupted meanwhile. */
+export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | undefined =>
+  snapshot.machines.find(
+    ({ role, gone, repair, history }) =>
+      role === 'control-plane' &&
+      !gone &&
+      (repair?.action === 'Reboot' || repair?.action === 'PowerCycle') &&
+      isUnderWay(snapshot, repair) &&
+      // It may recover by itself while the operation is still on its way.
+      (history.unhealthySince !== undefined || snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE),
+  );
+
+/** A machine that never worked, or that is wiped for a restore anyway, is simply replaced. */
+const isRepairable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  !machine.gone &&
+  machine.replacementAsked === undefined &&
+  (holdsLastCopy(snapshot, machine) ||
+    (machine.history.healthyAt !== undefined && snapshot.cluster.bootstrappedAt !== undefined));
+
+const isUnderWay = ({ now }: ClusterSnapshot, { action, at }: Repair): boolean =>
+  now.getTime() - at.getTime() < REPAIR_WAIT_MS[action];
+
+const lastRepair = (
+  { now }: ClusterSnapshot,
+  { machine: { repair }, since }: HealthProblem,
+): Repair | undefined =>
+  repair !== undefined && (repair.at >= since || now.getTime() - repair.at.getTime() < RELAPSE_MS)
+    ? repair
+    : undefined;
+
+function applies(action: RepairAction, machine: MachineView): boolean {
+  const { facts, power } = machine;
+  const isStopped = confirmedPower(machine) === 'stopped';
+  switch (action) {
+    // Of the services that matter, Talos lets its API restart only the kubelet.
+    case 'RestartKubelet':
+      return (
+        facts?.stage === 'running' &&
+        (facts.services?.['kubelet']?.healthy === false ||
+          facts.nodeReady === false ||
+          Object.values(facts.staticPods ?? {}).includes(false))
+      );
+    case 'Reboot':
+      return facts?.contact === 'configured';
+    case 'PowerCycle':
+      return power !== undefined && !isStopped && facts?.contact !== 'maintenance';
+    case 'PowerOn':
+      return isStopped;
+  }
+}
+
+function isSafe(
+  snapshot: ClusterSnapshot,
+  action: RepairAction,
+  machine: MachineView,
+  refusal: string | undefined,
+): boolean {
+  if (action === 'PowerOn') {
+    return true;
+  }
+  if (refusal !== undefined) {
+    // Users of a control plane that still serves would pay for the attempt with an outage.
+    const serves = machine.facts?.kubernetesReady === true || machine.facts?.kubernetesAnswers === true;
+    return ONLY_MACHINE.includes(refusal) && (action === 'RestartKubelet' || !serves);
+  }
+  const membership = observeMembership(snapshot);
+  const member = memberOf(membership, machine.id);
+  const terms = { now: snapshot.now, changeInFlight: false, singleMemberCovered: false };
+  return (
+    action === 'RestartKubelet' || member === undefined || mayDisrupt(membership, member.id, terms).allowed
+  );
+}

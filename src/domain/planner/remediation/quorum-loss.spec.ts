@@ -1,0 +1,54 @@
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { detectQuorumLoss, LOST_AFTER_MS } from './quorum-loss';
+import { planCluster } from '../plan-cluster';
+
+const NOW = later(3_600_000);
+const silent = (ms: number): object => ({
+  history: { healthyAt: T0, unhealthySince: new Date(NOW.getTime() - ms) },
+});
+
+/** 'a b! c? d~': a is up; b has been silent for long, c for a moment; the provider no longer has d. */
+function cluster(text: string): SnapshotBuilder {
+  const names = text.split(' ');
+  const given = aCluster(names.length).at(NOW).with({ bootstrappedAt: T0, wasReady: true });
+  for (const word of names) {
+    const name = word.charAt(0);
+    if (word === name) {
+      given.machine(name, 'ready');
+      continue;
+    }
+    given.members({ id: name, hostname: name, isLearner: false });
+    given.machine(name, word.endsWith('~') ? 'gone' : 'down', silent(word.endsWith('!') ? LOST_AFTER_MS : 1));
+  }
+  return given;
+}
+
+test.each([
+  ['a b c', false],
+  ['a b c!', false],
+  ['a b! c?', false],
+  ['a b! c!', true],
+  ['a b! c~', true],
+  ['a? b? c?', false],
+  ['a! b! c?', true],
+  ['a! b! c!', true],
+  ['a?', false],
+  ['a!', true],
+  ['a~', true],
+  ['a b c d! e!', false],
+  ['a b c! d! e~', true],
+])('a control plane of [%s] is lost: %s', (text, expected) => {
+  const snapshot = cluster(text).build();
+  expect(detectQuorumLoss(snapshot) !== undefined).toBe(expected);
+  const { conditions, steps, stuck } = planCluster(snapshot);
+  expect(conditions.some((c) => c.type === 'EtcdHealthy' && c.reason === 'Lost')).toBe(expected);
+  expect(stuck.some((s) => s.waitsFor === 'Restore')).toBe(expected);
+  if (expected) {
+    // Whoever is left keeps what is left.
+    expect(steps.filter((s) => /Member|LeaveEtcd|Remediate|Reset/.test(s.type))).toEqual([]);
+  }
+});
+
+test('a cluster that never had an etcd has none to lose', () => {
+  expect(detectQuorumLoss(aCluster(1).machine('a', 'gone').build())).toBeUndefined();
+});

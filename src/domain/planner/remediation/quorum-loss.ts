@@ -1,0 +1,52 @@
+/**
+ * Detects permanent quorum loss: the voters that may still return are not a majority. It is not repaired
+ * automatically, because only a person knows whether a machine will return.
+ */
+import { quorumOf, votersOf } from '../../quorum/etcd-membership';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { hasConfig } from '../observe/machine-health';
+import { observeMembership } from '../observe/observe-membership';
+
+/** A machine unreachable for longer than this is not expected to return. */
+export const LOST_AFTER_MS = 15 * 60_000;
+
+export interface Loss {
+  readonly voters: number;
+  /** Voters that are not expected to return. */
+  readonly lost: number;
+  readonly quorum: number;
+  /** When the last of the lost voters became unavailable. */
+  readonly since: Date;
+}
+
+export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
+  const set = controlPlaneSet(snapshot);
+  if (set === undefined || snapshot.cluster.bootstrappedAt === undefined) {
+    return undefined;
+  }
+  const membership = observeMembership(snapshot);
+  if (!membership.known && membership.reason === 'members-disagree') {
+    return undefined;
+  }
+  // With no member list, every configured machine counts as a voter.
+  const voters = membership.known
+    ? votersOf(membership.members).map(({ machineId }) => snapshot.machines.find((m) => m.id === machineId))
+    : snapshot.machines.filter((m) => m.setId === set.id && hasConfig(m));
+  const times = voters.flatMap((machine) => lostSince(snapshot, machine) ?? []);
+  const quorum = quorumOf(voters.length);
+  return times.length > 0 && voters.length - times.length < quorum
+    ? { voters: voters.length, lost: times.length, quorum, since: new Date(Math.max(...times)) }
+    : undefined;
+}
+
+function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): number | undefined {
+  const since = (machine?.history.unhealthySince ?? now).getTime();
+  if (machine === undefined || machine.gone) {
+    return since;
+  }
+  const isSilent = machine.facts?.contact === 'unreachable' && machine.facts.kubernetesAnswers !== true;
+  return isSilent && now.getTime() - since >= LOST_AFTER_MS ? since : undefined;
+}
+
+export const describeLoss = ({ voters, lost, quorum }: Loss): string =>
+  `${lost} of ${voters} etcd members are lost, and ${quorum} are needed: only a backup brings the cluster back`;

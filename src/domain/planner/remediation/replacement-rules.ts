@@ -1,0 +1,220 @@
+/** When an unhealthy machine may be replaced. The conditions are tested in order, and the first that fails is the reason given. */
+import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
+import { mayAdd, mayRemove } from '../../quorum/judge-membership-change';
+import { counted } from '../../shared/counted';
+import type {
+  ClusterSnapshot,
+  MachineRequestView,
+  MachineSetView,
+  MachineView,
+  RemediationView,
+} from '../model/cluster-snapshot';
+import { isAvailable } from '../status/available-condition';
+import { rebuildSource } from '../backups/backup-conditions';
+import { whyKeepData } from './last-copy';
+import { QUORUM_MESSAGES, refusalOf } from '../membership/membership-change';
+import { departureUnderWay, memberOf } from '../observe/observe-departures';
+import type { Refusal } from '../model/plan';
+import { joiningMachines } from '../membership/plan-joins';
+import { REBUILD_ACTOR } from '../backups/plan-restore';
+import type { HealthProblem } from './unhealthy-machines';
+
+/** Further replacements allowed for a slot after the first, while each fails within `MIN_HEALTHY_MS`. */
+export const MAX_RETRIES = 3;
+/** A replacement that lasts this long resets the retry count. */
+export const MIN_HEALTHY_MS = 60 * 60_000;
+/** Delay between consecutive replacements for a slot. It doubles each time. */
+export const RETRY_PERIOD_MS = 10 * 60_000;
+/** A larger unhealthy share of a worker set suggests a common cause, so replacement stops. */
+const MAX_UNHEALTHY_WORKERS = 0.4;
+
+/** How many machines of a set may be unhealthy at once. For a control plane, as many as quorum tolerates. */
+export function maxUnhealthy(set: MachineSetView, membership: Membership): number {
+  if (set.role === 'worker') {
+    return Math.max(1, Math.floor(set.replicas * MAX_UNHEALTHY_WORKERS));
+  }
+  const voters = membership.known ? headcount(membership.members).n : set.replicas;
+  return Math.max(1, voters - quorumOf(voters));
+}
+
+export interface No {
+  readonly refusal: Refusal;
+  readonly words: string;
+}
+
+export function refuseReplacement(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  membership: Membership,
+  { machine }: HealthProblem,
+  unhealthy: number,
+): No | undefined {
+  const no = (reason: string, words: string, arithmetic?: Refusal['arithmetic']): No => ({
+    words,
+    refusal: { action: 'Remediate', target: machine.hostname, reason, ...(arithmetic && { arithmetic }) },
+  });
+  const request = requestOf(snapshot, machine.requestId);
+  if (machine.kept !== undefined) {
+    return no('Kept', `it carries the mark that it is not replaced: ${machine.kept.reason}`);
+  }
+  if (machine.locked) {
+    return no('Locked', 'it is locked');
+  }
+  if (request === undefined) {
+    return no('NotOwned', 'nobody but its owner can replace a named machine');
+  }
+  if (machine.remediationPaused === true && !isRequested(snapshot, machine)) {
+    return no('RemediationPaused', 'many machines are failing at once, so automatic remediation is paused');
+  }
+  const { contact, nodeReady } = machine.facts ?? {};
+  if (contact === 'unreachable' && nodeReady === true && machine.replacementAsked === undefined) {
+    return no('NodeStillReady', 'it is silent to us alone: Kubernetes hears of it');
+  }
+  const max = maxUnhealthy(set, membership);
+  if (unhealthy > max) {
+    const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
+    return no('TooManyUnhealthy', `${unhealthy} are unhealthy, and not more than ${max} may be`, arithmetic);
+  }
+  // Replacing a non-voter is not a disruption, and that machine may be what blocks the join.
+  const isFree =
+    set.role === 'control-plane' &&
+    (memberOf(membership, machine.id)?.isLearner !== false || shutsOut(snapshot, membership, machine.id));
+  const open = isFree ? undefined : unfinished(snapshot, set, request);
+  if (open !== undefined) {
+    return no('RemediationInProgress', `the replacement of ${open.hostname} is not healthy yet`);
+  }
+  const leaving = departureUnderWay(snapshot, membership);
+  if (leaving !== undefined) {
+    return no('MachineBeingDeleted', `${leaving.machine.hostname} is leaving the control plane`);
+  }
+  return refuseRetry(snapshot, request, no) ?? refuseLoss(snapshot, set, membership, machine, no);
+}
+
+/** A person asked for the replacement, or for a restore that needs it. */
+const isRequested = (
+  { cluster: { restore } }: ClusterSnapshot,
+  { replacementAsked, role }: MachineView,
+): boolean =>
+  replacementAsked !== undefined ||
+  (role === 'control-plane' && restore !== undefined && restore.by !== REBUILD_ACTOR);
+
+/** etcd accepts no new member while this voter is down, so waiting for a join first would deadlock. */
+function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: string): boolean {
+  const admission = mayAdd(membership, { now, changeInFlight: false });
+  return (
+    !admission.allowed &&
+    admission.reason === 'VoterAway' &&
+    memberOf(membership, machineId)?.health !== 'healthy'
+  );
+}
+
+const unfinished = (
+  { remediations }: ClusterSnapshot,
+  set: MachineSetView,
+  request: MachineRequestView,
+): RemediationView | undefined =>
+  remediations.find(
+    (r) => r.setId === set.id && r.endedAt === undefined && r.replacementRequestId !== request.id,
+  );
+
+type Say = (reason: string, words: string, arithmetic?: Refusal['arithmetic']) => No;
+
+/** The remediation that created this machine's request, if any. */
+export function previousOf(
+  snapshot: ClusterSnapshot,
+  request: MachineRequestView,
+): RemediationView | undefined {
+  const previous = snapshot.remediations.find((r) => r.replacementRequestId === request.id);
+  const isOver =
+    previous !== undefined && snapshot.now.getTime() - previous.startedAt.getTime() >= MIN_HEALTHY_MS;
+  return isOver ? undefined : previous;
+}
+
+function refuseRetry(snapshot: ClusterSnapshot, request: MachineRequestView, no: Say): No | undefined {
+  const previous = previousOf(snapshot, request);
+  if (previous === undefined) {
+    return undefined;
+  }
+  const { attempt, startedAt } = previous;
+  if (attempt > MAX_RETRIES) {
+    return no('RetriesExhausted', `${counted(attempt, 'replacement')} in a row failed`, {
+      attempt,
+      maxRetry: MAX_RETRIES,
+    });
+  }
+  const pause = RETRY_PERIOD_MS * 2 ** (attempt - 1);
+  return snapshot.now.getTime() - startedAt.getTime() < pause
+    ? no('RetryTooSoon', `the next attempt is made ${pause / 60_000} minutes after the last`, { attempt })
+    : undefined;
+}
+
+function refuseLoss(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  membership: Membership,
+  machine: MachineView,
+  no: Say,
+): No | undefined {
+  const machineId = machine.id;
+  if (set.role === 'worker') {
+    return isAvailable(snapshot) ? undefined : no('ControlPlaneAway', 'its control plane does not serve');
+  }
+  if (snapshot.cluster.bootstrappedAt === undefined) {
+    return isStartingEtcd(snapshot, machineId)
+      ? no('MembershipStarting', 'etcd is being started on it')
+      : refuseDataLoss(snapshot, machine, no);
+  }
+  if (snapshot.machines.filter((m) => m.setId === set.id).length < 2) {
+    return refuseRebuild(snapshot, machine, no);
+  }
+  const member = memberOf(membership, machineId);
+  const terms = { now: snapshot.now, changeInFlight: false };
+  const joining = joiningMachines(snapshot).find((m) => m.id !== machineId);
+  if (joining !== undefined && member?.isLearner === false && !shutsOut(snapshot, membership, machineId)) {
+    return no('MachineJoining', `${joining.hostname} is joining the control plane`);
+  }
+  if (membership.known && member === undefined) {
+    return isQuorate(membership.members)
+      ? undefined
+      : no('QuorumLost', QUORUM_MESSAGES.QuorumLost, { ...headcount(membership.members) });
+  }
+  const verdict = mayRemove(membership, member?.id ?? '', terms);
+  return verdict.allowed
+    ? undefined
+    : {
+        refusal: refusalOf('Remediate', machine.hostname, verdict),
+        words: QUORUM_MESSAGES[verdict.reason],
+      };
+}
+
+/** A reachable machine that was told to bootstrap may hold the only copy of etcd. */
+const isStartingEtcd = ({ cluster, machines }: ClusterSnapshot, machineId: string): boolean =>
+  machines.some(
+    (m) =>
+      m.id === machineId &&
+      m.id === cluster.bootstrapMachineId &&
+      m.replacementAsked !== undefined &&
+      m.facts?.contact === 'configured',
+  );
+
+/** The only etcd member is replaced only when its loss is confirmed and a backup exists. */
+function refuseRebuild(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
+  if (snapshot.cluster.backup?.newest === undefined) {
+    return no('BackupRequired', QUORUM_MESSAGES.BackupRequired, { machines: 1 });
+  }
+  const hasFreshBackup = rebuildSource(snapshot, machine) !== undefined;
+  return (
+    refuseDataLoss(snapshot, machine, no) ??
+    (hasFreshBackup ? undefined : no('NotLost', 'its disk may hold much more than the newest backup'))
+  );
+}
+
+function refuseDataLoss(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
+  const why = whyKeepData(snapshot, machine);
+  return why === undefined ? undefined : no('NotLost', `it holds the only copy of etcd, and ${why}`);
+}
+
+export const requestOf = (
+  snapshot: ClusterSnapshot,
+  id: string | undefined,
+): MachineRequestView | undefined => snapshot.requests.find((r) => r.id === id);

@@ -1,0 +1,104 @@
+/** Finds unhealthy machines, the cause, and whether each has exceeded its time limit. */
+import { judgeMachineHealth } from '../../machine/judge-machine-health';
+import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
+import { isChangeInFlight } from '../observe/observe-config-change';
+import { isUnhealthyFromKubernetes } from '../observe/observe-kubernetes';
+import { isUpgrading } from '../observe/observe-talos-versions';
+import { currentRejection } from '../config/config-status';
+import { BRIEF_SILENCE_MS } from './plan-power-checks';
+import type { ConditionReason } from '../../shared/condition-names';
+
+/** How long a machine that was healthy once may be unhealthy. */
+export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
+/** How long a machine may take to become healthy for the first time. */
+export const STARTUP_LIMIT_MS = 20 * 60_000;
+
+export interface HealthProblem {
+  readonly machine: MachineView;
+  readonly since: Date;
+  /** The machine has been unhealthy for longer than its limit. */
+  readonly ripe: boolean;
+  readonly reason: ConditionReason;
+  readonly message: string;
+}
+
+/** Includes machines that a user asked to replace. Excludes those being removed or upgraded. */
+export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): readonly HealthProblem[] {
+  const leaving = new Set(
+    snapshot.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id),
+  );
+  return snapshot.machines
+    .filter(
+      (m) =>
+        m.setId === set.id &&
+        !leaving.has(m.requestId ?? '') &&
+        m.removal?.requestedAt === undefined &&
+        !isUpgrading(m),
+    )
+    .flatMap((machine) => askedFor(machine, ailmentOf(snapshot, machine)) ?? []);
+}
+
+/**
+ * The machine is persistently unhealthy but reachable. An upgrade or config change may fix it, so those must not wait
+ * for it to be healthy.
+ */
+export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.facts?.contact === 'configured' && ailmentOf(snapshot, machine)?.ripe === true;
+
+/** A requested replacement skips the time limits, and applies to healthy machines too. */
+function askedFor(machine: MachineView, problem: HealthProblem | undefined): HealthProblem | undefined {
+  const asked = machine.replacementAsked;
+  if (asked === undefined) {
+    return problem;
+  }
+  const message = `another machine was asked for: ${asked.reason}`;
+  return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, ripe: true };
+}
+
+function ailmentOf(snapshot: ClusterSnapshot, machine: MachineView): HealthProblem | undefined {
+  const { now, cluster } = snapshot;
+  const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
+  const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
+  if (machine.gone) {
+    // An inventory alone may be wrong about a machine that is rebooting.
+    const { silentSince } = history;
+    const ripe =
+      machine.power !== undefined ||
+      silentSince === undefined ||
+      now.getTime() - silentSince.getTime() >= BRIEF_SILENCE_MS;
+    return { machine, since, ripe, reason: 'MachineGone', message: 'its provider no longer has it' };
+  }
+  if (
+    facts === undefined ||
+    isWaiting(machine) ||
+    isUnhealthyFromKubernetes(machine) ||
+    isChangeInFlight(snapshot, machine)
+  ) {
+    return undefined;
+  }
+  const { status, reason, message } = judgeMachineHealth(facts, role);
+  if (status !== 'False') {
+    return undefined;
+  }
+  // A restore wipes the machine, so its earlier health history does not count.
+  const { begunAt = now } = cluster.restore ?? {};
+  const wasUnreachable =
+    facts.contact === 'unreachable' &&
+    machine.resetSentAt === undefined &&
+    (configAppliedAt ?? now) < begunAt;
+  const restartedAt = role === 'control-plane' && !wasUnreachable ? cluster.restore?.begunAt : undefined;
+  const isNew = history.healthyAt === undefined || restartedAt !== undefined;
+  const from = history.healthyAt === undefined ? (configAppliedAt ?? firstSeenAt) : since;
+  // Workers cannot be healthy without a control plane, so count from when it became available.
+  const served = role === 'worker' ? cluster.availableSince : restartedAt;
+  const began = served !== undefined && served > from ? served : from;
+  const limit = isNew ? STARTUP_LIMIT_MS : UNHEALTHY_LIMIT_MS;
+  const ripe = now.getTime() - began.getTime() >= limit;
+  return { machine, since: began, ripe, reason, message };
+}
+
+/** The machine is waiting for its config, or rejected it. A replacement would not help. */
+function isWaiting(machine: MachineView): boolean {
+  const isFresh = machine.facts?.contact === 'maintenance' && machine.configAppliedAt === undefined;
+  return isFresh || currentRejection(machine) !== undefined;
+}

@@ -1,0 +1,229 @@
+/** Builds a cluster's conditions. They are `Unknown` until observed, and `Ready` summarizes the control plane. */
+import { isQuorate, headcount, learnersOf } from '../../quorum/etcd-membership';
+import type { ConditionDraft, ConditionStatus } from '../../shared/condition';
+import { counted } from '../../shared/counted';
+import { saidAt } from '../../shared/said-at';
+import {
+  controlPlaneSet,
+  livingMachines,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrades';
+import { backupConditions } from '../backups/backup-conditions';
+import { caRotationConditions } from '../config/plan-ca-rotation';
+import { availableCondition } from './available-condition';
+import { kubernetesUpgradeCondition } from '../upgrades/kubernetes-condition';
+import { detectQuorumLoss, describeLoss } from '../remediation/quorum-loss';
+import { machinesCondition, sizeCondition } from './size-conditions';
+import { isMachineReady } from '../observe/machine-health';
+import { discoveryCondition } from '../membership/plan-affiliate-cleanup';
+import { bootstrapManifestConditions } from '../manifests/plan-bootstrap-manifests';
+import { manifestConditions } from '../manifests/plan-manifests';
+import { observeMembership } from '../observe/observe-membership';
+import { observeRollout, standingOf } from '../observe/observe-talos-versions';
+import { configAccepted, configUpToDate } from '../config/config-conditions';
+import type { ConditionType, ConditionReason } from '../../shared/condition-names';
+
+const draft = (
+  type: ConditionType,
+  status: ConditionStatus,
+  reason: ConditionReason,
+  message: string,
+): ConditionDraft => ({
+  type,
+  status,
+  reason,
+  message,
+});
+
+export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
+  const parts = [
+    provisionedCondition(snapshot),
+    configuredCondition(snapshot),
+    bootstrappedCondition(snapshot),
+    etcdCondition(snapshot),
+    apiServerCondition(snapshot),
+    controlPlaneCondition(snapshot),
+  ];
+  return [
+    readyCondition(parts),
+    availableCondition(snapshot),
+    ...parts,
+    workersCondition(snapshot),
+    configAccepted(snapshot),
+    talosCondition(snapshot),
+    configUpToDate(snapshot),
+    kubernetesUpgradeCondition(snapshot),
+    ...bootstrapManifestConditions(snapshot),
+    sizeCondition(snapshot),
+    machinesCondition(snapshot),
+    discoveryCondition(snapshot),
+    ...backupConditions(snapshot),
+    ...manifestConditions(snapshot),
+    ...caRotationConditions(snapshot),
+  ];
+}
+
+/** Takes its status and reason from the first condition that is not True. */
+function readyCondition(parts: readonly ConditionDraft[]): ConditionDraft {
+  const blocking = parts.find((c) => c.status !== 'True');
+  return blocking === undefined
+    ? draft('Ready', 'True', 'ControlPlaneReady', 'the control plane is ready')
+    : draft('Ready', blocking.status, blocking.reason, blocking.message);
+}
+
+function controlPlaneMachines(snapshot: ClusterSnapshot): {
+  machines: readonly MachineView[];
+  replicas: number;
+} {
+  const set = controlPlaneSet(snapshot);
+  return {
+    machines: livingMachines(snapshot).filter((m) => m.setId === set?.id),
+    replicas: set?.replicas ?? 0,
+  };
+}
+
+function provisionedCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const { machines, replicas } = controlPlaneMachines(snapshot);
+  const type = 'MachinesProvisioned';
+  const message = `${machines.length} of ${counted(replicas, 'control-plane machine exists', 'control-plane machines exist')}`;
+  const isStuck = snapshot.requests.some((r) => r.givenUp && r.deprovisionRequestedAt === undefined);
+  return machines.length >= replicas && replicas > 0
+    ? draft(type, 'True', 'AllMachinesExist', message)
+    : draft(type, 'False', isStuck ? 'ProvisioningFailed' : 'WaitingForMachines', message);
+}
+
+function configuredCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const { machines, replicas } = controlPlaneMachines(snapshot);
+  const configured = machines.filter((m) => m.configAppliedAt !== undefined).length;
+  const message = `${configured} of ${counted(replicas, 'control-plane machine has its config', 'control-plane machines have their config')}`;
+  return configured >= replicas && replicas > 0
+    ? draft('ConfigApplied', 'True', 'AllConfigured', message)
+    : draft('ConfigApplied', 'False', 'WaitingForConfig', message);
+}
+
+/** Does not affect Ready: the control plane serves during a rolling upgrade. */
+function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const type = 'TalosUpToDate';
+  const { target, ahead, behind, failed, inFlight: away } = observeRollout(snapshot);
+  const inFlight = away.filter((m) => m.upgrade?.kind === 'upgrade');
+  const names = (machines: readonly MachineView[]): string => machines.map((m) => m.hostname).join(', ');
+  const [broken] = failed;
+  if (broken?.upgrade?.failure !== undefined) {
+    const what =
+      broken.upgrade.failure === 'RolledBack' ? 'went back to its old system' : 'did not come back in time';
+    const message = `${names(failed)} ${what}; no other machine is upgraded to ${target} until it is asked for again`;
+    return draft(type, 'False', broken.upgrade.failure, message);
+  }
+  if (inFlight.length + behind.length > 0) {
+    const left = inFlight.length + behind.length;
+    const isOnlyImage = behind.every((m) => standingOf(m, target) === 'current');
+    const what = isOnlyImage && behind.length > 0 ? `their image of Talos ${target}` : `Talos ${target}`;
+    const message = `${left} of ${counted(livingMachines(snapshot).length, 'machine')} not yet on ${what}`;
+    const isLocked = inFlight.length === 0 && behind.every((m) => m.locked);
+    const hold = upgradeHoldOf(snapshot);
+    return hold !== undefined && inFlight.length === 0 && !isLocked
+      ? draft(type, 'False', heldReason(hold), `${message}: ${describeHold(hold)}`)
+      : draft(type, 'False', isLocked ? 'Locked' : 'Upgrading', message);
+  }
+  return ahead.length === 0
+    ? draft(type, 'True', 'AllAtVersion', `every machine that answers runs Talos ${target}`)
+    : draft(
+        type,
+        'False',
+        'VersionAhead',
+        `${names(ahead)} runs a newer Talos than ${target}; no machine goes back`,
+      );
+}
+
+function bootstrappedCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const { cluster } = snapshot;
+  if (cluster.restore !== undefined && cluster.bootstrappedAt === undefined) {
+    const message = `etcd is being restored to what it was at ${saidAt(cluster.restore.takenAt)}`;
+    return draft('Bootstrapped', 'False', 'Restoring', message);
+  }
+  if (cluster.bootstrappedAt !== undefined || observeMembership(snapshot).known) {
+    return draft('Bootstrapped', 'True', 'Bootstrapped', 'etcd was bootstrapped once');
+  }
+  return cluster.bootstrapMachineId === undefined
+    ? draft('Bootstrapped', 'False', 'WaitingForFirstMachine', 'no machine is ready to start etcd yet')
+    : draft('Bootstrapped', 'False', 'Bootstrapping', 'etcd is being started on its first machine');
+}
+
+function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const type = 'EtcdHealthy';
+  const membership = observeMembership(snapshot);
+  const loss = detectQuorumLoss(snapshot);
+  if (loss !== undefined) {
+    return draft(type, 'False', 'Lost', describeLoss(loss));
+  }
+  if (!membership.known) {
+    return snapshot.cluster.bootstrappedAt === undefined
+      ? draft(type, 'False', 'NotBootstrapped', 'etcd has not been started')
+      : draft(
+          type,
+          'Unknown',
+          'MembershipUnknown',
+          membership.reason === 'no-answer'
+            ? 'no etcd member answers'
+            : 'the members do not agree on the member list',
+        );
+  }
+  const { replicas } = controlPlaneMachines(snapshot);
+  const { n, healthy, quorum } = headcount(membership.members);
+  const learners = learnersOf(membership.members).length;
+  const message = `${healthy} of ${n} voters healthy, quorum ${quorum}${learners > 0 ? `, ${learners} learner` : ''}, ${replicas} wanted`;
+  if (!isQuorate(membership.members)) {
+    return draft(type, 'False', 'QuorumLost', message);
+  }
+  if (n < replicas) {
+    return draft(type, 'False', 'WaitingForMembers', message);
+  }
+  return healthy === n
+    ? draft(type, 'True', 'AllMembersHealthy', message)
+    : draft(type, 'False', 'MembersUnhealthy', message);
+}
+
+function apiServerCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const { machines, replicas } = controlPlaneMachines(snapshot);
+  const answering = machines.filter((m) => m.facts?.kubernetesReady === true).length;
+  const message = `the Kubernetes API answers on ${answering} of ${counted(replicas, 'machine')}`;
+  return answering >= replicas && replicas > 0
+    ? draft('APIServerAvailable', 'True', 'Answers', message)
+    : draft('APIServerAvailable', 'False', answering > 0 ? 'PartlyAvailable' : 'NotAvailable', message);
+}
+
+function controlPlaneCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const { machines, replicas } = controlPlaneMachines(snapshot);
+  const ready = machines.filter(isMachineReady).length;
+  const message = `${ready} of ${counted(replicas, 'control-plane machine is', 'control-plane machines are')} ready`;
+  return ready >= replicas && replicas > 0
+    ? draft('ControlPlaneReady', 'True', 'AllMachinesReady', message)
+    : draft('ControlPlaneReady', 'False', 'WaitingForMachines', message);
+}
+
+/** Does not wait for named machines that were never seen or belong to another cluster. */
+export function areWorkersComplete(snapshot: ClusterSnapshot): boolean {
+  const workerSets = new Set(snapshot.sets.filter((set) => set.role === 'worker').map((set) => set.id));
+  const wanted = snapshot.sets.reduce((sum, set) => sum + (workerSets.has(set.id) ? set.replicas : 0), 0);
+  const unavailable = snapshot.wanted.filter(
+    (w) => workerSets.has(w.setId) && (w.availability === 'absent' || w.availability === 'taken'),
+  ).length;
+  const ready = livingMachines(snapshot).filter((m) => workerSets.has(m.setId) && isMachineReady(m)).length;
+  return ready >= wanted - unavailable;
+}
+
+function workersCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const sets = snapshot.sets.filter((set) => set.role === 'worker');
+  const wanted = sets.reduce((sum, set) => sum + set.replicas, 0);
+  const ready = livingMachines(snapshot).filter((m) => m.role === 'worker' && isMachineReady(m)).length;
+  return ready >= wanted
+    ? draft(
+        'WorkersReady',
+        'True',
+        wanted === 0 ? 'NoWorkers' : 'AllWorkersReady',
+        `${ready} of ${wanted} workers are ready`,
+      )
+    : draft('WorkersReady', 'False', 'WaitingForWorkers', `${ready} of ${wanted} workers are ready`);
+}

@@ -1,0 +1,64 @@
+/** Derives a cluster's state from its snapshot and conditions. */
+import type { ClusterState } from '../model/cluster-plan';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { areWorkersComplete } from './cluster-conditions';
+import { isScaling } from './size-conditions';
+import { isMachineReady } from '../observe/machine-health';
+import { observeConfigChange } from '../observe/observe-config-change';
+import { isUpgrading } from '../observe/observe-talos-versions';
+import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
+import type { ConditionDraft } from '../../shared/condition';
+import { isTrue, hasHalted, isDone, UPGRADES } from './condition-queries';
+
+/** A Kubernetes component is restarting on a machine, whose API server may be briefly unavailable. */
+export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
+  machines.some(
+    ({ gone, kubernetes: { sent } }) => !gone && sent !== undefined && sent.failure === undefined,
+  );
+
+/** Only a machine whose config is being verified is not ready: its components are restarting. */
+function isReconfiguring(snapshot: ClusterSnapshot): boolean {
+  const unready = snapshot.machines.filter((m) => m.role === 'control-plane' && !isMachineReady(m));
+  return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending');
+}
+
+/** A cluster that was Ready once becomes Degraded, never Provisioning again. */
+export function stateOf(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): ClusterState {
+  const { cluster, requests, machines } = snapshot;
+  const isRolling =
+    !hasHalted(conditions) &&
+    conditions.some(({ type, reason }) => UPGRADES.includes(type) && reason === 'Upgrading');
+  const away = machines.find(isUpgrading);
+  if (away?.upgrade?.kind === 'config') {
+    return 'Updating';
+  }
+  if (away !== undefined || isRestarting(snapshot) || (isTrue(conditions, 'Ready') && isRolling)) {
+    return 'Upgrading';
+  }
+  if (isReconfiguring(snapshot) && !isTrue(conditions, 'Ready')) {
+    return 'Updating';
+  }
+  if (isScaling(snapshot)) {
+    return 'Scaling';
+  }
+  if (isTrue(conditions, 'Ready')) {
+    return 'Ready';
+  }
+  if ((cluster.bootstrappedAt !== undefined || cluster.restore !== undefined) && cluster.wasReady) {
+    return 'Degraded';
+  }
+  return requests.length === 0 && machines.length === 0 ? 'Pending' : 'Provisioning';
+}
+
+/** Everything requested is done, except for what waits for a user. */
+export function isConverged(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): boolean {
+  return (
+    areWorkersComplete(snapshot) &&
+    !snapshot.machines.some((m) => m.replacementAsked !== undefined) &&
+    isDone(conditions, 'ConfigUpToDate') &&
+    (hasHalted(conditions) ||
+      (UPGRADES.every((type) => isDone(conditions, type)) && !awaitsManifests(snapshot))) &&
+    isTrue(conditions, 'ControlPlaneSized') &&
+    snapshot.manifests.every(({ need, failure }) => need === 'nothing' || failure?.final === true)
+  );
+}

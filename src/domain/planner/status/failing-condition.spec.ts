@@ -1,0 +1,40 @@
+import { DomainError } from '../../shared/errors';
+import { failingCondition } from './failing-condition';
+
+const messageOf = (text: string): string =>
+  failingCondition(new DomainError('unavailable', 'MACHINE_UNREACHABLE', text)).message;
+
+test('says the code and the words of a refusal', () => {
+  expect(failingCondition(new DomainError('refused', 'MACHINE_REFUSED', 'the machine refuses: no'))).toEqual({
+    type: 'Reconciling',
+    status: 'False',
+    reason: 'ReconcileFailing',
+    message: 'the last attempts failed and are repeated; MACHINE_REFUSED: the machine refuses: no',
+  });
+});
+
+test.each([
+  'connect ECONNREFUSED 10.1.2.3:50000',
+  'connect ECONNREFUSED 10.1.2.3',
+  'connect ECONNREFUSED fd00:1:2::3:50000',
+  'connect to [fd00::1]:50000',
+  'getaddrinfo ENOTFOUND cp-1.site-a.example:50000',
+  'GET https://cp-1.site-a.example/readyz',
+  'machine 0b9d6cb2-6b4f-4c1b-9d5e-0a1b2c3d4e5f',
+  'token qt_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
+  '-----BEGIN PRIVATE KEY-----\nMIIE\n-----END PRIVATE KEY-----',
+])('hides what a tenant may not know: %s', (text) => {
+  expect(messageOf(text)).not.toMatch(/10\.1|fd00|site-a|0b9d6cb2|qt_A|MIIE/);
+});
+
+test('keeps times and versions', () => {
+  expect(messageOf('no answer within 5000 ms from Talos 1.13.9')).toContain(
+    'within 5000 ms from Talos 1.13.9',
+  );
+});
+
+test('of an error that is no refusal says the class only', () => {
+  const { message } = failingCondition(new TypeError('secret of 10.0.0.1'));
+  expect(message).toContain('an internal error (TypeError)');
+  expect(message).not.toContain('secret');
+});

@@ -1,0 +1,38 @@
+/** The condition for a cluster whose reconciles keep failing. Tenants read it, so internal details are removed. */
+import type { ConditionDraft } from '../../shared/condition';
+import { DomainError } from '../../shared/errors';
+import { hideIpAddresses } from '../../shared/hide-ip-addresses';
+
+export const FAILING = 'Reconciling';
+const LIMIT = 200;
+
+/** Errors from machines and services can contain addresses, IDs and keys that a tenant must not see. */
+const HIDDEN: readonly (readonly [RegExp, string])[] = [
+  [/-----BEGIN[\s\S]*?(?:-----END[^-]*-----|$)/g, '(hidden)'],
+  [/\b[a-z][a-z+.-]*:\/\/\S+/gi, '(address)'],
+  [/\b[\w.-]+:\d{2,5}\b/g, '(address)'],
+  [/\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/gi, '(id)'],
+  [/[\w+/=-]{24,}/g, '(hidden)'],
+];
+
+/** An unexpected error can contain SQL or file names, so only its class is shown. */
+export function failingCondition(error: unknown): ConditionDraft {
+  const message =
+    error instanceof DomainError
+      ? `${error.code}: ${redact(error.message)}`
+      : `an internal error (${error instanceof Error ? error.name : typeof error}); the log of the server has it`;
+  return {
+    type: FAILING,
+    status: 'False',
+    reason: 'ReconcileFailing',
+    message: `the last attempts failed and are repeated; ${message}`,
+  };
+}
+
+function redact(text: string): string {
+  const safe = HIDDEN.reduce(
+    (rest, [pattern, instead]) => rest.replace(pattern, instead),
+    hideIpAddresses(text),
+  );
+  return safe.replace(/[\s\p{Cc}]+/gu, ' ').slice(0, LIMIT);
+}

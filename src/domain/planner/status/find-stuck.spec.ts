@@ -1,0 +1,144 @@
+import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import type { EtcdMemberFact } from '../../machine/machine-facts';
+import { PROVIDER_LIMIT_MS, RESET_LIMIT_MS } from './find-stuck';
+import { planCluster } from '../plan-cluster';
+import { UNHEALTHY_LIMIT_MS } from '../remediation/unhealthy-machines';
+
+const word = { by: 'token:ann', at: T0, reason: 'why' };
+const { talosVersion, kubernetesVersion } = A_SPEC;
+const also = (id: string): EtcdMemberFact => ({ id, hostname: id, isLearner: false });
+const dead = { history: { healthyAt: T0, memberId: 'c', unhealthySince: T0 } };
+const LATE = later(UNHEALTHY_LIMIT_MS);
+
+/** `Kind name Reason`, with ! where its end may be forced. */
+const stuckOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).stuck.map(
+    ({ kind, name, waitsFor, forceable }) => `${kind} ${name} ${waitsFor}${forceable ? ' !' : ''}`,
+  );
+const living = (...names: string[]): SnapshotBuilder =>
+  names.reduce(
+    (cluster, name) => cluster.machine(name, 'ready', { history: { healthyAt: T0, memberId: name } }),
+    aCluster(3).at(LATE).with({ bootstrappedAt: T0, wasReady: true }),
+  );
+/** Of a cluster that is taken apart: handed to a provider that long ago. */
+const handedOver = (ms: number): SnapshotBuilder =>
+  aCluster(1)
+    .with({ deleteRequestedAt: T0 })
+    .at(later(ms))
+    .machine('a', 'gone')
+    .leaving('a', { gateOpenedAt: T0 });
+
+describe('what is stuck', () => {
+  test.each<{ name: string; given: SnapshotBuilder; stuck: string[] }>([
+    { name: 'nothing', given: living('a', 'b', 'c'), stuck: [] },
+    {
+      name: 'a machine that an online provider is destroying is none',
+      given: handedOver(PROVIDER_LIMIT_MS - 1),
+      stuck: [],
+    },
+    {
+      name: 'one that it destroys for too long is, and is not forced',
+      given: handedOver(PROVIDER_LIMIT_MS),
+      stuck: ['MachineRequest a WaitingForProvider'],
+    },
+    {
+      name: 'one of an offline provider is at once, and may be forced',
+      given: handedOver(0).requested('a', { providerHealth: 'Offline' }),
+      stuck: ['MachineRequest a WaitingForProvider !'],
+    },
+    {
+      name: 'what the provider confirmed is none',
+      given: handedOver(0).requested('a', { providerHealth: 'Offline', phase: 'Deprovisioned' }),
+      stuck: [],
+    },
+    {
+      name: 'a machine that an offline provider shall make',
+      given: aCluster(1).request('a', { providerHealth: 'NeverSeen' }),
+      stuck: ['MachineRequest a WaitingForProvider'],
+    },
+    {
+      name: 'a machine that its provider cannot make',
+      given: aCluster(1).request('a', { phase: 'Failed', givenUp: true }),
+      stuck: ['MachineRequest a ProvisioningFailed'],
+    },
+    {
+      name: 'a reset that is not confirmed',
+      given: aCluster(1)
+        .with({ deleteRequestedAt: T0 })
+        .at(later(RESET_LIMIT_MS))
+        .machine('a', 'down', { resetSentAt: T0 })
+        .leaving('a'),
+      stuck: ['Machine a ResetNotConfirmed'],
+    },
+    {
+      name: 'an upgrade that halted',
+      given: living('a', 'c')
+        .machine('b', 'ready', {
+          upgrade: { kind: 'upgrade', target: talosVersion, sentAt: T0, bootId: 'x', failure: 'RolledBack' },
+        })
+        .seen('b', { talosVersion: '1.12.11' }),
+      stuck: ['Machine b RolledBack'],
+    },
+    {
+      name: 'a config that a machine refuses',
+      given: living('a', 'c').machine('b', 'ready', {
+        desiredConfigHash: 'new',
+        configRejection: { hash: 'new', message: 'no', at: T0 },
+      }),
+      stuck: ['Machine b ConfigRejected'],
+    },
+    {
+      name: 'an unhealthy machine that carries a mark',
+      given: living('a', 'b')
+        .machine('c', 'down', { ...dead, kept: word })
+        .members(also('c')),
+      stuck: ['Machine c Kept'],
+    },
+    {
+      name: 'an unhealthy machine that is replaced is none',
+      given: living('a', 'b').machine('c', 'down', dead).members(also('c')),
+      stuck: [],
+    },
+    {
+      name: 'a departure that etcd cannot spare',
+      given: living('a', 'b')
+        .machine('c', 'down', { ...dead, kept: word })
+        .members(also('c'))
+        .leaving('b'),
+      stuck: ['Machine b QuorumAtRisk', 'Machine c Kept'],
+    },
+    {
+      name: 'a paused cluster',
+      given: living('a', 'b', 'c').with({ pause: word }),
+      stuck: ['Cluster demo Resume'],
+    },
+    {
+      name: 'a paused upgrade that has something to do',
+      given: living('a', 'b', 'c')
+        .seen('b', { talosVersion: '1.12.11' })
+        .with({ upgradeHold: { kind: 'paused', ...word, talosVersion, kubernetesVersion } }),
+      stuck: ['Cluster demo ResumeUpgrade'],
+    },
+  ])('$name', ({ given, stuck }) => {
+    expect(stuckOf(given)).toEqual(stuck);
+  });
+
+  test.each([
+    { name: 'offline', health: 'Offline', steps: ['ForgetRequest a'] },
+    { name: 'online again', health: 'Healthy', steps: [] },
+  ] as const)(
+    'an end that was forced is carried out while its provider is offline: $name',
+    ({ health, steps }) => {
+      const given = handedOver(0).requested('a', { providerHealth: health, endForced: word });
+      expect(planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`)).toEqual(steps);
+    },
+  );
+
+  test('an end is not forced before its gate is open', () => {
+    const given = aCluster(1)
+      .with({ deleteRequestedAt: T0 })
+      .machine('a', 'ready')
+      .leaving('a', { providerHealth: 'Offline', endForced: word });
+    expect(planCluster(given.build()).steps.map(({ type }) => type)).toEqual(['ResetMachine']);
+  });
+});

@@ -1,0 +1,72 @@
+/** A cluster that waits may go unseen for a minute, and no rule is late for that. */
+import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { LOST_AFTER_MS } from '../remediation/quorum-loss';
+import { lookAhead } from './look-ahead';
+import { planCluster } from '../plan-cluster';
+import { REJECTED_RETRY_MS } from '../config/config-status';
+import { RESET_DEADLINE_MS } from '../teardown/plan-machine-teardown';
+import { UNHEALTHY_LIMIT_MS } from '../remediation/unhealthy-machines';
+
+const NOW = later(24 * 3_600_000);
+const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
+const living = (names: string): SnapshotBuilder => {
+  const given = aCluster(3).at(NOW).with({ bootstrappedAt: T0, wasReady: true });
+  names
+    .split('')
+    .forEach((name) => given.machine(name, 'ready', { history: { healthyAt: T0, memberId: name } }));
+  return given;
+};
+const down = (since: number): object => ({
+  history: { healthyAt: T0, unhealthySince: ago(since) },
+  factsAt: NOW,
+});
+const also = (id: string) => ({ id, hostname: id, isLearner: false });
+
+test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>([
+  {
+    name: 'most of it is down for good: nothing will be done by itself',
+    given: living('a')
+      .machine('b', 'down', down(LOST_AFTER_MS))
+      .machine('c', 'down', down(LOST_AFTER_MS))
+      .members(also('b'), also('c')),
+    dueInMs: 60_000,
+  },
+  {
+    name: 'one of three is down, and replaced when its time is over',
+    given: living('ab')
+      .machine('c', 'down', down(UNHEALTHY_LIMIT_MS - 7_123))
+      .members(also('c')),
+    dueInMs: 7_123,
+  },
+  {
+    name: 'the same config is tried again',
+    given: aCluster(1)
+      .at(NOW)
+      .machine('a', 'maintenance', {
+        configRejection: { hash: 'hash', message: 'no', at: ago(REJECTED_RETRY_MS - 30_000) },
+      }),
+    dueInMs: 30_000,
+  },
+  {
+    name: 'a machine of a deleted cluster does not come back from its reset',
+    given: aCluster(1)
+      .at(NOW)
+      .machine('a', 'down', { resetSentAt: ago(RESET_DEADLINE_MS - 1_000) })
+      .leaving('a')
+      .with({ deleteRequestedAt: ago(RESET_DEADLINE_MS) }),
+    dueInMs: 1_000,
+  },
+  {
+    name: 'a machine reboots into another Talos: it is waited for closely',
+    given: living('ab').machine('c', 'down', {
+      upgrade: { kind: 'upgrade', target: '1.13.9', sentAt: ago(60_000), bootId: 'before' },
+    }),
+    dueInMs: undefined,
+  },
+])('$name', ({ given, dueInMs }) => {
+  const snapshot = given.build();
+  const plan = planCluster(snapshot);
+  const { steps, longestWaitMs } = plan;
+  expect(steps).toEqual([]);
+  expect(longestWaitMs && lookAhead(snapshot, plan, longestWaitMs)).toBe(dueInMs);
+});

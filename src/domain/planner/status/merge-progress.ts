@@ -1,0 +1,25 @@
+/** Keeps the times of a progress's stages while their states move on. Times are ISO 8601. */
+import type { ProgressStage } from '../model/cluster-plan';
+
+export interface TimedStage extends ProgressStage {
+  readonly startedAt?: string;
+  readonly finishedAt?: string;
+}
+
+/** A stage starts when it is first seen running (or done) and finishes when it is first seen done. */
+export function mergeProgress(
+  previous: readonly TimedStage[],
+  stages: readonly ProgressStage[],
+  now: Date,
+): TimedStage[] {
+  return stages.map((stage) => {
+    const before = previous.find((r) => r.name === stage.name);
+    if (stage.state === 'pending') {
+      return stage;
+    }
+    const startedAt = before?.startedAt ?? now.toISOString();
+    return stage.state === 'done'
+      ? { ...stage, startedAt, finishedAt: before?.finishedAt ?? now.toISOString() }
+      : { ...stage, startedAt };
+  });
+}

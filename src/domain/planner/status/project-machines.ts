@@ -1,0 +1,141 @@
+/** Builds the tenant's view of a cluster's machines: their names and status only. */
+import { judgeMachineConditions } from '../../machine/judge-machine-health';
+import { assertNever } from '../../shared/assert-never';
+import type { ConditionDraft } from '../../shared/condition';
+import { compareVersions } from '../../version/parse-version';
+import type { MachineProjection } from '../model/cluster-plan';
+import type {
+  ClusterSnapshot,
+  MachineRequestView,
+  MachineSetView,
+  MachineView,
+} from '../model/cluster-snapshot';
+import { isLeader, isMachineReady } from '../observe/machine-health';
+import type { ConditionReason } from '../../shared/condition-names';
+
+export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] {
+  return snapshot.sets.flatMap((set) => {
+    const machines = snapshot.machines.filter((m) => m.setId === set.id && !m.gone);
+    const requests = snapshot.requests.filter((r) => r.setId === set.id);
+    const served = new Set(machines.map((m) => m.requestId));
+    const lost = new Set(snapshot.machines.filter((m) => m.gone).map((m) => m.requestId));
+    const leaving = new Set(requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id));
+    const waiting = requests.filter((r) => !served.has(r.id));
+    return [
+      ...machines.map((m) => fromMachine(set, m, leaving)),
+      ...waiting.map((r) => fromRequest(set, r, lost)),
+    ];
+  });
+}
+
+function fromMachine(
+  set: MachineSetView,
+  machine: MachineView,
+  leaving: ReadonlySet<string>,
+): MachineProjection {
+  const isLeaving = machine.requestId !== undefined && leaving.has(machine.requestId);
+  const version = machine.facts?.talosVersion;
+  const [kubernetesVersion] = Object.values(machine.facts?.kubernetesVersions ?? {}).sort(compareVersions);
+  const conditions = [
+    exists('True', 'Exists', 'its provider has it'),
+    ...judgeMachineConditions(machine.facts, set.role),
+  ];
+  const ready = !isLeaving && isMachineReady(machine);
+  return {
+    // Use the request ID, so that the row keeps its identity before and after the machine exists.
+    id: machine.requestId ?? machine.id,
+    setName: set.name,
+    name: machine.hostname,
+    role: set.role,
+    managed: set.sourceKind === 'managed',
+    state: isLeaving ? 'Deleting' : describe(machine),
+    ready,
+    ...(version === undefined ? {} : { talosVersion: version }),
+    ...(kubernetesVersion === undefined ? {} : { kubernetesVersion }),
+    message: ready ? '' : (worstOf(conditions)?.message ?? ''),
+    conditions: isLeader(machine) ? [...conditions, LEADS] : conditions,
+  };
+}
+
+/** Present on the etcd leader only, and not part of machine health. */
+const LEADS: ConditionDraft = {
+  type: 'EtcdLeader',
+  status: 'True',
+  reason: 'Leads',
+  message: 'its member leads etcd',
+};
+
+const exists = (
+  status: ConditionDraft['status'],
+  reason: ConditionReason,
+  message: string,
+): ConditionDraft => ({
+  type: 'Exists',
+  status,
+  reason,
+  message,
+});
+
+const worstOf = (conditions: readonly ConditionDraft[]): ConditionDraft | undefined =>
+  conditions.find((c) => c.status === 'False') ?? conditions.find((c) => c.status === 'Unknown');
+
+function describe(machine: MachineView): string {
+  switch (machine.facts?.contact) {
+    case undefined:
+      return 'Booting';
+    case 'maintenance':
+      return machine.configAppliedAt === undefined ? 'AwaitingConfig' : 'Installing';
+    case 'unreachable':
+      return machine.configAppliedAt === undefined
+        ? 'Booting'
+        : machine.upgrade !== undefined && machine.upgrade.failure === undefined
+          ? 'Upgrading'
+          : machine.history.healthyAt === undefined
+            ? 'Installing'
+            : 'Unreachable';
+    case 'foreign':
+      return 'Foreign';
+    case 'configured':
+      if (machine.upgrade !== undefined && machine.upgrade.failure === undefined) {
+        return machine.upgrade.kind === 'upgrade' ? 'Upgrading' : 'Rebooting';
+      }
+      return isMachineReady(machine) ? 'Running' : capitalised(machine.facts.stage ?? 'unknown');
+    default:
+      return assertNever(machine.facts as never);
+  }
+}
+
+const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+function fromRequest(
+  set: MachineSetView,
+  request: MachineRequestView,
+  lost: ReadonlySet<string | undefined>,
+): MachineProjection {
+  const isLost = lost.has(request.id);
+  const state =
+    request.deprovisionRequestedAt !== undefined
+      ? 'Deleting'
+      : isLost
+        ? 'Lost'
+        : request.phase === 'Pending'
+          ? 'Requested'
+          : request.phase === 'Failed'
+            ? 'Failed'
+            : 'Provisioning';
+  return {
+    id: request.id,
+    setName: set.name,
+    name: request.name,
+    role: set.role,
+    managed: set.sourceKind === 'managed',
+    state,
+    ready: false,
+    message: isLost ? 'its provider no longer has it' : '',
+    conditions: [
+      isLost
+        ? exists('False', 'MachineGone', 'its provider no longer has it')
+        : exists('False', 'NotMadeYet', 'its provider has not made it yet'),
+    ],
+  };
+}

@@ -1,0 +1,68 @@
+/** When a cluster is reconciled again. */
+import type { ClusterPlan } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { isMachineReady } from '../observe/machine-health';
+import { observeDepartures } from '../observe/observe-departures';
+import { isUpgrading } from '../observe/observe-talos-versions';
+import type { Explain } from '../model/plan';
+import type { ConditionDraft } from '../../shared/condition';
+import { isTrue } from './condition-queries';
+import { isRestarting } from './cluster-state';
+
+/** Machines send no notifications while they boot. */
+export const BOOT_POLL_MS = 1_000;
+/** Poll a rebooting machine after this share of its downtime so far, because the next machine waits for it. */
+const SHARE_OF_REBOOT = 0.1;
+const MIN_POLL_MS = 100;
+/** Fallback poll, in case a provider report is missed. */
+const PROVIDER_POLL_MS = 10_000;
+/** Longer than a machine takes to install and boot. */
+const BOOT_LIMIT_MS = 15 * 60_000;
+/** The longest time between probes of any cluster. */
+const MAX_POLL_MS = 60_000;
+/** Time between full reconciles of an idle cluster. The idle watch probes its machines in between. */
+export const IDLE_RESYNC_MS = 30 * 60_000;
+
+export function requeueAfter(
+  snapshot: ClusterSnapshot,
+  conditions: readonly ConditionDraft[],
+  waiting: Explain['waiting'],
+): number {
+  const isChanging = snapshot.machines.some((m) => !m.gone && m.configChange !== undefined);
+  if (isTrue(conditions, 'Ready') && waiting.length === 0 && !isChanging) {
+    return MAX_POLL_MS;
+  }
+  const away = msSinceReboot(snapshot);
+  if (away !== undefined) {
+    return Math.min(BOOT_POLL_MS, Math.max(MIN_POLL_MS, away * SHARE_OF_REBOOT));
+  }
+  const isReady = isTrue(conditions, 'Ready');
+  const moving =
+    snapshot.machines.some((m) => !m.gone && (!isReady || isBooting(snapshot, m))) ||
+    isChanging ||
+    isRestarting(snapshot) ||
+    observeDepartures(snapshot).some((departure) => !departure.handedOver);
+  return moving ? BOOT_POLL_MS : PROVIDER_POLL_MS;
+}
+
+/** Milliseconds since the latest unfinished upgrade or reboot began. */
+function msSinceReboot({ machines, now }: ClusterSnapshot): number | undefined {
+  const sent = machines.flatMap((m) => (isUpgrading(m) && m.upgrade ? [m.upgrade.sentAt.getTime()] : []));
+  return sent.length === 0 ? undefined : now.getTime() - Math.max(...sent);
+}
+
+/** Limited in time, so that a machine that stays down is not probed every second forever. */
+function isBooting({ now }: ClusterSnapshot, machine: MachineView): boolean {
+  const { configAppliedAt } = machine;
+  const isRecent = configAppliedAt === undefined || now.getTime() - configAppliedAt.getTime() < BOOT_LIMIT_MS;
+  return isRecent && !isMachineReady(machine);
+}
+
+/** Lets the poll interval grow while reconciles find nothing new. */
+export function allowBackoff(snapshot: ClusterSnapshot, plan: ClusterPlan): ClusterPlan {
+  const { steps, requeueAfterMs = MAX_POLL_MS } = plan;
+  // No backoff while a machine reboots.
+  return steps.length > 0 || requeueAfterMs >= MAX_POLL_MS || msSinceReboot(snapshot) !== undefined
+    ? plan
+    : { ...plan, longestWaitMs: MAX_POLL_MS };
+}

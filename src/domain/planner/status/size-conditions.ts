@@ -1,0 +1,81 @@
+/** Conditions for the control plane's size and for unhealthy machines. */
+import { isQuorate, votersOf } from '../../quorum/etcd-membership';
+import type { ConditionDraft } from '../../shared/condition';
+import { counted } from '../../shared/counted';
+import {
+  controlPlaneSet,
+  isLiving,
+  type ClusterSnapshot,
+  type MachineSetView,
+} from '../model/cluster-snapshot';
+import { observeDepartures } from '../observe/observe-departures';
+import { observeMembership } from '../observe/observe-membership';
+import { aliveRequests } from '../membership/plan-scale-down';
+import { healthProblems } from '../remediation/unhealthy-machines';
+import type { ConditionType, ConditionReason } from '../../shared/condition-names';
+
+const draft = (
+  type: ConditionType,
+  status: ConditionDraft['status'],
+  reason: ConditionReason,
+  message: string,
+): ConditionDraft => ({ type, status, reason, message });
+
+const SIZED = 'ControlPlaneSized';
+
+export function sizeCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const set = controlPlaneSet(snapshot);
+  const membership = observeMembership(snapshot);
+  if (set === undefined || !membership.known) {
+    return draft(SIZED, 'Unknown', 'MembershipUnknown', 'nobody tells the etcd members for certain');
+  }
+  const voters = votersOf(membership.members).length;
+  const message = `etcd has ${counted(voters, 'voter')}, ${set.replicas} wanted`;
+  if (voters < set.replicas) {
+    return draft(SIZED, 'False', 'ScalingUp', message);
+  }
+  if (aliveRequests(snapshot, set.id).some((r) => r.outdated)) {
+    return draft(SIZED, 'False', 'Replacing', 'machines of another shape are replaced one by one');
+  }
+  const leaving = observeDepartures(snapshot).filter((d) => !d.handedOver);
+  return voters > set.replicas || leaving.length > 0 || surplusOf(snapshot, set) > 0
+    ? draft(SIZED, 'False', 'ScalingDown', `${message}, ${counted(leaving.length, 'machine')} leaving`)
+    : draft(SIZED, 'True', 'AsAsked', message);
+}
+
+function surplusOf(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  const wanted = new Set(set.wantedMachineIds);
+  return set.sourceKind === 'machines'
+    ? snapshot.machines.filter((m) => m.setId === set.id && !wanted.has(m.id)).length
+    : aliveRequests(snapshot, set.id).length - set.replicas;
+}
+
+/** The control plane is healthy and changing size as requested. */
+export function isScaling(snapshot: ClusterSnapshot): boolean {
+  const set = controlPlaneSet(snapshot);
+  const membership = observeMembership(snapshot);
+  return (
+    isLiving(snapshot) &&
+    set !== undefined &&
+    membership.known &&
+    isQuorate(membership.members) &&
+    sizeCondition(snapshot).status === 'False' &&
+    snapshot.remediations.every((r) => r.setId !== set.id || r.endedAt !== undefined) &&
+    healthProblems(snapshot, set).every((a) => !a.ripe && a.machine.history.healthyAt === undefined)
+  );
+}
+
+/** Does not affect Ready: a control plane can serve while machines are replaced. */
+export function machinesCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const type = 'MachinesHealthy';
+  const ill = snapshot.sets.flatMap((set) => healthProblems(snapshot, set)).filter((a) => a.ripe);
+  const [first] = ill;
+  const open = snapshot.remediations.filter((r) => r.endedAt === undefined).map((r) => r.hostname);
+  if (first !== undefined) {
+    const message = ill.map((a) => `${a.machine.hostname}: ${a.message}`).join('; ');
+    return draft(type, 'False', first.reason, message);
+  }
+  return open.length > 0
+    ? draft(type, 'False', 'Remediating', `${open.join(', ')} is being replaced`)
+    : draft(type, 'True', 'NoneUnhealthy', 'no machine has been unhealthy for long');
+}

@@ -1,0 +1,160 @@
+/**
+ * Tears down one machine and its request: reset, open the deprovision gate, wait for the provider, delete the record.
+ * An unreachable machine blocks only until its deadline, and a skipped reset is recorded.
+ */
+import type { Contribution } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
+import { step, type GateReason } from '../model/cluster-step';
+import { hasConfig } from '../observe/machine-health';
+import { CONFIG_SETTLE_MS } from '../config/config-status';
+
+/** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
+export const RESET_DEADLINE_MS = 5 * 60_000;
+/** A reachable machine gets longer: in a cluster deletion it may first wait two deadlines for the workers. */
+export const ASKING_LIMIT_MS = 3 * RESET_DEADLINE_MS;
+
+/** A resetting machine changes stage at once. One still running after this lost the call, as in a power cut. */
+const RESET_FORGOTTEN_MS = 60_000;
+
+const WAITING = 'waiting' as const;
+
+type End = GateReason | typeof WAITING | 'reset';
+
+/** Whether the machine is wiped, still has to be wiped, or has passed its deadline. */
+function judgeEnd(now: Date, machine: MachineView, requestedAt: Date): End {
+  const contact = machine.facts?.contact;
+  if (machine.gone) {
+    return 'MachineGone';
+  }
+  if (!hasConfig(machine)) {
+    return 'NeverConfigured';
+  }
+  if (contact === 'maintenance' && !mayStillInstall(now, machine)) {
+    return 'ResetConfirmed';
+  }
+  const isToBeAsked =
+    contact === 'configured' &&
+    (machine.resetSentAt === undefined || hasForgotten(now, machine, requestedAt));
+  const since = (isToBeAsked ? undefined : machine.resetSentAt) ?? requestedAt;
+  if (now.getTime() - since.getTime() >= (isToBeAsked ? ASKING_LIMIT_MS : RESET_DEADLINE_MS)) {
+    return 'ResetSkipped';
+  }
+  return isToBeAsked ? 'reset' : WAITING;
+}
+
+/** A lost reset is sent again only until the deadline. */
+function hasForgotten(now: Date, { facts, resetSentAt = now }: MachineView, requestedAt: Date): boolean {
+  return (
+    facts?.stage === 'running' &&
+    now.getTime() - resetSentAt.getTime() >= RESET_FORGOTTEN_MS &&
+    now.getTime() - requestedAt.getTime() < RESET_DEADLINE_MS
+  );
+}
+
+/** The machine is wiped, or has passed its reset deadline. */
+export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boolean {
+  const end = judgeEnd(now, machine, requestedAt);
+  return end !== 'reset' && end !== WAITING;
+}
+
+/** A machine that just accepted a config can still look like maintenance mode before it installs. */
+function mayStillInstall(now: Date, { configAppliedAt, resetSentAt }: MachineView): boolean {
+  return (
+    resetSentAt === undefined &&
+    configAppliedAt !== undefined &&
+    now.getTime() - configAppliedAt.getTime() < CONFIG_SETTLE_MS
+  );
+}
+
+/** Deadlines count from `requestedAt`, when the machine's removal was requested. */
+export function planMachineTeardown(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  request: MachineRequestView | undefined,
+  requestedAt: Date,
+): Contribution {
+  const end = judgeEnd(snapshot.now, machine, requestedAt);
+  const { id: machineId, hostname } = machine;
+  if (end === 'reset') {
+    return { steps: [step('ResetMachine', hostname, 'it is no longer needed', { machineId })], waiting: [] };
+  }
+  if (end === WAITING) {
+    const message =
+      machine.resetSentAt === undefined
+        ? 'it does not answer; its reset is skipped after five minutes'
+        : 'its reset is not confirmed yet';
+    return { steps: [], waiting: [{ on: hostname, message }] };
+  }
+  if (machine.requestId === undefined) {
+    return {
+      steps: [step('ReleaseMachine', hostname, `it is no longer needed (${end})`, { machineId })],
+      waiting: [],
+    };
+  }
+  return request === undefined || request.gateOpenedAt !== undefined
+    ? { steps: [], waiting: [] }
+    : {
+        steps: [
+          step('OpenGate', request.name, `its machine is done with (${end})`, {
+            requestId: request.id,
+            reason: end,
+          }),
+        ],
+        waiting: [],
+      };
+}
+
+/** A request makes no progress until an agent of its provider reconnects. */
+export const isProviderOffline = ({ providerHealth }: MachineRequestView): boolean =>
+  providerHealth === 'Offline' || providerHealth === 'NeverSeen';
+
+const forget = (
+  { id: requestId, name }: MachineRequestView,
+  because: string,
+  forced = false,
+): Contribution => ({
+  steps: [step('ForgetRequest', name, because, { requestId, forced })],
+  waiting: [],
+});
+
+export function planRequestTeardown(request: MachineRequestView, hasMachine: boolean): Contribution {
+  const { id: requestId, name } = request;
+  if (request.phase === 'Deprovisioned') {
+    return forget(request, 'the provider destroyed its machine');
+  }
+  if (request.deprovisionRequestedAt === undefined) {
+    return {
+      steps: [step('RequestDeprovision', name, 'its cluster is being deleted', { requestId })],
+      waiting: [],
+    };
+  }
+  if (request.neverClaimed) {
+    return forget(request, 'no agent ever claimed it');
+  }
+  if (!hasMachine && request.gateOpenedAt === undefined) {
+    return {
+      steps: [
+        step('OpenGate', name, 'it has no machine that could be reset', {
+          requestId,
+          reason: 'NeverProvisioned',
+        }),
+      ],
+      waiting: [],
+    };
+  }
+  if (request.gateOpenedAt === undefined) {
+    return { steps: [], waiting: [] };
+  }
+  const isAway = isProviderOffline(request);
+  if (isAway && request.endForced !== undefined) {
+    return forget(
+      request,
+      `its provider is offline, and its end was forced: ${request.endForced.reason}`,
+      true,
+    );
+  }
+  const message = isAway
+    ? 'WaitingForProvider: its provider is offline, and destroys its machine when it is back'
+    : 'the provider destroys its machine';
+  return { steps: [], waiting: [{ on: name, message }] };
+}

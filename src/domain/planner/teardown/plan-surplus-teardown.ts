@@ -1,0 +1,39 @@
+/** Tears down workers that a running cluster no longer needs. Control-plane machines use `planMachineRemoval`. */
+import { NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  controlPlaneSet,
+  machinesByRequest,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { withDrain } from '../disruption/plan-drain';
+import { planMachineTeardown, planRequestTeardown } from './plan-machine-teardown';
+import { withNodeCleanup } from './plan-node-cleanup';
+
+export function planSurplusTeardown(snapshot: ClusterSnapshot): Contribution {
+  const controlPlane = controlPlaneSet(snapshot);
+  const leaving = snapshot.requests.filter(
+    (r) => r.deprovisionRequestedAt !== undefined && r.setId !== controlPlane?.id,
+  );
+  if (leaving.length === 0) {
+    return NOTHING;
+  }
+  const machines = machinesByRequest(snapshot);
+  const parts = leaving.flatMap((request) => endOf(snapshot, request, machines.get(request.id)));
+  return { steps: parts.flatMap((p) => p.steps), waiting: parts.flatMap((p) => p.waiting) };
+}
+
+function endOf(
+  snapshot: ClusterSnapshot,
+  request: MachineRequestView,
+  machine: MachineView | undefined,
+): Contribution[] {
+  const since = request.deprovisionRequestedAt ?? snapshot.now;
+  const ofMachine =
+    machine === undefined
+      ? NOTHING
+      : withDrain(snapshot, machine, since, planMachineTeardown(snapshot, machine, request, since));
+  const ofRequest = planRequestTeardown(request, machine !== undefined);
+  return [ofMachine, machine === undefined ? ofRequest : withNodeCleanup(snapshot, machine, ofRequest)];
+}

@@ -1,0 +1,67 @@
+/**
+ * Deletes a whole cluster: workers first, then all control-plane machines at once, without leaving etcd. Each machine
+ * is reset and then deprovisioned. Resumable at any point.
+ */
+import { counted } from '../../shared/counted';
+import type { Contribution, ProgressStage } from '../model/cluster-plan';
+import {
+  machinesByRequest,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { step, type ClusterStep } from '../model/cluster-step';
+import { isWiped, planMachineTeardown, planRequestTeardown } from './plan-machine-teardown';
+
+export function planTeardown(
+  snapshot: ClusterSnapshot,
+): Contribution & { readonly progress: readonly ProgressStage[] } {
+  const workers = snapshot.machines.filter((m) => m.role === 'worker');
+  const controlPlanes = snapshot.machines.filter((m) => m.role === 'control-plane');
+  const since = snapshot.cluster.deleteRequestedAt ?? snapshot.now;
+  const isDone = (m: MachineView): boolean => isWiped(snapshot.now, m, since);
+  const workersDone = workers.every(isDone);
+  const requestOf = new Map(snapshot.requests.map((r) => [r.id, r]));
+  const parts = [...workers, ...(workersDone ? controlPlanes : [])].map((m) =>
+    planMachineTeardown(snapshot, m, requestOf.get(m.requestId ?? ''), since),
+  );
+  const withMachine = machinesByRequest(snapshot);
+  const requests = snapshot.requests.map((r) =>
+    r.onlyIfStopped === true ? liftCondition(r) : planRequestTeardown(r, withMachine.has(r.id)),
+  );
+  const steps = [...parts, ...requests].flatMap((p) => p.steps);
+  const waiting = [...parts, ...requests].flatMap((p) => p.waiting);
+  const isEmpty = snapshot.machines.length === 0 && snapshot.requests.length === 0;
+  return {
+    steps: isEmpty ? [finish(snapshot)] : steps,
+    waiting,
+    progress: [
+      stage('Workers reset', workersDone, `${counted(workers.length, 'machine')} left`),
+      stage(
+        'Control plane reset',
+        workersDone && controlPlanes.every(isDone),
+        `${counted(controlPlanes.length, 'machine')} left`,
+      ),
+      stage('Machines destroyed', isEmpty, `${snapshot.requests.length} left`),
+      stage('Records removed', false, ''),
+    ],
+  };
+}
+
+/** Requested again during deletion, a deprovision no longer depends on the machine being stopped. */
+const liftCondition = ({ id: requestId, name }: MachineRequestView): Contribution => ({
+  steps: [step('RequestDeprovision', name, 'its cluster is being deleted', { requestId })],
+  waiting: [],
+});
+
+const stage = (name: string, done: boolean, message: string): ProgressStage => ({
+  name,
+  state: done ? 'done' : 'running',
+  message: done ? '' : message,
+});
+
+function finish({ affiliatesCleaned, cluster }: ClusterSnapshot): ClusterStep {
+  return affiliatesCleaned || !cluster.hasSecrets
+    ? step('DeleteCluster', cluster.name, 'nothing of it is left', {})
+    : step('CleanAffiliates', cluster.name, 'its machines are gone, their discovery records are not', {});
+}

@@ -1,0 +1,203 @@
+import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { saidAt } from '../../shared/said-at';
+import type { SentUpgrade, UpgradeHold } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+
+const OLD = '1.12.11';
+const { talosVersion, kubernetesVersion } = A_SPEC;
+const hold = (over: Partial<UpgradeHold> = {}): { upgradeHold: UpgradeHold } => ({
+  upgradeHold: {
+    kind: 'paused',
+    by: 'token:ann',
+    at: T0,
+    reason: 'sale',
+    talosVersion,
+    kubernetesVersion,
+    ...over,
+  },
+});
+const aborted = (over: Partial<UpgradeHold> = {}): { upgradeHold: UpgradeHold } =>
+  hold({ kind: 'aborted', ...over });
+const inFlight: SentUpgrade = { kind: 'upgrade', target: talosVersion, sentAt: T0, bootId: 'before' };
+const needsReboot = { hash: 'new', message: '', at: T0, needsReboot: true } as const;
+
+const three = (): SnapshotBuilder =>
+  aCluster(3)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready')
+    .machine('b', 'ready')
+    .machine('c', 'ready');
+const behind = (): SnapshotBuilder =>
+  three().seen('b', { talosVersion: OLD }).seen('c', { talosVersion: OLD });
+const changed = (): SnapshotBuilder =>
+  aCluster(3)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready')
+    .machine('b', 'ready', { desiredConfigHash: 'new', configRejection: needsReboot })
+    .machine('c', 'ready');
+
+const stepsOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`);
+const conditionOf = (given: SnapshotBuilder, type: string): string => {
+  const found = planCluster(given.build()).conditions.find((c) => c.type === type);
+  return `${found?.status} ${found?.reason}`;
+};
+
+describe('upgrades and reboots that somebody holds', () => {
+  test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
+    { name: 'nobody holds them', given: behind(), steps: ['UpgradeTalos b'] },
+    { name: 'paused', given: behind().with(hold()), steps: [] },
+    {
+      name: 'paused, whatever is asked for by now',
+      given: behind().with(hold({ talosVersion: '1.13.1' })),
+      steps: [],
+    },
+    { name: 'aborted', given: behind().with(aborted()), steps: [] },
+    {
+      name: 'aborted, and another Talos was asked for since',
+      given: behind().with(aborted({ talosVersion: '1.13.1' })),
+      steps: ['UpgradeTalos b'],
+    },
+    {
+      name: 'aborted, and another Kubernetes was asked for since',
+      given: behind().with(aborted({ kubernetesVersion: '1.35.0' })),
+      steps: ['UpgradeTalos b'],
+    },
+    {
+      name: 'the machine in flight is followed up',
+      given: aCluster(3)
+        .with({ bootstrappedAt: T0, wasReady: true, ...hold() })
+        .machine('a', 'ready')
+        .machine('b', 'ready', { upgrade: inFlight })
+        .machine('c', 'ready')
+        .seen('c', { talosVersion: OLD }),
+      steps: ['EndUpgrade b'],
+    },
+    { name: 'nobody holds a reboot', given: changed(), steps: ['RebootIntoConfig b'] },
+    { name: 'a reboot is held too', given: changed().with(hold()), steps: [] },
+    {
+      name: 'other work goes on',
+      given: behind()
+        .with(hold())
+        .set({ id: 'w', name: 'w', role: 'worker', replicas: 1, sourceKind: 'class' }),
+      steps: ['CreateRequests w'],
+    },
+  ])('$name', ({ given, steps }) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  test.each([
+    { name: 'paused', given: behind().with(hold()), type: 'TalosUpToDate', is: 'False Paused' },
+    { name: 'aborted', given: behind().with(aborted()), type: 'TalosUpToDate', is: 'False Aborted' },
+    {
+      name: 'nothing to hold',
+      given: three().with(aborted()),
+      type: 'TalosUpToDate',
+      is: 'True AllAtVersion',
+    },
+    { name: 'a held reboot', given: changed().with(hold()), type: 'ConfigUpToDate', is: 'False Paused' },
+  ])('$name is $is', ({ given, type, is }) => {
+    expect(conditionOf(given, type)).toBe(is);
+  });
+
+  test('the explanation says who, when and why', () => {
+    const { explain } = planCluster(behind().with(hold()).build());
+    expect(explain.refused).toContainEqual({
+      action: 'UpgradeTalos',
+      target: 'b',
+      reason: 'UpgradePaused',
+      arithmetic: { by: 'token:ann', at: T0.toISOString(), why: 'sale' },
+    });
+    expect(explain.waiting).toContainEqual({
+      on: 'b',
+      message: `upgrades are paused by token:ann at ${saidAt(T0)}: sale`,
+    });
+  });
+
+  test('nothing else is said to be in the way of what is held', () => {
+    const given = aCluster(3)
+      .with({ bootstrappedAt: T0, wasReady: true, ...aborted() })
+      .machine('a', 'ready')
+      .machine('b', 'ready')
+      .seen('b', { talosVersion: OLD });
+    const { waiting } = planCluster(given.build()).explain;
+    expect(waiting.filter(({ on }) => on === 'b').map(({ message }) => message)).toEqual([
+      `upgrades are aborted by token:ann at ${saidAt(T0)}: sale`,
+    ]);
+  });
+
+  test.each([
+    { name: 'was aborted', given: behind().with(aborted()), complete: true },
+    { name: 'is paused', given: behind().with(hold()), complete: true },
+    { name: 'nobody holds', given: behind(), complete: false },
+  ])('what $name leaves the rest complete: $complete', ({ given, complete }) => {
+    expect(planCluster(given.build()).complete).toBe(complete);
+  });
+
+  test('a locked worker alone leaves nothing to pause', () => {
+    const given = three()
+      .with(hold())
+      .set({ id: 'w', name: 'w', role: 'worker', replicas: 1 })
+      .machine('w1', 'ready', { setId: 'w', locked: true })
+      .seen('w1', { talosVersion: OLD });
+    expect(conditionOf(given, 'TalosUpToDate')).toBe('False Locked');
+    expect(planCluster(given.build()).complete).toBe(true);
+  });
+});
+
+describe('a cluster that somebody paused', () => {
+  const pause = { pause: { by: 'token:ann', at: T0, reason: 'audit' } };
+  test.each<{ name: string; given: SnapshotBuilder }>([
+    { name: 'is not built', given: aCluster(3).with({ hasSecrets: false }) },
+    { name: 'is not upgraded', given: behind() },
+    { name: 'loses no machine', given: three().machine('d', 'gone') },
+    { name: 'is not taken apart', given: three().with({ deleteRequestedAt: T0 }) },
+    {
+      name: 'is not even forgotten when nothing of it is left',
+      given: aCluster(3).with({ deleteRequestedAt: T0, hasSecrets: false }),
+    },
+    {
+      name: 'ends no upgrade',
+      given: aCluster(1)
+        .with({ bootstrappedAt: T0, wasReady: true })
+        .at(later(60 * 60_000))
+        .machine('a', 'down', { upgrade: inFlight }),
+    },
+  ])('$name', ({ given }) => {
+    expect(stepsOf(given)).not.toEqual([]);
+    const plan = planCluster(given.with(pause).build());
+    expect(plan.steps).toEqual([]);
+    expect(plan.explain.next).toEqual([]);
+    expect(plan.explain.refused).toContainEqual(
+      expect.objectContaining({ reason: 'Paused', arithmetic: expect.objectContaining({ by: 'token:ann' }) }),
+    );
+    expect(plan.conditions).toContainEqual({
+      type: 'Paused',
+      status: 'True',
+      reason: 'PausedOnRequest',
+      message: `paused by token:ann at ${saidAt(T0)}: audit`,
+    });
+    expect(plan.requeueAfterMs).toBeGreaterThan(0);
+  });
+
+  test('has its status written all the same', () => {
+    expect(conditionOf(three().with(pause), 'Ready')).toBe('True ControlPlaneReady');
+  });
+});
+
+describe('while staff have frozen the installation', () => {
+  const freeze = { freeze: { by: 'token:ann', at: T0, reason: 'the storage is moved' } };
+  test('nothing is begun, and the reason is told without a name', () => {
+    const { steps, explain } = planCluster(behind().with(freeze).build());
+    expect(steps).toEqual([]);
+    expect(explain.summary).toContain('the storage is moved');
+    expect(explain.refused).toContainEqual(
+      expect.objectContaining({ action: 'UpgradeTalos', target: 'b', reason: 'PlatformFrozen' }),
+    );
+    expect(JSON.stringify(explain)).not.toContain('ann');
+  });
+
+  test('a cluster with nothing to do is planned as ever', () => {
+    expect(planCluster(three().with(freeze).build())).toEqual(planCluster(three().build()));
+  });
+});

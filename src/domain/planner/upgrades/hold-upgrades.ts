@@ -1,0 +1,67 @@
+/**
+ * Pauses or aborts upgrades and reboots: the current machine finishes, and no other starts. A pause ends on resume;
+ * an abort ends on retry or when the target version changes.
+ */
+import type { Hold } from '../../shared/hold';
+import { saidAt } from '../../shared/said-at';
+import type { Decision } from '../model/cluster-plan';
+import type { ClusterSnapshot, ClusterView, UpgradeHold } from '../model/cluster-snapshot';
+
+/** The hold in effect. An abort of other target versions no longer applies. */
+export function upgradeHoldOf({
+  cluster: { upgradeHold: hold, spec },
+}: {
+  readonly cluster: Pick<ClusterView, 'spec' | 'upgradeHold'>;
+}): UpgradeHold | undefined {
+  const isSame =
+    hold?.talosVersion === spec.talosVersion && hold.kubernetesVersion === spec.kubernetesVersion;
+  return hold?.kind === 'paused' || isSame ? hold : undefined;
+}
+
+/** The condition reason for a held upgrade. */
+export const heldReason = ({ kind }: UpgradeHold): 'Paused' | 'Aborted' =>
+  kind === 'paused' ? 'Paused' : 'Aborted';
+
+export const describeHold = ({ kind, by, at, reason }: Hold & Pick<UpgradeHold, 'kind'>): string =>
+  `${kind} by ${by} at ${saidAt(at)}: ${reason}`;
+
+/** Wraps an upgrade planner so that it starts nothing while held. Work in flight is still tracked. */
+export function unlessHeld(
+  decide: (snapshot: ClusterSnapshot) => Decision,
+): (snapshot: ClusterSnapshot) => Decision {
+  return (snapshot) => {
+    const hold = upgradeHoldOf(snapshot);
+    const decision = decide(snapshot);
+    return hold === undefined ? decision : withoutBeginning(snapshot, decision, hold);
+  };
+}
+
+function withoutBeginning(
+  { machines }: ClusterSnapshot,
+  { holds: _holds, ...decision }: Decision,
+  hold: UpgradeHold,
+): Decision {
+  const { by, at, reason: why } = hold;
+  const refused = decision.steps.map(({ type, target }) => ({
+    action: type,
+    target,
+    reason: `Upgrade${heldReason(hold)}`,
+    arithmetic: { by, at: at.toISOString(), why },
+  }));
+  // Drop the other waits: the hold would block those machines anyway.
+  const staysTrue = ({ on }: { readonly on: string }): boolean =>
+    machines.some(
+      (m) => m.hostname === on && (m.locked || m.upgrade !== undefined || m.kubernetes.sent !== undefined),
+    );
+  const held = decision.waiting.filter((one) => !staysTrue(one)).map(({ on }) => on);
+  const names = new Set([...held, ...decision.steps.map(({ target }) => target)]);
+  return {
+    ...decision,
+    steps: [],
+    waiting: [
+      ...decision.waiting.filter(staysTrue),
+      ...[...names].map((on) => ({ on, message: `upgrades are ${describeHold(hold)}` })),
+    ],
+    refused: [...(decision.refused ?? []), ...refused],
+  };
+}

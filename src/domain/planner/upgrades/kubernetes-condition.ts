@@ -1,0 +1,76 @@
+/** The condition for Kubernetes upgrade progress. It does not affect Ready. */
+import { COMPONENT_NAMES } from '../../kubernetes/components';
+import type { ConditionDraft } from '../../shared/condition';
+import { counted } from '../../shared/counted';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { heldReason, describeHold, upgradeHoldOf } from './hold-upgrades';
+import { observeKubernetes } from '../observe/observe-kubernetes';
+import { whyDropped } from './prepare-component';
+import type { ConditionReason } from '../../shared/condition-names';
+
+const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft => ({
+  type: 'KubernetesUpToDate',
+  status,
+  reason,
+  message,
+});
+
+export function kubernetesUpgradeCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const { target, open, inFlight, failed, ahead } = observeKubernetes(snapshot);
+  const [broken] = failed;
+  if (broken?.kubernetes.sent?.failure !== undefined) {
+    return draft(
+      'False',
+      broken.kubernetes.sent.failure,
+      `${describeComponentFailure(broken)}; nothing else is upgraded`,
+    );
+  }
+  const behind = new Set([...inFlight, ...open.map(({ machine }) => machine)]);
+  if (behind.size === 0) {
+    return ahead.length === 0
+      ? draft('True', 'AllAtVersion', `every machine runs Kubernetes ${target}`)
+      : draft('False', 'VersionAhead', `${namesOf(ahead)} runs a newer Kubernetes than ${target}`);
+  }
+  const message = `${behind.size} of ${counted(livingMachines(snapshot).length, 'machine')} not yet on Kubernetes ${target}`;
+  if (inFlight.length === 0 && open.every(({ machine }) => machine.locked)) {
+    return draft('False', 'Locked', message);
+  }
+  const hold = upgradeHoldOf(snapshot);
+  return hold !== undefined && inFlight.length === 0
+    ? draft('False', heldReason(hold), `${message}: ${describeHold(hold)}`)
+    : ofImages(snapshot, open, message);
+}
+
+/** Reports missing images or removed APIs in use. The upgrade continues by itself once they are resolved. */
+function ofImages(
+  snapshot: ClusterSnapshot,
+  open: readonly { readonly machine: MachineView }[],
+  message: string,
+): ConditionDraft {
+  const target = snapshot.cluster.spec.kubernetesVersion;
+  const prepared = open
+    .map(({ machine }) => machine)
+    .filter(({ role, kubernetes }) => role === 'control-plane' && kubernetes.images?.version === target);
+  const without = prepared.find(({ kubernetes }) => kubernetes.images?.failure !== undefined);
+  if (without !== undefined) {
+    return draft(
+      'False',
+      'ImagesMissing',
+      `${without.hostname}: ${without.kubernetes.images?.failure ?? ''}`,
+    );
+  }
+  const dropped = prepared.flatMap((machine) => whyDropped(snapshot, machine) ?? [])[0];
+  return dropped === undefined
+    ? draft('False', 'Upgrading', message)
+    : draft('False', 'DroppedApisInUse', dropped);
+}
+
+export function describeComponentFailure({ hostname, kubernetes: { sent } }: MachineView): string {
+  if (sent === undefined) {
+    return hostname;
+  }
+  const what = sent.failure === 'ComponentRefused' ? 'refuses its config' : 'does not come up';
+  return `${hostname}: its ${COMPONENT_NAMES[sent.component]} ${sent.target} ${what}`;
+}
+
+const namesOf = (machines: readonly MachineView[]): string => machines.map((m) => m.hostname).join(', ');

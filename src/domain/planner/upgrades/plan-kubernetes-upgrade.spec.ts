@@ -1,0 +1,273 @@
+import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { allAt, COMPONENTS, type ComponentVersions } from '../../kubernetes/components';
+import type { MachineKubernetes, MachineView } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+import { COMPONENT_LIMIT_MS } from './plan-kubernetes-upgrade';
+import { LOOK_AGAIN_MS, PULL_RETRY_MS } from './prepare-component';
+
+const NEW = A_SPEC.kubernetesVersion;
+const OLD = '1.35.4';
+const pulled = { images: { version: NEW, at: T0 } };
+
+const stepsOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).steps.map((one) => {
+    const component = 'component' in one ? ` ${one.component}` : '';
+    return `${one.type}${component} ${one.target}${one.disruptive ? ' !' : ''}`;
+  });
+const conditionOf = (given: SnapshotBuilder): string => {
+  const found = planCluster(given.build()).conditions.find((c) => c.type === 'KubernetesUpToDate');
+  return `${found?.status} ${found?.reason}`;
+};
+const waitingOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).explain.waiting.map(({ on, message }) => `${on}: ${message}`);
+
+/** The first so many components, in their order, are there already. */
+const done = (count: number): ComponentVersions =>
+  Object.fromEntries(COMPONENTS.map((component, index) => [component, index < count ? NEW : OLD]));
+
+const runs = (versions: ComponentVersions, more: Partial<MachineKubernetes> = {}): Partial<MachineView> => ({
+  kubernetes: { versions, ...pulled, ...more },
+});
+const base = (): SnapshotBuilder => aCluster(3).with({ bootstrappedAt: T0, wasReady: true });
+const three = (a: number, b: number, c: number): SnapshotBuilder =>
+  base()
+    .machine('a', 'ready', runs(done(a)))
+    .machine('b', 'ready', runs(done(b)))
+    .machine('c', 'ready', runs(done(c)));
+
+describe('part by part, machine by machine', () => {
+  test.each<[string, SnapshotBuilder, string[]]>([
+    ['everything is there: nothing', three(5, 5, 5), []],
+    ['the API servers first', three(0, 0, 0), ['UpgradeComponent apiServer a !']],
+    ['then those of the other machines', three(1, 1, 0), ['UpgradeComponent apiServer c !']],
+    ['then the controller managers', three(1, 1, 1), ['UpgradeComponent controllerManager a !']],
+    ['then the schedulers', three(2, 3, 2), ['UpgradeComponent scheduler a !']],
+    ['kube-proxy when the control plane has it', three(3, 3, 3), ['UpgradeKubeProxy a']],
+    ['and at last the kubelets', three(4, 5, 4), ['UpgradeComponent kubelet a !']],
+  ])('%s', (_, given, steps) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  test('nodes that do not register are upgraded just so', () => {
+    const hidden = three(4, 5, 5).seen('a', { nodeReady: undefined }).seen('b', { nodeReady: undefined });
+    expect(stepsOf(hidden.seen('c', { nodeReady: undefined }))).toEqual(['UpgradeComponent kubelet a !']);
+  });
+
+  test('the images of the whole control plane come before the first restart', () => {
+    const without = { kubernetes: { versions: done(0) } };
+    const given = base()
+      .machine('a', 'ready', without)
+      .machine('b', 'ready', runs(done(0)))
+      .machine('c', 'ready', without);
+    expect(stepsOf(given)).toEqual(['PullImages a', 'PullImages c']);
+  });
+
+  test('images that cannot be had hold everything, say so, and are asked for again', () => {
+    const failure = { images: { version: NEW, at: T0, failure: 'not found' } };
+    const given = (): SnapshotBuilder =>
+      base()
+        .machine('a', 'ready', runs(done(0), failure))
+        .machine('b', 'ready', runs(done(0)))
+        .machine('c', 'ready', runs(done(0)));
+    expect(stepsOf(given())).toEqual([]);
+    expect(conditionOf(given())).toBe('False ImagesMissing');
+    const plan = given().at(later(PULL_RETRY_MS));
+    expect(stepsOf(plan)).toEqual(['PullImages a']);
+  });
+});
+
+describe('somebody still uses what the new version drops', () => {
+  const dropped = { names: ['flowschemas.flowcontrol.apiserver.k8s.io/v1beta3'], since: T0 };
+  const given = (apiServer = 0): SnapshotBuilder =>
+    base()
+      .machine('a', 'ready', runs(done(apiServer)))
+      .machine('b', 'ready', runs(done(0), { images: { version: NEW, at: T0, dropped } }))
+      .machine('c', 'ready', runs(done(0)));
+
+  test('nothing restarts, it is said by name, and looked up again', () => {
+    expect(stepsOf(given())).toEqual([]);
+    expect(conditionOf(given())).toBe('False DroppedApisInUse');
+    expect(waitingOf(given())).toEqual([
+      `b: its Kubernetes ${NEW} waits: somebody still uses ${dropped.names[0]}, which Kubernetes ${NEW} no longer has`,
+    ]);
+    expect(stepsOf(given().at(later(LOOK_AGAIN_MS)))).toEqual(['PullImages b']);
+  });
+
+  test('until somebody asks for it all the same, or it has begun', () => {
+    expect(stepsOf(given().with({ upgradeRetriedAt: later(1) }))).toEqual(['UpgradeComponent apiServer a !']);
+    expect(stepsOf(given().with({ upgradeRetriedAt: later(-1) }))).toEqual([]);
+    expect(stepsOf(given(1))).toEqual(['UpgradeComponent apiServer b !']);
+  });
+});
+
+describe('not now', () => {
+  const spec = (values: object): { spec: typeof A_SPEC } => ({ spec: { ...A_SPEC, ...values } });
+  test.each<[string, SnapshotBuilder, string]>([
+    [
+      'while a voter does not answer',
+      base()
+        .machine('a', 'ready', runs(done(0)))
+        .machine('b', 'ready', runs(done(0)))
+        .machine('c', 'down', runs(done(0))),
+      'a: its kube-apiserver 1.36.3 waits: 2 of 2 etcd members are healthy, 3 wanted',
+    ],
+    [
+      'while an API server is silent',
+      three(0, 0, 0).seen('c', { kubernetesReady: false }),
+      'a: its kube-apiserver 1.36.3 waits: c is not ready',
+    ],
+    [
+      'while a machine is to get another Talos: that comes first',
+      three(0, 0, 0).with(spec({ talosVersion: '1.14.0' })),
+      'demo: its Kubernetes 1.36.3 waits: Talos 1.14.0 comes first',
+    ],
+    [
+      'with a config that waits for its reboot',
+      base()
+        .machine('a', 'ready', {
+          ...runs(done(0)),
+          desiredConfigHash: 'next',
+          configRejection: { hash: 'next', message: '', at: T0, needsReboot: true },
+          locked: true,
+        })
+        .machine('b', 'ready', runs(done(1)))
+        .machine('c', 'ready', runs(done(1))),
+      'a: it is locked and keeps its Kubernetes',
+    ],
+  ])('%s', (_, given, words) => {
+    expect(stepsOf(given).filter((one) => one.startsWith('UpgradeComponent apiServer'))).toEqual([]);
+    expect(waitingOf(given)).toContain(words);
+  });
+
+  test('no machine skips a minor, whatever the spec says by now', () => {
+    const given = three(0, 0, 0).with(spec({ kubernetesVersion: '1.37.0' }));
+    expect(stepsOf(given).filter((one) => one.startsWith('Upgrade'))).toEqual([]);
+  });
+
+  test('a managed control plane never goes back, a tenant’s own within its minor', () => {
+    const lower = { ...spec({ kubernetesVersion: '1.36.1' }) };
+    const at = { images: { version: '1.36.1', at: T0 } };
+    const given = (managed: boolean): SnapshotBuilder =>
+      aCluster(1)
+        .with({ bootstrappedAt: T0, wasReady: true, managed, ...lower })
+        .machine('a', 'ready', runs(done(5), at));
+    expect([stepsOf(given(true)), conditionOf(given(true))]).toEqual([[], 'False VersionAhead']);
+    expect(stepsOf(given(false))).toEqual(['UpgradeComponent apiServer a !']);
+  });
+});
+
+describe('a part that was sent', () => {
+  const sent = { component: 'apiServer', target: NEW, sentAt: T0 } as const;
+  const flight = (more: Partial<MachineKubernetes['sent']> = {}): SnapshotBuilder =>
+    base()
+      .machine('a', 'ready', runs(done(1), { sent: { ...sent, ...more } }))
+      .machine('b', 'ready', runs(done(0)))
+      .machine('c', 'ready', runs(done(0)));
+  const seen = (apiServer: string) => ({ kubernetesVersions: { apiServer } });
+
+  test.each<[string, SnapshotBuilder, string[]]>([
+    ['restarts: nobody else goes', flight().seen('a', seen(OLD)), []],
+    ['runs and is ready: the next one', flight().seen('a', seen(NEW)), ['EndComponent a']],
+    [
+      'runs, and its pod is not ready yet',
+      flight().seen('a', { ...seen(NEW), staticPods: { 'kube-apiserver': false } }),
+      [],
+    ],
+    [
+      'is not ready in time',
+      flight({ sentAt: later(-COMPONENT_LIMIT_MS) }).seen('a', seen(OLD)),
+      ['EndComponent a'],
+    ],
+    ['failed: the run halts', flight({ failure: 'ComponentTimedOut' }).seen('a', seen(OLD)), []],
+    [
+      'failed, and somebody asked again: the same one first',
+      flight({ failure: 'ComponentTimedOut' })
+        .seen('a', { ...seen(OLD), kubernetesReady: false, ready: false })
+        .with({ upgradeRetriedAt: later(1) }),
+      ['UpgradeComponent apiServer a !'],
+    ],
+    [
+      'came up late after all',
+      flight({ failure: 'ComponentTimedOut' }).seen('a', seen(NEW)),
+      ['EndComponent a', 'UpgradeComponent apiServer b !'],
+    ],
+  ])('%s', (_, given, steps) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  test('a kubelet of the wanted version has come when it was restarted', () => {
+    const kubelet = { component: 'kubelet', target: NEW, sentAt: T0, replaces: 'then' } as const;
+    const given = (since: string): SnapshotBuilder =>
+      aCluster(1)
+        .with({ bootstrappedAt: T0, wasReady: true })
+        .machine('a', 'ready', runs(done(5), { sent: kubelet }))
+        .seen('a', {
+          kubernetesVersions: { kubelet: NEW },
+          services: { kubelet: { state: 'Running', healthy: true, since } },
+        });
+    expect([stepsOf(given('then')), stepsOf(given('now'))]).toEqual([[], ['EndComponent a']]);
+  });
+
+  test('a machine whose new API server does not come up is not replaced for it', () => {
+    const ill = flight({ failure: 'ComponentTimedOut', sentAt: later(-60 * 60_000) })
+      .seen('a', { ...seen(OLD), kubernetesReady: false, ready: false })
+      .build();
+    const machines = ill.machines.map((m) =>
+      m.id === 'a' ? { ...m, history: { healthyAt: T0, unhealthySince: later(-60 * 60_000) } } : m,
+    );
+    const plan = planCluster({ ...ill, machines });
+    expect(plan.steps).toEqual([]);
+    expect(plan.stuck).toMatchObject([
+      {
+        name: 'a',
+        waitsFor: 'ComponentTimedOut',
+        action: expect.stringContaining('retry-upgrade') as string,
+      },
+    ]);
+  });
+
+  test.each([
+    [flight().seen('a', seen(OLD)), 'False Upgrading', 'Upgrading'],
+    [flight({ failure: 'ComponentTimedOut' }).seen('a', seen(OLD)), 'False ComponentTimedOut', 'Ready'],
+    [three(5, 5, 5), 'True AllAtVersion', 'Ready'],
+  ])('conditions and state %#', (given, condition, state) => {
+    expect(conditionOf(given)).toBe(condition);
+    expect(planCluster(given.build()).state).toBe(state);
+  });
+});
+
+describe('the kubelets of workers', () => {
+  const kubelet = (version: string, setId: string): Partial<MachineView> => ({
+    setId,
+    ...runs(allAt('worker', version)),
+  });
+  const workers = (given: SnapshotBuilder): SnapshotBuilder =>
+    given
+      .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 2 })
+      .set({ id: 'batch', name: 'batch', role: 'worker', replicas: 1 })
+      .machine('g1', 'ready', kubelet(OLD, 'gpu'))
+      .machine('g2', 'ready', kubelet(OLD, 'gpu'));
+
+  test('come last, set by set, as many at a time as the set allows', () => {
+    const given = workers(three(5, 5, 5)).machine('b1', 'ready', kubelet(OLD, 'batch'));
+    expect(stepsOf(given)).toEqual(['UpgradeComponent kubelet b1']);
+    const next = workers(three(5, 5, 5)).machine('b1', 'ready', kubelet(NEW, 'batch'));
+    expect(stepsOf(next)).toEqual(['UpgradeComponent kubelet g1']);
+  });
+
+  test('a set whose machine is down holds itself back, not the others', () => {
+    const given = workers(three(5, 5, 5)).machine('b1', 'down', kubelet(OLD, 'batch'));
+    expect(stepsOf(given)).toEqual(['UpgradeComponent kubelet g1']);
+  });
+
+  test('none is newer than an API server, that of a locked machine included', () => {
+    const control = base()
+      .machine('a', 'ready', { ...runs(done(0)), locked: true })
+      .machine('b', 'ready', runs(done(5)))
+      .machine('c', 'ready', runs(done(5)));
+    expect(stepsOf(workers(control))).toEqual(['CreateRequests batch']);
+    expect(waitingOf(workers(control))).toContain(
+      'gpu: its kubelets wait: the API server of a is older than 1.36.3',
+    );
+  });
+});

@@ -1,0 +1,132 @@
+/**
+ * Upgrades Kubernetes in order: pull images; API servers, controller managers and schedulers, one machine at a time;
+ * kube-proxy; control-plane kubelets; worker kubelets. Status comes from Talos, so Nodes need not register. The first
+ * failure halts the upgrade.
+ */
+import { COMPONENT_NAMES } from '../../kubernetes/components';
+import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { whyNotHealthy } from '../disruption/disruption-safety';
+import {
+  hasArrived,
+  isUnhealthyFromKubernetes,
+  observeKubernetes,
+  type KubernetesRollout,
+  type OpenComponent,
+} from '../observe/observe-kubernetes';
+import { observeRollout } from '../observe/observe-talos-versions';
+import { olderServer, planKubelets } from './plan-kubelets';
+import { changeComponent, pullImages, waitingFor, whyNoConfig } from './prepare-component';
+
+/** Time allowed from the config change until the component is ready. */
+export const COMPONENT_LIMIT_MS = 10 * 60_000;
+
+export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
+  const rollout = observeKubernetes(snapshot);
+  const sent = joinContributions(snapshot.machines.map((machine) => followUp(snapshot, machine)));
+  const next = rollout.failed.length === 0 ? nextParts(snapshot, rollout) : NOTHING;
+  const away = rollout.inFlight.find((m) => m.role === 'control-plane');
+  return {
+    ...next,
+    followUps: sent.steps,
+    waiting: [...sent.waiting, ...next.waiting],
+    ...(away && { inFlight: `${away.hostname}: ${doing(away)}` }),
+  };
+}
+
+const doing = ({ kubernetes: { sent } }: MachineView): string =>
+  sent === undefined ? '' : `its ${COMPONENT_NAMES[sent.component]} is being upgraded to ${sent.target}`;
+
+/** Records the outcome of a component upgrade. A failed component may still recover later. */
+function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution {
+  const { id: machineId, hostname, kubernetes, gone } = machine;
+  const { sent } = kubernetes;
+  if (sent === undefined || gone) {
+    return NOTHING;
+  }
+  const name = COMPONENT_NAMES[sent.component];
+  const end = (because: string, failure: 'ComponentTimedOut' | null): Contribution => ({
+    steps: [step('EndComponent', hostname, because, { machineId, failure })],
+    waiting: [],
+  });
+  if (hasArrived(machine)) {
+    return end(`its ${name} runs ${sent.target}`, null);
+  }
+  if (sent.failure !== undefined) {
+    return NOTHING;
+  }
+  const minutes = COMPONENT_LIMIT_MS / 60_000;
+  return now.getTime() - sent.sentAt.getTime() >= COMPONENT_LIMIT_MS
+    ? end(`its ${name} is not ready with ${sent.target} after ${minutes} minutes`, 'ComponentTimedOut')
+    : waitingFor(hostname, doing(machine));
+}
+
+function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contribution {
+  const { cluster } = snapshot;
+  if (rollout.open.length === 0 || cluster.bootstrappedAt === undefined) {
+    return NOTHING;
+  }
+  const talos = whyTalosFirst(snapshot);
+  if (talos !== undefined) {
+    return waitingFor(cluster.name, `its Kubernetes ${rollout.target} waits: ${talos}`);
+  }
+  const locked = new Set(rollout.open.map(({ machine }) => machine).filter((m) => m.locked));
+  const kept = [...locked].map((m) => waitingFor(m.hostname, 'it is locked and keeps its Kubernetes'));
+  const open = rollout.open.filter(({ machine }) => !machine.locked);
+  const ofControlPlane = open.filter(({ machine }) => machine.role === 'control-plane');
+  if (ofControlPlane.length === 0) {
+    return joinContributions([...kept, planKubelets(snapshot, open, rollout)]);
+  }
+  // Wait for kubelet upgrades in flight before changing the control plane.
+  const next = rollout.inFlight.length > 0 ? NOTHING : nextPart(snapshot, ofControlPlane, rollout.target);
+  return joinContributions([...kept, next]);
+}
+
+/** Talos is upgraded first: a new Talos supports the old Kubernetes, but not always the reverse. */
+function whyTalosFirst(snapshot: ClusterSnapshot): string | undefined {
+  const { behind, inFlight, failed, target } = observeRollout(snapshot);
+  if (failed.length > 0) {
+    return `the upgrade to Talos ${target} has halted`;
+  }
+  return inFlight.length > 0 || behind.some((m) => !m.locked) ? `Talos ${target} comes first` : undefined;
+}
+
+function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], target: string): Contribution {
+  // A failed component goes first, because it blocks every other step.
+  const next = open.find(({ machine }) => isUnhealthyFromKubernetes(machine)) ?? open[0];
+  if (next === undefined) {
+    return NOTHING;
+  }
+  const images = [...new Set(open.map(({ machine }) => machine))].map((m) => pullImages(snapshot, m, target));
+  if (images.some((one) => one !== undefined)) {
+    return joinContributions(images.map((one) => one ?? NOTHING));
+  }
+  const { machine, component } = next;
+  const { id: machineId, hostname } = machine;
+  const unfit = whyNotNow(snapshot, next, target);
+  if (unfit !== undefined) {
+    return waitingFor(hostname, `its ${COMPONENT_NAMES[component]} ${target} waits: ${unfit}`);
+  }
+  if (component === 'proxy') {
+    const because = 'every part of the control plane has the new version';
+    return {
+      steps: [step('UpgradeKubeProxy', hostname, because, { machineId, version: target })],
+      waiting: [],
+    };
+  }
+  return changeComponent(next, target, 'the control plane is behind; one part of one machine at a time');
+}
+
+function whyNotNow(
+  snapshot: ClusterSnapshot,
+  { machine, component }: OpenComponent,
+  target: string,
+): string | undefined {
+  const older = component === 'kubelet' ? olderServer(snapshot, target) : undefined;
+  return (
+    whyNotHealthy(snapshot, isUnhealthyFromKubernetes(machine) ? machine : undefined) ??
+    whyNoConfig(machine) ??
+    (older === undefined ? undefined : `the API server of ${older} is older`)
+  );
+}

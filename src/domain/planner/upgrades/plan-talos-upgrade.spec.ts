@@ -1,0 +1,438 @@
+import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import type { SentUpgrade } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+import { UPGRADE_LIMIT_MS, UPGRADE_LOST_MS } from './plan-talos-upgrade';
+import { UNHEALTHY_LIMIT_MS } from '../remediation/unhealthy-machines';
+
+const OLD = '1.12.11';
+const NEW = A_SPEC.talosVersion;
+
+const stepsOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).steps.map(({ type, target, disruptive }) =>
+    disruptive ? `${type} ${target} !` : `${type} ${target}`,
+  );
+const conditionOf = (given: SnapshotBuilder, type = 'TalosUpToDate'): string => {
+  const found = planCluster(given.build()).conditions.find((c) => c.type === type);
+  return `${found?.status} ${found?.reason}`;
+};
+const waitingOf = (given: SnapshotBuilder): string[] =>
+  planCluster(given.build()).explain.waiting.map(({ on, message }) => `${on}: ${message}`);
+
+const sent = (over: Partial<SentUpgrade> = {}): { upgrade: SentUpgrade } => ({
+  upgrade: { kind: 'upgrade', target: NEW, sentAt: T0, bootId: 'boot', ...over },
+});
+
+/** Three members; a leads. Names given run the old Talos. */
+const three = (...old: string[]): SnapshotBuilder => behind(threeReady(), old);
+const threeReady = (): SnapshotBuilder =>
+  aCluster(3)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready')
+    .machine('b', 'ready')
+    .machine('c', 'ready');
+const behind = (given: SnapshotBuilder, old: readonly string[]): SnapshotBuilder =>
+  old.reduce((builder, name) => builder.seen(name, { talosVersion: OLD }), given);
+
+const ill = {
+  history: { healthyAt: later(-UNHEALTHY_LIMIT_MS), unhealthySince: later(-UNHEALTHY_LIMIT_MS) },
+};
+
+interface Row {
+  name: string;
+  given: SnapshotBuilder;
+  steps: string[];
+}
+
+describe('the control plane', () => {
+  test.each<Row>([
+    { name: 'runs the wanted version: nothing', given: three(), steps: [] },
+    { name: 'a follower goes first, one alone', given: three('a', 'b', 'c'), steps: ['UpgradeTalos b !'] },
+    { name: 'then the next follower', given: three('a', 'c'), steps: ['UpgradeTalos c !'] },
+    { name: 'the leader goes last', given: three('a'), steps: ['UpgradeTalos a !'] },
+    {
+      name: 'a Node is drained before',
+      given: three('a', 'b').seen('b', { nodeReady: true }),
+      steps: ['DrainNode b'],
+    },
+    {
+      name: 'and goes then, before any other',
+      given: three('a', 'b', 'c')
+        .seen('c', { nodeReady: true })
+        .marked('c', { drain: { startedAt: T0, triedAt: T0, left: [], endedAt: T0 } }),
+      steps: ['UpgradeTalos c !'],
+    },
+    {
+      name: 'a newer machine is never mended by an upgrade',
+      given: three().seen('b', { talosVersion: '1.14.0' }),
+      steps: [],
+    },
+    {
+      name: 'a machine whose version nobody knows is left alone',
+      given: three().seen('b', { talosVersion: undefined }),
+      steps: [],
+    },
+    {
+      name: 'not while a voter does not answer',
+      given: behind(
+        aCluster(3)
+          .with({ bootstrappedAt: T0, wasReady: true })
+          .machine('a', 'ready')
+          .machine('b', 'ready')
+          .machine('c', 'down'),
+        ['a', 'b'],
+      ),
+      steps: [],
+    },
+    {
+      name: 'an ill machine goes first: the new Talos may be its cure, and the others wait for it',
+      given: three('a', 'b', 'c')
+        .seen('c', { ready: false })
+        .marked('c', { ...ill, requestId: undefined }),
+      steps: ['UpgradeTalos c !'],
+    },
+    {
+      name: 'but not one that only just began to be',
+      given: three('a', 'b', 'c')
+        .seen('c', { ready: false })
+        .marked('c', { history: { healthyAt: T0, unhealthySince: T0 }, requestId: undefined }),
+      steps: [],
+    },
+    {
+      name: 'nor while the etcd of an ill one is missing',
+      given: three('a', 'b', 'c')
+        .seen('c', { ready: false, etcd: undefined })
+        .members({ id: 'c', hostname: 'c', isLearner: false })
+        .marked('c', { ...ill, requestId: undefined }),
+      steps: [],
+    },
+    {
+      name: 'one that Quorate can replace is remediated instead',
+      given: three('a', 'b', 'c').seen('c', { ready: false }).marked('c', ill),
+      steps: ['RepairMachine c !'],
+    },
+    {
+      name: 'not while an API server is silent',
+      given: three('b').seen('c', { kubernetesReady: false }),
+      steps: [],
+    },
+    {
+      name: 'not on a member list that is old',
+      given: three('b').at(later(60_000)),
+      steps: [],
+    },
+    {
+      name: 'not without the boot of the machine, by which a rolled back one is told',
+      given: three('b').seen('b', { bootId: undefined }),
+      steps: [],
+    },
+    {
+      name: 'no machine skips a minor, whatever the spec says by now',
+      given: three().seen('b', { talosVersion: '1.11.6' }),
+      steps: [],
+    },
+    {
+      name: 'of two members none',
+      given: behind(aCluster(2).with({ bootstrappedAt: T0 }).machine('a', 'ready').machine('b', 'ready'), [
+        'a',
+        'b',
+      ]),
+      steps: [],
+    },
+  ])('$name', ({ given, steps }) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  const withImage = (wanted: string, ...observed: string[]): SnapshotBuilder =>
+    ['a', 'b', 'c'].reduce(
+      (builder, name, index) =>
+        builder.seen(name, { schematicId: observed[index] }).marked(name, { wantedSchematic: wanted }),
+      three(),
+    );
+  test.each<Row>([
+    { name: 'all run the wanted image', given: withImage('x', 'x', 'x', 'x'), steps: [] },
+    { name: 'another image is an upgrade', given: withImage('x', 'x', 'y', ''), steps: ['UpgradeTalos b !'] },
+    { name: 'the leader last here too', given: withImage('x', 'y', 'x', 'x'), steps: ['UpgradeTalos a !'] },
+    { name: 'who does not tell its image is left alone', given: withImage('x', 'x', 'x'), steps: [] },
+    {
+      name: 'not before the factory can make it',
+      given: withImage('x', 'x', 'y', 'x').marked('b', { awaitsImage: true }),
+      steps: [],
+    },
+    {
+      name: 'back with its image: the next one',
+      given: withImage('x', 'y', 'x', 'x').marked('b', sent({ schematicId: 'x', bootId: 'before' })),
+      steps: ['EndUpgrade b'],
+    },
+    {
+      name: 'back with its old image: rolled back, and no other goes',
+      given: withImage('x', 'y', 'y', 'x').marked(
+        'b',
+        sent({ schematicId: 'x', bootId: 'before', failure: 'RolledBack' }),
+      ),
+      steps: [],
+    },
+    {
+      name: 'a failed image holds no other one back',
+      given: withImage('z', 'z', 'y', 'z').marked(
+        'b',
+        sent({ schematicId: 'x', bootId: 'before', failure: 'RolledBack' }),
+      ),
+      steps: ['UpgradeTalos b !'],
+    },
+  ])('images: $name', ({ given, steps }) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  test('the Image Factory is shown what it does not know, and asked again only after a while', () => {
+    const failure = { at: T0, message: 'it does not answer' };
+    expect(stepsOf(three().unknownImage())).toEqual(['RegisterSchematic the Image Factory']);
+    expect(stepsOf(three().unknownImage(failure).at(later(1_000)))).toEqual([]);
+    expect(waitingOf(three().unknownImage(failure).at(later(1_000)))).toEqual([
+      'the Image Factory: it does not answer',
+    ]);
+    expect(stepsOf(three().unknownImage(failure).at(later(60_000)))).toContain(
+      'RegisterSchematic the Image Factory',
+    );
+  });
+
+  test('leadership moves off the leader before its turn', () => {
+    const [step] = planCluster(three('a').build()).steps;
+    expect(step).toMatchObject({ forfeitLeadership: true, from: OLD, to: NEW, bootId: 'boot' });
+    const [follower] = planCluster(three('b').build()).steps;
+    expect(follower).toMatchObject({ forfeitLeadership: false });
+  });
+
+  test('one machine alone holds all of etcd: it waits, with its arithmetic, until the risk is accepted', () => {
+    const one = behind(aCluster(1).with({ bootstrappedAt: T0 }).machine('a', 'ready'), ['a']);
+    expect(stepsOf(one)).toEqual([]);
+    expect(planCluster(one.build()).explain.refused).toMatchObject([
+      {
+        action: 'UpgradeTalos',
+        target: 'a',
+        reason: 'BackupRequired',
+        arithmetic: { n: 1, healthy: 1, quorum: 1 },
+      },
+    ]);
+    expect(stepsOf(one.with({ unprotectedUpgrade: true }))).toEqual(['UpgradeTalos a !']);
+  });
+});
+
+describe('a machine whose upgrade was sent', () => {
+  const flight = (
+    is: 'ready' | 'down' | 'waiting' | 'gone',
+    over: Partial<SentUpgrade> = {},
+  ): SnapshotBuilder =>
+    behind(
+      aCluster(3)
+        .with({ bootstrappedAt: T0, wasReady: true })
+        .machine('a', 'ready')
+        .machine('b', is, sent(over))
+        .machine('c', 'ready'),
+      ['a', 'c'],
+    );
+
+  test.each<Row>([
+    { name: 'is away: nobody else goes', given: flight('down'), steps: [] },
+    { name: 'boots: nobody else goes', given: flight('waiting').seen('b', { bootId: 'next' }), steps: [] },
+    {
+      name: 'has not gone down yet: nothing is sent twice',
+      given: flight('ready').seen('b', { talosVersion: OLD }),
+      steps: [],
+    },
+    {
+      name: 'is back with the new version',
+      given: flight('ready').seen('b', { bootId: 'next' }),
+      steps: ['EndUpgrade b'],
+    },
+    {
+      name: 'is back with what was wanted when it went; the newest is another turn',
+      given: flight('ready', { target: '1.13.8' }).seen('b', { bootId: 'next', talosVersion: '1.13.8' }),
+      steps: ['EndUpgrade b'],
+    },
+    {
+      name: 'is back, but its API server does not serve yet',
+      given: flight('ready').seen('b', { bootId: 'next', kubernetesReady: false }),
+      steps: [],
+    },
+    {
+      name: 'came back with the old version: rolled back',
+      given: flight('ready').seen('b', { bootId: 'next', talosVersion: OLD }),
+      steps: ['EndUpgrade b'],
+    },
+    {
+      name: 'never went down: the call was lost, and that is noted before it is sent again',
+      given: flight('ready', { sentAt: later(-UPGRADE_LOST_MS) }).seen('b', { talosVersion: OLD }),
+      steps: ['EndUpgrade b'],
+    },
+    {
+      name: 'never went down, and is not to any more: no mark stays for the day when it dies',
+      given: threeReady().marked('b', sent({ target: '1.14.0', sentAt: later(-UPGRADE_LOST_MS) })),
+      steps: ['EndUpgrade b'],
+    },
+    {
+      name: 'is not back in time',
+      given: flight('down', { sentAt: later(-UPGRADE_LIMIT_MS) }),
+      steps: ['EndUpgrade b'],
+    },
+    {
+      name: 'vanished on its way: another machine takes its place',
+      given: flight('gone').members({ id: 'b', hostname: 'b', isLearner: false }),
+      steps: ['Remediate b !'],
+    },
+    {
+      name: 'failed: the run halts',
+      given: flight('ready', { failure: 'RolledBack' }).seen('b', { talosVersion: OLD }),
+      steps: [],
+    },
+    {
+      name: 'failed for another target: the run goes on with the new one',
+      given: flight('ready', { failure: 'RolledBack', target: '1.13.8' }).seen('b', { talosVersion: OLD }),
+      steps: ['UpgradeTalos b !'],
+    },
+    {
+      name: 'failed, and somebody asked again: the run goes on',
+      given: flight('ready', { failure: 'RolledBack' })
+        .seen('b', { talosVersion: OLD })
+        .with({ upgradeRetriedAt: later(1) }),
+      steps: ['UpgradeTalos b !'],
+    },
+    {
+      name: 'came back late after all: no mark stays for the day when it dies',
+      given: flight('ready', { failure: 'UpgradeTimedOut' }).seen('b', { bootId: 'next' }),
+      steps: ['EndUpgrade b', 'UpgradeTalos c !'],
+    },
+    {
+      name: 'came back late, and does not serve yet',
+      given: flight('ready', { failure: 'UpgradeTimedOut', sentAt: later(-UPGRADE_LIMIT_MS) }).seen('b', {
+        bootId: 'next',
+        kubernetesReady: false,
+      }),
+      steps: [],
+    },
+    {
+      name: 'came back late after all: the run goes on',
+      given: flight('ready', { failure: 'UpgradeTimedOut' }),
+      steps: ['UpgradeTalos c !'],
+    },
+  ])('$name', ({ given, steps }) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  test.each([
+    [{ bootId: 'next' }, null],
+    [{ bootId: 'next', talosVersion: OLD }, 'RolledBack'],
+    [{}, null, UPGRADE_LOST_MS],
+  ])('seen as %j it ends as %s', (facts, failure, sentForMs = 0) => {
+    const given = flight('ready', { sentAt: later(-sentForMs) }).seen('b', facts);
+    expect(planCluster(given.build()).steps).toMatchObject([{ failure }]);
+  });
+
+  test.each([
+    [flight('down'), 'False Upgrading', 'Upgrading'],
+    [
+      flight('ready', { failure: 'RolledBack' }).seen('b', { talosVersion: OLD }),
+      'False RolledBack',
+      'Ready',
+    ],
+    [three(), 'True AllAtVersion', 'Ready'],
+    [three().seen('b', { talosVersion: '1.14.0' }), 'False VersionAhead', 'Ready'],
+  ])('conditions and state %#', (given, condition, state) => {
+    expect(conditionOf(given)).toBe(condition);
+    expect(planCluster(given.build()).state).toBe(state);
+  });
+});
+
+describe('workers', () => {
+  const workers = (parallel: number): SnapshotBuilder =>
+    threeReady()
+      .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 2, upgradeParallelism: parallel })
+      .set({ id: 'batch', name: 'batch', role: 'worker', replicas: 1 })
+      .machine('g1', 'ready', { setId: 'gpu' })
+      .machine('g2', 'ready', { setId: 'gpu' })
+      .machine('w1', 'ready', { setId: 'batch' });
+
+  test.each<Row>([
+    {
+      name: 'wait for the control plane',
+      given: behind(workers(1), ['b', 'g1', 'w1']),
+      steps: ['UpgradeTalos b !'],
+    },
+    {
+      name: 'go set by set, by name',
+      given: behind(workers(2), ['g1', 'g2', 'w1']),
+      steps: ['UpgradeTalos w1'],
+    },
+    {
+      name: 'go as many at a time as the set says',
+      given: behind(workers(2), ['g1', 'g2']),
+      steps: ['UpgradeTalos g1', 'UpgradeTalos g2'],
+    },
+    { name: 'one at a time otherwise', given: behind(workers(1), ['g1', 'g2']), steps: ['UpgradeTalos g1'] },
+    {
+      name: 'an ill one goes first, and takes nobody’s turn',
+      given: behind(workers(1).with({ availableSince: later(-UNHEALTHY_LIMIT_MS) }), ['g1', 'g2'])
+        .seen('g2', { ready: false })
+        .marked('g2', { ...ill, requestId: undefined }),
+      steps: ['UpgradeTalos g2'],
+    },
+    {
+      name: 'the next goes with the word that the one before is back',
+      given: behind(workers(1), ['g2']).marked('g1', sent({ bootId: 'before' })),
+      steps: ['EndUpgrade g1', 'UpgradeTalos g2'],
+    },
+    {
+      name: 'not while it is down',
+      given: behind(workers(1), ['g2'])
+        .marked('g1', sent({ bootId: 'before' }))
+        .seen('g1', { ready: false }),
+      steps: [],
+    },
+    {
+      name: 'nor when it came back with the old one',
+      given: behind(workers(1), ['g1', 'g2']).marked('g1', sent({ bootId: 'before' })),
+      steps: ['EndUpgrade g1'],
+    },
+    {
+      name: 'do not go while others of their set are down anyway',
+      given: behind(workers(1), ['g1']).seen('g2', { ready: false }),
+      steps: [],
+    },
+  ])('$name', ({ given, steps }) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  test('a locked one keeps its Talos, holds nobody back, and is said to', () => {
+    const given = behind(
+      threeReady()
+        .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 2 })
+        .machine('g1', 'ready', { setId: 'gpu', locked: true })
+        .machine('g2', 'ready', { setId: 'gpu' }),
+      ['g1', 'g2'],
+    );
+    expect(stepsOf(given)).toEqual(['UpgradeTalos g2']);
+    expect(waitingOf(given)).toContain('g1: it is locked and keeps its Talos');
+  });
+});
+
+test('a machine gets the config for its new Talos after its upgrade, never before', () => {
+  const given = (old: string[]): SnapshotBuilder =>
+    behind(
+      aCluster(3)
+        .with({ bootstrappedAt: T0 })
+        .machine('a', 'ready')
+        .machine('b', 'ready', { desiredConfigHash: 'other' })
+        .machine('c', 'ready'),
+      old,
+    );
+  expect(stepsOf(given(['b']))).toEqual(['UpgradeTalos b !']);
+  expect(stepsOf(given([]))).toEqual(['ApplyConfig b']);
+});
+
+test.each([
+  [0, 100],
+  [3_000, 300],
+  [60_000, 1_000],
+])('a machine that was sent %i ms ago is looked at again in %i ms', (ago, dueInMs) => {
+  const given = three('b', 'c').marked('b', sent()).at(later(ago));
+  expect(planCluster(given.build()).requeueAfterMs).toBe(dueInMs);
+});

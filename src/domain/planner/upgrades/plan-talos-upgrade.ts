@@ -1,0 +1,195 @@
+/**
+ * The rolling upgrade of Talos: followers first, the etcd leader last, then the worker sets by name.
+ * One control-plane machine at a time, and none while a voter is unhealthy; each is drained before; the first failure
+ * halts the run.
+ */
+import { minorsUp } from '../../version/parse-version';
+import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  controlPlaneSet,
+  livingMachines,
+  type ClusterSnapshot,
+  type MachineSetView,
+  type MachineView,
+  type SentUpgrade,
+} from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import { awaitFreshBackup } from '../backups/plan-backup';
+import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
+import { isLeader, isMachineReady } from '../observe/machine-health';
+import { observeMembership } from '../observe/observe-membership';
+import { begunFirst, drainFirst } from '../disruption/plan-drain';
+import {
+  hasReturned,
+  isUpgrading,
+  observeRollout,
+  standingOf,
+  type Rollout,
+} from '../observe/observe-talos-versions';
+import { isRemediable } from '../remediation/unhealthy-machines';
+
+/** Time allowed from the upgrade call until the machine is ready on the new version. */
+export const UPGRADE_LIMIT_MS = 15 * 60_000;
+/** If the machine has not gone down by then, the call is considered lost. */
+export const UPGRADE_LOST_MS = 2 * 60_000;
+
+const waitingFor = (on: string, message: string): Contribution => ({ steps: [], waiting: [{ on, message }] });
+
+export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
+  const rollout = observeRollout(snapshot);
+  // A machine whose upgrade failed may still come back.
+  const followed = livingMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
+  const sent = joinContributions(followed.map((machine) => followUp(snapshot, machine)));
+  // A failed machine halts the upgrade until a retry or a new target version.
+  const goesOn = rollout.failed.length === 0 && snapshot.cluster.bootstrappedAt !== undefined;
+  const next = goesOn ? nextMachines(snapshot, rollout) : NOTHING;
+  const away = rollout.inFlight.find((m) => m.role === 'control-plane');
+  return {
+    ...next,
+    followUps: sent.steps,
+    waiting: [...sent.waiting, ...next.waiting],
+    ...(away?.upgrade && { inFlight: `${away.hostname}: ${doing(away.upgrade)}` }),
+  };
+}
+
+const doing = ({ kind, target }: SentUpgrade): string =>
+  kind === 'upgrade' ? `it is being upgraded to Talos ${target}` : 'it reboots into its config';
+
+/** Records the outcome of a machine's upgrade or reboot. */
+function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
+  const { id: machineId, hostname, upgrade, facts } = machine;
+  if (upgrade === undefined) {
+    return NOTHING;
+  }
+  const end = (because: string, failure: 'RolledBack' | 'UpgradeTimedOut' | null): Contribution => ({
+    steps: [step('EndUpgrade', hostname, because, { machineId, failure })],
+    waiting: [],
+  });
+  if (isBack(snapshot, machine)) {
+    return end(upgrade.kind === 'upgrade' ? `it is back with Talos ${upgrade.target}` : 'it is back', null);
+  }
+  const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
+  const hasRebooted = facts?.bootId !== upgrade.bootId;
+  // Clear a lost call. If the change were reverted, a failure weeks later would otherwise be blamed on it.
+  if (isMachineReady(machine) && !hasRebooted && sentForMs >= UPGRADE_LOST_MS) {
+    return end('it never went down', null);
+  }
+  if (
+    isMachineReady(machine) &&
+    hasRebooted &&
+    standingOf(machine, upgrade.target, upgrade.schematicId) === 'behind'
+  ) {
+    const observed = facts?.talosVersion ?? '';
+    return end(
+      standingOf(machine, upgrade.target) === 'current'
+        ? `it came back with its old image of Talos ${observed}`
+        : `it came back with Talos ${observed} instead of ${upgrade.target}`,
+      'RolledBack',
+    );
+  }
+  return sentForMs >= UPGRADE_LIMIT_MS
+    ? end(`it is not back after ${UPGRADE_LIMIT_MS / 60_000} minutes`, 'UpgradeTimedOut')
+    : waitingFor(hostname, doing(upgrade));
+}
+
+const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  hasReturned(machine) && (machine.role === 'worker' || servesAgain(snapshot, machine));
+
+/** Talos readiness is not enough: the etcd member and API server must be healthy before the next machine starts. */
+function servesAgain(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const membership = observeMembership(snapshot);
+  return (
+    machine.facts?.kubernetesReady === true &&
+    membership.known &&
+    membership.members.some((m) => m.machineId === machine.id && !m.isLearner && m.health === 'healthy')
+  );
+}
+
+function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
+  // Locked machines are skipped and reported. They block nothing.
+  const locked = rollout.behind
+    .filter((m) => m.locked)
+    .map((m) => waitingFor(m.hostname, 'it is locked and keeps its Talos'));
+  const behind = rollout.behind.filter((m) => !m.locked);
+  const controlPlane = behind
+    .filter((m) => m.role === 'control-plane')
+    .sort((a, b) => begunFirst(a, b) || unhealthyFirst(snapshot)(a, b) || leaderLast(a, b));
+  const [next] = controlPlane;
+  if (rollout.inFlight.some((m) => m.role === 'control-plane')) {
+    return joinContributions(locked);
+  }
+  if (next !== undefined) {
+    // Wait for worker upgrades in flight before changing the control plane.
+    const turn = rollout.inFlight.length > 0 ? NOTHING : ofControlPlane(snapshot, next, rollout);
+    return { ...turn, ...joinContributions([...locked, turn]) };
+  }
+  const [set] = snapshot.sets
+    .filter(({ id }) => [...behind, ...rollout.inFlight].some((m) => m.setId === id))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  return joinContributions([...locked, set === undefined ? NOTHING : ofWorkers(snapshot, set, rollout)]);
+}
+
+function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }: Rollout): Decision {
+  return (
+    awaitFreshBackup(snapshot) ??
+    whyNotInterrupt(snapshot, next, { action: 'UpgradeTalos', what: 'its upgrade' }) ??
+    upgradeOf(snapshot, next, target, 'the control plane is behind; one machine at a time')
+  );
+}
+
+function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Rollout): Contribution {
+  const living = livingMachines(snapshot).filter((m) => m.setId === set.id);
+  const waiting = rollout.behind.filter(
+    (m) => m.setId === set.id && !m.locked && (isMachineReady(m) || isRemediable(snapshot, m)),
+  );
+  // Workers that are down for other reasons also count against the parallelism.
+  const away = living.filter(
+    (m) => (rollout.inFlight.includes(m) && !hasReturned(m)) || (!isMachineReady(m) && !waiting.includes(m)),
+  ).length;
+  const free = Math.max(0, set.upgradeParallelism - away);
+  const because = `set ${set.name} is behind; ${set.upgradeParallelism} at a time`;
+  return joinContributions(
+    waiting
+      .sort((a, b) => begunFirst(a, b) || unhealthyFirst(snapshot)(a, b) || byHostname(a, b))
+      .map((machine, index) =>
+        index < free
+          ? upgradeOf(snapshot, machine, rollout.target, because)
+          : waitingFor(machine.hostname, `its upgrade waits for others of set ${set.name}`),
+      ),
+  );
+}
+
+function upgradeOf(snapshot: ClusterSnapshot, machine: MachineView, to: string, because: string): Decision {
+  const { id: machineId, hostname, facts, role, wantedSchematic: schematicId } = machine;
+  const from = facts?.talosVersion;
+  const bootId = facts?.bootId;
+  if (from === undefined || bootId === undefined) {
+    return waitingFor(hostname, 'its upgrade waits: it does not tell its version and its boot');
+  }
+  if (machine.awaitsImage === true) {
+    return waitingFor(hostname, 'its upgrade waits: its image cannot be made yet');
+  }
+  const minors = minorsUp(from, to);
+  if (minors === undefined || minors > 1) {
+    const message = `its upgrade from Talos ${from} to ${to} would skip a minor`;
+    return {
+      ...waitingFor(hostname, message),
+      refused: [{ action: 'UpgradeTalos', target: hostname, reason: 'MinorSkipped' }],
+    };
+  }
+  const drain = drainFirst(snapshot, machine, snapshot.now);
+  if (drain !== undefined) {
+    return drain;
+  }
+  const forfeitLeadership = isLeader(machine) && (controlPlaneSet(snapshot)?.replicas ?? 0) > 1;
+  const fields = {
+    machineId,
+    from,
+    to,
+    bootId,
+    forfeitLeadership,
+    ...(schematicId !== undefined && { schematicId }),
+  };
+  const upgrade = step('UpgradeTalos', hostname, because, fields);
+  return { steps: [{ ...upgrade, disruptive: role === 'control-plane' }], waiting: [] };
+}

@@ -1,0 +1,100 @@
+/** Preconditions for upgrading a Kubernetes component: its images, and a config that the machine accepts. */
+import { COMPONENT_NAMES } from '../../kubernetes/components';
+import { minorsUp } from '../../version/parse-version';
+import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import type { OpenComponent } from '../observe/observe-kubernetes';
+import { currentRejection, waitsForReboot } from '../config/config-status';
+
+/** Retry delay after a failed image pull. */
+export const PULL_RETRY_MS = 60_000;
+/** Interval between checks for removed APIs in use. The response is large. */
+export const LOOK_AGAIN_MS = 10 * 60_000;
+
+/**
+ * Why removed APIs that are still in use block the upgrade. A retry overrides it, and it no longer applies once an
+ * API server runs the new version.
+ */
+export function whyDropped(
+  snapshot: ClusterSnapshot,
+  { kubernetes: { images } }: MachineView,
+): string | undefined {
+  const { names, since } = images?.dropped ?? {};
+  const { upgradeRetriedAt: accepted } = snapshot.cluster;
+  const hasBegun = livingMachines(snapshot).some((m) => m.kubernetes.versions.apiServer === images?.version);
+  return names === undefined ||
+    since === undefined ||
+    hasBegun ||
+    (accepted !== undefined && accepted >= since)
+    ? undefined
+    : `somebody still uses ${names.join(', ')}, which Kubernetes ${images?.version} no longer has`;
+}
+
+export const waitingFor = (on: string, message: string): Contribution => ({
+  steps: [],
+  waiting: [{ on, message }],
+});
+
+/** Undefined once the images are pulled. */
+export function pullImages(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  version: string,
+): Contribution | undefined {
+  const { now } = snapshot;
+  const { id: machineId, hostname, kubernetes, facts } = machine;
+  const { images } = kubernetes;
+  const isLast = images?.version === version;
+  const dropped = isLast ? whyDropped(snapshot, machine) : undefined;
+  if (isLast && images.failure === undefined && dropped === undefined) {
+    return undefined;
+  }
+  if (facts?.contact !== 'configured' || facts.stage !== 'running') {
+    return waitingFor(hostname, `its Kubernetes ${version} waits: it is not ready`);
+  }
+  const again = images?.failure === undefined ? LOOK_AGAIN_MS : PULL_RETRY_MS;
+  if (isLast && now.getTime() - images.at.getTime() < again) {
+    const message =
+      images.failure === undefined && dropped !== undefined
+        ? `its Kubernetes ${version} waits: ${dropped}`
+        : `it cannot have the images of Kubernetes ${version}: ${images.failure ?? ''}`;
+    return waitingFor(hostname, message);
+  }
+  const because = `the images of Kubernetes ${version} come before any restart`;
+  return { ...NOTHING, steps: [step('PullImages', hostname, because, { machineId, version })] };
+}
+
+/** An upgrade sends the whole config, so every other change must be applied and verified first. */
+export function whyNoConfig(machine: MachineView): string | undefined {
+  if (currentRejection(machine) !== undefined) {
+    return 'it refuses its config';
+  }
+  if (waitsForReboot(machine)) {
+    return 'its changed config waits for a reboot';
+  }
+  const isVerified = machine.configHash === machine.desiredConfigHash && machine.configChange === undefined;
+  return isVerified ? undefined : 'its changed config comes first';
+}
+
+export function changeComponent(
+  { machine, component, from }: OpenComponent,
+  to: string,
+  because: string,
+): Contribution {
+  const { id: machineId, hostname, role, facts } = machine;
+  const minors = minorsUp(from, to);
+  if (minors === undefined || minors > 1) {
+    const message = `its ${COMPONENT_NAMES[component]} ${from} to ${to} would skip a minor`;
+    return {
+      ...waitingFor(hostname, message),
+      refused: [{ action: 'UpgradeComponent', target: hostname, reason: 'MinorSkipped' }],
+    };
+  }
+  // A kubelet already on the target version does not restart, so its health timestamp stays the same.
+  const isRestarted = component === 'kubelet' && facts?.kubernetesVersions?.kubelet !== to;
+  const replaces = isRestarted ? facts?.services?.['kubelet']?.since : undefined;
+  const fields = { machineId, component, from, to, ...(replaces !== undefined && { replaces }) };
+  const upgrade = step('UpgradeComponent', hostname, because, fields);
+  return { steps: [{ ...upgrade, disruptive: role === 'control-plane' }], waiting: [] };
+}

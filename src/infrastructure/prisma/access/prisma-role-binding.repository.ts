@@ -1,0 +1,69 @@
+import { DomainError } from '../../../domain/shared/errors';
+import { Prisma } from '../../../generated/prisma/client';
+import {
+  RoleBindingRepository,
+  type BindingInForce,
+  type RoleBindingRow,
+} from '../../../modules/identity/role-binding.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { newId } from '../../../platform/ids';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import { translateUnique } from '../translate-unique';
+
+/**
+ * The effective columns of `role_bindings b`. A deleted cluster grants nothing: neither a later cluster of the same
+ * name, nor the whole tenant.
+ */
+export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.role, CASE WHEN b.clusters IS NOT NULL THEN (
+  SELECT coalesce(jsonb_agg(named), '[]') FROM jsonb_array_elements(b.clusters) named
+  JOIN clusters c ON c.id = (named->>'id')::uuid AND c.tenant_id = b.tenant_id) END AS clusters`;
+
+export class PrismaRoleBindingRepository extends RoleBindingRepository {
+  async list(tx: TenantTx): Promise<readonly RoleBindingRow[]> {
+    const orderBy = [{ issuer: 'asc' as const }, { group: 'asc' as const }];
+    return (await clientOf(tx).roleBinding.findMany({ orderBy })) as unknown as RoleBindingRow[];
+  }
+
+  async find(tx: TenantTx, id: string): Promise<RoleBindingRow | undefined> {
+    const row = await clientOf(tx).roleBinding.findUnique({ where: { id } });
+    return (row as unknown as RoleBindingRow | null) ?? undefined;
+  }
+
+  async inForce(tx: TenantTx, ids: readonly string[]): Promise<readonly BindingInForce[]> {
+    await waitForTurn(tx);
+    return clientOf(tx).$queryRaw<BindingInForce[]>`
+      SELECT ${BINDING_IN_FORCE} FROM role_bindings b WHERE b.id = ANY (${[...ids]}::uuid[])`;
+  }
+
+  async create(tx: TenantTx, binding: Omit<RoleBindingRow, 'id'>): Promise<RoleBindingRow> {
+    const { clusters, ...rest } = binding;
+    const { issuer, group } = rest;
+    const named = clusters?.map(({ id, name }) => ({ id, name }));
+    const write = clientOf(tx).roleBinding.create({
+      data: { ...rest, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) },
+    });
+    const exists = () =>
+      new DomainError('already-exists', 'ROLE_BINDING_EXISTS', `${issuer}:${group} has a role already`);
+    return (await translateUnique(write, {
+      role_bindings_tenant_id_issuer_group_key: exists,
+    })) as unknown as RoleBindingRow;
+  }
+
+  async remove(tx: TenantTx, id: string, at: Date): Promise<readonly string[]> {
+    const client = clientOf(tx);
+    await waitForTurn(tx);
+    await client.roleBinding.delete({ where: { id } });
+    const ended = await client.apiToken.updateManyAndReturn({
+      where: { bindingIds: { has: id }, revokedAt: null },
+      data: { revokedAt: at },
+      select: { id: true },
+    });
+    return ended.map((token) => token.id);
+  }
+}
+
+/** Serializes logins with binding removal, so that a removal also sees a login in progress. */
+async function waitForTurn(tx: TenantTx): Promise<void> {
+  await clientOf(tx)
+    .$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('role-bindings:' || ${tx.tenantId}, 0))`;
+}

@@ -1,0 +1,81 @@
+import {
+  ManagedMachineNames,
+  TalosClusterRepository,
+  type TalosCluster,
+  type TalosMachine,
+} from '../../../modules/talos-access/talos-cluster.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { CONFIG_MARKS, mayExist, rowHasConfig } from '../machines/has-config';
+import type { SystemPrisma } from '../prisma-clients';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import { historyFrom } from '../clusters/json-columns';
+
+interface Named {
+  readonly id: string;
+  readonly requestId: string | null;
+  readonly hostname: string | null;
+  readonly addresses: unknown;
+  readonly history: unknown;
+}
+
+const NAMES = { id: true, requestId: true, hostname: true, addresses: true, history: true } as const;
+
+/** A machine is listed under its request's ID, if it has a request. */
+function namesOf({ id, requestId, hostname, addresses, history }: Named): readonly string[] {
+  const reported = historyFrom(history);
+  const names = [id, requestId, hostname, reported.hostname, reported.nodeName, ...(addresses as string[])];
+  return names.flatMap((name) => name?.toLowerCase() ?? []);
+}
+
+export class PrismaTalosClusterRepository extends TalosClusterRepository {
+  async find(
+    tx: TenantTx,
+    wanted: { readonly id: string } | { readonly name: string },
+  ): Promise<TalosCluster | undefined> {
+    const client = clientOf(tx);
+    const cluster = await client.cluster.findFirst({ where: wanted, select: { id: true, name: true } });
+    if (cluster === null) {
+      return undefined;
+    }
+    const where = { clusterId: cluster.id };
+    const sets = await client.machineSet.findMany({ where, select: { id: true, role: true } });
+    const machines = await client.machine.findMany({
+      where,
+      select: { ...NAMES, ...CONFIG_MARKS, machineSetId: true, talosEndpoint: true, goneAt: true },
+      orderBy: { hostname: 'asc' },
+    });
+    const controlPlanes = new Set(sets.filter((set) => set.role === 'control-plane').map((set) => set.id));
+    const nodes = machines.filter(mayExist).map((machine) => ({
+      clusterId: cluster.id,
+      names: namesOf(machine),
+      hostname: machine.hostname ?? machine.id,
+      role: controlPlanes.has(machine.machineSetId ?? '') ? ('control-plane' as const) : ('worker' as const),
+      managed: false,
+      configured: rowHasConfig(machine),
+      endpoint: machine.talosEndpoint,
+    }));
+    return { ...cluster, nodes };
+  }
+}
+
+export class PrismaManagedMachineNames extends ManagedMachineNames {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async of(clusterId: string, tenantId: string): Promise<readonly TalosMachine[]> {
+    const machines = await this.prisma.machine.findMany({
+      where: { clusterId, tenantId: { not: tenantId } },
+      select: NAMES,
+    });
+    return machines.map((machine) => ({
+      clusterId,
+      names: namesOf(machine),
+      hostname: machine.hostname ?? machine.id,
+      role: 'control-plane',
+      managed: true,
+      configured: true,
+      endpoint: undefined,
+    }));
+  }
+}

@@ -1,0 +1,179 @@
+import type { NamedCluster } from '../../../domain/access/principal';
+import type { AccessRole, TokenRole } from '../../../domain/access/roles';
+import { Prisma } from '../../../generated/prisma/client';
+import {
+  TokenLookupRepository,
+  type StoredBrowserSession,
+  type StoredToken,
+} from '../../../modules/access/token-lookup.repository';
+import { SystemPrisma } from '../prisma-clients';
+import { refusalOf } from '../prisma-errors';
+
+interface SupportRow {
+  readonly id: string;
+  readonly staff: string;
+  readonly staff_tenant_id: string;
+  readonly reason: string;
+  readonly hash: Uint8Array;
+  readonly clusters: readonly { readonly id: string; readonly name: string }[];
+  readonly elevated: readonly string[] | null;
+  readonly expires_at: Date;
+  readonly over_at: Date | null;
+  readonly tenant_id: string;
+  readonly tenant_name: string;
+}
+
+interface Row {
+  readonly id: string;
+  readonly name: string;
+  readonly role: TokenRole;
+  readonly clusters: readonly NamedCluster[] | null;
+  readonly valid_from: Date | null;
+  readonly hash: Uint8Array;
+  readonly expires_at: Date | null;
+  readonly revoked_at: Date | null;
+  readonly last_used_at: Date | null;
+  readonly tenant_id: string;
+  readonly tenant_name: string;
+  readonly tenant_kind: string;
+  readonly subject: string | null;
+}
+
+interface BrowserRow extends Row {
+  readonly session_id: string;
+  readonly seen_at: Date;
+  readonly session_expires_at: Date;
+}
+
+const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.hash, k.valid_from, k.expires_at, k.revoked_at,
+  k.last_used_at, k.subject, t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind`;
+
+export class PrismaTokenLookupRepository extends TokenLookupRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async find(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
+    const found = await this.where(Prisma.sql`k.hash = ${hash}`);
+    return found ?? this.findFormer(hash);
+  }
+
+  /** Finds a token by its previous secret, during the grace period of a rotation. */
+  private async findFormer(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
+    const found = await this.where(Prisma.sql`k.former_hash = ${hash} AND k.former_until > now()`);
+    return found && { ...found, hash };
+  }
+
+  findById(tokenId: string): Promise<StoredToken | undefined> {
+    return this.where(Prisma.sql`k.id = ${tokenId}::uuid`);
+  }
+
+  /** Every request runs this first, so it is where a database outage is reported as such. */
+  private async read<T>(query: Prisma.Sql): Promise<T[]> {
+    try {
+      return await this.prisma.$queryRaw<T[]>(query);
+    } catch (error) {
+      throw refusalOf(error);
+    }
+  }
+
+  private async where(condition: Prisma.Sql): Promise<StoredToken | undefined> {
+    const [row] = await this.read<Row>(Prisma.sql`
+      SELECT ${TOKEN_COLUMNS} FROM api_tokens k JOIN tenants t ON t.id = k.tenant_id WHERE ${condition}`);
+    return row === undefined ? undefined : storedToken(row);
+  }
+
+  findSupport(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
+    return this.supportWhere(Prisma.sql`s.hash = ${hash}`);
+  }
+
+  findSupportOf(staffTokenId: string, sessionId: string): Promise<StoredToken | undefined> {
+    return this.supportWhere(
+      Prisma.sql`s.id = ${sessionId}::uuid AND s.staff_token_id = ${staffTokenId}::uuid`,
+    );
+  }
+
+  private async supportWhere(condition: Prisma.Sql): Promise<StoredToken | undefined> {
+    const [row] = await this.read<SupportRow>(Prisma.sql`
+      SELECT s.id, s.staff, s.staff_tenant_id, s.reason, s.hash, s.clusters, s.elevation->'clusters' AS elevated,
+             least(s.expires_at, k.expires_at) AS expires_at, coalesce(s.ended_at, k.revoked_at) AS over_at,
+             t.id AS tenant_id, t.name AS tenant_name
+      FROM support_sessions s JOIN tenants t ON t.id = s.tenant_id JOIN api_tokens k ON k.id = s.staff_token_id
+      WHERE ${condition}`);
+    return row === undefined ? undefined : supportTokenOf(row);
+  }
+
+  async findBrowser(
+    hash: Uint8Array<ArrayBuffer>,
+    seenSince: Date,
+  ): Promise<StoredBrowserSession | undefined> {
+    const [row] = await this.read<BrowserRow>(Prisma.sql`
+      SELECT b.id AS session_id, b.seen_at, least(b.expires_at, k.expires_at) AS session_expires_at, ${TOKEN_COLUMNS}
+      FROM browser_sessions b JOIN api_tokens k ON k.id = b.token_id JOIN tenants t ON t.id = k.tenant_id
+      WHERE b.hash = ${hash} AND b.opened_at IS NOT NULL AND b.seen_at > ${seenSince}`);
+    if (row === undefined) {
+      return undefined;
+    }
+    const { session_id: id, seen_at: seenAt, session_expires_at: expiresAt } = row;
+    return { id, seenAt, expiresAt, token: storedToken(row) };
+  }
+
+  findLink(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
+    return this.where(
+      Prisma.sql`k.id = (SELECT token_id FROM browser_sessions WHERE hash = ${hash} AND opened_at IS NULL)`,
+    );
+  }
+
+  findDownload(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
+    return this.where(Prisma.sql`k.id = (SELECT token_id FROM backup_downloads WHERE hash = ${hash})`);
+  }
+
+  async touchBrowser(sessionId: string, at: Date): Promise<void> {
+    await this.prisma.$executeRaw`UPDATE browser_sessions SET seen_at = ${at} WHERE id = ${sessionId}::uuid`;
+  }
+
+  async touch(tokenId: string, at: Date): Promise<void> {
+    await this.prisma.apiToken.updateMany({ where: { id: tokenId }, data: { lastUsedAt: at } });
+  }
+}
+
+const roleOf = ({ role, clusters }: Row): AccessRole =>
+  clusters === null ? role : role === 'operator' ? 'cluster-operator' : 'cluster-viewer';
+
+const storedToken = (row: Row): StoredToken => ({
+  principal: {
+    tokenId: row.id,
+    name: row.subject ?? row.name,
+    isPerson: row.subject !== null,
+    role: roleOf(row),
+    ...(row.clusters && { clusters: row.clusters }),
+    tenantId: row.tenant_id,
+    tenantName: row.tenant_name,
+    isPlatform: row.tenant_kind === 'platform',
+  },
+  hash: row.hash,
+  validFrom: row.valid_from,
+  expiresAt: row.expires_at,
+  revokedAt: row.revoked_at,
+  lastUsedAt: row.last_used_at,
+});
+function supportTokenOf(row: SupportRow): StoredToken {
+  const { id, staff, reason, expires_at: expiresAt, elevated } = row;
+  const clusters = row.clusters.map((one) => ({ ...one, elevated: elevated?.includes(one.id) === true }));
+  return {
+    principal: {
+      tokenId: id,
+      name: staff,
+      role: 'support-viewer',
+      tenantId: row.tenant_id,
+      tenantName: row.tenant_name,
+      isPlatform: false,
+      support: { sessionId: id, staff, staffTenantId: row.staff_tenant_id, reason, expiresAt, clusters },
+    },
+    hash: row.hash,
+    validFrom: null,
+    expiresAt,
+    revokedAt: row.over_at,
+    lastUsedAt: null,
+  };
+}

@@ -1,0 +1,337 @@
+import { Prisma } from '../../../generated/prisma/client';
+import type { KeptBackup } from '../../../domain/backup/retain-backups';
+import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import type { MachineFacts } from '../../../domain/machine/machine-facts';
+import { FIRST_READ_MS, TOLD_DRILLS } from '../../../domain/backup/schedule-inspection';
+import { saidAt } from '../../../domain/shared/said-at';
+import { newId } from '../../../platform/ids';
+import type { BackupName } from '../../../reconcile/backup/backup-archive';
+import {
+  BackupScheduleRepository,
+  type BackupReason,
+  type BackupTask,
+  type DueTurn,
+  type FailedBackup,
+  type StoredBackup,
+  type TakenBackup,
+} from '../../../reconcile/backup/backup-schedule.repository';
+import type { DrilledContent } from '../../../reconcile/ports/restore-drill';
+import { GOOD_BACKUP as GOOD, mergeBackupStatus, recountNewest } from './backup-status';
+import { recordEvent } from '../clusters/write-cluster-state';
+import type { SystemPrisma } from '../prisma-clients';
+
+type Tx = Prisma.TransactionClient;
+
+/** Limits the due backups listed per tenant, so that one tenant cannot fill a batch. */
+const SEEN_PER_TENANT = 8;
+const BATCH = 100;
+/** Failures in a row until it is worth withEvent people: one passes. */
+const TOLD_FAILURES = 2;
+
+const STORED = Prisma.sql`id::text, cluster_id::text AS "clusterId", tenant_id::text AS "tenantId", taken_at AS "takenAt", sha256`;
+
+/** Matches rows of `etcd_backups` that are in the platform's store. */
+const AT_HOME = Prisma.sql`NOT EXISTS (SELECT FROM backup_places p WHERE p.backup_id = id)`;
+
+/** Matches unfinished restores, whose backup and key must be kept. */
+const RESTORES = Prisma.sql`SELECT FROM clusters c WHERE c.restore IS NOT NULL AND c.restore`;
+
+export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  /** The first backup waits for the Kubernetes API, but at most an hour: etcd may hold data while the API is down. */
+  async keepSchedules(now: Date): Promise<void> {
+    await this.prisma.$executeRaw`
+      INSERT INTO backup_schedules AS s (cluster_id, tenant_id, cluster_name, due_at)
+      SELECT c.id, c.tenant_id, c.name, ${now} FROM clusters c
+      LEFT JOIN backup_schedules s ON s.cluster_id = c.id
+      CROSS JOIN LATERAL (SELECT (c.spec #>> '{features,backupIntervalSeconds}')::int AS seconds) i
+      WHERE c.bootstrapped_at IS NOT NULL AND s.claimed_by IS NULL AND i.seconds > 0
+        AND (s.due_at IS NULL OR s.due_at > ${now}::timestamptz + i.seconds * interval '1.1 s')
+        AND (s.cluster_id IS NOT NULL OR c.bootstrapped_at < ${now}::timestamptz - interval '1 hour'
+             OR EXISTS (SELECT FROM machines m WHERE m.cluster_id = c.id AND m.facts ->> 'kubernetesReady' = 'true'))
+      ON CONFLICT (cluster_id) DO UPDATE SET due_at = EXCLUDED.due_at`;
+    await this.prisma.$executeRaw`
+      UPDATE backup_schedules SET orphaned_at = ${now}, due_at = NULL, claimed_by = NULL
+      WHERE orphaned_at IS NULL AND NOT EXISTS (SELECT FROM clusters c WHERE c.id = cluster_id)`;
+  }
+
+  /** Lists one batch for tenant buckets and one for the platform's store, so that neither starves the other. */
+  listDue(now: Date): Promise<DueTurn[]> {
+    return this.prisma.$queryRaw<DueTurn[]>`
+      SELECT "clusterId", "tenantId", "dueAt", away FROM (
+        SELECT due.*, row_number() OVER (PARTITION BY away ORDER BY turn, "dueAt") AS place FROM (
+          SELECT s.cluster_id AS "clusterId", s.tenant_id AS "tenantId", s.due_at AS "dueAt", a.away,
+                 row_number() OVER (PARTITION BY s.tenant_id, a.away ORDER BY s.due_at) AS turn
+          FROM backup_schedules s JOIN clusters c ON c.id = s.cluster_id
+          CROSS JOIN LATERAL (SELECT
+            EXISTS (SELECT FROM backup_buckets b WHERE b.tenant_id = c.tenant_id AND b.left_at IS NULL)
+            AND NOT EXISTS (SELECT FROM machine_sets m
+                            WHERE m.cluster_id = c.id AND m.role = 'control-plane' AND m.source_kind = 'managed')
+            AS away) a
+          WHERE s.due_at <= ${now} AND (s.claimed_until IS NULL OR s.claimed_until < ${now})
+            AND c.bootstrapped_at IS NOT NULL
+        ) due WHERE turn <= ${SEEN_PER_TENANT}
+      ) placed WHERE place <= ${BATCH} ORDER BY place`;
+  }
+
+  async claim(clusterId: string, now: Date, until: Date): Promise<BackupTask | undefined> {
+    const claim = newId();
+    const { count } = await this.prisma.backupSchedule.updateMany({
+      where: {
+        clusterId,
+        dueAt: { lte: now },
+        OR: [{ claimedUntil: null }, { claimedUntil: { lt: now } }],
+      },
+      data: { claimedBy: claim, claimedUntil: until, startedAt: now },
+    });
+    const cluster = count === 0 ? null : await this.prisma.cluster.findUnique({ where: { id: clusterId } });
+    if (cluster === null) {
+      return undefined;
+    }
+    const schedule = await this.prisma.backupSchedule.findUniqueOrThrow({ where: { clusterId } });
+    const sets = await this.prisma.machineSet.findMany({ where: { clusterId, role: 'control-plane' } });
+    const machines = await this.prisma.machine.findMany({
+      where: { clusterId, machineSetId: { in: sets.map(({ id }) => id) } },
+    });
+    const spec = cluster.spec as unknown as ClusterSpec;
+    return {
+      clusterId,
+      tenantId: cluster.tenantId,
+      clusterName: cluster.name,
+      managed: sets.some(({ sourceKind }) => sourceKind === 'managed'),
+      claim,
+      reason: schedule.reason as BackupReason,
+      failures: schedule.failures,
+      intervalMs: spec.features.backupIntervalSeconds * 1000,
+      talosVersion: spec.talosVersion,
+      kubernetesVersion: spec.kubernetesVersion,
+      machines: machines.map(({ id, hostname, facts, talosEndpoint, kubernetesEndpoint }) => ({
+        hostname: hostname ?? id,
+        facts: facts as unknown as MachineFacts,
+        talosEndpoint,
+        kubernetesEndpoint,
+      })),
+    };
+  }
+
+  async extend(task: BackupTask, claimedUntil: Date): Promise<boolean> {
+    const { count } = await this.prisma.backupSchedule.updateMany({
+      where: claimOf(task),
+      data: { claimedUntil },
+    });
+    return count > 0;
+  }
+
+  async begin(task: BackupTask, pendingId: string): Promise<void> {
+    await this.retireUnfinished(
+      Prisma.sql`cluster_id = ${task.clusterId}::uuid AND claimed_by = ${task.claim}::uuid`,
+      pendingId,
+    );
+  }
+
+  succeed(task: BackupTask, backup: TakenBackup, dueAt: Date | undefined): Promise<boolean> {
+    const { id, takenAt, verifiedAt, sha256, snapshotBytes, storedBytes } = backup;
+    const { tenantId, clusterId, clusterName, managed, reason, talosVersion, kubernetesVersion } = task;
+    return this.end(task, { dueAt: dueAt ?? null, failures: 0, lastError: null }, async (tx) => {
+      await tx.etcdBackup.create({
+        data: {
+          ...{ id, tenantId, clusterId, clusterName, managed, takenAt, reason, verifiedAt, sha256 },
+          ...{ talosVersion, kubernetesVersion, readDueAt: new Date(verifiedAt.getTime() + FIRST_READ_MS) },
+          snapshotBytes: BigInt(snapshotBytes),
+          storedBytes: BigInt(storedBytes),
+        },
+      });
+      await putStanding(tx, task, { newest: { id, takenAt }, failures: 0 });
+    });
+  }
+
+  async fail(task: BackupTask, { error, dueAt, failures }: FailedBackup): Promise<void> {
+    await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
+      await putStanding(tx, task, { failures });
+      if (failures === TOLD_FAILURES) {
+        const message = `etcd could not be backed up ${TOLD_FAILURES} times in a row; it is tried again`;
+        const cluster = { tenantId: task.tenantId, id: task.clusterId };
+        await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupFailed', message });
+      }
+    });
+  }
+
+  /** Claims the backup that is most overdue for verification. */
+  async claimReading(now: Date, again: Date): Promise<StoredBackup | undefined> {
+    const [found] = await this.prisma.$queryRaw<StoredBackup[]>`
+      UPDATE etcd_backups SET read_due_at = ${again} WHERE id = (
+        SELECT id FROM etcd_backups WHERE read_due_at <= ${now} AND retired_at IS NULL AND ${AT_HOME}
+        ORDER BY read_due_at LIMIT 1 FOR UPDATE SKIP LOCKED
+      ) RETURNING ${STORED}`;
+    return found;
+  }
+
+  async endReading(backup: StoredBackup, at: Date, next: Date, broken?: string): Promise<void> {
+    const { id, clusterId, tenantId, takenAt } = backup;
+    await this.prisma.$transaction(async (tx) => {
+      const before = await tx.etcdBackup.findUnique({ where: { id }, select: { broken: true } });
+      const verified = broken === undefined ? { verifiedAt: at } : {};
+      await tx.etcdBackup.updateMany({
+        where: { id },
+        data: { ...verified, readDueAt: next, broken: broken ?? null },
+      });
+      if (before !== null && before.broken !== (broken ?? null)) {
+        await recountNewest(tx, clusterId);
+        const message = `the backup of ${saidAt(takenAt)} ${broken === undefined ? 'can be read again' : `cannot be restored: ${broken}`}`;
+        const [type, reason] =
+          broken === undefined
+            ? (['Normal', 'BackupWhole'] as const)
+            : (['Warning', 'BackupBroken'] as const);
+        await recordEvent(tx, { tenantId, id: clusterId }, { type, reason, message });
+      }
+    });
+  }
+
+  async claimDrill(now: Date, again: Date): Promise<StoredBackup | undefined> {
+    const [found] = await this.prisma.$queryRaw<StoredBackup[]>`
+      WITH turn AS (
+        UPDATE backup_schedules SET drill_due_at = ${again} WHERE cluster_id = (
+          SELECT cluster_id FROM backup_schedules s WHERE drill_due_at <= ${now} AND orphaned_at IS NULL
+            AND EXISTS (SELECT FROM etcd_backups b WHERE b.cluster_id = s.cluster_id AND ${GOOD} AND ${AT_HOME})
+          ORDER BY drill_due_at LIMIT 1 FOR UPDATE SKIP LOCKED
+        ) RETURNING cluster_id
+      )
+      SELECT ${STORED} FROM etcd_backups b WHERE b.cluster_id = (SELECT cluster_id FROM turn) AND ${GOOD} AND ${AT_HOME}
+      ORDER BY taken_at DESC LIMIT 1`;
+    return found;
+  }
+
+  async endDrill(backup: StoredBackup, at: Date, next: Date, found?: DrilledContent): Promise<void> {
+    const { id, clusterId, tenantId, takenAt } = backup;
+    const drillFailures = found === undefined ? { increment: 1 } : 0;
+    await this.prisma.$transaction(async (tx) => {
+      const [schedule] = await tx.backupSchedule.updateManyAndReturn({
+        where: { clusterId },
+        data: { drillDueAt: next, drillFailures },
+      });
+      if (found !== undefined) {
+        const { keys: drilledKeys, revision } = found;
+        const data = { drilledAt: at, drilledKeys, drilledRevision: BigInt(revision) };
+        await tx.etcdBackup.updateMany({ where: { id }, data });
+      }
+      const failures = schedule?.drillFailures ?? 0;
+      await mergeBackupStatus(tx, clusterId, { drill: { at, failures } });
+      if (failures === TOLD_DRILLS) {
+        const message = `no etcd could be started from the backup of ${saidAt(takenAt)}, ${TOLD_DRILLS} times in a row`;
+        await recordEvent(
+          tx,
+          { tenantId, id: clusterId },
+          { type: 'Warning', reason: 'RestoreDrillFailed', message },
+        );
+      }
+    });
+  }
+
+  async listKept(clusterId: string): Promise<KeptBackup[]> {
+    const found = await this.prisma.etcdBackup.findMany({
+      where: { clusterId, retiredAt: null },
+      select: { id: true, takenAt: true, verifiedAt: true, drilledAt: true, broken: true },
+    });
+    return found.map(({ id, takenAt, verifiedAt, drilledAt, broken }) => ({
+      id,
+      takenAt,
+      verified: verifiedAt !== null && broken === null,
+      proven: drilledAt !== null && broken === null,
+    }));
+  }
+
+  async retire(ids: readonly string[], retiredAt: Date): Promise<void> {
+    if (ids.length > 0) {
+      await this.prisma.etcdBackup.updateMany({ where: { id: { in: [...ids] } }, data: { retiredAt } });
+    }
+  }
+
+  listRetired(now: Date): Promise<BackupName[]> {
+    return this.prisma.$queryRaw<BackupName[]>`
+      SELECT id::text, cluster_id::text AS "clusterId" FROM etcd_backups b
+      WHERE retired_at <= ${now} AND NOT EXISTS (${RESTORES} ->> 'backupId' = b.id::text)
+      ORDER BY retired_at LIMIT ${BATCH}`;
+  }
+
+  async forget(id: string): Promise<void> {
+    await this.prisma.etcdBackup.deleteMany({ where: { id, retiredAt: { not: null } } });
+  }
+
+  async listForgotten(goneBefore: Date): Promise<string[]> {
+    const found = await this.prisma.$queryRaw<{ clusterId: string }[]>`
+      SELECT cluster_id::text AS "clusterId" FROM backup_schedules s
+      WHERE orphaned_at < ${goneBefore} AND NOT EXISTS (${RESTORES} ->> 'clusterId' = s.cluster_id::text) LIMIT ${BATCH}`;
+    return found.map(({ clusterId }) => clusterId);
+  }
+
+  async forgetCluster(clusterId: string): Promise<void> {
+    await this.retireUnfinished(
+      Prisma.sql`cluster_id = ${clusterId}::uuid AND orphaned_at IS NOT NULL`,
+      null,
+    );
+    await this.prisma.backupSchedule.deleteMany({ where: { clusterId, orphanedAt: { not: null } } });
+  }
+
+  /** Replaces a schedule's pending backup. The previous one gets a retired row, so that its object is deleted like any other. */
+  private async retireUnfinished(schedule: Prisma.Sql, pendingId: string | null): Promise<void> {
+    await this.prisma.$executeRaw`
+      WITH previous AS (SELECT * FROM backup_schedules WHERE ${schedule} FOR UPDATE),
+      retired AS (
+        INSERT INTO etcd_backups (id, tenant_id, cluster_id, cluster_name, taken_at, retired_at, reason, broken,
+                                  snapshot_bytes, stored_bytes, sha256, talos_version, kubernetes_version)
+        SELECT pending_id, tenant_id, cluster_id, cluster_name, 'epoch', 'epoch', reason, 'incomplete', 0, 0, '', '', ''
+        FROM previous WHERE pending_id IS NOT NULL ON CONFLICT (id) DO NOTHING
+      )
+      UPDATE backup_schedules s SET pending_id = ${pendingId}::uuid FROM previous WHERE s.cluster_id = previous.cluster_id`;
+  }
+
+  /** Releases the claim and records the outcome in one transaction. */
+  private end(
+    task: BackupTask,
+    data: Pick<Prisma.BackupScheduleUncheckedUpdateInput, 'dueAt' | 'failures' | 'lastError'>,
+    work: (tx: Tx) => Promise<void>,
+  ): Promise<boolean> {
+    const free = { claimedBy: null, claimedUntil: null };
+    return this.prisma.$transaction(async (tx) => {
+      const [before] = await tx.backupSchedule.updateManyAndReturn({ where: claimOf(task), data: free });
+      if (before === undefined) {
+        return false;
+      }
+      const { dueAt, startedAt, reason, clusterId } = before;
+      // A backup requested after this one began must still be taken.
+      const asked = dueAt !== null && startedAt !== null && dueAt > startedAt ? { dueAt, reason } : {};
+      // An interrupted backup keeps its reason and pending ID for the next worker.
+      const done = data.lastError === null ? { pendingId: null, reason: 'schedule' } : {};
+      await tx.backupSchedule.update({ where: { clusterId }, data: { ...data, ...done, ...asked } });
+      await work(tx);
+      return true;
+    });
+  }
+}
+
+const claimOf = ({ clusterId, claim }: BackupTask): Prisma.BackupScheduleWhereInput => ({
+  clusterId,
+  claimedBy: claim,
+});
+
+/** Updates the planner's backup summary, and leaves other writers' keys unchanged. */
+async function putStanding(
+  tx: Tx,
+  { clusterId, tenantId }: BackupTask,
+  standing: { readonly newest?: { readonly id: string; readonly takenAt: Date }; readonly failures: number },
+): Promise<void> {
+  await mergeBackupStatus(tx, clusterId, standing);
+  // Trigger a reconcile, since a step may be waiting for this backup.
+  await tx.outbox.create({
+    data: {
+      tenantId,
+      kind: 'Cluster',
+      objectId: clusterId,
+      change: 'updated',
+      hintKey: `cluster:${clusterId}`,
+    },
+  });
+}

@@ -1,0 +1,203 @@
+/** Converts JSON columns to domain values. Times are ISO 8601 strings in the database and dates in the domain. */
+import type { Prisma } from '../../../generated/prisma/client';
+import type { MachineHistory } from '../../../domain/machine/machine-history';
+import type {
+  BackupView,
+  BootstrapManifests,
+  DiscoveryCheck,
+  Drain,
+  MembershipChange,
+  RecoveryView,
+  Removal,
+  RestoreView,
+  StrayMember,
+  UpgradeHold,
+} from '../../../domain/planner/model/cluster-snapshot';
+import type { CaRotationView } from '../../../domain/planner/model/ca-rotation-view';
+import type { StuckObject } from '../../../domain/planner/model/cluster-plan';
+import type { Hold } from '../../../domain/shared/hold';
+import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
+
+/** Serializes a value for a JSON column: dates become strings, and undefined fields are dropped. */
+export const json = (value: unknown): Prisma.InputJsonValue =>
+  JSON.parse(JSON.stringify(value)) as Prisma.InputJsonValue;
+
+const dated = (key: string, value: string | undefined): Record<string, Date> =>
+  value === undefined ? {} : { [key]: new Date(value) };
+
+export function historyFrom(stored: unknown): MachineHistory {
+  const { healthyAt, unhealthySince, returnedAt, silentSince, ...texts } = stored as Record<string, string>;
+  return {
+    ...texts,
+    ...dated('silentSince', silentSince),
+    ...dated('returnedAt', returnedAt),
+    ...dated('healthyAt', healthyAt),
+    ...dated('unhealthySince', unhealthySince),
+  };
+}
+
+export function removalFrom(stored: unknown): Removal {
+  const { requestedAt, leaveAskedAt, leftAt } = stored as Record<string, string | undefined>;
+  return {
+    ...dated('requestedAt', requestedAt),
+    ...dated('leaveAskedAt', leaveAskedAt),
+    ...dated('leftAt', leftAt),
+  };
+}
+
+export function schematicsFrom(stored: unknown): ClusterRow['schematics'] {
+  type Stored = { id: string } | { failure: { at: string; message: string } };
+  return Object.fromEntries(
+    Object.entries(stored as Record<string, Stored>).map(([key, answer]) => [
+      key,
+      'id' in answer ? answer : { failure: { ...answer.failure, at: new Date(answer.failure.at) } },
+    ]),
+  );
+}
+
+export function drainFrom(stored: unknown): Drain {
+  const { startedAt, triedAt, left, endedAt } = stored as Record<keyof Drain, string> & { left: string[] };
+  return { startedAt: new Date(startedAt), triedAt: new Date(triedAt), left, ...dated('endedAt', endedAt) };
+}
+
+export function manifestsFrom(stored: unknown): ClusterRow['manifests'] {
+  type Stored = Omit<ManifestRecord, 'appliedAt' | 'failure'> & {
+    readonly appliedAt?: string;
+    readonly failure?: Omit<NonNullable<ManifestRecord['failure']>, 'at' | 'since'> & {
+      readonly at: string;
+      readonly since?: string;
+    };
+  };
+  return Object.fromEntries(
+    Object.entries(stored as Record<string, Stored>).map(([name, { appliedAt, failure, ...record }]) => [
+      name,
+      {
+        ...record,
+        ...dated('appliedAt', appliedAt),
+        ...(failure && { failure: failureFrom(failure) }),
+      },
+    ]),
+  );
+}
+
+const failureFrom = <T extends { readonly at: string; readonly since?: string }>({
+  at,
+  since,
+  ...failure
+}: T) => ({
+  ...failure,
+  at: new Date(at),
+  ...dated('since', since),
+});
+
+export function madeFrom(stored: unknown): BootstrapManifests {
+  const { at, failure, ...made } = stored as Omit<BootstrapManifests, 'at' | 'failure'> & {
+    readonly at: string;
+    readonly failure?: { readonly since: string; readonly message: string };
+  };
+  return {
+    ...made,
+    at: new Date(at),
+    ...(failure && { failure: { ...failure, since: new Date(failure.since) } }),
+  };
+}
+
+export function changeFrom(stored: unknown): MembershipChange {
+  const { memberId, sentAt } = stored as { memberId: string; sentAt: string };
+  return { memberId, sentAt: new Date(sentAt) };
+}
+
+export function straysFrom(stored: unknown): StrayMember[] {
+  return (stored as { memberId: string; since: string }[]).map(({ memberId, since }) => ({
+    memberId,
+    since: new Date(since),
+  }));
+}
+
+export function lookFrom(stored: unknown): DiscoveryCheck {
+  const { lookedAt, stale, failure } = stored as {
+    lookedAt: string;
+    stale: { affiliateId: string; since: string }[];
+    failure?: string;
+  };
+  return {
+    lookedAt: new Date(lookedAt),
+    stale: stale.map(({ affiliateId, since }) => ({ affiliateId, since: new Date(since) })),
+    ...(failure !== undefined && { failure }),
+  };
+}
+
+export function stuckFrom(stored: unknown): StuckObject[] {
+  return (stored as (Omit<StuckObject, 'since'> & { since: string })[]).map(({ since, ...rest }) => ({
+    ...rest,
+    since: new Date(since),
+  }));
+}
+
+type Stored<T extends Hold> = Omit<T, 'at' | 'takenAt' | 'begunAt'> & { readonly at: string };
+
+export function holdFrom(stored: unknown): Hold {
+  const { at, ...hold } = stored as Stored<Hold>;
+  return { ...hold, at: new Date(at) };
+}
+
+export function upgradeHoldFrom(stored: unknown): UpgradeHold {
+  const { at, ...hold } = stored as Stored<UpgradeHold>;
+  return { ...hold, at: new Date(at) };
+}
+
+export function backupFrom(stored: unknown): BackupView {
+  const { newest, askedAt, failures, drill } = stored as {
+    newest?: { id: string; takenAt: string };
+    askedAt?: string;
+    failures?: number;
+    drill?: { at: string; failures: number };
+  };
+  return {
+    failures: failures ?? 0,
+    ...(newest && { newest: { id: newest.id, takenAt: new Date(newest.takenAt) } }),
+    ...dated('askedAt', askedAt),
+    ...(drill && { drill: { ...drill, at: new Date(drill.at) } }),
+  };
+}
+
+export function restoreFrom(stored: unknown): RestoreView {
+  const { at, takenAt, begunAt, ...restore } = stored as Stored<RestoreView> & {
+    takenAt: string;
+    begunAt?: string;
+  };
+  return { ...restore, at: new Date(at), takenAt: new Date(takenAt), ...dated('begunAt', begunAt) };
+}
+
+/** @param revision the current revision of the cluster's secrets. */
+export function caRotationFrom(stored: unknown, revision: number): CaRotationView {
+  const { at, toRevision, issueAfter, restart, ...rotation } = stored as Stored<Hold> & {
+    toRevision?: number;
+    issueAfter?: string;
+    restart?: { since: string; triedAt: string; done: boolean };
+  };
+  const begun = toRevision === undefined ? {} : { turnsLeft: Math.max(0, toRevision - revision) };
+  return {
+    ...rotation,
+    at: new Date(at),
+    ...begun,
+    ...dated('issueAfter', issueAfter),
+    ...(restart && {
+      restart: { ...restart, since: new Date(restart.since), triedAt: new Date(restart.triedAt) },
+    }),
+  };
+}
+
+export function recoveryFrom(stored: unknown): RecoveryView {
+  const { at, backupAt } = stored as { at: string; backupAt: string };
+  return { at: new Date(at), backupAt: new Date(backupAt) };
+}
+
+/** Drops the keys that are null in the database: absent is `undefined` in the domain. */
+export const given = <K extends string, V>(key: K, value: V | null): Partial<Record<K, V>> =>
+  value === null ? {} : ({ [key]: value } as Record<K, V>);
+
+export function revertedFrom(stored: unknown): NonNullable<ClusterRow['revertedSets']> {
+  const sets = Object.entries(stored as Record<string, { hash: string; message: string; at: string }>);
+  return Object.fromEntries(sets.map(([id, failure]) => [id, { ...failure, at: new Date(failure.at) }]));
+}

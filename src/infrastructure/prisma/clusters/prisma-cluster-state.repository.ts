@@ -1,0 +1,382 @@
+import { Prisma } from '../../../generated/prisma/client';
+import type { GateReason, RemediationOutcome } from '../../../domain/planner/model/cluster-step';
+import type {
+  BootstrapManifests,
+  ConfigRejection,
+  MachineSetView,
+  DiscoveryCheck,
+  Drain,
+  MembershipChange,
+  SentUpgrade,
+} from '../../../domain/planner/model/cluster-snapshot';
+import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
+import type { ConditionDraft } from '../../../domain/shared/condition';
+import type { MachineShape } from '../../../domain/tiers/size-tiers';
+import type { Repair } from '../../../domain/machine/repair';
+import type {
+  ClusterRow,
+  ClusterRows,
+  MachineRow,
+  ManifestRecord,
+} from '../../../reconcile/cluster/cluster-rows';
+import {
+  ClusterStateRepository,
+  type ConfigState,
+  type GatewayPortRequest,
+  type ClusterEvent,
+  type KubernetesChange,
+  type KnownBackup,
+  type RemediationStart,
+  type RestoreRefusal,
+  type SeenFacts,
+  type StatusWrite,
+} from '../../../reconcile/cluster/cluster-state.repository';
+import type { FencedWrites } from '../../../reconcile/runtime/fenced-writes';
+import type { BackupReason } from '../../../reconcile/backup/backup-schedule.repository';
+import type { Lease } from '../../../reconcile/runtime/lease';
+import { addRequests, addRequestSet } from '../provision/add-machine-requests';
+import { assignGatewayPort } from '../provision/assign-gateway-port';
+import { rowsOf } from './read-cluster-state';
+import {
+  deleteClusterRows,
+  forgetRequestRows,
+  markMachine,
+  putClusterCondition,
+  recordEvent,
+  refuseReplacement,
+  forgetMachineSetRows,
+  releaseMachineRow,
+} from './write-cluster-state';
+import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
+import { writeKubernetes } from '../upgrades/machine-kubernetes-statements';
+import type { SystemPrisma } from '../prisma-clients';
+import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-records';
+import { readClusterRecords } from './read-cluster-records';
+import { json, straysFrom } from './json-columns';
+import {
+  askForBackup,
+  beginRestore,
+  refuseRestore,
+  replaceRestore,
+  restoreOlder,
+} from '../backups/write-restore';
+import { openGate, requestDeprovision } from '../providers/write-deprovision';
+import { systemClientOf } from '../reconcile/reconcile-fenced-writes';
+import { cancelRebuild, recordRepair, remediate, requestPower } from '../remediation/write-remediation';
+
+type Tx = Prisma.TransactionClient;
+
+export class PrismaClusterStateRepository extends ClusterStateRepository {
+  constructor(
+    private readonly prisma: SystemPrisma,
+    private readonly fenced: FencedWrites,
+    private readonly told?: ClusterEvent,
+  ) {
+    super();
+  }
+
+  withEvent(event: ClusterEvent): ClusterStateRepository {
+    return new PrismaClusterStateRepository(this.prisma, this.fenced, event);
+  }
+
+  async load(clusterId: string): Promise<ClusterRows | undefined> {
+    const records = await readClusterRecords(this.prisma, clusterId);
+    return records && rowsOf(records);
+  }
+
+  private write(lease: Lease, work: (tx: Tx) => Promise<unknown>): Promise<void> {
+    return this.fenced.run(lease, async (tx) => {
+      const client = systemClientOf(tx);
+      await work(client);
+      if (this.told !== undefined) {
+        await recordEvent(client, lease, this.told);
+      }
+    });
+  }
+
+  private changeCluster(lease: Lease, id: string, data: Prisma.ClusterUpdateInput): Promise<void> {
+    return this.write(lease, (tx) => tx.cluster.update({ where: { id }, select: { id: true }, data }));
+  }
+
+  /** Does nothing if the machine has left the cluster. */
+  private changeMachine(
+    lease: Lease,
+    id: string,
+    data: Prisma.MachineUpdateManyMutationInput,
+  ): Promise<void> {
+    return this.write(lease, (tx) => tx.machine.updateMany({ where: { id, clusterId: lease.id }, data }));
+  }
+
+  writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void> {
+    return writeMachineFacts(this.prisma, lease, seen);
+  }
+
+  putCondition(lease: Lease, draft: ConditionDraft, at: Date): Promise<void> {
+    return this.write(lease, (tx) => putClusterCondition(tx, lease, draft, at));
+  }
+
+  writeStatus(lease: Lease, status: StatusWrite): Promise<void> {
+    return writeClusterStatus(this.prisma, lease, status);
+  }
+
+  assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void> {
+    return this.write(lease, (tx) => assignGatewayPort(tx, lease, request));
+  }
+
+  createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void> {
+    return this.write(lease, (tx) => addRequestSet(tx, cluster, set));
+  }
+
+  resizeRequestSet(lease: Lease, requestSetId: string, replicas: number, shape: MachineShape): Promise<void> {
+    return this.write(lease, (tx) =>
+      tx.machineRequestSet.update({
+        where: { id: requestSetId },
+        data: { replicas, shape: json(shape), version: { increment: 1 } },
+      }),
+    );
+  }
+
+  createRequests(lease: Lease, cluster: ClusterRow, set: MachineSetView, alive: number): Promise<void> {
+    return this.write(lease, (tx) => addRequests(tx, cluster, set, alive));
+  }
+
+  allocateMachine(
+    lease: Lease,
+    cluster: ClusterRow,
+    machineId: string,
+    machineSetId: string,
+    hostname: string,
+  ): Promise<void> {
+    return this.write(lease, (tx) =>
+      tx.machine.updateMany({
+        where: { id: machineId, tenantId: cluster.tenantId, clusterId: null, requestId: null, goneAt: null },
+        data: { clusterId: cluster.id, machineSetId, hostname, version: { increment: 1 } },
+      }),
+    );
+  }
+
+  /** Also clears an earlier reset, because a reconfigured machine has to be wiped again. */
+  recordConfig(lease: Lease, machineId: string, configHash: string, configAppliedAt: Date): Promise<void> {
+    return this.changeMachine(lease, machineId, { configHash, configAppliedAt, resetSentAt: null });
+  }
+
+  pinBootstrap(
+    lease: Lease,
+    clusterId: string,
+    bootstrapMachineId: string,
+    insteadOf: string | null,
+    at: Date,
+  ): Promise<void> {
+    return this.write(lease, (tx) =>
+      tx.cluster.updateMany({
+        where: { id: clusterId, bootstrapMachineId: insteadOf, bootstrappedAt: null },
+        data: { bootstrapMachineId, bootstrapPinnedAt: at, bootstrapSentAt: null },
+      }),
+    );
+  }
+
+  recordBootstrapSent(
+    lease: Lease,
+    clusterId: string,
+    bootstrapSentAt: Date | null,
+    bootId?: string,
+  ): Promise<void> {
+    return this.changeCluster(lease, clusterId, { bootstrapSentAt, bootstrapBootId: bootId ?? null });
+  }
+
+  recordBootstrapped(lease: Lease, id: string, at: Date, made?: BootstrapManifests): Promise<void> {
+    const data = { bootstrappedAt: at, ...(made && { bootstrapManifests: json(made) }) };
+    return this.write(lease, (tx) => tx.cluster.updateMany({ where: { id, bootstrappedAt: null }, data }));
+  }
+
+  askForBackup(lease: Lease, cluster: ClusterRow, reason: BackupReason, at: Date): Promise<void> {
+    return this.write(lease, (tx) => askForBackup(tx, cluster, reason, at));
+  }
+
+  beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void> {
+    return this.write(lease, (tx) => beginRestore(tx, rows, at));
+  }
+
+  endRestore(lease: Lease, cluster: ClusterRow): Promise<void> {
+    return this.write(lease, (tx) => replaceRestore(tx, cluster, undefined));
+  }
+
+  beginCaRotation(lease: Lease, { id, caRotation }: ClusterRow, toRevision: number): Promise<void> {
+    return this.changeCluster(lease, id, { caRotation: json({ ...caRotation, toRevision }) });
+  }
+
+  recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void> {
+    return this.write(lease, (tx) => putWorkloadRestart(tx, clusterId, restart));
+  }
+
+  endCaRotation(lease: Lease, clusterId: string): Promise<void> {
+    return this.changeCluster(lease, clusterId, { caRotation: Prisma.DbNull });
+  }
+
+  refuseRestore(lease: Lease, cluster: ClusterRow, refusal: RestoreRefusal): Promise<void> {
+    return this.write(lease, (tx) => refuseRestore(tx, cluster, refusal));
+  }
+
+  restoreOlder(lease: Lease, cluster: ClusterRow, broken: string, older: KnownBackup): Promise<void> {
+    return this.write(lease, (tx) => restoreOlder(tx, cluster, broken, older));
+  }
+
+  requestDeprovision(lease: Lease, requestId: string, at: Date): Promise<void> {
+    return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at));
+  }
+
+  recordConfigState(
+    lease: Lease,
+    machineId: string,
+    { hash, change, rejection }: ConfigState,
+  ): Promise<void> {
+    return this.changeMachine(lease, machineId, {
+      ...(hash !== undefined && { configHash: hash }),
+      ...(change !== undefined && { configChange: change === null ? Prisma.DbNull : json(change) }),
+      ...(rejection && { configRejection: json(rejection) }),
+    });
+  }
+
+  recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void> {
+    return this.changeCluster(lease, lease.id, { revertedSets: json(sets) });
+  }
+
+  markRemoval(lease: Lease, machineId: string, at: Date): Promise<void> {
+    return this.write(lease, (tx) => markMachine(tx, lease.id, machineId, 'requestedAt', at));
+  }
+
+  recordLeft(lease: Lease, machineId: string, at: Date): Promise<void> {
+    return this.write(lease, (tx) => markMachine(tx, lease.id, machineId, 'leftAt', at));
+  }
+
+  markStrays(lease: Lease, clusterId: string, memberIds: readonly string[], at: Date): Promise<void> {
+    return this.write(lease, async (tx) => {
+      const { strayMembers } = await tx.cluster.findUniqueOrThrow({ where: { id: clusterId } });
+      const before = straysFrom(strayMembers);
+      const strays = memberIds.map(
+        (id) => before.find((s) => s.memberId === id) ?? { memberId: id, since: at },
+      );
+      await tx.cluster.update({ where: { id: clusterId }, data: { strayMembers: json(strays) } });
+    });
+  }
+
+  recordDiscoveryLook(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void> {
+    return this.changeCluster(lease, clusterId, { discovery: json(look) });
+  }
+
+  recordMembershipChange(
+    lease: Lease,
+    clusterId: string,
+    change: MembershipChange,
+    leaving?: string,
+  ): Promise<void> {
+    return this.write(lease, async (tx) => {
+      await tx.cluster.update({ where: { id: clusterId }, data: { membershipChange: json(change) } });
+      if (leaving !== undefined) {
+        await markMachine(tx, lease.id, leaving, 'leaveAskedAt', change.sentAt);
+      }
+    });
+  }
+
+  checkPower(lease: Lease, requestId: string, at: Date): Promise<void> {
+    return this.write(lease, (tx) => requestPower(tx, requestId, 'status', at));
+  }
+
+  recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void> {
+    return this.write(lease, (tx) => recordRepair(tx, lease.id, machine, repair));
+  }
+
+  remediate(lease: Lease, cluster: ClusterRow, set: MachineSetView, start: RemediationStart): Promise<void> {
+    return this.write(lease, (tx) => remediate(tx, cluster, set, start));
+  }
+
+  cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void> {
+    return this.write(lease, (tx) => cancelRebuild(tx, cluster, at));
+  }
+
+  refuseReplacement(lease: Lease, cluster: ClusterRow, machineId: string, message: string): Promise<void> {
+    return this.write(lease, (tx) => refuseReplacement(tx, cluster, machineId, message));
+  }
+
+  endRemediation(
+    lease: Lease,
+    remediationId: string,
+    outcome: RemediationOutcome,
+    endedAt: Date,
+  ): Promise<void> {
+    return this.write(lease, (tx) =>
+      tx.remediation.updateMany({ where: { id: remediationId, endedAt: null }, data: { outcome, endedAt } }),
+    );
+  }
+
+  recordSchematic(
+    lease: Lease,
+    clusterId: string,
+    answer: ClusterRow['schematics'],
+    outdated: readonly string[],
+  ): Promise<void> {
+    return this.write(lease, (tx) => putSchematic(tx, clusterId, answer, outdated));
+  }
+
+  recordManifest(lease: Lease, clusterId: string, name: string, record?: ManifestRecord): Promise<void> {
+    return this.write(lease, (tx) => putManifest(tx, clusterId, name, record));
+  }
+
+  recordBootstrapManifests(lease: Lease, id: string, made: BootstrapManifests): Promise<void> {
+    return this.changeCluster(lease, id, { bootstrapManifests: json(made) });
+  }
+
+  recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void> {
+    return this.changeMachine(lease, machineId, { drain: drain === null ? Prisma.DbNull : json(drain) });
+  }
+
+  recordReset(lease: Lease, machineId: string, resetSentAt: Date): Promise<void> {
+    return this.changeMachine(lease, machineId, { resetSentAt });
+  }
+
+  recordUpgradeSent(lease: Lease, machineId: string, { sentAt, ...upgrade }: SentUpgrade): Promise<void> {
+    return this.changeMachine(lease, machineId, { upgrade: { ...upgrade, sentAt: sentAt.toISOString() } });
+  }
+
+  recordUpgradeEnd(lease: Lease, machineId: string, failure: SentUpgrade['failure'] | null): Promise<void> {
+    return this.write(lease, async (tx) => {
+      const where = { id: machineId, clusterId: lease.id };
+      const found = await tx.machine.findFirst({ where, select: { upgrade: true, configRejection: true } });
+      const sent = found?.upgrade as Prisma.InputJsonObject | null | undefined;
+      const upgrade = failure === null ? Prisma.DbNull : { ...sent, failure: failure ?? null };
+      // After a config reboot the machine may have the config although the response was lost, so ask it again.
+      const rejection = found?.configRejection as Pick<ConfigRejection, 'needsReboot'> | null | undefined;
+      const isAnswered = failure === null && sent?.['kind'] === 'config' && rejection?.needsReboot === true;
+      const data = { upgrade, ...(isAnswered && { configRejection: Prisma.DbNull }) };
+      await tx.machine.updateMany({ where, data });
+    });
+  }
+
+  recordKubernetes(lease: Lease, machineId: string, change: KubernetesChange, asked?: string): Promise<void> {
+    return this.write(lease, (tx) => writeKubernetes(tx, lease.id, machineId, change, asked));
+  }
+
+  openGate(lease: Lease, requestId: string, reason: GateReason, at: Date): Promise<void> {
+    return this.write(lease, (tx) => openGate(tx, lease.id, requestId, reason, at));
+  }
+
+  forgetRequest(lease: Lease, requestId: string, forced: boolean): Promise<void> {
+    return this.write(lease, (tx) => forgetRequestRows(tx, lease.id, requestId, forced));
+  }
+
+  releaseMachine(lease: Lease, machineId: string): Promise<void> {
+    return this.write(lease, (tx) => releaseMachineRow(tx, lease.id, machineId));
+  }
+
+  forgetMachineSet(lease: Lease, machineSetId: string): Promise<void> {
+    return this.write(lease, (tx) => forgetMachineSetRows(tx, machineSetId));
+  }
+
+  deleteCluster(lease: Lease, cluster: ClusterRow): Promise<void> {
+    return this.write(lease, (tx) => deleteClusterRows(tx, cluster, lease.key));
+  }
+
+  recordEvent(lease: Lease, event: ClusterEvent): Promise<void> {
+    return this.write(lease, (tx) => recordEvent(tx, lease, event));
+  }
+}

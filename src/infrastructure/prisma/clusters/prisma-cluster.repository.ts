@@ -1,0 +1,299 @@
+import type { MarkKind } from '../../../domain/machine/machine-marks';
+import type { Hold } from '../../../domain/shared/hold';
+import { Prisma } from '../../../generated/prisma/client';
+import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import {
+  ClusterRepository,
+  type ClusterGroup,
+  type ClusterMachineRow,
+  type ClusterRow,
+  type ClusterWish,
+  type ReplacementRow,
+  type SpecUpdate,
+  type NewCluster,
+  type SpecWrite,
+  type StoredRestore,
+  type StoredCaRotation,
+  type StoredHold,
+  type StoredUpgradeHold,
+} from '../../../modules/clusters/cluster.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import { newClusterDefaults } from '../../../domain/machine-config/render/new-cluster-defaults';
+import { newId } from '../../../platform/ids';
+import { partOfName } from '../part-of-name';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import { keepGoodPatches, writeMachineSets, writeTenantPatches } from '../templates/write-cluster-parts';
+
+const REPLACEMENTS_SHOWN = 20;
+
+const rowOf = (row: unknown): ClusterRow | undefined => (row as ClusterRow | null) ?? undefined;
+const json = (spec: ClusterSpec): object => spec;
+
+export class PrismaClusterRepository extends ClusterRepository {
+  async lock(tx: TenantTx, name: string): Promise<ClusterRow | undefined> {
+    const client = clientOf(tx);
+    // The advisory lock reserves the name before a row exists. The row lock blocks the reconciler's final delete.
+    await client.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('cluster:' || ${tx.tenantId} || ':' || ${name}, 0))`;
+    await client.$queryRaw`SELECT id FROM clusters WHERE name = ${name} FOR UPDATE`;
+    return this.find(tx, name);
+  }
+
+  async find(tx: TenantTx, name: string): Promise<ClusterRow | undefined> {
+    return rowOf(await clientOf(tx).cluster.findFirst({ where: { name } }));
+  }
+
+  async findById(tx: TenantTx, id: string): Promise<ClusterRow | undefined> {
+    return rowOf(await clientOf(tx).cluster.findUnique({ where: { id } }));
+  }
+
+  list(tx: TenantTx, page: PageRequest, wish: ClusterWish = {}): Promise<Page<ClusterRow>> {
+    return pageOfClusters(tx, wanted(wish), page, wish.order);
+  }
+
+  count(tx: TenantTx): Promise<readonly ClusterGroup[]> {
+    return clientOf(tx).$queryRaw<ClusterGroup[]>`
+      SELECT CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END AS state,
+             spec->>'talosVersion' AS "talosVersion", spec->>'kubernetesVersion' AS "kubernetesVersion",
+             count(*)::int AS count
+      FROM clusters GROUP BY 1, 2, 3`;
+  }
+
+  listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>> {
+    return pageOfClusters(tx, { NOT: { stuck: { equals: [] } } }, page);
+  }
+
+  async create(tx: TenantTx, write: NewCluster): Promise<ClusterRow> {
+    const { spec, templateText, endpointHost, hiddenNodes, restore } = write;
+    const managed = spec.controlPlane.source.kind === 'managed';
+    const data = {
+      id: newId(),
+      tenantId: tx.tenantId,
+      name: spec.name,
+      spec: json(spec),
+      templateText,
+      managed,
+      hiddenNodes,
+      createdWithTalos: spec.talosVersion,
+      endpointHost,
+      ...(restore && { restore: { ...restore, formerNodes: [...restore.formerNodes] } }),
+    };
+    const row = await clientOf(tx).cluster.create({ data });
+    for (const patch of newClusterDefaults(spec.talosVersion)) {
+      await clientOf(tx).configPatch.create({
+        data: { ...patch, id: newId(), tenantId: tx.tenantId, clusterId: row.id },
+      });
+    }
+    await this.writeParts(tx, row.id, write);
+    return row as unknown as ClusterRow;
+  }
+
+  async update(tx: TenantTx, id: string, write: SpecUpdate): Promise<ClusterRow> {
+    await keepGoodPatches(tx, id);
+    const row = await change(tx, id, {
+      spec: json(write.spec),
+      templateText: write.templateText,
+      unprotectedUpgrade: write.unprotectedUpgrade,
+      upgradeHold: stored(write.upgradeHold),
+      generation: { increment: 1 },
+    });
+    await this.writeParts(tx, id, write);
+    return row;
+  }
+
+  async updateText(tx: TenantTx, id: string, templateText: string): Promise<void> {
+    await clientOf(tx).cluster.update({ where: { id }, data: { templateText } });
+  }
+
+  restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow> {
+    return change(tx, id, { restore: { ...restore, formerNodes: [...restore.formerNodes] } });
+  }
+
+  requestDelete(tx: TenantTx, id: string, deleteRequestedAt: Date): Promise<ClusterRow> {
+    return change(tx, id, { deleteRequestedAt });
+  }
+
+  async listMachines(
+    tx: TenantTx,
+    clusterId: string,
+    { size, after }: PageRequest,
+  ): Promise<Page<ClusterMachineRow>> {
+    const rows = await clientOf(tx).clusterMachine.findMany({
+      where: { clusterId, ...(after === undefined ? {} : { name: { gt: after[0] ?? '' } }) },
+      orderBy: { name: 'asc' },
+      take: size + 1,
+    });
+    const page = cutPage(rows, size, (row) => [row.name]);
+    return { ...page, items: await withMarks(tx, page.items) };
+  }
+
+  async lastReplacements(tx: TenantTx, clusterId: string): Promise<readonly ReplacementRow[]> {
+    const rows = await clientOf(tx).remediation.findMany({
+      where: { clusterId },
+      orderBy: { startedAt: 'desc' },
+      take: REPLACEMENTS_SHOWN,
+    });
+    return rows as unknown as ReplacementRow[];
+  }
+
+  findMachine(tx: TenantTx, id: string): Promise<ClusterMachineRow | undefined> {
+    return findMachine(tx, { id });
+  }
+
+  findMachineByName(tx: TenantTx, clusterId: string, name: string): Promise<ClusterMachineRow | undefined> {
+    return findMachine(tx, { clusterId, name });
+  }
+
+  async mark(
+    tx: TenantTx,
+    machine: ClusterMachineRow,
+    kind: MarkKind,
+    mark: Hold | null,
+  ): Promise<ClusterMachineRow> {
+    const { tenantId } = tx;
+    const { clusterId, id: machineId } = machine;
+    const key = { tenantId, clusterId, machineId, kind };
+    const { machineMark } = clientOf(tx);
+    await (mark === null
+      ? machineMark.deleteMany({ where: key })
+      : machineMark.upsert({
+          where: { tenantId_clusterId_machineId_kind: key },
+          create: { ...key, ...mark },
+          update: mark,
+        }));
+    const others = machine.marks.filter((one) => one.kind !== kind);
+    return { ...machine, marks: mark === null ? others : [...others, { kind, ...mark }] };
+  }
+
+  async knownClasses(tx: TenantTx, names: readonly string[]): Promise<ReadonlySet<string>> {
+    const rows = await clientOf(tx).machineClass.findMany({
+      where: { name: { in: [...names] } },
+      select: { name: true },
+    });
+    return new Set(rows.map((row) => row.name));
+  }
+
+  async seenMachines(
+    tx: TenantTx,
+    ids: readonly string[],
+    clusterId: string | undefined,
+  ): Promise<ReadonlyMap<string, { readonly isFree: boolean }>> {
+    const rows = await clientOf(tx).machine.findMany({
+      where: { id: { in: [...ids] }, goneAt: null },
+      select: { id: true, clusterId: true, requestId: true },
+    });
+    const isFree = (row: (typeof rows)[number]): boolean =>
+      row.clusterId === null ? row.requestId === null : row.clusterId === clusterId;
+    return new Map(rows.map((row) => [row.id, { isFree: isFree(row) }]));
+  }
+
+  async observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
+    const rows = await clientOf(tx).clusterMachine.findMany({
+      where: { clusterId, talosVersion: { not: null } },
+      distinct: ['talosVersion'],
+      select: { talosVersion: true },
+    });
+    return rows.flatMap(({ talosVersion }) => talosVersion ?? []);
+  }
+
+  async retryUpgrade(tx: TenantTx, id: string, upgradeRetriedAt: Date): Promise<void> {
+    const hold = await clientOf(tx).cluster.findFirst({ where: { id }, select: { upgradeHold: true } });
+    const isAborted = (hold?.upgradeHold as { kind?: string } | null)?.kind === 'aborted';
+    const data = { upgradeRetriedAt, ...(isAborted && { upgradeHold: Prisma.DbNull }) };
+    await clientOf(tx).cluster.update({ where: { id }, data });
+  }
+
+  rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {
+    return change(tx, id, { caRotation: { ...rotation } });
+  }
+
+  setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow> {
+    return change(tx, id, { pause: stored(pause) });
+  }
+
+  setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow> {
+    return change(tx, id, { upgradeHold: stored(hold) });
+  }
+
+  async occupiedSets(tx: TenantTx, clusterId: string): Promise<readonly string[]> {
+    const rows = await clientOf(tx).clusterMachine.findMany({
+      where: { clusterId },
+      distinct: ['setName'],
+      select: { setName: true },
+    });
+    return rows.map((row) => row.setName);
+  }
+
+  private async writeParts(tx: TenantTx, clusterId: string, { sets, patches }: SpecWrite): Promise<void> {
+    const setIds = await writeMachineSets(tx, clusterId, sets);
+    await writeTenantPatches(tx, clusterId, setIds, patches);
+  }
+}
+
+const stored = (hold: StoredHold | null): Prisma.InputJsonObject | typeof Prisma.DbNull =>
+  hold === null ? Prisma.DbNull : { ...hold };
+
+async function pageOfClusters(
+  tx: TenantTx,
+  where: Prisma.ClusterWhereInput,
+  { size, after }: PageRequest,
+  order: ClusterWish['order'] = 'name',
+): Promise<Page<ClusterRow>> {
+  const isDown = order.startsWith('-');
+  // IDs are time-ordered.
+  const key = order.endsWith('name') ? 'name' : 'id';
+  const rows = await clientOf(tx).cluster.findMany({
+    where: { AND: [where, after === undefined ? {} : { [key]: { [isDown ? 'lt' : 'gt']: after[0] ?? '' } }] },
+    orderBy: { [key]: isDown ? 'desc' : 'asc' },
+    take: size + 1,
+  });
+  return cutPage(rows as unknown as ClusterRow[], size, (row) => [row[key]]);
+}
+
+function wanted({ search, states, talosVersion, kubernetesVersion }: ClusterWish): Prisma.ClusterWhereInput {
+  const inSpec = (field: string, equals: string | undefined): Prisma.ClusterWhereInput =>
+    equals === undefined ? {} : { spec: { path: [field], equals } };
+  const state: Prisma.ClusterWhereInput = {
+    OR: [
+      { state: { in: [...(states ?? [])] }, deleteRequestedAt: null },
+      ...(states?.includes('Deleting') === true ? [{ deleteRequestedAt: { not: null } }] : []),
+    ],
+  };
+  return {
+    AND: [
+      search === undefined ? {} : { name: partOfName(search) },
+      states === undefined ? {} : state,
+      inSpec('talosVersion', talosVersion),
+      inSpec('kubernetesVersion', kubernetesVersion),
+    ],
+  };
+}
+
+async function findMachine(
+  tx: TenantTx,
+  where: Prisma.ClusterMachineWhereInput,
+): Promise<ClusterMachineRow | undefined> {
+  const row = await clientOf(tx).clusterMachine.findFirst({ where });
+  return row === null ? undefined : (await withMarks(tx, [row]))[0];
+}
+
+type StoredMachine = Omit<ClusterMachineRow, 'marks' | 'conditions'> & { readonly conditions: unknown };
+
+async function withMarks(tx: TenantTx, rows: readonly StoredMachine[]): Promise<ClusterMachineRow[]> {
+  const marks = await clientOf(tx).machineMark.findMany({
+    where: { machineId: { in: rows.map(({ id }) => id) } },
+    orderBy: { kind: 'asc' },
+  });
+  return rows.map((row) => ({
+    ...row,
+    conditions: row.conditions as ClusterMachineRow['conditions'],
+    marks: marks
+      .filter((m) => m.machineId === row.id && m.clusterId === row.clusterId)
+      .map(({ kind, by, at, reason }) => ({ kind: kind as MarkKind, by, at, reason })),
+  }));
+}
+
+async function change(tx: TenantTx, id: string, values: Prisma.ClusterUpdateInput): Promise<ClusterRow> {
+  const data = { ...values, updatedAt: new Date(), version: { increment: 1 } };
+  return (await clientOf(tx).cluster.update({ where: { id }, data })) as unknown as ClusterRow;
+}

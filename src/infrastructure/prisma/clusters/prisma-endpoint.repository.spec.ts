@@ -1,0 +1,18 @@
+import type { SystemPrisma } from '../prisma-clients';
+import { PrismaEndpointRepository } from './prisma-endpoint.repository';
+
+test('a database that answers nothing is asked for no more than so many names', async () => {
+  jest.useFakeTimers();
+  let asked = 0;
+  const $queryRaw = (): Promise<never> => {
+    asked += 1;
+    return new Promise(() => undefined);
+  };
+  const directory = new PrismaEndpointRepository({ $queryRaw } as unknown as SystemPrisma);
+  const answers = Array.from({ length: 5_010 }, (_, index) => directory.resolve(`${index}.test`));
+  const ended = Promise.allSettled(answers);
+  await jest.advanceTimersByTimeAsync(2_000);
+  expect((await ended).every(({ status }) => status === 'rejected')).toBe(true);
+  expect(asked).toBe(5_000);
+  jest.useRealTimers();
+});

@@ -1,0 +1,130 @@
+import type { MachineFacts } from '../../../domain/machine/machine-facts';
+import { EndpointRepository } from '../../../gateways/kube/endpoint.repository';
+import { Prisma } from '../../../generated/prisma/client';
+import { BoundedCache } from '../../../platform/bounded-cache';
+import { within } from '../../../platform/within';
+import { mayExist, rowHasConfig } from '../machines/has-config';
+import type { SystemPrisma } from '../prisma-clients';
+
+/** Minimum time between lookups of one name. Machines rarely change, and a dead one is skipped when dialing. */
+const FRESH_MS = 2_000;
+const PRELOAD_MS = 10_000;
+const NAMES = 5_000;
+/** Timeout for a database lookup. Clients give up after ten seconds. */
+const ANSWER_MS = 2_000;
+/** Limits pending lookups, so that they do not pile up while the database hangs. */
+const MOST_LOOKS = 5_000;
+
+interface Endpoints {
+  readonly ready: readonly string[];
+  readonly others: readonly string[];
+}
+
+interface RoutedMachine {
+  readonly host: string;
+  readonly endpoint: string;
+  readonly goneAt: Date | null;
+  readonly configAppliedAt: Date | null;
+  readonly kubernetes: unknown;
+  readonly history: unknown;
+  readonly facts: Pick<MachineFacts, 'contact' | 'kubernetesReady'>;
+}
+
+export class PrismaEndpointRepository extends EndpointRepository {
+  private readonly fresh: BoundedCache<Promise<Endpoints>>;
+  /** The last routes read. They never expire. */
+  private known = new Map<string, Endpoints>();
+  private looks = 0;
+
+  constructor(
+    private readonly prisma: SystemPrisma,
+    now: () => number = () => performance.now(),
+  ) {
+    super();
+    this.fresh = new BoundedCache({ maxEntries: NAMES, maxAgeMs: FRESH_MS, now });
+  }
+
+  async resolve(endpointHost: string): Promise<readonly string[]> {
+    const { ready, others } = await (this.fresh.get(endpointHost) ?? this.ask(endpointHost));
+    return [...shuffled(ready), ...shuffled(others)];
+  }
+
+  async preload(): Promise<void> {
+    this.known = await this.inTime(() => this.readRoutes(), PRELOAD_MS);
+  }
+
+  async ports(): Promise<ReadonlyMap<number, string>> {
+    const clusters = await this.inTime(() =>
+      this.prisma.cluster.findMany({ select: { gatewayPort: true, endpointHost: true } }),
+    );
+    return new Map(
+      clusters.flatMap(({ gatewayPort, endpointHost }) =>
+        gatewayPort === null ? [] : [[gatewayPort, endpointHost]],
+      ),
+    );
+  }
+
+  private ask(endpointHost: string): Promise<Endpoints> {
+    const asked = this.inTime(() => this.look(endpointHost)).then(
+      (found) => {
+        // Do not cache unknown names: unauthenticated clients can invent any number of them.
+        if (found.ready.length + found.others.length > 0) {
+          this.known.set(endpointHost, found);
+        } else {
+          this.known.delete(endpointHost);
+        }
+        return found;
+      },
+      (error: unknown) => {
+        const last = this.known.get(endpointHost);
+        if (last === undefined) {
+          throw error;
+        }
+        return last;
+      },
+    );
+    this.fresh.set(endpointHost, asked);
+    asked.catch(() => this.fresh.delete(endpointHost));
+    return asked;
+  }
+
+  private async inTime<T>(query: () => Promise<T>, limitMs: number = ANSWER_MS): Promise<T> {
+    if (this.looks >= MOST_LOOKS) {
+      throw new Error('the database answers nothing');
+    }
+    this.looks += 1;
+    return within(
+      limitMs,
+      query().finally(() => (this.looks -= 1)),
+    );
+  }
+
+  private async look(endpointHost: string): Promise<Endpoints> {
+    return (await this.readRoutes(endpointHost)).get(endpointHost) ?? { ready: [], others: [] };
+  }
+
+  /** Of one cluster, or of all. Only the few facts that routing needs leave the database. */
+  private async readRoutes(endpointHost?: string): Promise<Map<string, Endpoints>> {
+    const machines = await this.prisma.$queryRaw<RoutedMachine[]>`
+      SELECT c.endpoint_host AS host, m.kubernetes_endpoint AS endpoint, m.gone_at AS "goneAt", m.history,
+             m.config_applied_at AS "configAppliedAt", m.kubernetes -> 'versions' AS kubernetes,
+             jsonb_build_object('contact', m.facts -> 'contact', 'kubernetesReady', m.facts -> 'kubernetesReady') AS facts
+      FROM clusters c
+      JOIN machines m ON m.cluster_id = c.id
+      JOIN machine_sets s ON s.id = m.machine_set_id AND s.role = 'control-plane'
+      ${endpointHost === undefined ? Prisma.empty : Prisma.sql`WHERE c.endpoint_host = ${endpointHost}`}`;
+    const routes = new Map<string, { ready: string[]; others: string[] }>();
+    for (const { host, endpoint, facts } of machines.filter(mayExist).filter(rowHasConfig)) {
+      const route = routes.get(host) ?? { ready: [], others: [] };
+      route[facts.kubernetesReady === true ? 'ready' : 'others'].push(endpoint);
+      routes.set(host, route);
+    }
+    return routes;
+  }
+}
+
+/** Spreads connections across the machines. */
+function shuffled(endpoints: readonly string[]): string[] {
+  const turned = endpoints.map((endpoint) => ({ endpoint, at: Math.random() }));
+  return turned.sort((a, b) => a.at - b.at).map(({ endpoint }) => endpoint);
+}

@@ -1,0 +1,34 @@
+/** Writes single entries of a cluster's JSON columns, and leaves the others unchanged. */
+import type { Prisma } from '../../../generated/prisma/client';
+import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
+import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
+import { json } from './json-columns';
+
+type Tx = Prisma.TransactionClient;
+
+export function putSchematic(
+  tx: Tx,
+  id: string,
+  answer: ClusterRow['schematics'],
+  outdated: readonly string[],
+): Promise<number> {
+  const added = JSON.stringify(answer);
+  return tx.$executeRaw`UPDATE clusters SET schematics = (schematics - ${outdated}::text[]) || ${added}::jsonb WHERE id = ${id}::uuid`;
+}
+
+/** Omitting `record` deletes the manifest's entry. */
+export function putManifest(tx: Tx, id: string, name: string, record?: ManifestRecord): Promise<number> {
+  const added = JSON.stringify(record === undefined ? {} : { [name]: record });
+  return tx.$executeRaw`UPDATE clusters SET manifests = (manifests - ${name}::text) || ${added}::jsonb WHERE id = ${id}::uuid`;
+}
+
+/** While a rotation runs, only the holder of the cluster's lease writes this column. */
+export async function putWorkloadRestart(tx: Tx, id: string, restart: WorkloadRestart): Promise<void> {
+  const cluster = await tx.cluster.findUnique({ where: { id }, select: { caRotation: true } });
+  if (cluster?.caRotation) {
+    await tx.cluster.updateMany({
+      where: { id },
+      data: { caRotation: json({ ...(cluster.caRotation as object), restart }) },
+    });
+  }
+}

@@ -1,0 +1,137 @@
+/** Reads every row that a reconcile needs in one statement: one round trip, and a consistent snapshot. */
+import type { Prisma } from '../../../generated/prisma/client';
+import type { SystemPrisma } from '../prisma-clients';
+
+export interface ClusterRecords {
+  readonly cluster: Omit<Prisma.ClusterGetPayload<object>, 'templateText'>;
+  readonly sets: readonly Prisma.MachineSetGetPayload<object>[];
+  readonly requestSets: readonly Prisma.MachineRequestSetGetPayload<object>[];
+  readonly requests: readonly Prisma.MachineRequestGetPayload<object>[];
+  readonly machines: readonly Prisma.MachineGetPayload<object>[];
+  /** The tenant's machines that a set names, whichever cluster they are in. */
+  readonly named: readonly Pick<Prisma.MachineGetPayload<object>, 'id' | 'clusterId' | 'requestId'>[];
+  /** Pending and running operations. */
+  readonly operations: readonly Prisma.OperationGetPayload<object>[];
+  readonly projections: readonly Prisma.ClusterMachineGetPayload<object>[];
+  readonly patches: readonly Prisma.ConfigPatchGetPayload<object>[];
+  readonly marks: readonly Prisma.MachineMarkGetPayload<object>[];
+  /** The most recent remediations, oldest first. */
+  readonly remediations: readonly Prisma.RemediationGetPayload<object>[];
+  /** Providers that a set names by alias or gets machines from. */
+  readonly providers: readonly Pick<
+    Prisma.ProviderGetPayload<object>,
+    'id' | 'alias' | 'lastHeartbeatAt' | 'supportsPower'
+  >[];
+  readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
+  /** The installation's freeze, if any. */
+  readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
+  /** The open circuit breakers of the installation. */
+  readonly breakers: readonly { readonly id: string }[];
+  /** Null until the cluster has secrets. */
+  readonly secretsRevision: number | null;
+  /** Read from the step journal, because discovery cannot be queried once the machines are gone. */
+  readonly affiliatesCleaned: boolean;
+}
+
+/** Enough to include every open remediation and every one that counts toward a retry limit. */
+const REMEDIATIONS_KEPT = 50;
+
+export async function readClusterRecords(
+  prisma: Pick<SystemPrisma, '$queryRaw'>,
+  clusterId: string,
+): Promise<ClusterRecords | undefined> {
+  // Filter by tenant where possible, because the indexes start with that column.
+  const [row] = await prisma.$queryRaw<{ records: Record<string, unknown> }[]>`
+    WITH cluster AS MATERIALIZED (SELECT * FROM clusters WHERE id = ${clusterId}::uuid),
+    sets AS MATERIALIZED (
+      SELECT s.* FROM machine_sets s JOIN cluster c ON s.tenant_id = c.tenant_id AND s.cluster_id = c.id
+    ),
+    request_sets AS MATERIALIZED (
+      SELECT * FROM machine_request_sets WHERE machine_set_id IN (SELECT id FROM sets)
+    )
+    SELECT json_build_object(
+      'cluster', to_jsonb(c) - 'template_text',
+      'sets', (SELECT json_agg(s ORDER BY role, name) FROM sets s),
+      'requestSets', (SELECT json_agg(r) FROM request_sets r),
+      'requests', (SELECT json_agg(r ORDER BY id) FROM machine_requests r WHERE cluster_id = c.id),
+      'machines', (SELECT json_agg(m ORDER BY id) FROM machines m WHERE cluster_id = c.id),
+      'named', (
+        SELECT json_agg(json_build_object('id', m.id, 'cluster_id', m.cluster_id, 'request_id', m.request_id))
+        FROM machines m
+        WHERE m.tenant_id = c.tenant_id AND m.gone_at IS NULL AND m.id IN (
+          SELECT named::uuid FROM sets, jsonb_array_elements_text(sets.source -> 'machineIds') AS named
+        )
+      ),
+      'operations', (
+        SELECT json_agg(o ORDER BY id) FROM operations o
+        WHERE tenant_id = c.tenant_id AND cluster_id = c.id AND state IN ('Pending', 'Running')
+      ),
+      'projections', (
+        SELECT json_agg(m ORDER BY id) FROM cluster_machines m WHERE tenant_id = c.tenant_id AND cluster_id = c.id
+      ),
+      'patches', (
+        SELECT json_agg(p ORDER BY weight, id) FROM config_patches p
+        WHERE cluster_id = c.id AND tenant_id IN (SELECT c.tenant_id UNION SELECT tenant_id FROM request_sets)
+      ),
+      'marks', (SELECT json_agg(m) FROM machine_marks m WHERE cluster_id = c.id),
+      'remediations', (
+        SELECT json_agg(r ORDER BY started_at) FROM (
+          SELECT * FROM remediations WHERE cluster_id = c.id ORDER BY started_at DESC LIMIT ${REMEDIATIONS_KEPT}
+        ) r
+      ),
+      'providers', (
+        SELECT json_agg(json_build_object('id', id, 'alias', alias, 'last_heartbeat_at', last_heartbeat_at, 'supports_power', supports_power))
+        FROM providers
+        WHERE id IN (SELECT provider_id FROM request_sets) OR alias IN (SELECT source ->> 'provider' FROM sets)
+      ),
+      'classes', (
+        SELECT json_agg(k) FROM machine_classes k
+        WHERE k.tenant_id = c.tenant_id AND k.name IN (SELECT source ->> 'className' FROM sets)
+      ),
+      'freezes', (SELECT json_agg(f) FROM platform_freezes f),
+      'breakers', (SELECT json_agg(json_build_object('id', id)) FROM remediation_breakers WHERE released_at IS NULL),
+      'secretsRevision', (SELECT revision FROM secrets WHERE cluster_id = c.id),
+      'affiliatesCleaned', EXISTS (
+        SELECT FROM step_journal
+        WHERE cluster_id = c.id AND type = 'CleanAffiliates' AND outcome = 'done' AND started_at >= c.delete_requested_at
+      )
+    ) AS records FROM cluster c`;
+  if (row === undefined) {
+    return undefined;
+  }
+  const records = Object.entries(row.records).map(([name, value]) => [name, revived(name, value)]);
+  return Object.fromEntries(records) as ClusterRecords;
+}
+
+const PLAIN = ['secretsRevision', 'affiliatesCleaned'];
+
+function revived(name: string, value: unknown): unknown {
+  if (PLAIN.includes(name)) {
+    return value;
+  }
+  const rows = name === 'cluster' ? [value] : ((value ?? []) as unknown[]);
+  const records = rows.map((row) => recordOf(row as Record<string, unknown>));
+  return name === 'cluster' ? records[0] : records;
+}
+
+/** Converts a JSON row to Prisma's form: camelCase fields, dates and bigints. JSON columns stay unchanged. */
+function recordOf(row: Record<string, unknown>): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(row).map(([column, value]) => [field(column), typed(column, value)]),
+  );
+}
+
+const FIELDS = new Map<string, string>();
+
+function field(column: string): string {
+  const known = FIELDS.get(column) ?? column.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  FIELDS.set(column, known);
+  return known;
+}
+
+function typed(column: string, value: unknown): unknown {
+  if (typeof value === 'string' && /(?:^|_)(?:at|since)$/.test(column)) {
+    return new Date(value);
+  }
+  return column === 'fencing_token' ? BigInt(value as number) : value;
+}

@@ -1,0 +1,318 @@
+/** Maps a cluster's database records, including those the platform owns, to domain types. */
+import { isDeepStrictEqual } from 'node:util';
+import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import type { MarkKind } from '../../../domain/machine/machine-marks';
+import { judgeHeartbeat, type ProviderHealth } from '../../../domain/provider/judge-heartbeat';
+import { findSizeTier, type MachineShape } from '../../../domain/tiers/size-tiers';
+import type {
+  MachineRequestView,
+  MachineSetView,
+  RemediationView,
+  RequestPhase,
+  SetSupply,
+} from '../../../domain/planner/model/cluster-snapshot';
+import type {
+  ClusterRow,
+  ClusterRows,
+  MarkRow,
+  NamedMachineRow,
+  OperationRow,
+  PatchRow,
+  ProjectionRow,
+} from '../../../reconcile/cluster/cluster-rows';
+import { machineOf } from '../machines/machine-row';
+import type { ClusterRecords } from './read-cluster-records';
+import {
+  backupFrom,
+  caRotationFrom,
+  changeFrom,
+  given,
+  holdFrom,
+  lookFrom,
+  madeFrom,
+  manifestsFrom,
+  recoveryFrom,
+  schematicsFrom,
+  restoreFrom,
+  revertedFrom,
+  straysFrom,
+  stuckFrom,
+  upgradeHoldFrom,
+} from './json-columns';
+
+type ClusterRecord = ClusterRecords['cluster'];
+type SetRecord = ClusterRecords['sets'][number];
+type RequestRecord = ClusterRecords['requests'][number];
+
+export function rowsOf(records: ClusterRecords): ClusterRows {
+  const {
+    cluster: record,
+    sets,
+    requestSets,
+    requests,
+    machines,
+    operations,
+    projections,
+    patches,
+  } = records;
+  const marks = records.marks.map(markOf);
+  const health = healthOf(records);
+  const supplies = suppliesOf(records);
+  const setOfRequestSet = new Map(requestSets.map((rs) => [rs.id, rs.machineSetId]));
+  return {
+    cluster: {
+      ...clusterOf(record, records.secretsRevision),
+      affiliatesCleaned: records.affiliatesCleaned,
+      ...(records.freezes[0] && { freeze: records.freezes[0] }),
+    },
+    sets: sets.map((set) =>
+      setOf(
+        set,
+        isRetired(record, set),
+        parallelism(record, set),
+        supplies,
+        requestSets.find((rs) => rs.machineSetId === set.id),
+      ),
+    ),
+    requests: requests.map((r) => {
+      const setId = setOfRequestSet.get(r.requestSetId) ?? '';
+      const { shape } = r.spec as { shape?: unknown };
+      const endForced = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
+      return {
+        ...requestOf(
+          r,
+          setId,
+          wasReshaped(
+            sets.find((set) => set.id === setId),
+            supplies,
+            shape,
+          ),
+        ),
+        providerHealth: health.get(r.providerId) ?? 'NeverSeen',
+        ...(endForced && { endForced }),
+      };
+    }),
+    machines: machines.map((m) => machineOf(m, records)),
+    named: namedOf(records),
+    remediations: records.remediations.map(remediationOf),
+    marks,
+    patches: patches.map(patchOf),
+    projections: projections.map(
+      ({ id, setName, name, role, managed, state, ready, message, conditions, ...versions }) => ({
+        id,
+        setName,
+        name,
+        role: role as 'control-plane' | 'worker',
+        managed,
+        state,
+        ready,
+        ...given('talosVersion', versions.talosVersion),
+        ...given('kubernetesVersion', versions.kubernetesVersion),
+        message,
+        conditions: conditions as unknown as ProjectionRow['conditions'],
+      }),
+    ),
+    operations: operations.map(({ id, kind, generation, state, steps, message, createdAt }) => ({
+      id,
+      kind,
+      generation,
+      state,
+      steps: steps as unknown as OperationRow['steps'],
+      message,
+      createdAt,
+    })),
+  };
+}
+
+function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<ClusterRow, 'affiliatesCleaned'> {
+  return {
+    hasSecrets: secretsRevision !== null,
+    secretsRevision: secretsRevision ?? 0,
+    id: r.id,
+    tenantId: r.tenantId,
+    name: r.name,
+    managed: r.managed,
+    hiddenNodes: r.hiddenNodes,
+    createdWithTalos: r.createdWithTalos,
+    unprotectedUpgrade: r.unprotectedUpgrade,
+    generation: r.generation,
+    observedGeneration: r.observedGeneration,
+    spec: r.spec as unknown as ClusterSpec,
+    state: r.state,
+    conditions: r.conditions as unknown as ClusterRow['conditions'],
+    explain: r.explain as unknown as ClusterRow['explain'],
+    stuck: stuckFrom(r.stuck),
+    endpointHost: r.endpointHost,
+    ...given('gatewayPort', r.gatewayPort),
+    ...given('gatewayPortTriedAt', r.gatewayPortTriedAt),
+    ...given('issuer', r.issuer),
+    ...given('deleteRequestedAt', r.deleteRequestedAt),
+    ...given('bootstrapMachineId', r.bootstrapMachineId),
+    ...given('bootstrapSentAt', r.bootstrapSentAt),
+    ...given('bootstrapBootId', r.bootstrapBootId),
+    ...given('upgradeRetriedAt', r.upgradeRetriedAt),
+    ...(r.pause !== null && { pause: holdFrom(r.pause) }),
+    ...(r.upgradeHold !== null && { upgradeHold: upgradeHoldFrom(r.upgradeHold) }),
+    ...given('bootstrappedAt', r.bootstrappedAt),
+    ...(r.goodPatches !== null && {
+      goodPatches: (r.goodPatches as unknown as ClusterRecords['patches']).map(patchOf),
+    }),
+    ...(r.revertedSets !== null && { revertedSets: revertedFrom(r.revertedSets) }),
+    strays: straysFrom(r.strayMembers),
+    schematics: schematicsFrom(r.schematics),
+    manifests: manifestsFrom(r.manifests),
+    ...(r.bootstrapManifests !== null && { bootstrapManifests: madeFrom(r.bootstrapManifests) }),
+    ...(r.discovery !== null && { discovery: lookFrom(r.discovery) }),
+    ...(r.backup !== null && { backup: backupFrom(r.backup) }),
+    ...(r.restore !== null && { restore: restoreFrom(r.restore) }),
+    ...(r.recovery !== null && { recovery: recoveryFrom(r.recovery) }),
+    ...(r.caRotation !== null && { caRotation: caRotationFrom(r.caRotation, secretsRevision ?? 0) }),
+    ...(r.membershipChange !== null && { membershipChange: changeFrom(r.membershipChange) }),
+  };
+}
+
+const patchOf = (p: ClusterRecords['patches'][number]): PatchRow => ({
+  ...given('machineSetId', p.machineSetId),
+  ...given('machineId', p.machineId),
+  name: p.name,
+  weight: p.weight,
+  origin: p.origin as PatchRow['origin'],
+  content: p.content,
+});
+
+function markOf({ machineId, kind, by, at, reason }: ClusterRecords['marks'][number]): MarkRow {
+  return { machineId, kind: kind as MarkKind, by, at, reason };
+}
+
+function healthOf({ providers }: ClusterRecords): ReadonlyMap<string, ProviderHealth> {
+  const now = new Date();
+  return new Map(providers.map((p) => [p.id, judgeHeartbeat(p.lastHeartbeatAt, now)]));
+}
+
+/** Managed sets are supplied by the hidden provider behind their alias, class sets by their class's provider. */
+function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
+  const supplies = new Map<string, SetSupply>();
+  for (const set of sets) {
+    const source = set.source as { provider?: string; size?: string; className?: string };
+    if (set.sourceKind === 'managed' && source.provider !== undefined) {
+      const provider = providers.find((p) => p.alias === source.provider);
+      const tier = findSizeTier(source.size ?? '');
+      if (provider !== undefined && tier !== undefined) {
+        supplies.set(set.id, { providerId: provider.id, shape: tier.shape });
+      }
+    }
+    if (set.sourceKind === 'class' && source.className !== undefined) {
+      const found = classes.find((one) => one.name === source.className);
+      if (found !== undefined) {
+        supplies.set(set.id, { providerId: found.providerId, shape: found.shape as unknown as MachineShape });
+      }
+    }
+  }
+  return supplies;
+}
+
+/** Sync keeps the row of a set that the template dropped until its machines are gone. */
+function isRetired(cluster: ClusterRecord, { name, role }: SetRecord): boolean {
+  const { workers } = cluster.spec as unknown as ClusterSpec;
+  return role === 'worker' && !workers.some((set) => set.name === name);
+}
+
+type Parallelism = Pick<MachineSetView, 'upgradeParallelism' | 'updateParallelism'>;
+
+function parallelism(cluster: ClusterRecord, { name }: SetRecord): Parallelism {
+  const { workers } = cluster.spec as unknown as ClusterSpec;
+  const set = workers.find((one) => one.name === name);
+  return {
+    upgradeParallelism: set?.upgradeStrategy?.maxParallelism ?? 1,
+    updateParallelism: set?.updateStrategy?.maxParallelism ?? 1,
+  };
+}
+
+/** Only a managed control plane's size reliably implies a new machine shape. */
+function wasReshaped(
+  set: SetRecord | undefined,
+  supplies: ReadonlyMap<string, SetSupply>,
+  shape: unknown,
+): boolean {
+  const wanted = set?.sourceKind === 'managed' ? supplies.get(set.id)?.shape : undefined;
+  return wanted !== undefined && !isDeepStrictEqual(shape, wanted);
+}
+
+function setOf(
+  set: SetRecord,
+  retired: boolean,
+  parallel: Parallelism,
+  supplies: ReadonlyMap<string, SetSupply>,
+  requestSet: { id: string; replicas: number; shape: unknown } | undefined,
+): MachineSetView {
+  const supply = supplies.get(set.id);
+  const { machineIds = [] } = set.source as { machineIds?: string[] };
+  return {
+    id: set.id,
+    name: set.name,
+    role: set.role as MachineSetView['role'],
+    sourceKind: set.sourceKind as MachineSetView['sourceKind'],
+    replicas: set.replicas,
+    retired,
+    ...parallel,
+    wantedMachineIds: machineIds,
+    ...(supply && { supply }),
+    ...(requestSet && {
+      requestSet: {
+        id: requestSet.id,
+        replicas: requestSet.replicas,
+        reshaped: wasReshaped(set, supplies, requestSet.shape),
+      },
+    }),
+  };
+}
+
+function requestOf(r: RequestRecord, setId: string, outdated: boolean): MachineRequestView {
+  const lastError = (r.lastError as { message?: string } | null)?.message;
+  return {
+    id: r.id,
+    name: r.name,
+    setId,
+    phase: r.phase as RequestPhase,
+    createdAt: r.createdAt,
+    neverClaimed: r.fencingToken === 0n,
+    givenUp: r.phase === 'Failed' && r.nextAttemptAt === null,
+    outdated,
+    ...given('machineId', r.machineId),
+    ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),
+    ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
+    ...given('gateOpenedAt', r.gateOpenedAt),
+    ...(lastError !== undefined && { lastError }),
+  };
+}
+
+function remediationOf(r: ClusterRecords['remediations'][number]): RemediationView {
+  return {
+    id: r.id,
+    setId: r.machineSetId,
+    requestId: r.requestId,
+    hostname: r.hostname,
+    attempt: r.attempt,
+    startedAt: r.startedAt,
+    ...given('replacementRequestId', r.replacementRequestId),
+    ...given('endedAt', r.endedAt),
+  };
+}
+
+/** Only the tenant's own machines without a request can be named. Requested machines already have an owner. */
+function namedOf({ cluster, sets, named }: ClusterRecords): NamedMachineRow[] {
+  const ids = sets.flatMap((set) => (set.source as { machineIds?: string[] }).machineIds ?? []);
+  return ids.map((machineId) => {
+    const machine = named.find((m) => m.id === machineId);
+    if (machine === undefined) {
+      return { machineId, availability: 'absent' };
+    }
+    if (machine.clusterId === cluster.id) {
+      return { machineId, availability: 'allocated' };
+    }
+    return {
+      machineId,
+      availability: machine.clusterId === null && machine.requestId === null ? 'free' : 'taken',
+    };
+  });
+}

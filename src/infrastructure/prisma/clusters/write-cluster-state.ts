@@ -1,0 +1,245 @@
+/** Multi-statement cluster writes. Each runs in a transaction that holds the lease. */
+import { isDeepStrictEqual } from 'node:util';
+import { Prisma } from '../../../generated/prisma/client';
+import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
+import type { Removal } from '../../../domain/planner/model/cluster-snapshot';
+import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
+import type { ClusterEvent, StatusWrite } from '../../../reconcile/cluster/cluster-state.repository';
+import { newId } from '../../../platform/ids';
+import { removalFrom } from './json-columns';
+
+type Tx = Prisma.TransactionClient;
+type Change = 'created' | 'updated' | 'deleted';
+
+interface News {
+  readonly kind: 'Cluster' | 'ClusterMachine' | 'Operation';
+  readonly objectId: string;
+  readonly change: Change;
+}
+
+/** Writes outbox rows in one statement, without queue hints: the reconciler schedules its own next run. */
+async function tell(tx: Tx, tenantId: string, news: readonly News[]): Promise<void> {
+  await tx.outbox.createMany({ data: news.map((one) => ({ tenantId, ...one })) });
+}
+
+export async function putClusterCondition(
+  tx: Tx,
+  { tenantId, id }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  draft: ConditionDraft,
+  at: Date,
+): Promise<void> {
+  const cluster = await tx.cluster.findUnique({ where: { id }, select: { conditions: true } });
+  const before = (cluster?.conditions ?? []) as unknown as Condition[];
+  const others = before.filter((c) => c.type !== draft.type);
+  const conditions = [...others, ...mergeConditions(before, [draft], at)];
+  if (cluster === null || isDeepStrictEqual(conditions, before)) {
+    return;
+  }
+  await tx.cluster.update({
+    where: { id },
+    data: {
+      conditions: conditions as unknown as Prisma.InputJsonValue,
+      updatedAt: at,
+      version: { increment: 1 },
+    },
+  });
+  await tell(tx, tenantId, [{ kind: 'Cluster', objectId: id, change: 'updated' }]);
+}
+
+const FINAL = ['Succeeded', 'Failed', 'Superseded'];
+
+async function putOperation(
+  tx: Tx,
+  operation: Omit<StatusWrite['operations'][number], 'createdAt'>,
+): Promise<News> {
+  const { id, state, steps, message, error } = operation;
+  const now = new Date();
+  await tx.operation.update({
+    where: { id },
+    select: { id: true },
+    data: {
+      state,
+      message,
+      steps: steps as unknown as Prisma.InputJsonValue,
+      updatedAt: now,
+      version: { increment: 1 },
+      ...(error && { error }),
+      ...(FINAL.includes(state) && { finishedAt: now }),
+    },
+  });
+  return { kind: 'Operation', objectId: id, change: 'updated' };
+}
+
+/** Equal events of one cluster are one row with a count. */
+export async function recordEvent(
+  tx: Tx,
+  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  { type, reason, message }: ClusterEvent,
+): Promise<void> {
+  await tx.$executeRaw`
+    WITH event AS (
+      INSERT INTO events AS old (id, tenant_id, cluster_id, type, reason, message)
+      VALUES (${newId()}::uuid, ${tenantId}::uuid, ${clusterId}::uuid, ${type}, ${reason}, ${message})
+      ON CONFLICT (tenant_id, cluster_id, type, reason, message) DO UPDATE SET count = old.count + 1, last_at = now()
+      RETURNING tenant_id, id, count
+    )
+    INSERT INTO outbox (tenant_id, kind, object_id, change)
+    SELECT tenant_id, 'Event', id, CASE count WHEN 1 THEN 'created' ELSE 'updated' END FROM event`;
+}
+
+/** Frees a machine and clears its state, so that none carries over to its next cluster. */
+export async function releaseMachineRow(tx: Tx, clusterId: string, machineId: string): Promise<void> {
+  const free = {
+    clusterId: null,
+    machineSetId: null,
+    hostname: null,
+    configHash: null,
+    configAppliedAt: null,
+    configRejection: Prisma.DbNull,
+    configChange: Prisma.DbNull,
+    upgrade: Prisma.DbNull,
+    kubernetes: Prisma.DbNull,
+    removal: Prisma.DbNull,
+    drain: Prisma.DbNull,
+    history: {},
+    resetSentAt: null,
+    factsAt: null,
+  };
+  await tx.machine.updateMany({
+    where: { id: machineId, clusterId },
+    data: { ...free, facts: {}, version: { increment: 1 } },
+  });
+  await tx.machineMark.deleteMany({ where: { clusterId, machineId } });
+}
+
+/** Keeps a set that was added back to the template in the meantime. */
+export async function forgetMachineSetRows(tx: Tx, machineSetId: string): Promise<void> {
+  const { count } = await tx.machineSet.deleteMany({ where: { id: machineSetId, replicas: 0 } });
+  if (count > 0) {
+    await tx.machineRequestSet.deleteMany({ where: { machineSetId } });
+    await tx.configPatch.deleteMany({ where: { machineSetId } });
+  }
+}
+
+export async function forgetRequestRows(
+  tx: Tx,
+  clusterId: string,
+  requestId: string,
+  forced: boolean,
+): Promise<void> {
+  // If an agent has just claimed the request, it may be creating a machine, so the row must stay.
+  const forgotten = await tx.machineRequest.deleteMany({
+    where: {
+      id: requestId,
+      OR: [
+        { phase: 'Deprovisioned' },
+        { fencingToken: 0n },
+        ...(forced ? [{ gateOpenedAt: { not: null } }] : []),
+      ],
+    },
+  });
+  if (forgotten.count > 0) {
+    const machines = await tx.machine.findMany({ where: { requestId }, select: { id: true } });
+    await tx.configPatch.deleteMany({
+      where: { clusterId, machineId: { in: machines.map(({ id }) => id) } },
+    });
+    await tx.machine.deleteMany({ where: { requestId } });
+    await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId } });
+  }
+}
+
+/** Keeps an existing mark, because deadlines count from the first one. */
+export async function markMachine(
+  tx: Tx,
+  clusterId: string,
+  id: string,
+  key: keyof Removal,
+  at: Date,
+): Promise<void> {
+  const where = { id, clusterId };
+  const found = await tx.machine.findFirst({ where, select: { removal: true } });
+  const removal = JSON.parse(JSON.stringify({ [key]: at, ...removalFrom(found?.removal ?? {}) })) as object;
+  await tx.machine.updateMany({ where, data: { removal } });
+}
+
+/** Removes the replacement request, and fails its operation with the reason. */
+export async function refuseReplacement(
+  tx: Tx,
+  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  machineId: string,
+  message: string,
+): Promise<void> {
+  const { count } = await tx.machineMark.deleteMany({ where: { clusterId, machineId, kind: 'replace' } });
+  if (count === 0) {
+    return;
+  }
+  await failOperations(tx, { tenantId, id: clusterId }, 'remediate', {
+    code: 'REPLACEMENT_REFUSED',
+    message,
+  });
+  await tell(tx, tenantId, [{ kind: 'ClusterMachine', objectId: machineId, change: 'updated' }]);
+}
+
+/** Fails the cluster's unfinished operations of one kind. */
+export async function failOperations(
+  tx: Tx,
+  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
+  kind: string,
+  error: { readonly code: string; readonly message: string },
+): Promise<void> {
+  const now = new Date();
+  const ended = { state: 'Failed', message: error.message, error, finishedAt: now, updatedAt: now };
+  const operations = await tx.operation.updateManyAndReturn({
+    where: { clusterId, kind, state: { in: ['Pending', 'Running'] } },
+    data: { ...ended, version: { increment: 1 } },
+    select: { id: true },
+  });
+  await tell(
+    tx,
+    tenantId,
+    operations.map(({ id }) => ({ kind: 'Operation', objectId: id, change: 'updated' }) as const),
+  );
+}
+
+/**
+ * Deletes the cluster's remaining rows and completes its delete operation. Events and audit rows stay. Requests and
+ * machines must already be gone. The reconcile key is deleted last.
+ */
+export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string): Promise<void> {
+  const { tenantId, id: clusterId } = cluster;
+  const where = { clusterId };
+  const operations = await tx.operation.findMany({
+    where: { ...where, state: { in: ['Pending', 'Running'] } },
+  });
+  const news: News[] = [];
+  for (const { id, kind, steps } of operations) {
+    const isDelete = kind === 'delete';
+    const rungs = (steps as { name: string; state: string; startedAt?: string }[]).map((rung) =>
+      finished(rung, isDelete),
+    );
+    const message = isDelete ? 'nothing of the cluster is left' : 'the cluster was deleted';
+    const state = isDelete ? 'Succeeded' : 'Superseded';
+    news.push(await putOperation(tx, { id, kind, generation: 0, state, steps: rungs as never, message }));
+  }
+  const projections = await tx.clusterMachine.findMany({ where, select: { id: true } });
+  await tx.clusterMachine.deleteMany({ where });
+  for (const { id } of projections) {
+    news.push({ kind: 'ClusterMachine', objectId: id, change: 'deleted' });
+  }
+  await tx.clusterRevision.deleteMany({ where });
+  await tx.configPatch.deleteMany({ where });
+  await tx.machineRequestSet.deleteMany({ where });
+  await tx.machineSet.deleteMany({ where });
+  await tx.remediation.deleteMany({ where });
+  await tx.machineMark.deleteMany({ where });
+  await tx.stepJournal.deleteMany({ where });
+  await tx.secret.deleteMany({ where });
+  await tx.cluster.delete({ where: { id: clusterId } });
+  await tell(tx, tenantId, [...news, { kind: 'Cluster', objectId: clusterId, change: 'deleted' }]);
+  await tx.reconcileKey.deleteMany({ where: { key } });
+}
+
+function finished(rung: { name: string; state: string; startedAt?: string }, isDelete: boolean): object {
+  const now = new Date().toISOString();
+  return isDelete ? { startedAt: now, finishedAt: now, ...rung, state: 'done', message: '' } : rung;
+}

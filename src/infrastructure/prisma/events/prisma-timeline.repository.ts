@@ -1,0 +1,42 @@
+import { TimelineRepository, type TimelineRow } from '../../../modules/events/timeline.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+
+/** `cursor` keeps the microseconds that a Date drops. */
+type Stored = TimelineRow & { readonly cursor: string; readonly key: string };
+
+export class PrismaTimelineRepository extends TimelineRepository {
+  async findCluster(tx: TenantTx, name: string): Promise<string | undefined> {
+    const [row] = await clientOf(tx).$queryRaw<{ id: string }[]>`
+      (SELECT id FROM clusters WHERE name = ${name})
+      UNION ALL
+      (SELECT cluster_id FROM operations WHERE cluster_name = ${name} AND cluster_id IS NOT NULL
+       ORDER BY created_at DESC LIMIT 1)
+      LIMIT 1`;
+    return row?.id;
+  }
+
+  /** Queries both tables in one statement, because two paged lists cannot be merged efficiently. */
+  async list(tx: TenantTx, clusterId: string, { size, after }: PageRequest): Promise<Page<TimelineRow>> {
+    const [at = 'infinity', key = ''] = after ?? [];
+    const rows = await clientOf(tx).$queryRaw<Stored[]>`
+      SELECT *, to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS cursor
+      FROM (
+        SELECT 'event' AS kind, id, last_at AS at, type, reason, message, count, first_at AS "firstAt", id::text AS key
+        FROM events WHERE cluster_id = ${clusterId}::uuid
+        UNION ALL
+        SELECT 'operation', id, created_at, 'Normal', replace(initcap(kind), '-', '') || 'Asked',
+               'asked for by ' || requested_by, 1, created_at, id || 'a'
+        FROM operations WHERE cluster_id = ${clusterId}::uuid
+        UNION ALL
+        SELECT 'operation', id, finished_at, CASE state WHEN 'Failed' THEN 'Warning' ELSE 'Normal' END,
+               replace(initcap(kind), '-', '') || state, coalesce(error ->> 'message', message), 1, finished_at, id || 'b'
+        FROM operations WHERE cluster_id = ${clusterId}::uuid AND finished_at IS NOT NULL
+      ) AS timeline
+      WHERE (at, key) < (${at}::timestamptz, ${key})
+      ORDER BY at DESC, key DESC
+      LIMIT ${size + 1}`;
+    return cutPage(rows, size, (row) => [row.cursor, row.key]);
+  }
+}

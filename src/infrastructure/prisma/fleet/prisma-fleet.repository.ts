@@ -1,0 +1,162 @@
+import { Prisma } from '../../../generated/prisma/client';
+import {
+  FleetRepository,
+  type FleetAgent,
+  type FleetCluster,
+  type FleetFigures,
+  type FleetOperation,
+  type FleetWish,
+  type ProviderSilence,
+} from '../../../modules/fleet/fleet.repository';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import type { SystemPrisma } from '../prisma-clients';
+
+/** Selects from a cluster's unhealthy conditions. */
+const failing = (filter: string): Prisma.Sql =>
+  Prisma.sql`jsonb_path_query_first(bad.conditions, ${`$[*] ? (${filter})`}::jsonpath)`;
+const since = (filter: string): Prisma.Sql => Prisma.sql`${failing(filter)} ->> 'lastTransitionTime'`;
+
+/**
+ * Each cluster with what it waits for and its signals, such as {"stuck": since}. Both counts and lists use it. The
+ * conditions column is large, so it is read once and filtered.
+ */
+const FLEET = Prisma.sql`
+  SELECT c.id, t.name AS tenant, c.name, c.managed, c.created_at AS "createdAt",
+         CASE WHEN c.delete_requested_at IS NULL THEN c.state ELSE 'Deleting' END AS state,
+         c.spec->>'talosVersion' AS "talosVersion", c.spec->>'kubernetesVersion' AS "kubernetesVersion",
+         coalesce(c.stuck->0->>'waitsFor', unready->>'reason') AS "waitsFor",
+         coalesce(c.stuck->0->>'since', unready->>'lastTransitionTime')::timestamptz AS "waitsSince",
+         coalesce(c.stuck->0->>'message', unready->>'message', '') AS message,
+         k.finished_at AS "passedAt",
+         jsonb_strip_nulls(jsonb_build_object(
+           'inquorate', ${since('@.type == "EtcdHealthy" && (@.reason == "QuorumLost" || @.reason == "Lost" || @.reason == "MembershipUnknown")')},
+           'not-backed-up', ${since('@.reason == "BackupMissed"')},
+           'stuck', c.stuck->0->>'since',
+           'failing', ${since('@.type == "Reconciling"')},
+           'unpublished', untold.since,
+           'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,
+           'in-pass', CASE WHEN k.lease_expires_at >= now() THEN k.started_at END)) AS signals
+  FROM clusters c
+  JOIN tenants t ON t.id = c.tenant_id
+  LEFT JOIN reconcile_keys k ON k.key = 'cluster:' || c.id
+  LEFT JOIN (
+    SELECT hint_key, min(created_at) AS since FROM outbox WHERE seq IS NULL AND hint_key IS NOT NULL GROUP BY 1
+  ) untold ON untold.hint_key = 'cluster:' || c.id
+  CROSS JOIN LATERAL (
+    SELECT jsonb_path_query_array(c.conditions, '$[*] ? (@.status != "True")') AS conditions OFFSET 0
+  ) bad
+  CROSS JOIN LATERAL (SELECT ${failing('@.type == "Ready"')} AS unready) ready`;
+
+/** Sort keys for paging. The ID breaks ties. */
+const KEYS: Readonly<Record<string, Prisma.Sql>> = {
+  name: Prisma.sql`(tenant || '/' || name) COLLATE "C"`,
+  waitsSince: Prisma.sql`coalesce("waitsSince", 'infinity')`,
+  passedAt: Prisma.sql`coalesce("passedAt", '-infinity')`,
+  createdAt: Prisma.sql`"createdAt"`,
+};
+
+const LAST_DAY = Prisma.sql`finished_at > now() - interval '1 day' AND state IN ('Succeeded', 'Failed')`;
+const SECONDS = Prisma.sql`extract(epoch FROM o.finished_at - o.created_at)::float8`;
+
+type Keyed<T> = T & { readonly key: string };
+
+export class PrismaFleetRepository extends FleetRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async count(): Promise<FleetFigures> {
+    const list = (rows: Prisma.Sql): Prisma.Sql =>
+      Prisma.sql`(SELECT coalesce(jsonb_agg(r), '[]') FROM (${rows}) r)`;
+    const [figures] = await this.prisma.$queryRaw<[FleetFigures]>`
+      WITH fleet AS MATERIALIZED (${FLEET})
+      SELECT now() AS at,
+        ${list(Prisma.sql`
+          SELECT state, "talosVersion", "kubernetesVersion", count(*) FROM fleet GROUP BY 1, 2, 3`)} AS groups,
+        ${list(Prisma.sql`
+          SELECT "waitsFor" AS value, count(*), min("waitsSince") AS since FROM fleet
+          WHERE "waitsFor" IS NOT NULL GROUP BY 1 ORDER BY 2 DESC, 1`)} AS waits,
+        ${list(Prisma.sql`
+          SELECT key AS value, count(*), min(at::timestamptz) AS since FROM fleet, jsonb_each_text(signals) AS s (key, at)
+          GROUP BY 1`)} AS signals,
+        ${list(Prisma.sql`
+          SELECT kind, count(*) FILTER (WHERE state = 'Succeeded') AS succeeded,
+                 count(*) FILTER (WHERE state = 'Failed') AS failed,
+                 percentile_disc(0.5) WITHIN GROUP (ORDER BY ${SECONDS}) FILTER (WHERE state = 'Succeeded') AS "p50Seconds",
+                 percentile_disc(0.95) WITHIN GROUP (ORDER BY ${SECONDS}) FILTER (WHERE state = 'Succeeded') AS "p95Seconds"
+          FROM operations o WHERE ${LAST_DAY} GROUP BY 1 ORDER BY 1`)} AS syncs`;
+    return figures;
+  }
+
+  async clusters({ size, after }: PageRequest, wish: FleetWish): Promise<Page<FleetCluster>> {
+    const isDown = wish.order.startsWith('-');
+    const key = KEYS[wish.order.replace('-', '')] ?? Prisma.sql`"createdAt"`;
+    const rows = await this.prisma.$queryRaw<Keyed<FleetCluster>[]>`
+      SELECT *, (${key})::text AS key FROM (${FLEET}) fleet
+      WHERE ${wanted(wish)} AND ${beyond(key, isDown, after)}
+      ORDER BY ${key} ${direction(isDown)}, id ${direction(isDown)} LIMIT ${size + 1}`;
+    return cutPage(rows, size, (row) => [row.key, row.id]);
+  }
+
+  async operations({ size, after }: PageRequest, kind: string | undefined): Promise<Page<FleetOperation>> {
+    const rows = await this.prisma.$queryRaw<Keyed<FleetOperation>[]>`
+      SELECT o.id, t.name AS tenant, o.cluster_name AS cluster, o.kind, o.state, o.finished_at AS "finishedAt",
+             ${SECONDS} AS seconds, (${SECONDS})::text AS key, coalesce(o.error->>'message', o.message) AS message
+      FROM operations o JOIN tenants t ON t.id = o.tenant_id
+      WHERE ${LAST_DAY} AND (${kind ?? null}::text IS NULL OR o.kind = ${kind ?? null})
+        AND ${beyond(SECONDS, true, after, Prisma.sql`o.id`)}
+      ORDER BY ${SECONDS} DESC, o.id DESC LIMIT ${size + 1}`;
+    return cutPage(rows, size, (row) => [row.key, row.id]);
+  }
+
+  async agents({ size, after }: PageRequest): Promise<Page<FleetAgent>> {
+    const heard = Prisma.sql`coalesce(a.last_heartbeat_at, '-infinity')`;
+    const rows = await this.prisma.$queryRaw<Keyed<FleetAgent>[]>`
+      SELECT a.id, p.name AS provider, a.name, a.software_version AS "softwareVersion",
+             a.last_heartbeat_at AS "lastHeartbeatAt", (${heard})::text AS key,
+             (SELECT count(*)::int FROM machine_requests r WHERE r.lease_holder = a.id AND r.lease_expires_at > now()) AS leases
+      FROM provider_agents a JOIN providers p ON p.id = a.provider_id
+      WHERE p.hidden AND a.revoked_at IS NULL AND ${beyond(heard, false, after, Prisma.sql`a.id`)}
+      ORDER BY ${heard}, a.id LIMIT ${size + 1}`;
+    return cutPage(rows, size, (row) => [row.key, row.id]);
+  }
+
+  silences(): Promise<ProviderSilence[]> {
+    return this.prisma.$queryRaw<ProviderSilence[]>`
+      SELECT p.name AS provider, extract(epoch FROM now() - max(a.last_heartbeat_at))::float8 AS seconds
+      FROM providers p JOIN provider_agents a ON a.provider_id = p.id
+      WHERE p.hidden AND a.revoked_at IS NULL AND a.last_heartbeat_at IS NOT NULL GROUP BY 1`;
+  }
+}
+
+const direction = (isDown: boolean): Prisma.Sql => (isDown ? Prisma.sql`DESC` : Prisma.sql`ASC`);
+
+function beyond(
+  key: Prisma.Sql,
+  isDown: boolean,
+  after: PageRequest['after'],
+  id: Prisma.Sql = Prisma.sql`id`,
+): Prisma.Sql {
+  const [last, lastId] = after ?? [];
+  return last === undefined
+    ? Prisma.sql`true`
+    : Prisma.sql`(${key}, ${id}) ${isDown ? Prisma.sql`<` : Prisma.sql`>`} (${last}, ${lastId}::uuid)`;
+}
+
+function wanted(wish: FleetWish): Prisma.Sql {
+  const { search, states, waitsFor, signal, talosVersion, kubernetesVersion } = wish;
+  return Prisma.join(
+    [
+      Prisma.sql`true`,
+      ...(search === undefined
+        ? []
+        : [Prisma.sql`position(lower(${search}) IN lower(tenant || '/' || name)) > 0`]),
+      ...(states === undefined ? [] : [Prisma.sql`state = ANY(${states})`]),
+      ...(waitsFor === undefined ? [] : [Prisma.sql`"waitsFor" = ${waitsFor}`]),
+      ...(signal === undefined ? [] : [Prisma.sql`signals ->> ${signal} IS NOT NULL`]),
+      ...(talosVersion === undefined ? [] : [Prisma.sql`"talosVersion" = ${talosVersion}`]),
+      ...(kubernetesVersion === undefined ? [] : [Prisma.sql`"kubernetesVersion" = ${kubernetesVersion}`]),
+    ],
+    ' AND ',
+  );
+}

@@ -1,0 +1,33 @@
+import {
+  StuckRepository,
+  type StuckCluster,
+  type UnownedMachine,
+} from '../../../modules/stuck/stuck.repository';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import type { SystemPrisma } from '../prisma-clients';
+
+const MOST = 100;
+type Listed = StuckCluster & { readonly id: string };
+
+export class PrismaStuckRepository extends StuckRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async list({ size, after }: PageRequest): Promise<Page<StuckCluster>> {
+    const rows = await this.prisma.$queryRaw<Listed[]>`
+      SELECT c.id, t.name AS "tenantName", c.name AS "clusterName", c.stuck
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+      WHERE c.stuck <> '[]'::jsonb AND (${after?.[0] ?? null}::uuid IS NULL OR c.id > ${after?.[0] ?? null}::uuid)
+      ORDER BY c.id LIMIT ${size + 1}`;
+    return cutPage(rows, size, (row) => [row.id]);
+  }
+
+  unowned(): Promise<readonly UnownedMachine[]> {
+    return this.prisma.$queryRaw<UnownedMachine[]>`
+      SELECT p.name AS "providerName", m.provider_machine_ref AS "providerMachineRef", m.first_seen_at AS "firstSeenAt"
+      FROM machines m JOIN providers p ON p.id = m.provider_id
+      WHERE p.hidden AND m.request_id IS NULL AND m.cluster_id IS NULL AND m.gone_at IS NULL
+      ORDER BY m.first_seen_at, m.id LIMIT ${MOST}`;
+  }
+}

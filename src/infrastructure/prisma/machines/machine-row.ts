@@ -1,0 +1,74 @@
+/** Converts a stored machine to what the reconciler reads. */
+import { breakerIdsOf } from '../../../domain/fleet/remediation-breaker';
+import type { ConfigChange } from '../../../domain/machine/config-change';
+import { isGone, type Presence } from '../../../domain/machine/machine-presence';
+import type { Repair } from '../../../domain/machine/repair';
+import type { ConfigRejection, SentUpgrade } from '../../../domain/planner/model/cluster-snapshot';
+import type { MachinePower, PowerState } from '../../../domain/provider/power';
+import type { MachineRow } from '../../../reconcile/cluster/cluster-rows';
+import { kubernetesFrom } from '../upgrades/machine-kubernetes-statements';
+import type { ClusterRecords } from '../clusters/read-cluster-records';
+import { drainFrom, given, historyFrom, removalFrom } from '../clusters/json-columns';
+
+export function machineOf(
+  m: ClusterRecords['machines'][number],
+  { cluster, requests, providers, breakers }: ClusterRecords,
+): MachineRow {
+  const request = requests.find((r) => r.id === m.requestId);
+  // A restored platform sends no requests to providers until an operator releases the cluster.
+  const canAsk = cluster.recovery === null && providers.some((p) => p.id === m.providerId && p.supportsPower);
+  const presence: Presence = {
+    history: historyFrom(m.history),
+    ...(request?.phase === 'Deprovisioned' && { destroyed: true }),
+    ...(m.goneAt !== null && { unlisted: true }),
+    ...(request !== undefined && canAsk && { power: powerOf(request) }),
+  };
+  return {
+    ...presence,
+    id: m.id,
+    tenantId: m.tenantId,
+    setId: m.machineSetId ?? '',
+    hostname: m.hostname ?? request?.name ?? m.id,
+    gone: isGone(presence),
+    talosEndpoint: m.talosEndpoint,
+    kubernetesEndpoint: m.kubernetesEndpoint,
+    addresses: m.addresses as string[],
+    ...given('requestId', m.requestId),
+    ...given('failureDomain', m.failureDomain),
+    ...(m.factsAt !== null && {
+      facts: m.facts as unknown as NonNullable<MachineRow['facts']>,
+      factsAt: m.factsAt,
+    }),
+    ...given('configHash', m.configHash),
+    ...given('configAppliedAt', m.configAppliedAt),
+    ...given('resetSentAt', m.resetSentAt),
+    ...(m.upgrade !== null && { upgrade: withSentAt(m.upgrade) as SentUpgrade }),
+    ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
+    ...(m.configRejection !== null && { configRejection: withAt(m.configRejection) as ConfigRejection }),
+    ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),
+    ...(breakers.some(({ id }) => breakerIdsOf(m).includes(id)) && { remediationPaused: true }),
+    firstSeenAt: m.firstSeenAt,
+    ...(m.repair !== null && { repair: withAt(m.repair) as Repair }),
+    ...(m.removal !== null && { removal: removalFrom(m.removal) }),
+    ...(m.drain !== null && { drain: drainFrom(m.drain) }),
+  };
+}
+
+const powerOf = ({
+  powerAskedAt,
+  powerState,
+  powerStateAt,
+}: ClusterRecords['requests'][number]): MachinePower => ({
+  ...given('askedAt', powerAskedAt),
+  ...(powerStateAt !== null && { report: { state: powerState as PowerState, at: powerStateAt } }),
+});
+
+function withAt(stored: unknown): { readonly at: Date } {
+  const { at, ...rest } = stored as { at: string };
+  return { ...rest, at: new Date(at) };
+}
+
+function withSentAt(stored: unknown): { readonly sentAt: Date } {
+  const { sentAt, ...rest } = stored as { sentAt: string };
+  return { ...rest, sentAt: new Date(sentAt) };
+}

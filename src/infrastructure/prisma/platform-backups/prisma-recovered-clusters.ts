@@ -1,0 +1,92 @@
+import { RECOVERED } from '../../../domain/planner/backups/platform-recovery';
+import { DomainError } from '../../../domain/shared/errors';
+import type { Condition } from '../../../domain/shared/condition';
+import { Prisma } from '../../../generated/prisma/client';
+import type { AuditLog } from '../../../modules/tenancy/audit-log';
+import type { Outbox } from '../../../modules/tenancy/outbox';
+import type { TenantUnitOfWork } from '../../../modules/tenancy/tenant-unit-of-work';
+import { newId } from '../../../platform/ids';
+import type { StrangeMachine } from '../providers/adopt-machine';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import type { SystemPrisma } from '../prisma-clients';
+
+export interface RecoveredCluster {
+  readonly id: string;
+  readonly tenantId: string;
+  /** `tenant/cluster` */
+  readonly name: string;
+  /** The cluster's machines match its records. */
+  readonly agrees: boolean;
+  readonly message: string;
+}
+
+/** The clusters that are held after a platform restore. */
+export class PrismaRecoveredClusters {
+  constructor(
+    private readonly system: SystemPrisma,
+    private readonly work: TenantUnitOfWork,
+    private readonly audit: AuditLog,
+    private readonly outbox: Outbox,
+  ) {}
+
+  async list(): Promise<RecoveredCluster[]> {
+    const tenants = new Map((await this.system.tenant.findMany()).map(({ id, name }) => [id, name]));
+    const found = await this.system.cluster.findMany({
+      where: { recovery: { not: Prisma.DbNull } },
+      select: { id: true, tenantId: true, name: true, conditions: true },
+      orderBy: [{ tenantId: 'asc' }, { name: 'asc' }],
+    });
+    return found.map(({ id, tenantId, name, conditions }) => {
+      const verdict = (conditions as unknown as Condition[]).find(({ type }) => type === RECOVERED);
+      return {
+        ...{ id, tenantId, name: `${tenants.get(tenantId)}/${name}` },
+        agrees: verdict?.status === 'True',
+        message: verdict?.message ?? 'its machines have not been looked at yet: a worker has to run',
+      };
+    });
+  }
+
+  /** Unowned machines at the platform's providers, which were created after the backup. */
+  async listStrangers(): Promise<StrangeMachine[]> {
+    const providers = await this.system.provider.findMany({ where: { hidden: true }, select: { id: true } });
+    const found = await this.system.machine.findMany({
+      where: {
+        providerId: { in: providers.map(({ id }) => id) },
+        ...{ clusterId: null, requestId: null, goneAt: null },
+      },
+      orderBy: { providerMachineRef: 'asc' },
+    });
+    return found.map(({ providerMachineRef: reference, ...machine }) => ({ ...machine, reference }));
+  }
+
+  /** Releases the machine requests first, so that a retry after a crash can finish the rest. */
+  async release({ id, tenantId, name, message }: RecoveredCluster, reason: string): Promise<void> {
+    await this.system.machineRequest.updateMany({
+      where: { clusterId: id },
+      data: { leaseHolder: null, leaseExpiresAt: null },
+    });
+    await this.work.run(tenantId, async (tx) => {
+      const { count } = await clientOf(tx).cluster.updateMany({
+        where: { id, recovery: { not: Prisma.DbNull } },
+        data: { recovery: Prisma.DbNull, version: { increment: 1 } },
+      });
+      if (count === 0) {
+        throw new DomainError('stale', 'CLUSTER_RELEASED', `${name} was released meanwhile`);
+      }
+      await this.outbox.append(tx, {
+        kind: 'Cluster',
+        objectId: id,
+        change: 'updated',
+        hintKey: `cluster:${id}`,
+      });
+      await this.audit.append(tx, {
+        actor: 'quorate-admin',
+        action: 'cluster.release',
+        object: `cluster/${name.slice(name.indexOf('/') + 1)}`,
+        outcome: 'allowed',
+        requestId: newId(),
+        detail: { reason, found: message },
+      });
+    });
+  }
+}

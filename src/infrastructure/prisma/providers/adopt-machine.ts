@@ -1,0 +1,65 @@
+/** Recreates the request and rows of a machine that was verified to belong to a cluster. */
+import { Prisma } from '../../../generated/prisma/client';
+import type { MachineFacts } from '../../../domain/machine/machine-facts';
+import { newId } from '../../../platform/ids';
+import type { SystemPrisma } from '../prisma-clients';
+import { json } from '../clusters/json-columns';
+
+export interface StrangeMachine {
+  readonly id: string;
+  readonly tenantId: string;
+  readonly providerId: string;
+  readonly reference: string;
+  readonly talosEndpoint: string;
+  readonly kubernetesEndpoint: string;
+}
+
+/** @returns false if the machine now has an owner, or the cluster never used its provider. */
+export function adoptMachine(
+  system: SystemPrisma,
+  clusterId: string,
+  machine: StrangeMachine,
+  { hostname = machine.reference, kubernetesVersions }: MachineFacts,
+): Promise<boolean> {
+  const { id: machineId, tenantId, providerId, reference } = machine;
+  return system.$transaction(async (tx) => {
+    const sets = await tx.machineSet.findMany({ where: { clusterId, role: 'control-plane' } });
+    const set = await tx.machineRequestSet.findFirst({
+      where: { clusterId, providerId, machineSetId: { in: sets.map(({ id }) => id) } },
+    });
+    const sibling = set && (await tx.machineRequest.findFirst({ where: { requestSetId: set.id } }));
+    if (!set || !sibling) {
+      return false;
+    }
+    const requestId = newId();
+    const { count } = await tx.machine.updateMany({
+      where: { id: machineId, tenantId, clusterId: null, requestId: null },
+      data: {
+        ...{ requestId, clusterId, hostname, machineSetId: set.machineSetId },
+        ...{ configHash: 'unknown', configAppliedAt: new Date(), factsAt: null },
+        kubernetes: kubernetesVersions ? json({ versions: kubernetesVersions }) : Prisma.DbNull,
+      },
+    });
+    if (count === 0) {
+      return false;
+    }
+    const { spec, orderedBy, leaseExpiresAt, fencingToken } = sibling;
+    await tx.machineRequest.create({
+      data: {
+        ...{
+          id: requestId,
+          tenantId,
+          orderedBy,
+          clusterId,
+          providerId,
+          requestSetId: set.id,
+          name: hostname,
+          machineId,
+        },
+        ...{ phase: 'Provisioned', providerMachineRef: reference, leaseExpiresAt, fencingToken },
+        spec: spec as Prisma.InputJsonValue,
+      },
+    });
+    return true;
+  });
+}

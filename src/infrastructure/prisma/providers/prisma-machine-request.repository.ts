@@ -1,0 +1,194 @@
+import { Prisma } from '../../../generated/prisma/client';
+import type { RequestPhase } from '../../../domain/planner/model/cluster-snapshot';
+import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
+import {
+  MachineRequestRepository,
+  type Claimant,
+  type ClaimedRequest,
+  type HeldRequest,
+  type PendingWork,
+  type ProgressStep,
+  type RequestFailure,
+  type RequestRow,
+} from '../../../modules/providers/machine-request.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { ACTION, CLAIM, CLAIMABLE, fitsAgent, HELD, inMs, TURN } from './machine-request-statements';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+
+interface ClaimedRow {
+  readonly id: string;
+  readonly name: string;
+  readonly cluster_id: string;
+  readonly phase: RequestPhase;
+  readonly action: PendingWork['action'];
+  readonly spec: { shape: ClaimedRequest['shape']; talosVersion: string; schematicId?: string };
+  readonly provider_machine_ref: string | null;
+  readonly attempt: number;
+  readonly fencing_token: bigint;
+  readonly lease_expires_at: Date;
+  readonly peer_domains: readonly string[];
+  readonly ordinal: number;
+  readonly only_if_stopped: boolean;
+  readonly keep_disk: boolean;
+}
+
+/** The other active requests of the same set. */
+const PEERS = Prisma.sql`machine_requests p WHERE p.request_set_id = machine_requests.request_set_id
+  AND p.deprovision_requested_at IS NULL`;
+
+const ENDED = { leaseHolder: null, leaseExpiresAt: null, step: Prisma.DbNull } as const;
+
+export class PrismaMachineRequestRepository extends MachineRequestRepository {
+  listClaimable(
+    tx: TenantTx,
+    { providerId, supportsPower }: Claimant,
+    limit: number,
+  ): Promise<readonly PendingWork[]> {
+    return clientOf(tx).$queryRaw<PendingWork[]>`
+      SELECT id::text AS "requestId", action FROM (
+        SELECT id, ${ACTION} AS action, ${CLAIMABLE} AS claimable, ${TURN} AS turn FROM machine_requests
+        WHERE provider_id = ${providerId}::uuid AND (${CLAIMABLE} OR ${HELD}) AND ${fitsAgent(supportsPower)}) line
+      WHERE claimable ORDER BY turn, id LIMIT ${limit}`;
+  }
+
+  async claim(
+    tx: TenantTx,
+    { providerId, agentId, supportsPower }: Claimant,
+    requestId: string,
+    leaseMs: number,
+  ): Promise<ClaimedRequest | undefined> {
+    const [row] = await clientOf(tx).$queryRaw<ClaimedRow[]>`
+      UPDATE machine_requests SET lease_holder = ${agentId}::uuid, lease_expires_at = ${inMs(leaseMs)}, ${CLAIM}
+      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower)}
+      RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,
+                fencing_token, lease_expires_at, only_if_stopped, keep_disk,
+                (SELECT count(*)::int FROM ${PEERS} AND p.id < machine_requests.id) AS ordinal,
+                ARRAY(SELECT m.failure_domain FROM machines m
+                      WHERE m.gone_at IS NULL AND m.failure_domain IS NOT NULL AND m.request_id <> machine_requests.id
+                        AND m.request_id IN (SELECT p.id FROM ${PEERS})
+                      ORDER BY 1) AS peer_domains`;
+    return row && claimedOf(row);
+  }
+
+  async renewLease(tx: TenantTx, held: HeldRequest, leaseMs: number): Promise<Date | undefined> {
+    const { requestId, providerId, agentId, fencingToken } = held;
+    const [row] = await clientOf(tx).$queryRaw<{ lease_expires_at: Date }[]>`
+      UPDATE machine_requests SET lease_expires_at = ${inMs(leaseMs)}
+      WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND lease_holder = ${agentId}::uuid
+        AND fencing_token = ${fencingToken} AND lease_expires_at > now()
+      RETURNING lease_expires_at`;
+    return row?.lease_expires_at;
+  }
+
+  find(tx: TenantTx, providerId: string, requestId: string): Promise<RequestRow | undefined> {
+    return findRow(tx, providerId, requestId, Prisma.empty);
+  }
+
+  findForReport(tx: TenantTx, providerId: string, requestId: string): Promise<RequestRow | undefined> {
+    return findRow(tx, providerId, requestId, Prisma.sql`FOR NO KEY UPDATE OF r`);
+  }
+
+  recordProgress(
+    tx: TenantTx,
+    held: HeldRequest,
+    phase: RequestPhase,
+    step: ProgressStep,
+    machineRef: string | null,
+  ): Promise<boolean> {
+    const ref = machineRef === null ? {} : { providerMachineRef: machineRef };
+    return this.write(tx, held, { phase, step: { ...step }, ...ref });
+  }
+
+  recordProvisioned(
+    tx: TenantTx,
+    held: HeldRequest,
+    { ref, machineId }: { ref: string; machineId: string },
+  ): Promise<boolean> {
+    return this.write(tx, held, {
+      ...ENDED,
+      phase: 'Provisioned',
+      providerMachineRef: ref,
+      machineId,
+      lastError: Prisma.DbNull,
+      nextAttemptAt: null,
+    });
+  }
+
+  async recordFailure(
+    tx: TenantTx,
+    held: HeldRequest,
+    phase: RequestPhase,
+    failure: RequestFailure,
+    retryInMs: number | undefined,
+  ): Promise<boolean> {
+    // Use the database clock, which every later comparison uses.
+    const [clock] = await clientOf(tx).$queryRaw<{ at: Date }[]>`SELECT ${inMs(retryInMs ?? 0)} AS at`;
+    const nextAttemptAt = retryInMs === undefined ? null : (clock?.at ?? null);
+    return this.write(tx, held, {
+      ...ENDED,
+      phase,
+      lastError: { ...failure, at: new Date().toISOString() },
+      nextAttemptAt,
+    });
+  }
+
+  recordDeprovisioned(tx: TenantTx, held: HeldRequest): Promise<boolean> {
+    return this.write(tx, held, {
+      ...ENDED,
+      phase: 'Deprovisioned',
+      lastError: Prisma.DbNull,
+      nextAttemptAt: null,
+    });
+  }
+
+  /** One statement that changes the row only while the lease is the caller's. */
+  private async write(
+    tx: TenantTx,
+    held: HeldRequest,
+    data: Prisma.MachineRequestUpdateManyMutationInput,
+  ): Promise<boolean> {
+    const { requestId: id, providerId, agentId: leaseHolder, fencingToken } = held;
+    const { count } = await clientOf(tx).machineRequest.updateMany({
+      where: { id, providerId, leaseHolder, fencingToken },
+      data: { ...data, updatedAt: new Date(), version: { increment: 1 } },
+    });
+    return count === 1;
+  }
+}
+
+function claimedOf(row: ClaimedRow): ClaimedRequest {
+  const { shape, talosVersion, schematicId = PLAIN_SCHEMATIC } = row.spec;
+  return {
+    requestId: row.id,
+    name: row.name,
+    clusterId: row.cluster_id,
+    action: row.action,
+    phase: row.phase,
+    shape,
+    talosVersion,
+    schematicId,
+    machineRef: row.provider_machine_ref,
+    attempt: row.attempt,
+    peerFailureDomains: row.peer_domains,
+    ordinal: row.ordinal,
+    onlyIfStopped: row.only_if_stopped,
+    keepDisk: row.keep_disk,
+    fencingToken: row.fencing_token,
+    leaseExpiresAt: row.lease_expires_at,
+  };
+}
+
+async function findRow(
+  tx: TenantTx,
+  providerId: string,
+  requestId: string,
+  lock: Prisma.Sql,
+): Promise<RequestRow | undefined> {
+  const [row] = await clientOf(tx).$queryRaw<RequestRow[]>`
+    SELECT r.id::text, r.name, r.cluster_id::text AS "clusterId", s.machine_set_id::text AS "machineSetId", r.phase,
+           r.lease_holder::text AS "leaseHolder", r.fencing_token AS "fencingToken", r.attempt, r.step,
+           r.provider_machine_ref AS "machineRef", r.machine_id::text AS "machineId"
+    FROM machine_requests r JOIN machine_request_sets s ON s.id = r.request_set_id
+    WHERE r.id = ${requestId}::uuid AND r.provider_id = ${providerId}::uuid ${lock}`;
+  return row;
+}

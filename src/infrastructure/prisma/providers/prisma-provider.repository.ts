@@ -1,0 +1,26 @@
+import type { ProviderAgent } from '../../../modules/providers/provider-agent';
+import { ProviderRepository, type ProviderOwner } from '../../../modules/providers/provider.repository';
+import type { SystemPrisma } from '../prisma-clients';
+
+export class PrismaProviderRepository extends ProviderRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async findByJoinToken(hash: Uint8Array<ArrayBuffer>, now: Date): Promise<ProviderOwner | undefined> {
+    const token = await this.prisma.providerJoinToken.findUnique({ where: { hash } });
+    const isUsable =
+      token !== null && token.revokedAt === null && (token.expiresAt === null || token.expiresAt > now);
+    return isUsable ? { providerId: token.providerId, tenantId: token.tenantId } : undefined;
+  }
+
+  async findAgent(providerId: string, agentId: string): Promise<ProviderAgent | undefined> {
+    // Runs on every agent call.
+    const [agent] = await this.prisma.$queryRaw<ProviderAgent[]>`
+      SELECT a.id::text AS "agentId", a.name AS "agentName", a.provider_id::text AS "providerId",
+             a.tenant_id::text AS "tenantId", t.kind = 'platform' AS "ofPlatform"
+      FROM provider_agents a JOIN tenants t ON t.id = a.tenant_id
+      WHERE a.id = ${agentId}::uuid AND a.provider_id = ${providerId}::uuid AND a.revoked_at IS NULL`;
+    return agent;
+  }
+}

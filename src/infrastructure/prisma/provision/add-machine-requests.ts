@@ -1,0 +1,65 @@
+/** Creates the machine requests for a machine set. */
+import type { Prisma } from '../../../generated/prisma/client';
+import { machineHostname } from '../../../domain/cluster/machine-hostname';
+import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import { newId } from '../../../platform/ids';
+import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
+import { json } from '../clusters/json-columns';
+
+type Tx = Prisma.TransactionClient;
+
+/** Creates requests until there are `wanted`, and returns the new IDs. */
+export async function addRequests(
+  tx: Tx,
+  cluster: ClusterRow,
+  set: MachineSetView,
+  wanted: number,
+): Promise<string[]> {
+  const requestSet = await tx.machineRequestSet.findUnique({ where: { machineSetId: set.id } });
+  if (requestSet === null) {
+    return [];
+  }
+  const { id: requestSetId, tenantId, providerId, shape } = requestSet;
+  const alive = await tx.machineRequest.count({ where: { requestSetId, deprovisionRequestedAt: null } });
+  const made = Array.from({ length: Math.max(0, wanted - alive) }, () => newId());
+  const { schematicId } = set;
+  const spec = json({ shape, talosVersion: cluster.spec.talosVersion, schematicId });
+  const orderedBy = cluster.tenantId;
+  const common = { tenantId, orderedBy, clusterId: cluster.id, requestSetId, providerId, spec };
+  await tx.machineRequest.createMany({
+    data: made.map((id) => ({ id, name: requestName(cluster, set, id), ...common })),
+  });
+  return made;
+}
+
+/** The name becomes the machine's hostname and its tag at the provider. */
+function requestName(cluster: ClusterRow, set: MachineSetView, id: string): string {
+  return machineHostname([cluster.name, set.role === 'control-plane' ? 'cp' : set.name], id);
+}
+
+/** The request set belongs to the provider's owner: the platform for managed sets, otherwise the tenant. */
+export async function addRequestSet(
+  tx: Prisma.TransactionClient,
+  cluster: ClusterRow,
+  set: MachineSetView,
+): Promise<void> {
+  const { supply } = set;
+  const provider = supply && (await tx.provider.findUnique({ where: { id: supply.providerId } }));
+  const exists = await tx.machineRequestSet.count({ where: { machineSetId: set.id } });
+  if (!supply || !provider || exists > 0) {
+    return;
+  }
+  await tx.machineRequestSet.create({
+    data: {
+      id: newId(),
+      tenantId: provider.tenantId,
+      clusterId: cluster.id,
+      machineSetId: set.id,
+      providerId: provider.id,
+      name: set.name,
+      replicas: set.replicas,
+      shape: supply.shape as unknown as Prisma.InputJsonValue,
+    },
+  });
+  await addRequests(tx, cluster, set, set.replicas);
+}

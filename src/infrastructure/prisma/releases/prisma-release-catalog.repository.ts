@@ -1,0 +1,42 @@
+import type { CatalogueNews, Withdrawal } from '../../../domain/releases/extend-catalogue';
+import type { PolicyPart, WrittenPolicies } from '../../../domain/version/version-policy';
+import {
+  ReleaseCatalogRepository,
+  type PolicySubject,
+} from '../../../modules/releases/release-catalog.repository';
+import { SystemPrisma } from '../prisma-clients';
+
+export class PrismaReleaseCatalogRepository extends ReleaseCatalogRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async news(): Promise<CatalogueNews> {
+    const rows = await this.prisma.talosRelease.findMany();
+    return {
+      discovered: rows.filter((row) => row.discoveredAt !== null).map((row) => row.version),
+      withdrawals: rows.flatMap(({ version, withdrawal }) => {
+        const written = withdrawal as Omit<Withdrawal, 'version'> | null;
+        return written === null ? [] : [{ version, reason: written.reason, use: written.use }];
+      }),
+    };
+  }
+
+  async refreshedAt(): Promise<Date | undefined> {
+    const { _max } = await this.prisma.releaseFeed.aggregate({ _max: { refreshedAt: true } });
+    return _max.refreshedAt ?? undefined;
+  }
+
+  async policies({ tenantId, tier }: PolicySubject): Promise<WrittenPolicies> {
+    const rows = await this.prisma.versionPolicy.findMany({
+      where: {
+        OR: [
+          { scope: 'installation' },
+          ...(tier === undefined ? [] : [{ scope: 'tier', subject: tier }]),
+          ...(tenantId === undefined ? [] : [{ scope: 'tenant', subject: tenantId }]),
+        ],
+      },
+    });
+    return Object.fromEntries(rows.map((row) => [row.scope, row.policy as PolicyPart]));
+  }
+}

@@ -1,0 +1,79 @@
+import {
+  nextBreakers,
+  type Breaker,
+  type MachineFailure,
+  type MachineGroup,
+} from '../../../domain/fleet/remediation-breaker';
+import type { Prisma } from '../../../generated/prisma/client';
+import { BreakerRepository } from '../../../modules/remediation/breaker.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import type { SystemPrisma } from '../prisma-clients';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+
+type Tx = Prisma.TransactionClient;
+type StoredGroup = Omit<MachineGroup, 'failures'> & {
+  readonly failures: readonly (Omit<MachineFailure, 'since'> & { readonly since: string })[] | null;
+};
+
+export class PrismaBreakerRepository extends BreakerRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async refresh(now: Date): Promise<void> {
+    await this.prisma.$transaction(async (tx) => {
+      await lockBreakers(tx);
+      const known = await tx.remediationBreaker.findMany({});
+      const next = nextBreakers(await countMachines(tx), known, now);
+      if (known.length + next.length === 0) {
+        return;
+      }
+      const { id: tenantId } = await tx.tenant.findFirstOrThrow({ where: { kind: 'platform' } });
+      await tx.remediationBreaker.deleteMany({});
+      await tx.remediationBreaker.createMany({ data: next.map((breaker) => ({ ...breaker, tenantId })) });
+    });
+  }
+
+  listOpen(): Promise<readonly Breaker[]> {
+    return this.prisma.remediationBreaker.findMany({
+      where: { releasedAt: null },
+      orderBy: [{ openedAt: 'asc' }, { scope: 'asc' }],
+    });
+  }
+
+  async release(tx: TenantTx, id: string | undefined, releasedAt: Date): Promise<readonly Breaker[]> {
+    await lockBreakers(clientOf(tx));
+    return clientOf(tx).remediationBreaker.updateManyAndReturn({
+      where: { releasedAt: null, ...(id !== undefined && { id }) },
+      data: { releasedAt },
+    });
+  }
+}
+
+async function lockBreakers(tx: Tx): Promise<void> {
+  await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('remediation breakers', 0))`;
+}
+
+/** A machine that Quorate itself has rebooted, wiped or given up is not failing. */
+async function countMachines(tx: Tx): Promise<readonly MachineGroup[]> {
+  const groups = await tx.$queryRaw<StoredGroup[]>`
+    WITH running AS (
+      SELECT m.provider_id, m.failure_domain, m.cluster_id, m.facts,
+             coalesce(m.missing_since, m.gone_at) IS NULL AS listed,
+             CASE WHEN m.upgrade IS NULL OR m.upgrade ->> 'failure' IS NOT NULL
+                  THEN least((m.history ->> 'unhealthySince')::timestamptz, m.missing_since, m.gone_at) END AS since
+      FROM machines m JOIN machine_requests r ON r.id = m.request_id
+      WHERE m.history ->> 'healthyAt' IS NOT NULL AND m.reset_sent_at IS NULL AND r.deprovision_requested_at IS NULL
+    )
+    SELECT p.id::text AS "providerId", failure_domain AS "failureDomain", t.name || '/' || p.name AS "providerName",
+           t.kind = 'platform' AS "ofPlatform", count(*)::int AS machines,
+           jsonb_agg(jsonb_build_object(
+             'clusterId', cluster_id, 'since', since, 'isReachable', listed AND facts ->> 'contact' = 'configured'
+           )) FILTER (WHERE since IS NOT NULL) AS failures
+    FROM running JOIN providers p ON p.id = provider_id JOIN tenants t ON t.id = p.tenant_id
+    GROUP BY 1, 2, 3, 4`;
+  return groups.map((group) => ({
+    ...group,
+    failures: (group.failures ?? []).map((failure) => ({ ...failure, since: new Date(failure.since) })),
+  }));
+}

@@ -1,0 +1,58 @@
+import type { PowerAction } from '../../../domain/provider/power';
+import {
+  PowerOperationRepository,
+  type PowerOperation,
+  type PowerReport,
+} from '../../../modules/providers/power-operation.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+
+export class PrismaPowerOperationRepository extends PowerOperationRepository {
+  async take(
+    tx: TenantTx,
+    providerId: string,
+    askedAfter: Date,
+    limit: number,
+  ): Promise<readonly PowerOperation[]> {
+    const { machineRequest } = clientOf(tx);
+    const waiting = await machineRequest.findMany({
+      where: { providerId, powerAction: { not: null }, powerAskedAt: { gt: askedAfter } },
+      select: { id: true, providerMachineRef: true, powerAction: true, powerAskedAt: true },
+      orderBy: { id: 'asc' },
+      take: limit,
+    });
+    const taken: PowerOperation[] = [];
+    for (const { id, providerMachineRef: machineRef, powerAction, powerAskedAt } of waiting) {
+      const { count } = await machineRequest.updateMany({
+        where: { id, powerAction, powerAskedAt },
+        data: { powerAction: null },
+      });
+      if (count === 1 && machineRef !== null && powerAskedAt !== null) {
+        taken.push({ requestId: id, machineRef, action: powerAction as PowerAction, askedAt: powerAskedAt });
+      }
+    }
+    return taken;
+  }
+
+  async record(
+    tx: TenantTx,
+    providerId: string,
+    { requestId, askedAt, state }: PowerReport,
+  ): Promise<boolean> {
+    const wasHandedOut = {
+      OR: [{ powerAskedAt: { gt: askedAt } }, { powerAskedAt: askedAt, powerAction: null }],
+    };
+    const { count } = await clientOf(tx).machineRequest.updateMany({
+      where: {
+        id: requestId,
+        providerId,
+        OR: [
+          { powerStateAt: null, ...wasHandedOut },
+          { powerStateAt: { lt: askedAt }, ...wasHandedOut },
+        ],
+      },
+      data: { powerState: state, powerStateAt: askedAt },
+    });
+    return count === 1;
+  }
+}

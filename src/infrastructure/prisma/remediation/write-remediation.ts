@@ -1,0 +1,105 @@
+/** What repairing, replacing and rebuilding a machine writes. */
+import type { Repair } from '../../../domain/machine/repair';
+import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
+import type { PowerAction } from '../../../domain/provider/power';
+import { DomainError } from '../../../domain/shared/errors';
+import { Prisma } from '../../../generated/prisma/client';
+import { newId } from '../../../platform/ids';
+import type { ClusterRow, MachineRow } from '../../../reconcile/cluster/cluster-rows';
+import type { RemediationStart } from '../../../reconcile/cluster/cluster-state.repository';
+import { addRequests } from '../provision/add-machine-requests';
+import { json } from '../clusters/json-columns';
+import { replaceRestore } from '../backups/write-restore';
+
+type Tx = Prisma.TransactionClient;
+
+const NEXT_VERSION = { version: { increment: 1 } } as const;
+
+export async function requestPower(
+  tx: Tx,
+  id: string,
+  powerAction: PowerAction,
+  powerAskedAt: Date,
+): Promise<void> {
+  await tx.machineRequest.updateMany({ where: { id }, data: { powerAction, powerAskedAt } });
+}
+
+export async function recordRepair(
+  tx: Tx,
+  clusterId: string,
+  { id, requestId }: MachineRow,
+  repair: Repair,
+): Promise<void> {
+  if (requestId !== undefined && (repair.action === 'PowerOn' || repair.action === 'PowerCycle')) {
+    await requestPower(tx, requestId, repair.action === 'PowerOn' ? 'on' : 'cycle', repair.at);
+  }
+  await tx.machine.updateMany({ where: { id, clusterId }, data: { repair: json(repair) } });
+}
+
+export async function remediate(
+  tx: Tx,
+  cluster: ClusterRow,
+  set: MachineSetView,
+  { requestId, at, arithmetic, restoreFrom, isRequested, ...start }: RemediationStart,
+): Promise<void> {
+  // A stopped machine cannot be reset. Its provider is asked at once to fence it.
+  const isFenced = restoreFrom !== undefined && isRequested !== true;
+  const { count } = await tx.machineRequest.updateMany({
+    where: { id: requestId, deprovisionRequestedAt: null },
+    data: {
+      deprovisionRequestedAt: at,
+      ...(isFenced && { gateOpenedAt: at, gateReason: 'MachineGone' }),
+      ...NEXT_VERSION,
+    },
+  });
+  if (count === 0) {
+    return;
+  }
+  const [replacementRequestId = null] = await addRequests(tx, cluster, set, set.replicas);
+  const { tenantId, id: clusterId } = cluster;
+  const row = { id: newId(), tenantId, clusterId, machineSetId: set.id, requestId, startedAt: at };
+  await tx.remediation.create({
+    data: { ...row, ...start, arithmetic: json(arithmetic), replacementRequestId },
+  });
+  if (restoreFrom !== undefined) {
+    const source = {
+      backupId: restoreFrom.id,
+      clusterId,
+      takenAt: restoreFrom.takenAt,
+      formerNodes: [start.hostname],
+    };
+    const cause = { by: REBUILD_ACTOR, reason: start.message, at, ...(isFenced && { replaces: requestId }) };
+    await replaceRestore(tx, cluster, { ...source, ...cause });
+  }
+  await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId, kind: 'replace' } });
+}
+
+/** Keeps the old machine and gives up its replacement. The new fencing token shuts out an agent whose lease has expired. */
+export async function cancelRebuild(tx: Tx, cluster: ClusterRow, at: Date): Promise<void> {
+  const requestId = cluster.restore?.replaces ?? '';
+  const { count } = await tx.machineRequest.updateMany({
+    where: {
+      id: requestId,
+      phase: { not: 'Deprovisioned' },
+      OR: [{ leaseExpiresAt: null }, { leaseExpiresAt: { lt: at } }],
+    },
+    data: {
+      ...{ phase: 'Provisioned', deprovisionRequestedAt: null, gateOpenedAt: null, gateReason: null },
+      ...{ nextAttemptAt: null, lastError: Prisma.DbNull, leaseHolder: null, leaseExpiresAt: null },
+      fencingToken: { increment: 1 },
+      ...NEXT_VERSION,
+    },
+  });
+  if (count === 0) {
+    throw new DomainError('unavailable', 'MACHINE_BUSY', 'the provider is working on the machine');
+  }
+  const open = await tx.remediation.findMany({ where: { clusterId: cluster.id, requestId, endedAt: null } });
+  await tx.machineRequest.updateMany({
+    where: { id: { in: open.flatMap((r) => r.replacementRequestId ?? []) }, deprovisionRequestedAt: null },
+    data: { deprovisionRequestedAt: at, ...NEXT_VERSION },
+  });
+  // The machine was not given up after all, and may be remediated again.
+  await tx.remediation.deleteMany({ where: { clusterId: cluster.id, requestId } });
+  await replaceRestore(tx, cluster, undefined);
+}

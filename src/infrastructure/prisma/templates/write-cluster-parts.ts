@@ -1,0 +1,85 @@
+import type { MachineSetDraft } from '../../../domain/cluster/list-machine-sets';
+import type { TenantPatchDraft } from '../../../domain/cluster/list-tenant-patches';
+import type { Condition } from '../../../domain/shared/condition';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { newId } from '../../../platform/ids';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import { json } from '../clusters/json-columns';
+
+type SetIds = ReadonlyMap<string, string>;
+
+/**
+ * A set keeps its ID as long as its name stays. A set removed from the template is scaled to zero, and the reconciler
+ * deletes it after its last machine.
+ */
+export async function writeMachineSets(
+  tx: TenantTx,
+  clusterId: string,
+  sets: readonly MachineSetDraft[],
+): Promise<SetIds> {
+  const client = clientOf(tx);
+  const retired = { clusterId, name: { notIn: sets.map((set) => set.name) } };
+  await client.machineSet.updateMany({
+    where: retired,
+    data: { replicas: 0, source: {}, version: { increment: 1 } },
+  });
+  const ids = new Map<string, string>();
+  for (const { name, role, sourceKind, source, replicas } of sets) {
+    const fields = { role, sourceKind, source: source as object, replicas };
+    const row = await client.machineSet.upsert({
+      where: { tenantId_clusterId_name: { tenantId: tx.tenantId, clusterId, name } },
+      create: { id: newId(), tenantId: tx.tenantId, clusterId, name, ...fields },
+      update: { ...fields, version: { increment: 1 } },
+      select: { id: true },
+    });
+    ids.set(name, row.id);
+  }
+  return ids;
+}
+
+/** Replaces the tenant's patches only, not those of providers or the platform. */
+export async function writeTenantPatches(
+  tx: TenantTx,
+  clusterId: string,
+  setIds: SetIds,
+  patches: readonly TenantPatchDraft[],
+): Promise<void> {
+  const client = clientOf(tx);
+  await client.configPatch.deleteMany({ where: { clusterId, origin: 'tenant' } });
+  await client.configPatch.createMany({
+    data: patches.map(({ setName, machineId, name, weight, content }) => ({
+      id: newId(),
+      tenantId: tx.tenantId,
+      clusterId,
+      machineSetId: setName === undefined ? null : (setIds.get(setName) ?? null),
+      machineId: machineId ?? null,
+      name,
+      weight,
+      origin: 'tenant',
+      content,
+    })),
+  });
+}
+
+/** Before a change of the template: keeps the present patches if every machine has them. */
+export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
+  const client = clientOf(tx);
+  const { generation, observedGeneration, conditions } = await client.cluster.findUniqueOrThrow({
+    where: { id },
+    select: { generation: true, observedGeneration: true, conditions: true },
+  });
+  const isApplied = (conditions as unknown as readonly Condition[]).some(
+    (c) => c.type === 'ConfigUpToDate' && (c.status === 'True' || c.reason === 'Locked'),
+  );
+  if (isApplied && observedGeneration === generation) {
+    const patches = await client.configPatch.findMany({
+      where: { clusterId: id, origin: 'tenant' },
+      orderBy: [{ weight: 'asc' }, { id: 'asc' }],
+    });
+    await client.cluster.update({
+      where: { id },
+      data: { goodPatches: json(patches) },
+      select: { id: true },
+    });
+  }
+}

@@ -1,0 +1,95 @@
+import {
+  InstallationRepository,
+  type ProviderSeed,
+  type TenantSeed,
+  type TokenSeed,
+} from '../../../modules/tenancy/commands/bootstrap-installation/installation.repository';
+import { newId } from '../../../platform/ids';
+import { SystemPrisma } from '../prisma-clients';
+import { PrismaAuditLog } from '../audit/prisma-audit-log';
+import { clientOf, PrismaTenantUnitOfWork } from '../prisma-tenant-unit-of-work';
+
+export class PrismaInstallationRepository extends InstallationRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  async ensureTenant(tenant: TenantSeed): Promise<string> {
+    const { name } = tenant;
+    const row = await this.prisma.tenant.upsert({
+      where: { name },
+      create: { id: newId(), ...tenant },
+      update: {},
+      select: { id: true },
+    });
+    return row.id;
+  }
+
+  async ensureToken(tenantId: string, { name, role, hash }: TokenSeed): Promise<boolean> {
+    const stored = await this.prisma.apiToken.upsert({
+      where: { tenantId_name: { tenantId, name } },
+      create: { id: newId(), tenantId, name, role, hash },
+      update: {},
+    });
+    return stored.revokedAt === null && Buffer.from(hash).equals(stored.hash);
+  }
+
+  async ensureProvider(tenantId: string, { name, alias, hidden }: ProviderSeed): Promise<string> {
+    const row = await this.prisma.provider.upsert({
+      where: { tenantId_name: { tenantId, name } },
+      create: { id: newId(), tenantId, name, alias, hidden },
+      update: {},
+      select: { id: true },
+    });
+    return row.id;
+  }
+
+  ensureJoinToken(tenantId: string, providerId: string, hash: Uint8Array<ArrayBuffer>): Promise<boolean> {
+    return new PrismaTenantUnitOfWork(this.prisma).run(tenantId, async (tx) => {
+      const { provider, providerJoinToken: tokens } = clientOf(tx);
+      const { name } = await provider.findUniqueOrThrow({ where: { id: providerId } });
+      const audit = (action: string, id: string): Promise<void> =>
+        new PrismaAuditLog().append(tx, {
+          actor: 'seed',
+          action,
+          object: `provider/${name}`,
+          outcome: 'allowed',
+          requestId: newId(),
+          detail: { id },
+        });
+      // Tokens from the API always expire, so one without an expiry came from the settings.
+      const earlier = { providerId, expiresAt: null, hash: { not: hash } };
+      const id = newId();
+      const stored = await tokens.upsert({
+        where: { hash },
+        create: { id, tenantId, providerId, hash },
+        update: {},
+      });
+      const isReplacement = stored.id === id && (await tokens.count({ where: earlier })) > 0;
+      const replaced = await tokens.updateManyAndReturn({
+        where: { ...earlier, revokedAt: null },
+        data: { revokedAt: new Date() },
+      });
+      if (isReplacement) {
+        await audit('join-token.create', id);
+      }
+      for (const token of replaced) {
+        await audit('join-token.revoke', token.id);
+      }
+      return stored.revokedAt === null && stored.providerId === providerId;
+    });
+  }
+
+  async isSeeded(): Promise<boolean> {
+    return (await this.prisma.tenant.count({ where: { kind: 'platform' } })) > 0;
+  }
+
+  /** Whether the secret works as an API token, including its rotation grace period, or as a join token. */
+  async acceptsToken(hash: Uint8Array<ArrayBuffer>): Promise<boolean> {
+    const OR = [{ hash }, { formerHash: hash, formerUntil: { gt: new Date() } }];
+    return (
+      (await this.prisma.apiToken.count({ where: { revokedAt: null, OR } })) > 0 ||
+      (await this.prisma.providerJoinToken.count({ where: { revokedAt: null, hash } })) > 0
+    );
+  }
+}

@@ -1,0 +1,117 @@
+import type {
+  FleetMember,
+  FleetUpgradePlan,
+  FleetUpgradeState,
+  MemberCluster,
+} from '../../../domain/fleet/plan-fleet-upgrade';
+import { describeHold } from '../../../domain/planner/upgrades/hold-upgrades';
+import {
+  FleetUpgradeRunRepository,
+  type Candidate,
+  type ClaimedFleetUpgrade,
+} from '../../../modules/fleet-upgrades/fleet-upgrade-run.repository';
+import type { SystemPrisma } from '../prisma-clients';
+import { holdFrom, upgradeHoldFrom } from '../clusters/json-columns';
+
+interface ClusterRow extends Omit<MemberCluster, 'held'> {
+  readonly pause: unknown;
+  readonly upgradeHold: unknown;
+  readonly isRecovering: boolean;
+}
+
+interface MemberRow extends Omit<FleetMember, 'cluster' | 'endedAt'> {
+  readonly endedAt: Date | null;
+  readonly cluster: ClusterRow | null;
+}
+
+/** A cluster that awaits release after a platform restore counts as held. */
+function memberCluster({ pause, upgradeHold, isRecovering, ...cluster }: ClusterRow): MemberCluster {
+  const holds = [
+    ...(pause === null ? [] : [{ kind: 'paused', ...holdFrom(pause) } as const]),
+    ...(upgradeHold === null ? [] : [upgradeHoldFrom(upgradeHold)]),
+  ];
+  const paused = holds.find(({ kind }) => kind === 'paused');
+  const held = isRecovering ? 'it waits for its release' : paused && describeHold(paused);
+  return { ...cluster, ...(held !== undefined && { held }) };
+}
+
+export class PrismaFleetUpgradeRunRepository extends FleetUpgradeRunRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  candidates(tenants: readonly string[]): Promise<Candidate[]> {
+    return this.prisma.$queryRaw<Candidate[]>`
+      SELECT c.id::text AS "clusterId", c.tenant_id::text AS "tenantId", c.name AS cluster, t.name || '/' || c.name AS name,
+             c.spec ->> 'talosVersion' AS "talosVersion", c.spec ->> 'kubernetesVersion' AS "kubernetesVersion"
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+      WHERE c.managed AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
+        AND (${tenants.length === 0} OR t.name = ANY (${[...tenants]}::text[]))
+      ORDER BY md5(c.id::text)`;
+  }
+
+  async claim(now: Date, until: Date): Promise<ClaimedFleetUpgrade | undefined> {
+    const [run] = await this.prisma.fleetUpgrade.updateManyAndReturn({
+      where: { endedAt: null, OR: [{ claimedUntil: null }, { claimedUntil: { lt: now } }] },
+      data: { claimedUntil: until },
+    });
+    if (run === undefined) {
+      return undefined;
+    }
+    const { talosVersion, kubernetesVersion, soakSeconds, state, ...rest } = run;
+    return {
+      ...rest,
+      ...(talosVersion !== null && { talosVersion }),
+      ...(kubernetesVersion !== null && { kubernetesVersion }),
+      soakMs: soakSeconds * 1000,
+      state: state as FleetUpgradeState,
+      members: await this.members(run.id),
+    };
+  }
+
+  private async members(id: string): Promise<FleetMember[]> {
+    const rows = await this.prisma.$queryRaw<MemberRow[]>`
+      SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.message, m.ended_at AS "endedAt",
+             CASE WHEN c.id IS NOT NULL THEN jsonb_build_object(
+               'talosVersion', c.spec -> 'talosVersion', 'kubernetesVersion', c.spec -> 'kubernetesVersion',
+               'state', c.state, 'isDeleting', c.delete_requested_at IS NOT NULL,
+               'isObserved', c.observed_generation = c.generation, 'pause', c.pause, 'upgradeHold', c.upgrade_hold,
+               'isRecovering', c.recovery IS NOT NULL,
+               'conditions', jsonb_path_query_array(c.conditions,
+                 '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate")')) END AS cluster
+      FROM fleet_upgrade_clusters m LEFT JOIN clusters c ON c.id = m.cluster_id
+      WHERE m.fleet_upgrade_id = ${id}::uuid ORDER BY m.position`;
+    return rows.map(({ endedAt, cluster, ...member }) => ({
+      ...member,
+      ...(endedAt && { endedAt }),
+      ...(cluster && { cluster: memberCluster(cluster) }),
+    }));
+  }
+
+  locate(clusterIds: readonly string[]): ReturnType<FleetUpgradeRunRepository['locate']> {
+    return this.prisma.$queryRaw`
+      SELECT id::text AS "clusterId", tenant_id::text AS "tenantId", name AS cluster
+      FROM clusters WHERE id = ANY (${[...clusterIds]}::uuid[])`;
+  }
+
+  async record(
+    { id, state: before }: ClaimedFleetUpgrade,
+    { state, message, isOver, changes }: FleetUpgradePlan,
+    now: Date,
+  ): Promise<void> {
+    await this.prisma.$transaction([
+      this.prisma.$executeRaw`
+        UPDATE fleet_upgrade_clusters m
+        SET state = given.state, message = given.message,
+            ended_at = CASE WHEN given.state = m.state THEN m.ended_at
+                            WHEN given.state IN ('Done', 'Failed', 'Skipped') THEN ${now}::timestamptz END
+        FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb) AS given ("clusterId" uuid, state text, message text)
+        WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = given."clusterId"`,
+      this.prisma.fleetUpgrade.updateMany({
+        where: { id, state: before },
+        data: { state, message, endedAt: isOver ? now : null },
+      }),
+      this.prisma.fleetUpgrade.updateMany({ where: { id }, data: { claimedUntil: null } }),
+    ]);
+  }
+}

@@ -1,0 +1,130 @@
+import type { Prisma } from '../../../generated/prisma/client';
+import type { FleetUpgradeState, MemberState } from '../../../domain/fleet/plan-fleet-upgrade';
+import { DomainError } from '../../../domain/shared/errors';
+import {
+  FleetUpgradeRepository,
+  type FleetUpgradeClusterRow,
+  type FleetUpgradeRow,
+  type FleetUpgradeWish,
+  type NewMember,
+} from '../../../modules/fleet-upgrades/fleet-upgrade.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { isUuid } from '../../../platform/http/names';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import { newId } from '../../../platform/ids';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import { translateUnique } from '../translate-unique';
+
+/** The fields of a fleet upgrade that the API shows. */
+const SHOWN = {
+  ...{ id: true, talosVersion: true, kubernetesVersion: true, tenants: true, stages: true },
+  ...{ soakSeconds: true, atOnce: true, stopAfter: true, reason: true, by: true },
+  ...{ state: true, message: true, startedAt: true, endedAt: true },
+} as const satisfies Prisma.FleetUpgradeSelect;
+
+export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
+  async list(tx: TenantTx, { size, after }: PageRequest): Promise<Page<FleetUpgradeRow>> {
+    const rows = await clientOf(tx).fleetUpgrade.findMany({
+      select: SHOWN,
+      orderBy: [{ startedAt: 'desc' }, { id: 'desc' }],
+      take: size + 1,
+      ...(after?.[0] === undefined ? {} : { cursor: { id: after[0] }, skip: 1 }),
+    });
+    const page = cutPage(rows, size, (row) => [row.id]);
+    return { ...page, items: await withCounts(tx, page.items) };
+  }
+
+  async get(tx: TenantTx, id: string): Promise<FleetUpgradeRow> {
+    const found = isUuid(id)
+      ? await clientOf(tx).fleetUpgrade.findUnique({ select: SHOWN, where: { id } })
+      : null;
+    const [row] = found === null ? [] : await withCounts(tx, [found]);
+    if (row === undefined) {
+      throw new DomainError('not-found', 'FLEET_UPGRADE_NOT_FOUND', `there is no fleet upgrade ${id}`);
+    }
+    return row;
+  }
+
+  async clusters(
+    tx: TenantTx,
+    fleetUpgradeId: string,
+    { size, after }: PageRequest,
+    state: MemberState | undefined,
+  ): Promise<Page<FleetUpgradeClusterRow>> {
+    const rows = await clientOf(tx).fleetUpgradeCluster.findMany({
+      select: { position: true, name: true, state: true, message: true, endedAt: true },
+      where: {
+        fleetUpgradeId,
+        ...(state && { state }),
+        ...(after?.[0] !== undefined && { position: { gt: Number(after[0]) } }),
+      },
+      orderBy: { position: 'asc' },
+      take: size + 1,
+    });
+    const page = cutPage(rows, size, ({ position }) => [String(position)]);
+    return {
+      ...page,
+      items: page.items.map(({ position: _, ...row }) => row as FleetUpgradeClusterRow),
+    };
+  }
+
+  async create(
+    tx: TenantTx,
+    { tenants, stages, ...wish }: FleetUpgradeWish & { readonly by: string; readonly startedAt: Date },
+    members: readonly NewMember[],
+  ): Promise<string> {
+    const { tenantId } = tx;
+    const id = newId();
+    const data = { ...wish, id, tenantId, tenants: [...tenants], stages: [...stages] };
+    await translateUnique(clientOf(tx).fleetUpgrade.create({ data, select: { id: true } }), {
+      fleet_upgrades_one_open_key: () =>
+        new DomainError('refused', 'FLEET_UPGRADE_OPEN', 'another fleet upgrade is under way'),
+    });
+    await clientOf(tx).fleetUpgradeCluster.createMany({
+      data: members.map(({ clusterId, name }, position) => ({
+        ...{ tenantId, fleetUpgradeId: id, position, clusterId, name },
+      })),
+    });
+    return id;
+  }
+
+  async turn(
+    tx: TenantTx,
+    id: string,
+    from: readonly FleetUpgradeState[],
+    to: FleetUpgradeState,
+  ): Promise<void> {
+    const { fleetUpgrade, fleetUpgradeCluster } = clientOf(tx);
+    const forgiven =
+      to === 'Running'
+        ? { forgiven: await fleetUpgradeCluster.count({ where: { fleetUpgradeId: id, state: 'Failed' } }) }
+        : {};
+    const { count } = await fleetUpgrade.updateMany({
+      where: { id, state: { in: [...from] } },
+      data: { state: to, ...forgiven },
+    });
+    if (count === 0) {
+      throw new DomainError('refused', 'FLEET_UPGRADE_OVER', 'it has ended');
+    }
+  }
+}
+
+async function withCounts(
+  tx: TenantTx,
+  rows: readonly Prisma.FleetUpgradeGetPayload<{ select: typeof SHOWN }>[],
+): Promise<FleetUpgradeRow[]> {
+  const groups = await clientOf(tx).fleetUpgradeCluster.groupBy({
+    by: ['fleetUpgradeId', 'state'],
+    where: { fleetUpgradeId: { in: rows.map(({ id }) => id) } },
+    _count: true,
+  });
+  return rows.map((row) => ({
+    ...row,
+    state: row.state as FleetUpgradeState,
+    clusters: Object.fromEntries(
+      groups
+        .filter(({ fleetUpgradeId }) => fleetUpgradeId === row.id)
+        .map(({ state, _count: count }) => [state, count]),
+    ),
+  }));
+}

@@ -1,0 +1,15 @@
+import { Command } from '@nestjs/cqrs';
+import type { PrintedTemplate } from '../../../domain/template/print-template';
+import type { Invocation } from '../../tenancy/invocation';
+
+/** Exports a cluster's template. It is a command, so that it is audited: patches may hold secrets. */
+export class ExportTemplate extends Command<PrintedTemplate> {
+  constructor(
+    readonly invocation: Invocation,
+    readonly cluster: string,
+    /** An earlier generation, or undefined for the current spec. */
+    readonly generation: number | undefined,
+  ) {
+    super();
+  }
+}

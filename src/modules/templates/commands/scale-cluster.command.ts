@@ -1,0 +1,17 @@
+import { Command } from '@nestjs/cqrs';
+import type { ScaleRequest } from '../../../domain/cluster/resize-spec';
+import type { Invocation } from '../../tenancy/invocation';
+import type { SyncedTemplate } from './sync-template.command';
+
+/** Changes only a cluster's machine counts or control-plane size. */
+export class ScaleCluster extends Command<SyncedTemplate> {
+  constructor(
+    readonly invocation: Invocation,
+    readonly cluster: string,
+    readonly wish: ScaleRequest,
+    /** The token of the confirmed preview. If undefined, the change is not checked against a preview. */
+    readonly previewToken: string | undefined,
+  ) {
+    super();
+  }
+}

@@ -1,0 +1,15 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { StoredTemplate } from '../stored-template';
+import { withSizes } from '../scale-request';
+import { ScaleCluster } from './scale-cluster.command';
+import type { SyncedTemplate } from './sync-template.command';
+
+@CommandHandler(ScaleCluster)
+export class ScaleClusterHandler implements ICommandHandler<ScaleCluster> {
+  constructor(private readonly own: StoredTemplate) {}
+
+  execute({ invocation, cluster, wish, previewToken }: ScaleCluster): Promise<SyncedTemplate> {
+    const terms = { allowDowngrade: false, allowUnprotected: false, previewToken };
+    return this.own.sync(invocation, cluster, withSizes(wish), terms);
+  }
+}

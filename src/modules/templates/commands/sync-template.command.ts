@@ -1,0 +1,26 @@
+import { Command } from '@nestjs/cqrs';
+import type { Violation } from '../../../domain/shared/errors';
+import type { OperationRow } from '../../operations/operation.repository';
+import type { Invocation } from '../../tenancy/invocation';
+import type { ChangeTerms, TemplateSource } from '../ports/template-compiler';
+
+export interface SyncedTemplate {
+  readonly operation: OperationRow;
+  /** Nothing changed, so `operation` is an earlier one. */
+  readonly unchanged: boolean;
+  /** Problems that did not block the sync. */
+  readonly warnings: readonly Violation[];
+}
+
+/** Makes the cluster what the template says: creates it, changes it, or finds nothing to do. */
+export class SyncTemplate extends Command<SyncedTemplate> {
+  constructor(
+    readonly invocation: Invocation,
+    readonly source: TemplateSource,
+    readonly terms: ChangeTerms,
+    /** The token of the confirmed preview. If undefined, the sync is not checked against a preview. */
+    readonly previewToken?: string,
+  ) {
+    super();
+  }
+}

@@ -1,0 +1,116 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { isManaged } from '../../../domain/cluster/cluster-spec';
+import { listMachineSets } from '../../../domain/cluster/list-machine-sets';
+import { listTenantPatches } from '../../../domain/cluster/list-tenant-patches';
+import { Config } from '../../../platform/config/config';
+import type { BackupRow } from '../../backups/backup.repository';
+import type { OperationKind, OperationRow } from '../../operations/operation.repository';
+import { AuditLog } from '../../tenancy/audit-log';
+import type { Invocation } from '../../tenancy/invocation';
+import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
+import { ClusterRevisionRepository } from '../cluster-revision.repository';
+import { ClusterRepository, type ClusterRow, type StoredRestore } from '../../clusters/cluster.repository';
+import { ClusterOperations } from '../../clusters/cluster-operations';
+import { newEndpointHost } from '../new-endpoint-host';
+import { restoreOf } from '../../clusters/restore-source';
+import { SyncPlanner } from '../plan-sync';
+import type { SyncPlan } from '../sync-plan';
+import type { ChangeTerms } from '../ports/template-compiler';
+import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
+import { SyncTemplate, type SyncedTemplate } from './sync-template.command';
+
+@CommandHandler(SyncTemplate)
+export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
+  constructor(
+    private readonly config: Config,
+    private readonly work: TenantUnitOfWork,
+    private readonly planner: SyncPlanner,
+    private readonly clusters: ClusterRepository,
+    private readonly revisions: ClusterRevisionRepository,
+    private readonly operations: ClusterOperations,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
+    const compiled = await this.planner.compile(source);
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const plan = await this.planner.plan(tx, compiled, { lock: true, previewToken, ...terms });
+      const isKept = plan.action === 'none' && plan.existing !== undefined;
+      const operation = isKept
+        ? await this.keep(tx, invocation, plan.existing, source.template)
+        : await this.write(tx, invocation, plan, { templateText: source.template, terms });
+      return { operation, unchanged: isKept, warnings: plan.warnings };
+    });
+  }
+
+  private async keep(
+    tx: TenantTx,
+    invocation: Invocation,
+    cluster: ClusterRow,
+    templateText: string,
+  ): Promise<OperationRow> {
+    if (cluster.templateText !== templateText) {
+      await this.clusters.updateText(tx, cluster.id, templateText);
+    }
+    return this.operations.latest(tx, cluster, invocation.actor);
+  }
+
+  private async write(
+    tx: TenantTx,
+    invocation: Invocation,
+    plan: SyncPlan,
+    { templateText, terms }: { templateText: string; terms: ChangeTerms },
+  ): Promise<OperationRow> {
+    const { spec, existing } = plan;
+    const write = { spec, templateText, sets: listMachineSets(spec), patches: listTenantPatches(spec) };
+    if (existing !== undefined) {
+      await this.revisions.keep(tx, existing, invocation.actor);
+    }
+    const cluster =
+      existing === undefined
+        ? await this.clusters.create(tx, {
+            ...write,
+            endpointHost: newEndpointHost(this.config.values.CLUSTER_DOMAIN),
+            hiddenNodes: isManaged(spec) && this.config.values.CONTROL_PLANE_NODES === 'hidden',
+            ...(plan.source && { restore: beginFrom(plan.source, invocation) }),
+          })
+        : await this.clusters.update(tx, existing.id, {
+            ...write,
+            unprotectedUpgrade: isUnprotected(plan, existing, terms),
+            // A new target version clears an abort.
+            upgradeHold: upgradeHoldOf({ ...existing, spec }) === undefined ? null : existing.upgradeHold,
+          });
+    const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
+    const operation = await this.operations.startInTurn(tx, cluster, kinds, invocation.actor);
+    await this.audit.append(tx, {
+      ...invocation,
+      action: `cluster.${kinds[0]}`,
+      object: `cluster/${cluster.name}`,
+      outcome: 'allowed',
+      detail: {
+        generation: cluster.generation,
+        changed: plan.changes.map((change) => change.path),
+        operation: operation.id,
+      },
+    });
+    return operation;
+  }
+}
+
+/** A new cluster has nothing to wipe, so its restore starts as already begun. */
+function beginFrom(source: BackupRow, invocation: Invocation): StoredRestore {
+  const at = new Date();
+  return { ...restoreOf(source, invocation, 'its template says so', at), begunAt: at.toISOString() };
+}
+
+const isUpgrade = ({ spec }: SyncPlan, { spec: before }: ClusterRow): boolean =>
+  spec.talosVersion !== before.talosVersion;
+
+function kindsOf({ spec }: SyncPlan, existing: ClusterRow): readonly [OperationKind, ...OperationKind[]] {
+  const [first, ...later] = upgradeKinds(existing.spec, spec);
+  return first === undefined ? ['update'] : [first, ...later];
+}
+
+/** The waiver of a backup lasts until the target version changes. */
+const isUnprotected = (plan: SyncPlan, existing: ClusterRow, { allowUnprotected }: ChangeTerms): boolean =>
+  allowUnprotected || (!isUpgrade(plan, existing) && existing.unprotectedUpgrade);

@@ -1,0 +1,62 @@
+import { createHash } from 'node:crypto';
+import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import { listConsequences, type Consequence } from '../../domain/preview/list-consequences';
+import { previewConfigs, type ConfigGroup } from '../../domain/preview/preview-configs';
+import { DomainError } from '../../domain/shared/errors';
+import type { ClusterRow } from '../clusters/cluster.repository';
+import type { SyncPlan } from './sync-plan';
+import type { ChangeTerms } from './ports/template-compiler';
+
+export interface SyncPreview {
+  /** What a sync would do; absent when it would be refused. */
+  readonly plan: SyncPlan | undefined;
+  /** Why it would be refused, with its violations. */
+  readonly refusal: DomainError | undefined;
+  readonly spec: ClusterSpec;
+  /** There is a cluster of that name. */
+  readonly exists: boolean;
+  readonly groups: readonly ConfigGroup[];
+  readonly consequences: readonly Consequence[];
+}
+
+/** Builds the diff for a refused change too, because it helps to explain the refusal. */
+export function previewSync(
+  spec: ClusterSpec,
+  existing: ClusterRow | undefined,
+  outcome: SyncPlan | DomainError,
+): SyncPreview {
+  const contractVersion = existing?.createdWithTalos ?? spec.talosVersion;
+  const groups = previewConfigs({ before: existing?.spec, after: spec, contractVersion });
+  const refused = outcome instanceof DomainError;
+  return {
+    spec,
+    exists: existing !== undefined,
+    plan: refused ? undefined : outcome,
+    refusal: refused ? outcome : undefined,
+    groups,
+    consequences: listConsequences(existing?.spec, spec, groups),
+  };
+}
+
+/** @throws DomainError where a sync would: a dry run fails as the real one does. */
+export function unlessRefused(preview: SyncPreview): SyncPreview {
+  if (preview.refusal !== undefined) {
+    throw preview.refusal;
+  }
+  return preview;
+}
+
+/**
+ * Identifies the cluster's current state, the requested spec and the accepted risks. A sync with this token applies
+ * exactly that.
+ */
+export function previewToken(
+  spec: ClusterSpec,
+  existing: ClusterRow | undefined,
+  { allowDowngrade, allowUnprotected }: ChangeTerms,
+): string {
+  const base = existing === undefined ? null : [existing.id, existing.generation];
+  return createHash('sha256')
+    .update(JSON.stringify([base, spec, allowDowngrade, allowUnprotected]))
+    .digest('base64url');
+}

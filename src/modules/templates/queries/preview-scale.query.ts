@@ -1,0 +1,14 @@
+import { Query } from '@nestjs/cqrs';
+import type { ScaleRequest } from '../../../domain/cluster/resize-spec';
+import type { SyncPreview } from '../preview-sync';
+
+/** Previews a change of machine counts or size. */
+export class PreviewScale extends Query<SyncPreview> {
+  constructor(
+    readonly tenantId: string,
+    readonly cluster: string,
+    readonly wish: ScaleRequest,
+  ) {
+    super();
+  }
+}

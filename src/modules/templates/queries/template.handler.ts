@@ -1,0 +1,88 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import { DomainError } from '../../../domain/shared/errors';
+import { diffClusterSpec } from '../../../domain/cluster/diff-cluster-spec';
+import { OperationRepository } from '../../operations/operation.repository';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { ClusterRepository } from '../../clusters/cluster.repository';
+import { previewSync, type SyncPreview } from '../preview-sync';
+import { SyncPlanner } from '../plan-sync';
+import type { SyncPlan } from '../sync-plan';
+import { TemplateCompiler, type CompiledTemplate } from '../ports/template-compiler';
+import {
+  CheckTemplate,
+  CompileTemplate,
+  GetTemplateStatus,
+  PreviewTemplate,
+  type TemplateStatus,
+} from './template.query';
+
+@QueryHandler(CheckTemplate)
+export class CheckTemplateHandler implements IQueryHandler<CheckTemplate> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly planner: SyncPlanner,
+  ) {}
+
+  async execute({ tenantId, source }: CheckTemplate): Promise<SyncPlan> {
+    const compiled = await this.planner.compile(source);
+    const options = { lock: false, allowDowngrade: false, allowUnprotected: false };
+    return this.work.run(tenantId, (tx) => this.planner.plan(tx, compiled, options));
+  }
+}
+
+@QueryHandler(PreviewTemplate)
+export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly planner: SyncPlanner,
+    private readonly clusters: ClusterRepository,
+  ) {}
+
+  async execute({ tenantId, source, terms }: PreviewTemplate): Promise<SyncPreview> {
+    const compiled = await this.planner.compile(source);
+    return this.work.run(tenantId, async (tx) => {
+      const existing = await this.clusters.find(tx, compiled.spec.name);
+      const outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).catch(refusal);
+      return previewSync(compiled.spec, existing, outcome);
+    });
+  }
+}
+
+/** A refusal with violations becomes part of the preview. */
+function refusal(error: unknown): DomainError {
+  if (error instanceof DomainError && error.violations.length > 0) {
+    return error;
+  }
+  throw error;
+}
+
+@QueryHandler(GetTemplateStatus)
+export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly compiler: TemplateCompiler,
+    private readonly clusters: ClusterRepository,
+    private readonly operations: OperationRepository,
+  ) {}
+
+  execute({ tenantId, source }: GetTemplateStatus): Promise<TemplateStatus> {
+    const { spec } = this.compiler.compile(source);
+    return this.work.run(tenantId, async (tx) => {
+      const cluster = await this.clusters.find(tx, spec.name);
+      const { items } = await this.operations.list(tx, { cluster: spec.name }, { size: 1, after: undefined });
+      const written = JSON.parse(JSON.stringify(spec)) as ClusterSpec;
+      const inSync = cluster !== undefined && diffClusterSpec(cluster.spec, written).length === 0;
+      return { name: spec.name, cluster, inSync, operation: items[0] };
+    });
+  }
+}
+
+@QueryHandler(CompileTemplate)
+export class CompileTemplateHandler implements IQueryHandler<CompileTemplate> {
+  constructor(private readonly compiler: TemplateCompiler) {}
+
+  execute({ source }: CompileTemplate): Promise<CompiledTemplate> {
+    return Promise.resolve(this.compiler.compile(source));
+  }
+}

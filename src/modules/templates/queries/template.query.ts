@@ -1,0 +1,51 @@
+import { Query } from '@nestjs/cqrs';
+import type { OperationRow } from '../../operations/operation.repository';
+import type { ClusterRow } from '../../clusters/cluster.repository';
+import type { SyncPlan } from '../sync-plan';
+import type { SyncPreview } from '../preview-sync';
+import type { ChangeTerms, CompiledTemplate, TemplateSource } from '../ports/template-compiler';
+
+/** Runs every check of a sync without writing. */
+export class CheckTemplate extends Query<SyncPlan> {
+  constructor(
+    readonly tenantId: string,
+    readonly source: TemplateSource,
+  ) {
+    super();
+  }
+}
+
+/** What a sync would do to the machines, also when it would be refused. */
+export class PreviewTemplate extends Query<SyncPreview> {
+  constructor(
+    readonly tenantId: string,
+    readonly source: TemplateSource,
+    readonly terms: ChangeTerms,
+  ) {
+    super();
+  }
+}
+
+export interface TemplateStatus {
+  readonly name: string;
+  readonly cluster: ClusterRow | undefined;
+  /** The cluster's spec is what the template says. */
+  readonly inSync: boolean;
+  readonly operation: OperationRow | undefined;
+}
+
+export class GetTemplateStatus extends Query<TemplateStatus> {
+  constructor(
+    readonly tenantId: string,
+    readonly source: TemplateSource,
+  ) {
+    super();
+  }
+}
+
+/** Compiles a template without checking it against the installation or a cluster. */
+export class CompileTemplate extends Query<CompiledTemplate> {
+  constructor(readonly source: TemplateSource) {
+    super();
+  }
+}

@@ -1,0 +1,15 @@
+import { resizeSpec, type ScaleRequest } from '../../domain/cluster/resize-spec';
+import { DomainError } from '../../domain/shared/errors';
+import type { Revision } from './stored-template';
+
+/** @throws DomainError CHANGE_REFUSED, listing every set that cannot be scaled as requested. */
+export const withSizes =
+  (wish: ScaleRequest): Revision =>
+  (before) => {
+    const { spec, violations } = resizeSpec(before, wish);
+    if (violations.length > 0) {
+      const message = 'the change was refused; nothing was changed';
+      throw new DomainError('refused', 'CHANGE_REFUSED', message, { violations });
+    }
+    return spec;
+  };

@@ -1,0 +1,61 @@
+import { Injectable } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import { printTemplate } from '../../domain/template/print-template';
+import type { Invocation } from '../tenancy/invocation';
+import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
+import { SyncTemplate, type SyncedTemplate } from './commands/sync-template.command';
+import { existing } from '../clusters/existing-cluster';
+import { TemplateCompiler, type ChangeTerms, type TemplateSource } from './ports/template-compiler';
+import { previewToken, type SyncPreview } from './preview-sync';
+import { PreviewTemplate } from './queries/template.query';
+
+/** @throws DomainError when the spec cannot be changed like that. */
+export type Revision = (spec: ClusterSpec) => ClusterSpec;
+
+export interface RevisionTerms extends ChangeTerms {
+  /** The token of the confirmed preview. */
+  readonly previewToken?: string | undefined;
+}
+
+/** Applies scaling and upgrades by editing the cluster's stored template and syncing it, so all changes take one path. */
+@Injectable()
+export class StoredTemplate {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly compiler: TemplateCompiler,
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  async sync(
+    invocation: Invocation,
+    name: string,
+    revise: Revision,
+    { previewToken: agreed, ...terms }: RevisionTerms,
+  ): Promise<SyncedTemplate> {
+    const { cluster, source } = await this.revised(invocation.tenantId, name, revise);
+    // The token keeps this sync from undoing another one that ran after the template was read.
+    const token = agreed ?? previewToken(this.compiler.compile(source).spec, cluster, terms);
+    return this.commands.execute(new SyncTemplate(invocation, source, terms, token));
+  }
+
+  async preview(tenantId: string, name: string, revise: Revision, terms: ChangeTerms): Promise<SyncPreview> {
+    const { source } = await this.revised(tenantId, name, revise);
+    return this.queries.execute(new PreviewTemplate(tenantId, source, terms));
+  }
+
+  private async revised(
+    tenantId: string,
+    name: string,
+    revise: Revision,
+  ): Promise<{ readonly cluster: ClusterRow; readonly source: TemplateSource }> {
+    const cluster = await this.work.run(tenantId, async (tx) =>
+      existing(await this.clusters.find(tx, name), name),
+    );
+    const { template, files } = printTemplate(revise(cluster.spec));
+    return { cluster, source: { template, files, fileName: `template of ${name}` } };
+  }
+}

@@ -1,0 +1,18 @@
+/** What a template sync would change. */
+import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import type { SpecChange } from '../../domain/cluster/diff-cluster-spec';
+import type { Violation } from '../../domain/shared/errors';
+import type { BackupRow } from '../backups/backup.repository';
+import type { ClusterRow } from '../clusters/cluster.repository';
+
+export interface SyncPlan {
+  readonly spec: ClusterSpec;
+  readonly existing: ClusterRow | undefined;
+  readonly action: 'create' | 'update' | 'none';
+  readonly changes: readonly SpecChange[];
+  readonly warnings: readonly Violation[];
+  /** The backup that a new cluster is restored from. */
+  readonly source?: BackupRow;
+  /** The preview token, which limits a sync to exactly this plan. */
+  readonly token: string;
+}

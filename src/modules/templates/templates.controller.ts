@@ -1,0 +1,103 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { Answer } from '../../platform/http/answer';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { operationHeaders } from '../operations/operation-headers';
+import { presentOperation, type OperationView } from '../operations/operations.schemas';
+import { invocationOf } from '../tenancy/invocation-of';
+import { unlessRefused } from './preview-sync';
+import type { ChangeTerms } from './ports/template-compiler';
+import { DeleteCluster } from '../clusters/commands/delete-cluster.command';
+import { ExportTemplate } from './commands/export-template.command';
+import { SyncTemplate } from './commands/sync-template.command';
+import { ListRevisions } from './queries/list-revisions.query';
+import { CheckTemplate, CompileTemplate, GetTemplateStatus, PreviewTemplate } from './queries/template.query';
+import {
+  deleteTemplate,
+  exportTemplate,
+  listRevisions,
+  presentRevision,
+  presentCheck,
+  presentPreview,
+  presentRendered,
+  presentStatus,
+  presentSynced,
+  previewTemplate,
+  renderTemplate,
+  syncTemplate,
+  templateStatus,
+  validateTemplate,
+} from './templates.schemas';
+
+const termsOf = (query: Record<keyof ChangeTerms, 'true' | 'false'>): ChangeTerms => ({
+  allowDowngrade: query.allowDowngrade === 'true',
+  allowUnprotected: query.allowUnprotected === 'true',
+});
+
+@Controller()
+export class TemplatesController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  @Route(validateTemplate)
+  async validate(
+    @Checked() call: Call<typeof validateTemplate>,
+  ): Promise<ResponseOf<typeof validateTemplate>> {
+    return presentCheck(await this.queries.execute(new CheckTemplate(call.tenant.id, call.body)));
+  }
+
+  @Route(previewTemplate)
+  async preview(@Checked() call: Call<typeof previewTemplate>): Promise<ResponseOf<typeof previewTemplate>> {
+    const query = new PreviewTemplate(call.tenant.id, call.body, termsOf(call.query));
+    return presentPreview(await this.queries.execute(query));
+  }
+
+  @Route(syncTemplate)
+  async sync(
+    @Checked() call: Call<typeof syncTemplate>,
+  ): Promise<Answer<ResponseOf<typeof syncTemplate> | ResponseOf<typeof previewTemplate>>> {
+    const terms = termsOf(call.query);
+    if (call.query.dryRun !== 'false') {
+      const preview = await this.queries.execute(new PreviewTemplate(call.tenant.id, call.body, terms));
+      return new Answer(presentPreview(unlessRefused(preview)), { status: 200 });
+    }
+    const synced = await this.commands.execute(
+      new SyncTemplate(invocationOf(call), call.body, terms, call.query.previewToken),
+    );
+    return new Answer(presentSynced(synced), { headers: operationHeaders(call.tenant, synced.operation) });
+  }
+
+  @Route(renderTemplate)
+  async render(@Checked() call: Call<typeof renderTemplate>): Promise<ResponseOf<typeof renderTemplate>> {
+    return presentRendered(await this.queries.execute(new CompileTemplate(call.body)));
+  }
+
+  @Route(exportTemplate)
+  async export(@Checked() call: Call<typeof exportTemplate>): Promise<ResponseOf<typeof exportTemplate>> {
+    const command = new ExportTemplate(invocationOf(call), call.params.cluster, call.query.generation);
+    const { template, files } = await this.commands.execute(command);
+    return { template, files: { ...files } };
+  }
+
+  @Route(listRevisions)
+  async revisions(@Checked() call: Call<typeof listRevisions>): Promise<ResponseOf<typeof listRevisions>> {
+    const query = new ListRevisions(call.tenant.id, call.params.cluster);
+    return { items: (await this.queries.execute(query)).map(presentRevision) };
+  }
+
+  @Route(templateStatus)
+  async status(@Checked() call: Call<typeof templateStatus>): Promise<ResponseOf<typeof templateStatus>> {
+    return presentStatus(await this.queries.execute(new GetTemplateStatus(call.tenant.id, call.body)), call);
+  }
+
+  @Route(deleteTemplate)
+  async delete(@Checked() call: Call<typeof deleteTemplate>): Promise<Answer<OperationView>> {
+    const { spec } = await this.queries.execute(new CompileTemplate(call.body));
+    const operation = await this.commands.execute(
+      new DeleteCluster(invocationOf(call), spec.name, undefined),
+    );
+    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+  }
+}

@@ -1,0 +1,37 @@
+import { Module } from '@nestjs/common';
+import { ExportTemplateHandler } from './commands/export-template.handler';
+import { ScaleClusterHandler } from './commands/scale-cluster.handler';
+import { SyncTemplateHandler } from './commands/sync-template.handler';
+import { StoredTemplate } from './stored-template';
+import { SyncPlanner } from './plan-sync';
+import { ListRevisionsHandler } from './queries/list-revisions.handler';
+import { PreviewScaleHandler } from './queries/preview-scale.handler';
+import {
+  CheckTemplateHandler,
+  CompileTemplateHandler,
+  GetTemplateStatusHandler,
+  PreviewTemplateHandler,
+} from './queries/template.handler';
+import { TemplatesController } from './templates.controller';
+import { ClustersModule } from '../clusters/clusters.module';
+import { ScaleClusterController } from './scale-cluster.controller';
+
+@Module({
+  imports: [ClustersModule],
+  controllers: [TemplatesController, ScaleClusterController],
+  providers: [
+    SyncPlanner,
+    StoredTemplate,
+    SyncTemplateHandler,
+    ScaleClusterHandler,
+    PreviewScaleHandler,
+    ExportTemplateHandler,
+    CheckTemplateHandler,
+    PreviewTemplateHandler,
+    GetTemplateStatusHandler,
+    CompileTemplateHandler,
+    ListRevisionsHandler,
+  ],
+  exports: [StoredTemplate],
+})
+export class TemplatesModule {}

@@ -1,0 +1,33 @@
+import type { AccessRole } from '../../../../domain/access/roles';
+
+export interface TenantSeed {
+  readonly name: string;
+  readonly displayName: string;
+  readonly kind: 'tenant' | 'platform';
+}
+
+export interface TokenSeed {
+  readonly name: string;
+  readonly role: AccessRole;
+  readonly hash: Uint8Array<ArrayBuffer>;
+}
+
+export interface ProviderSeed {
+  readonly name: string;
+  readonly alias: string | null;
+  readonly hidden: boolean;
+}
+
+/** Across tenants: the first rows of an installation. */
+export abstract class InstallationRepository {
+  abstract ensureTenant(tenant: TenantSeed): Promise<string>;
+  /** Never changes an existing token. Returns whether the stored token is active and has this secret. */
+  abstract ensureToken(tenantId: string, token: TokenSeed): Promise<boolean>;
+  abstract ensureProvider(tenantId: string, provider: ProviderSeed): Promise<string>;
+  /** Revokes the provider's other seeded join tokens. Returns whether this one is active: a revoked one stays revoked. */
+  abstract ensureJoinToken(
+    tenantId: string,
+    providerId: string,
+    hash: Uint8Array<ArrayBuffer>,
+  ): Promise<boolean>;
+}

@@ -1,0 +1,43 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import type { OperationRow } from '../../operations/operation.repository';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { ClusterOperations } from '../../clusters/cluster-operations';
+import { ClusterRepository } from '../../clusters/cluster.repository';
+import { existing } from '../../clusters/existing-cluster';
+import { refuse, refuseUpgradeRetry } from '../../clusters/judge-cluster-actions';
+import { openUpgrades } from '../../clusters/upgrade-run';
+import { RetryUpgrade } from './retry-upgrade.command';
+
+@CommandHandler(RetryUpgrade)
+export class RetryUpgradeHandler implements ICommandHandler<RetryUpgrade> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly operations: ClusterOperations,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, cluster: name }: RetryUpgrade): Promise<OperationRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const cluster = existing(await this.clusters.lock(tx, name), name);
+      refuse(refuseUpgradeRetry(cluster));
+      await this.clusters.retryUpgrade(tx, cluster.id, new Date());
+      const operation = await this.operations.startInTurn(
+        tx,
+        cluster,
+        openUpgrades(cluster),
+        invocation.actor,
+        'another try of the upgrade',
+      );
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'cluster.retry-upgrade',
+        object: `cluster/${name}`,
+        outcome: 'allowed',
+        detail: { operation: operation.id },
+      });
+      return operation;
+    });
+  }
+}

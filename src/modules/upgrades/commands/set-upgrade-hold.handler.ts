@@ -1,0 +1,61 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { ClusterOperations } from '../../clusters/cluster-operations';
+import {
+  ClusterRepository,
+  type ClusterRow,
+  type StoredUpgradeHold,
+} from '../../clusters/cluster.repository';
+import { existing } from '../../clusters/existing-cluster';
+import { refuse, refuseUpgradeHold } from '../../clusters/judge-cluster-actions';
+import { upgradeHoldOf } from '../../clusters/upgrade-run';
+import { SetUpgradeHold } from './set-upgrade-hold.command';
+
+type Wish = NonNullable<SetUpgradeHold['wish']>;
+
+const ACTIONS = {
+  paused: 'cluster.pause-upgrade',
+  aborted: 'cluster.abort-upgrade',
+  resumed: 'cluster.resume-upgrade',
+} as const;
+
+@CommandHandler(SetUpgradeHold)
+export class SetUpgradeHoldHandler implements ICommandHandler<SetUpgradeHold> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly operations: ClusterOperations,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, cluster: name, wish }: SetUpgradeHold): Promise<ClusterRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const cluster = existing(await this.clusters.lock(tx, name), name);
+      if (isAlready(cluster, wish)) {
+        return cluster;
+      }
+      refuse(refuseUpgradeHold(cluster, wish?.kind ?? 'resumed'));
+      const { talosVersion, kubernetesVersion } = cluster.spec;
+      const hold: StoredUpgradeHold | null =
+        wish === undefined
+          ? null
+          : { ...wish, by: invocation.actor, at: new Date().toISOString(), talosVersion, kubernetesVersion };
+      const row = await this.clusters.setUpgradeHold(tx, cluster.id, hold);
+      await this.operations.tell(tx, cluster.id);
+      await this.audit.append(tx, {
+        ...invocation,
+        action: ACTIONS[wish?.kind ?? 'resumed'],
+        object: `cluster/${name}`,
+        outcome: 'allowed',
+        detail: { ...(wish && { reason: wish.reason }) },
+      });
+      return row;
+    });
+  }
+}
+
+function isAlready(cluster: ClusterRow, wish: Wish | undefined): boolean {
+  const hold = upgradeHoldOf(cluster);
+  return hold?.kind === wish?.kind && (wish?.kind !== 'paused' || hold?.reason === wish.reason);
+}

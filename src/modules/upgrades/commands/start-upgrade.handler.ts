@@ -1,0 +1,14 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { StoredTemplate } from '../../templates/stored-template';
+import { withVersions } from '../upgrade-request';
+import { StartUpgrade } from './start-upgrade.command';
+import type { SyncedTemplate } from '../../templates/commands/sync-template.command';
+
+@CommandHandler(StartUpgrade)
+export class StartUpgradeHandler implements ICommandHandler<StartUpgrade> {
+  constructor(private readonly own: StoredTemplate) {}
+
+  execute({ invocation, cluster, wish, terms }: StartUpgrade): Promise<SyncedTemplate> {
+    return this.own.sync(invocation, cluster, withVersions(wish), terms);
+  }
+}

@@ -1,0 +1,27 @@
+import { Query } from '@nestjs/cqrs';
+import type { PreflightCheck, PreflightMachine } from '../../../domain/preview/preflight-upgrade';
+import type { OperationKind } from '../../operations/operation.repository';
+import type { ChangeTerms } from '../../templates/ports/template-compiler';
+import type { SyncPreview } from '../../templates/preview-sync';
+import type { UpgradeRequest } from '../upgrade-request';
+
+export interface UpgradePlan {
+  readonly preview: SyncPreview;
+  /** The operations, in the order they run. */
+  readonly operations: readonly OperationKind[];
+  readonly checks: readonly PreflightCheck[];
+  /** The machines, in upgrade order. */
+  readonly machines: readonly PreflightMachine[];
+}
+
+/** What an upgrade would do, machine by machine, and whether it could begin now; changes nothing. */
+export class PlanUpgrade extends Query<UpgradePlan> {
+  constructor(
+    readonly tenantId: string,
+    readonly cluster: string,
+    readonly wish: UpgradeRequest,
+    readonly terms: ChangeTerms,
+  ) {
+    super();
+  }
+}

@@ -1,0 +1,17 @@
+/** An upgrade requested by versions, without a template. */
+import type { Revision } from '../templates/stored-template';
+
+/** The `v` prefix is optional. An omitted version stays unchanged. */
+export interface UpgradeRequest {
+  readonly talosVersion?: string | undefined;
+  readonly kubernetesVersion?: string | undefined;
+}
+
+export function withVersions(wish: UpgradeRequest): Revision {
+  const bare = (version: string): string => version.replace(/^v/, '');
+  return (spec) => ({
+    ...spec,
+    talosVersion: bare(wish.talosVersion ?? spec.talosVersion),
+    kubernetesVersion: bare(wish.kubernetesVersion ?? spec.kubernetesVersion),
+  });
+}

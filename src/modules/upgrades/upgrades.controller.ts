@@ -1,0 +1,80 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { Answer } from '../../platform/http/answer';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { operationHeaders } from '../operations/operation-headers';
+import { presentOperation } from '../operations/operations.schemas';
+import { invocationOf } from '../tenancy/invocation-of';
+import {
+  abortUpgrade,
+  getUpgradeRun,
+  pauseUpgrade,
+  presentUpgradeRun,
+  resumeUpgrade,
+  retryUpgrade,
+} from './upgrades.schemas';
+import { StartUpgrade } from './commands/start-upgrade.command';
+import { SetUpgradeHold } from './commands/set-upgrade-hold.command';
+import { GetCluster } from '../clusters/queries/clusters.query';
+import { PlanUpgrade } from './queries/plan-upgrade.query';
+import { presentSynced } from '../templates/templates.schemas';
+import { planUpgrade, presentUpgradePlan, startUpgrade } from './upgrade-plan.schemas';
+import { RetryUpgrade } from './commands/retry-upgrade.command';
+
+@Controller()
+export class UpgradesController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+  ) {}
+
+  @Route(getUpgradeRun)
+  async upgrade(@Checked() call: Call<typeof getUpgradeRun>): Promise<ResponseOf<typeof getUpgradeRun>> {
+    return presentUpgradeRun(await this.queries.execute(new GetCluster(call.tenant.id, call.params.cluster)));
+  }
+
+  @Route(planUpgrade)
+  async plan(@Checked() call: Call<typeof planUpgrade>): Promise<ResponseOf<typeof planUpgrade>> {
+    const { cluster } = call.params;
+    const query = new PlanUpgrade(call.tenant.id, cluster, call.body, call.body);
+    return presentUpgradePlan(await this.queries.execute(query));
+  }
+
+  @Route(startUpgrade)
+  async start(@Checked() call: Call<typeof startUpgrade>): Promise<Answer<ResponseOf<typeof startUpgrade>>> {
+    const command = new StartUpgrade(invocationOf(call), call.params.cluster, call.body, call.body);
+    const synced = await this.commands.execute(command);
+    return new Answer(presentSynced(synced), { headers: operationHeaders(call.tenant, synced.operation) });
+  }
+
+  @Route(pauseUpgrade)
+  async pauseUpgrade(@Checked() call: Call<typeof pauseUpgrade>): Promise<ResponseOf<typeof pauseUpgrade>> {
+    const wish = { kind: 'paused', reason: call.body.reason } as const;
+    return this.hold(new SetUpgradeHold(invocationOf(call), call.params.cluster, wish));
+  }
+
+  @Route(resumeUpgrade)
+  async resumeUpgrade(
+    @Checked() call: Call<typeof resumeUpgrade>,
+  ): Promise<ResponseOf<typeof resumeUpgrade>> {
+    return this.hold(new SetUpgradeHold(invocationOf(call), call.params.cluster, undefined));
+  }
+
+  @Route(abortUpgrade)
+  async abortUpgrade(@Checked() call: Call<typeof abortUpgrade>): Promise<ResponseOf<typeof abortUpgrade>> {
+    const wish = { kind: 'aborted', reason: call.body.reason } as const;
+    return this.hold(new SetUpgradeHold(invocationOf(call), call.params.cluster, wish));
+  }
+
+  @Route(retryUpgrade)
+  async retryUpgrade(
+    @Checked() call: Call<typeof retryUpgrade>,
+  ): Promise<Answer<ResponseOf<typeof retryUpgrade>>> {
+    const operation = await this.commands.execute(new RetryUpgrade(invocationOf(call), call.params.cluster));
+    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+  }
+
+  private async hold(command: SetUpgradeHold): Promise<ResponseOf<typeof pauseUpgrade>> {
+    return presentUpgradeRun(await this.commands.execute(command));
+  }
+}

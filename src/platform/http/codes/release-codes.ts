@@ -1,0 +1,24 @@
+import type { ProblemCode } from './problem-code';
+
+export const RELEASE_CODES: Readonly<Record<string, ProblemCode>> = {
+  RELEASE_NOT_FOUND: {
+    status: 404,
+    title: 'There is no such release',
+    help: 'The known Talos releases are in /api/v1/releases.',
+  },
+  RELEASE_REPLACEMENT_INVALID: {
+    status: 422,
+    title: 'The replacement is not usable',
+    help: 'Name another release that is known and not withdrawn.',
+  },
+  RELEASE_WITHDRAWN_AT_SOURCE: {
+    status: 409,
+    title: 'The release was withdrawn by its makers',
+    help: 'Only the withdrawal of an operator can be taken back.',
+  },
+  TIER_NOT_FOUND: {
+    status: 404,
+    title: 'There is no such size tier',
+    help: 'The tiers are in /api/v1/options.',
+  },
+};

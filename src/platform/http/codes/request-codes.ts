@@ -1,0 +1,90 @@
+import type { ProblemCode } from './problem-code';
+
+export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
+  BODY_MALFORMED: {
+    status: 400,
+    title: 'The body is not JSON',
+    help: 'Send JSON, with the header Content-Type: application/json.',
+  },
+  BODY_TOO_LARGE: {
+    status: 413,
+    title: 'The body is too large',
+    help: 'Keep the body under 2 MiB; move large manifests out of the template.',
+  },
+  MEDIA_TYPE_UNSUPPORTED: {
+    status: 415,
+    title: 'The media type is not supported',
+    help: 'Send the header Content-Type: application/json.',
+  },
+  REQUEST_MALFORMED: { status: 400, title: 'The request is malformed', help: 'See the detail.' },
+  REQUEST_INVALID: {
+    status: 422,
+    title: 'The request does not fit its schema',
+    help: 'errors[] names each field by JSON pointer; the schema is in /api/v1/openapi.json.',
+  },
+  ROUTE_NOT_FOUND: {
+    status: 404,
+    title: 'There is no such route',
+    help: 'The routes are listed in /api/v1/openapi.json.',
+  },
+  PAGE_TOKEN_INVALID: {
+    status: 400,
+    title: 'The page token is not usable',
+    help: 'Start again without pageToken; a token fits only the list and the filter it came from.',
+  },
+  IDEMPOTENCY_KEY_INVALID: {
+    status: 400,
+    title: 'The idempotency key is not usable',
+    help: 'Send 1 to 128 printable characters, for instance a UUID.',
+  },
+  IDEMPOTENCY_MISMATCH: {
+    status: 422,
+    title: 'The idempotency key was used for another body',
+    help: 'Use a new key for a new request.',
+  },
+  IDEMPOTENCY_IN_PROGRESS: {
+    status: 409,
+    title: 'The first request with this idempotency key still runs',
+    retryable: true,
+    help: 'Repeat the request after the time in Retry-After.',
+  },
+  PREVIEW_STALE: {
+    status: 412,
+    title: 'The preview is out of date',
+    help: 'Make a new preview, look at it, and sync with its token.',
+  },
+  VERSION_CONFLICT: {
+    status: 412,
+    title: 'The object has changed',
+    help: 'Read the object again and repeat with its new ETag.',
+  },
+  INTERNAL: {
+    status: 500,
+    title: 'Something went wrong on our side',
+    retryable: true,
+    help: 'Repeat the request; when it stays, tell your operator the requestId.',
+  },
+  UNAVAILABLE: {
+    status: 503,
+    title: 'The service is not available',
+    retryable: true,
+    help: 'Repeat the request a little later.',
+  },
+  QUOTA_EXCEEDED: {
+    status: 429,
+    title: 'The quota of the tenant is used up',
+    help: 'Remove what is no longer needed, or ask the operator of the installation for a larger quota; GET /api/v1/tenants/{tenant}/quota shows both.',
+  },
+  RATE_LIMITED: {
+    status: 429,
+    title: 'Too many requests',
+    retryable: true,
+    help: 'Repeat the request after the time in Retry-After; the headers RateLimit-* say what is left. A watch replaces polling.',
+  },
+  WATCH_LIMIT: {
+    status: 429,
+    title: 'Too many open watches for this token or tenant',
+    retryable: true,
+    help: 'Close some; one watch can carry all kinds.',
+  },
+};

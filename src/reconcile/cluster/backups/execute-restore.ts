@@ -1,0 +1,180 @@
+/** Executes the steps of an etcd restore. */
+import type { RestoreView } from '../../../domain/planner/model/cluster-snapshot';
+import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import { isMachineHostname } from '../../../domain/cluster/machine-hostname';
+import { damageOf } from '../../../domain/backup/judge-damage';
+import { DomainError } from '../../../domain/shared/errors';
+import { firstFew } from '../../../domain/shared/first-few';
+import { saidAt } from '../../../domain/shared/said-at';
+import { bumpRevision } from '../../backup/bump-revision';
+import type { ConfiguredTarget } from '../../ports/talos-machines';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import type { ClusterEvent, KnownBackup } from '../cluster-state.repository';
+import type { StepTools, RestoreTools } from '../step-tools';
+import { findMachine, targetOf } from '../step-target';
+import { nodeNameOf } from '../../../domain/machine/reported-names';
+import { bootstrap } from '../provision/execute-bootstrap';
+import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
+
+type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
+
+/** Verifies the whole backup before anything is wiped. */
+export async function beginRestore(
+  { store, now, ...tools }: StepTools,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { restore } = rows.cluster;
+  if (restore === undefined) {
+    return; // the restore has already ended
+  }
+  const { archive, keys } = requireBackups(tools.backups);
+  try {
+    const name = { clusterId: restore.clusterId, id: restore.backupId };
+    // A rebuild has nothing left to protect, and falls back to an older backup later.
+    if (restore.by !== REBUILD_ACTOR) {
+      await archive.verify(name, await keys.load(restore.clusterId));
+    }
+  } catch (error) {
+    const broken = damageOf(error);
+    // A new cluster keeps retrying, because without its backup it would start empty.
+    if (broken === undefined || (rows.cluster.bootstrappedAt ?? restore.superseded) === undefined) {
+      throw error;
+    }
+    const message = `the backup of ${saidAt(restore.takenAt)} cannot be restored: ${broken}; nothing was changed`;
+    await store
+      .withEvent({ type: 'Warning', reason: 'RestoreRefused', message })
+      .refuseRestore(lease, rows.cluster, { broken, message });
+    return;
+  }
+  const message = `its control plane is wiped, and etcd restored to what it was at ${saidAt(restore.takenAt)}`;
+  await store.withEvent({ type: 'Warning', reason: 'Restoring', message }).beginRestore(lease, rows, now());
+}
+
+export async function createSecrets(
+  { secrets, backups }: StepTools,
+  { cluster }: ClusterRows,
+): Promise<void> {
+  const { id, spec, restore } = cluster;
+  const heritage = restore && (await requireBackups(backups).keys.heritage(restore.clusterId));
+  await secrets.ensure(id, spec.talosVersion, heritage);
+}
+
+function requireBackups(backups: RestoreTools['backups']): NonNullable<RestoreTools['backups']> {
+  if (backups === undefined) {
+    const message = 'a cluster waits for its restore, and this installation has no store for backups';
+    throw new DomainError('refused', 'BACKUPS_OFF', message, {
+      help: 'Set BACKUP_DIR or BACKUP_BUCKET as it was.',
+    });
+  }
+  return backups;
+}
+
+/** Uploads and verifies the whole snapshot, then bootstraps etcd from it. The call is recorded before it is sent. */
+export async function recover(
+  tools: StepTools,
+  { machineId }: StepOf<'Recover'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { restore } = rows.cluster;
+  if (restore === undefined) {
+    return; // the restore has already ended
+  }
+  const backups = requireBackups(tools.backups);
+  const target = await targetOf(tools, rows, findMachine(rows, machineId));
+  const key = await backups.keys.load(restore.clusterId);
+  const name = { clusterId: restore.clusterId, id: restore.backupId };
+  let skipped: string | undefined;
+  try {
+    const prepared = await bumpRevision(() => backups.archive.read(name, key), tools.now());
+    skipped = prepared.skipped;
+    await backups.snapshots.upload(target, prepared.snapshot);
+  } catch (error) {
+    const broken = damageOf(error);
+    const older = broken === undefined ? undefined : await findOlder(backups, restore, key);
+    if (broken === undefined || older === undefined) {
+      throw error;
+    }
+    // The next reconcile restores the older backup.
+    return tools.store.restoreOlder(lease, rows.cluster, broken, older);
+  }
+  if (skipped !== undefined) {
+    await tools.store.recordEvent(lease, notBumped(skipped));
+  }
+  await bootstrap(tools, machineId, rows, lease, 'recover');
+}
+
+const notBumped = (why: string): ClusterEvent => ({
+  type: 'Warning',
+  reason: 'RevisionNotBumped',
+  message: `Could not raise the etcd revision (${why}). After the restore, restart kubelets and pods that watch the Kubernetes API.`,
+});
+
+/** Finds an older readable backup. During a store outage none is readable, so the restore waits for the newest. */
+async function findOlder(
+  { archive, book }: NonNullable<RestoreTools['backups']>,
+  { clusterId, takenAt }: RestoreView,
+  key: Uint8Array,
+): Promise<KnownBackup | undefined> {
+  const older = (await book.listKept(clusterId)).filter((b) => b.verified && b.takenAt < takenAt);
+  for (const backup of older.sort((a, b) => b.takenAt.getTime() - a.takenAt.getTime())) {
+    try {
+      await archive.verify({ clusterId, id: backup.id }, key);
+      return backup;
+    } catch (error) {
+      if (damageOf(error) === undefined) {
+        throw error;
+      }
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Nodes in the backup whose machines have left. From another cluster's backup, that is every Node registered before
+ * it. From the cluster's own, only Nodes named like its machines: a user's own Node would not register again.
+ */
+async function departedNodes(
+  nodes: StepTools['nodes'],
+  via: ConfiguredTarget,
+  { cluster: { id, name, restore }, machines }: ClusterRows,
+): Promise<readonly string[]> {
+  if (restore === undefined) {
+    return [];
+  }
+  const present = new Set(machines.map(nodeNameOf));
+  const isForeign = restore.clusterId !== id;
+  return (await nodes.listOlder(via, restore.takenAt)).filter(
+    (node) => !present.has(node) && (isForeign || isMachineHostname(name, node)),
+  );
+}
+
+/** Node cleanup gives up after this: a restored webhook without its pods may reject every Node change. */
+const NODES_LIMIT_MS = 60 * 60_000;
+
+/** The event reports the lost period, from the backup to the start of the restore. */
+export async function endRestore(
+  tools: StepTools,
+  { viaMachineId, staleNodes }: StepOf<'EndRestore'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, nodes, now } = tools;
+  const { cluster } = rows;
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const { takenAt, begunAt = takenAt } = cluster.restore ?? { takenAt: new Date(0) };
+  const left: string[] = [];
+  for (const name of [...staleNodes, ...(await departedNodes(nodes, via, rows))]) {
+    await nodes.delete(via, name).catch((error: unknown) => {
+      if (!(error instanceof DomainError) || now().getTime() - begunAt.getTime() < NODES_LIMIT_MS) {
+        throw error;
+      }
+      left.push(`Node ${name}`);
+    });
+  }
+  const others = left.length === 0 ? '' : `; still there: ${firstFew(left)}`;
+  const message = `etcd is what it was at ${saidAt(takenAt)}; what was written until ${saidAt(begunAt)} is lost${others}`;
+  await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
+}

@@ -1,0 +1,97 @@
+/**
+ * A new version of the platform sends no config to any machine that runs, unless somebody decided so. Two things say
+ * when that breaks:
+ * - Another hash sends a config to each machine of each installation as soon as the new version starts. A new field
+ *   belongs into the input only where it says something: absent fields are in no hash.
+ * - Another text reaches a machine that runs with the next change of its cluster, unannounced and maybe with a reboot.
+ *   Bind it to `contractVersion`, which is that of clusters made from then on.
+ * Whoever changes either on purpose says in CHANGELOG.md what machines that run will see of it.
+ */
+import { createTwoFilesPatch } from 'diff';
+import { A_SPEC } from '../../../../test/support/a-cluster';
+import { fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
+import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
+import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
+import { inputHash, machineConfigInput, type SecretlessInput } from './machine-config-inputs';
+
+type Role = 'control-plane' | 'worker';
+
+const PATCH: PatchRow = {
+  name: 'labels',
+  weight: 100,
+  origin: 'tenant',
+  content: 'machine: {nodeLabels: {team: orders}}',
+};
+const machine = {
+  id: 'a',
+  setId: 'set',
+  hostname: 'orders-a',
+  history: { schematicId: 'f00d' },
+} as MachineRow;
+const around = {
+  gatewayPort: 6443,
+  clusterPorts: { first: 20_000, last: 20_099 },
+  discoveryUrl: 'https://discovery.example/',
+};
+
+function inputOf(role: Role, createdWithTalos: string, over: Partial<ClusterRow> = {}): SecretlessInput {
+  const set = { id: 'set', name: 'set', role } as ClusterRows['sets'][number];
+  const cluster = {
+    ...{ name: 'orders', endpointHost: 'orders.example', managed: true, hiddenNodes: false },
+    ...{ spec: A_SPEC, createdWithTalos, schematics: {}, ...over },
+  } as ClusterRow;
+  const rows: Partial<ClusterRows> = { cluster, sets: [set], machines: [], patches: [PATCH] };
+  return machineConfigInput(rows as ClusterRows, set, machine, around);
+}
+
+test.each<[string, SecretlessInput, string]>([
+  [
+    'control plane',
+    inputOf('control-plane', '1.13.9'),
+    '4035a8624ff02e094fe9d76dbc85c2acf870ba01d716330b62f6bed3df3ad0a0',
+  ],
+  [
+    'control plane without a node',
+    inputOf('control-plane', '1.13.9', { hiddenNodes: true }),
+    'bf4209365adcc3ee44f6f37734373f5d463405ee6d5f6ac5a8ee4668607fda5c',
+  ],
+  [
+    'control plane since Talos 1.12',
+    inputOf('control-plane', '1.12.0'),
+    '51ccef2e7b580ab863f0f93311de0008240bd76f28e378f00a2d797d2e1dba92',
+  ],
+  ['worker', inputOf('worker', '1.13.9'), '6c7d162a5fa910a406f0ab469d197c169b2cab90932e72a6fa1e50e43eb74467'],
+  [
+    'worker of a cluster of one’s own',
+    inputOf('worker', '1.13.9', { managed: false }),
+    'c1bd978ef5325dd7fbbd8881fd1c5f8c73b717cbe226509da7571d0ab386a555',
+  ],
+])('a %s has the hash that it had in the version before', (_what, input, hash) => {
+  expect(inputHash(input)).toBe(hash);
+});
+
+test('neither the order of fields nor the name of a patch sends a config', () => {
+  const input = inputOf('worker', '1.13.9');
+  const retold = Object.fromEntries(Object.entries(input).reverse()) as unknown as SecretlessInput;
+  const renamed = input.patches.map((patch) => ({
+    ...patch,
+    name: `${patch.name}-2`,
+    weight: patch.weight + 1,
+  }));
+  expect(inputHash({ ...retold, patches: renamed })).toBe(inputHash(input));
+  expect(inputHash({ ...input, patches: input.patches.slice(1) })).not.toBe(inputHash(input));
+});
+
+/** The first in full, each later one by what Talos's layout made different. */
+test.each<Role>(['control-plane', 'worker'])(
+  'the config of a %s, by what its cluster was made with',
+  (role) => {
+    let former = '';
+    for (const minor of [8, 9, 10, 11, 12, 13, 14]) {
+      const text = renderMachineConfig({ ...inputOf(role, `1.${minor}.0`), secrets: fixtureSecrets });
+      const changed = createTwoFilesPatch('', '', former, text, '', '', { context: 0 });
+      expect(changed.split('\n').slice(4).join('\n')).toMatchSnapshot(`Talos 1.${minor}`);
+      former = text;
+    }
+  },
+);

@@ -1,0 +1,91 @@
+/** Executes the phases of a CA rotation. */
+import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import { DomainError } from '../../../domain/shared/errors';
+import { firstFew } from '../../../domain/shared/first-few';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import type { ClusterEvent } from '../cluster-state.repository';
+import { normal, oneLine } from '../step-events';
+import type { StepTools } from '../step-tools';
+import { findMachine, findSet, targetOf } from '../step-target';
+
+/**
+ * Stored config hashes are not enough, because a machine without the next CAs would become unreachable for good. So
+ * each machine is called with the next credentials first, and gets its config again if that fails.
+ */
+export async function advanceCaRotation(
+  { secrets, store, ...tools }: StepTools,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { id, secretsRevision } = rows.cluster;
+  const machines = rows.machines.filter((machine) => !machine.gone);
+  await secrets.turn(id, secretsRevision, async (next) => {
+    const understood = await Promise.all(machines.map((one) => understands(tools, rows, one, next)));
+    const deaf = machines.filter((_, index) => understood[index] !== true);
+    for (const { id: machineId } of deaf) {
+      await store.recordConfigState(lease, machineId, { hash: null });
+    }
+    return deaf.length === 0;
+  });
+}
+
+async function understands(
+  { talos }: Pick<StepTools, 'talos'>,
+  rows: ClusterRows,
+  { talosEndpoint, kubernetesEndpoint, setId }: MachineRow,
+  secrets: SecretsBundle,
+): Promise<boolean> {
+  const { role } = findSet(rows, setId);
+  const facts = await talos.probe({ talosEndpoint, kubernetesEndpoint, role, secrets });
+  return facts.contact === 'configured' && (role === 'worker' || facts.kubernetesReady === true);
+}
+
+/** An admission webhook must not be able to keep a leaked CA trusted. */
+const RESTART_TIMEOUT_MS = 5 * 60_000;
+
+export async function restartSystemWorkloads(
+  tools: StepTools,
+  { viaMachineId }: Extract<ClusterStep, { type: 'RestartSystemWorkloads' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, kubernetes, now } = tools;
+  const { id, caRotation } = rows.cluster;
+  if (caRotation === undefined) {
+    return;
+  }
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const result = await kubernetes.restartSystemWorkloads(via, caRotation.at).then(
+    (manual) => ({ manual }),
+    (error: unknown) => {
+      if (!(error instanceof DomainError)) {
+        throw error;
+      }
+      return { failure: oneLine(error.message) };
+    },
+  );
+  const triedAt = now();
+  const since = caRotation.restart?.since ?? triedAt;
+  if ('failure' in result && triedAt.getTime() - since.getTime() < RESTART_TIMEOUT_MS) {
+    return store.recordWorkloadRestart(lease, id, { since, triedAt, done: false, ...result });
+  }
+  await store
+    .withEvent(restartEvent(result))
+    .recordWorkloadRestart(lease, id, { since, triedAt, done: true });
+}
+
+function restartEvent(result: { manual: readonly string[] } | { failure: string }): ClusterEvent {
+  const next = 'Restart pods in other namespaces that use the Kubernetes API now.';
+  if ('manual' in result && result.manual.length === 0) {
+    return normal(
+      'SystemWorkloadsRestarted',
+      `Started a rolling restart of kube-system for the new CA. ${next}`,
+    );
+  }
+  const why =
+    'failure' in result ? result.failure : oneLine(`paused or OnDelete: ${firstFew(result.manual)}`);
+  const message = `Could not restart all kube-system workloads (${why}); delete their pods yourself. ${next}`;
+  return { type: 'Warning', reason: 'SystemWorkloadsNotRestarted', message };
+}

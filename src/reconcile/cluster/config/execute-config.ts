@@ -1,0 +1,131 @@
+/** Renders configs, sends them to machines, and records the outcome. */
+import { isDeepStrictEqual } from 'node:util';
+import { baselineOf } from '../../../domain/machine/config-change';
+import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import type { ConfigVerdict } from '../../ports/talos-machines';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import type { StepTools } from '../step-tools';
+import { kubernetesOf } from '../upgrades/machine-kubernetes';
+import { renderForMachine, type RenderedConfig } from './render-for-machine';
+import { sealConfig } from './seal-config';
+import { sendConfig } from './send-config';
+import { findMachine, findSet } from '../step-target';
+import { normal, oneLine } from '../step-events';
+
+type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
+
+export async function applyConfig(
+  tools: StepTools,
+  { machineId, mode, verify }: StepOf<'ApplyConfig'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, now } = tools;
+  const machine = findMachine(rows, machineId);
+  const { versions } = kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
+  if (!isDeepStrictEqual(versions, machine.kubernetes?.versions)) {
+    await store.recordKubernetes(lease, machineId, { versions });
+  }
+  const config = await renderForMachine(tools, rows, machine, mode);
+  if (verify === true) {
+    await beginChange(tools, lease, machine, config);
+  } else if (machine.configChange !== undefined) {
+    await store.recordConfigState(lease, machineId, { change: null });
+  }
+  const verdict = await sendConfig(talos, config, mode);
+  if (verdict.outcome !== 'applied') {
+    return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
+  }
+  const message =
+    mode === 'maintenance'
+      ? `config applied; installing Talos to ${config.installDisk}`
+      : 'its config was changed';
+  await store
+    .withEvent(normal('ConfigApplied', `${machine.hostname}: ${message}`))
+    .recordConfig(lease, machineId, config.hash, now());
+}
+
+/** The reboot is recorded first, like an upgrade, so that no other control-plane machine is disrupted meanwhile. */
+export async function rebootIntoConfig(
+  tools: StepTools,
+  { machineId, version, bootId, forfeitLeadership }: StepOf<'RebootIntoConfig'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, now } = tools;
+  const machine = findMachine(rows, machineId);
+  const config = await renderForMachine(tools, rows, machine, 'reboot');
+  if (forfeitLeadership) {
+    await talos.forfeitLeadership(config.target);
+  }
+  await beginChange(tools, lease, machine, config);
+  await store.recordUpgradeSent(lease, machineId, { kind: 'config', target: version, bootId, sentAt: now() });
+  const verdict = await sendConfig(talos, config, 'reboot');
+  if (verdict.outcome !== 'applied') {
+    await store.recordUpgradeEnd(lease, machineId, null);
+    return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
+  }
+  const message = `${machine.hostname}: it reboots into its changed config`;
+  return store.withEvent(normal('ConfigApplied', message)).recordConfig(lease, machineId, config.hash, now());
+}
+
+/**
+ * Records what verification and rollback need. The machine's config counts as unknown until it acknowledges the new one.
+ * An unverified config never becomes the last good one.
+ */
+async function beginChange(
+  { store, talos, now }: StepTools,
+  lease: Lease,
+  { id, facts, kubernetes, configHash = 'unknown', configChange: earlier }: MachineRow,
+  { target, hash }: RenderedConfig,
+): Promise<void> {
+  const current = baselineOf(facts, target.role);
+  const baseline =
+    earlier?.hash === hash
+      ? earlier.baseline
+      : { ...current, passing: earlier?.baseline.passing ?? current.passing };
+  const previous =
+    earlier !== undefined || kubernetes?.sent !== undefined
+      ? earlier?.previous
+      : { hash: configHash, sealed: sealConfig(await talos.readConfig(target), target.secrets, id) };
+  const change = { hash, sentAt: now(), baseline, ...(previous && { previous }) };
+  await store.recordConfigState(lease, id, { hash: null, change });
+}
+
+/** The machine kept its config. This does not fail the reconcile, which goes on with the other machines. */
+function recordRejection(
+  { store, now }: StepTools,
+  lease: Lease,
+  { id, hostname, configHash, configChange }: MachineRow,
+  { hash, outcome, message }: ConfigVerdict & { readonly hash: string },
+): Promise<void> {
+  const unchanged = {
+    hash: configHash ?? null,
+    change: configChange?.hash === hash ? null : (configChange ?? null),
+  };
+  const rejection = { hash, message: oneLine(message), at: now() };
+  return outcome === 'needs-reboot'
+    ? store.recordConfigState(lease, id, { ...unchanged, rejection: { ...rejection, needsReboot: true } })
+    : store
+        .withEvent({
+          type: 'Warning',
+          reason: 'ConfigRejected',
+          message: `${hostname}: ${rejection.message}`,
+        })
+        .recordConfigState(lease, id, { ...unchanged, rejection });
+}
+
+export function recordFailedInstall(
+  { store, now }: StepTools,
+  { machineId, count }: StepOf<'RecordFailedInstall'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { hostname, configHash = '' } = findMachine(rows, machineId);
+  const message = `returned to maintenance mode after accepting its config (attempt ${count}). Check its install disk, installer image and boot order.`;
+  const rejection = { hash: configHash, message, at: now(), failedInstalls: count };
+  return store
+    .withEvent({ type: 'Warning', reason: 'ReturnedToMaintenance', message: `${hostname} ${message}` })
+    .recordConfigState(lease, machineId, { hash: null, rejection });
+}

@@ -1,0 +1,85 @@
+/** Puts the last good config back on a machine that failed with a new one, and records why. */
+import { findFatalError } from '../../../domain/kubernetes/find-fatal-error';
+import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
+import { nodeNameOf } from '../../../domain/machine/reported-names';
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import { oneLine } from '../step-events';
+import type { StepTools } from '../step-tools';
+import { openConfig } from './seal-config';
+import { sendConfig } from './send-config';
+import { findMachine, targetOf } from '../step-target';
+
+type RollBack = Extract<ClusterStep, { type: 'RollBackConfig' }>;
+
+/** The halt is recorded first. The step is planned again until the machine acknowledges the previous config. */
+export async function rollBackConfig(
+  tools: StepTools,
+  step: RollBack,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, now } = tools;
+  const machine = findMachine(rows, step.machineId);
+  const { id, hostname, configChange: failed, facts } = machine;
+  if (failed?.previous === undefined) {
+    throw new Error('the plan rolls back a machine that has no previous config');
+  }
+  const { previous } = failed;
+  const target = await targetOf(tools, rows, machine);
+  if (failed.isRollback !== true) {
+    const message = await describeCause(talos, target, machine, step);
+    const baseline = { ...failed.baseline, components: {} };
+    await store
+      .withEvent({ type: 'Warning', reason: 'RollingBackConfig', message: `${hostname}: ${message}` })
+      .recordConfigState(lease, id, {
+        hash: null,
+        change: { hash: previous.hash, sentAt: now(), baseline, previous, isRollback: true },
+        rejection: { hash: failed.hash, message, at: now(), rolledBack: true },
+      });
+  }
+  const config = { target, text: openConfig(previous.sealed, target.secrets, id), faults: [] };
+  let verdict = await sendConfig(talos, config, 'live');
+  if (verdict.outcome === 'needs-reboot') {
+    const { talosVersion = rows.cluster.spec.talosVersion, bootId = '' } = facts ?? {};
+    await store.recordUpgradeSent(lease, id, { kind: 'config', target: talosVersion, bootId, sentAt: now() });
+    verdict = await sendConfig(talos, config, 'reboot');
+  }
+  if (verdict.outcome === 'applied') {
+    return store.recordConfig(lease, id, previous.hash, now());
+  }
+  const message = `${hostname} refuses its previous config: ${oneLine(verdict.message)}`;
+  return store
+    .withEvent({ type: 'Warning', reason: 'RollbackFailed', message })
+    .recordConfigState(lease, id, { change: null });
+}
+
+/** Adds the component's own error where its log has one. An unreadable log must not prevent the rollback. */
+async function describeCause(
+  talos: TalosMachines,
+  target: ConfiguredTarget,
+  machine: MachineRow,
+  { because, component }: RollBack,
+): Promise<string> {
+  if (component === undefined) {
+    return because;
+  }
+  const source = {
+    component,
+    nodeName: nodeNameOf(machine),
+    containerId: machine.facts?.containers?.[component]?.id,
+  };
+  try {
+    const [log, config] = await Promise.all([
+      // A stale status names a container that is gone. Without an ID, Talos picks one of the pod's current ones.
+      talos.readLog(target, source).catch(() => talos.readLog(target, { ...source, containerId: undefined })),
+      talos.readConfig(target),
+    ]);
+    const error = findFatalError(redactMessage(log, config));
+    return error === undefined ? because : oneLine(`${because}: ${error}`);
+  } catch {
+    return because;
+  }
+}

@@ -1,0 +1,57 @@
+import { A_SPEC } from '../../../../test/support/a-cluster';
+import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
+import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
+import { machineConfigInput } from './machine-config-inputs';
+
+const set = { id: 'cps', name: 'control-planes', role: 'control-plane' } as ClusterRows['sets'][number];
+const machine = { id: 'a', setId: 'cps', hostname: 'a', history: {} } as MachineRow;
+const around = {
+  gatewayPort: 1,
+  clusterPorts: { first: 20_000, last: 20_099 },
+  discoveryUrl: 'https://discovery',
+};
+
+function inputOf(patches: readonly Partial<PatchRow>[], row: Partial<MachineRow> = {}) {
+  const cluster = { name: 'demo', spec: A_SPEC, createdWithTalos: '1.13.9', schematics: {} };
+  const rows = {
+    machines: [],
+    cluster: cluster as unknown as ClusterRow,
+    sets: [set],
+    patches,
+  } as unknown as ClusterRows;
+  return machineConfigInput(rows, set, { ...machine, ...row }, around);
+}
+
+it('applies the patches of a tenant in the order of the template, however many they are', () => {
+  const names = Array.from({ length: 150 }, (_, index) => `patch-${index}`);
+  const patches = names.map((name, index) => ({
+    name,
+    weight: 100 + Math.min(index, 99),
+    origin: 'tenant' as const,
+  }));
+  expect(inputOf(patches).patches.map(({ name }) => name)).toEqual(names);
+});
+
+it('applies those of providers by name, in whatever order they came', () => {
+  const patch = (name: string) => ({ name, weight: 600, origin: 'provider' as const });
+  expect(inputOf([patch('b'), patch('a')]).patches.map(({ name }) => name)).toEqual(['a', 'b']);
+});
+
+it.each([
+  ['the plain one before it has told', {}, PLAIN_SCHEMATIC],
+  ['the plain one when no factory made its own', { history: { schematicId: '' } }, PLAIN_SCHEMATIC],
+  ['the one that it came with', { history: { schematicId: 'own' } }, 'own'],
+])('a machine for which no image is asked for gets %s', (_what, row, schematicId) => {
+  expect(inputOf([], row).schematicId).toBe(schematicId);
+});
+
+it.each([
+  { role: 'control-plane', hiddenNodes: true, hidden: true },
+  { role: 'control-plane', hiddenNodes: false, hidden: false },
+  { role: 'worker', hiddenNodes: true, hidden: false },
+] as const)('a $role of a cluster with hidden nodes ($hiddenNodes) is hidden: $hidden', (one) => {
+  const cluster = { spec: A_SPEC, schematics: {}, hiddenNodes: one.hiddenNodes } as unknown as ClusterRow;
+  const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+  const input = machineConfigInput(rows, { ...set, role: one.role }, machine, around);
+  expect(input.skipNodeRegistration).toBe(one.hidden);
+});

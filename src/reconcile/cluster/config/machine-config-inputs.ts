@@ -1,0 +1,118 @@
+/** Collects the inputs of a machine's config, and hashes them without needing secrets. */
+import { createHash } from 'node:crypto';
+import type { PortRange } from '../../../domain/cluster/gateway-ports';
+import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
+import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
+import { managedPatches } from '../../../domain/patch/managed-patches';
+import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import { sortKeys } from '../../../domain/shared/sort-keys';
+import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
+import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
+import { goodPatchesOf, revertOf } from './reverted-patches';
+import { schematicIdFor } from '../provision/wanted-image';
+
+export interface ConfigSurroundings {
+  /** The port that all clusters share, routed by SNI. */
+  readonly gatewayPort: number;
+  readonly clusterPorts: PortRange;
+  readonly discoveryUrl: string;
+  /** The Image Factory's host[:port]; absent for the public one. */
+  readonly imageFactory?: string;
+}
+
+export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
+  /** Evaluated when the config is sent. Until then the default disk is a placeholder. */
+  readonly installDiskSelector?: string;
+  /** Absent until the cluster's secrets are first replaced. */
+  readonly secretsRevision?: number;
+}
+
+export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
+  `https://${endpointHost}:${port}`;
+
+/** In a reverted set, only a machine that already runs with the template's patches keeps them. */
+export function machineConfigInput(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  around: ConfigSurroundings,
+): SecretlessInput {
+  const input = inputFrom(rows, set, machine, around);
+  const usesTemplate =
+    revertOf(rows, set.id) === undefined ||
+    (machine.facts?.contact !== 'maintenance' && machine.configHash === inputHash(input));
+  return usesTemplate ? input : goodInput(rows, set, machine, around);
+}
+
+/** With the last good patches in place of the template's. */
+export const goodInput = (
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  around: ConfigSurroundings,
+): SecretlessInput => inputFrom({ ...rows, patches: goodPatchesOf(rows) }, set, machine, around);
+
+function inputFrom(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  around: ConfigSurroundings,
+): SecretlessInput {
+  const { cluster } = rows;
+  const own = cluster.spec.machines.find((m) => m.machineId === machine.id);
+  const { talosVersion, kubernetesVersion } = cluster.spec;
+  const endpoint = endpointUrl(cluster, around.gatewayPort);
+  return {
+    clusterName: cluster.name,
+    role: set.role,
+    hostname: machine.hostname,
+    endpoint,
+    ...(cluster.gatewayPort !== undefined && {
+      kubePrismEndpoint: endpointUrl(cluster, cluster.gatewayPort),
+    }),
+    ...(cluster.issuer !== undefined && cluster.issuer !== endpoint && { issuer: cluster.issuer }),
+    talosVersion,
+    contractVersion: cluster.createdWithTalos,
+    ...configVersions(kubernetesOf(rows, set.role, machine).versions, kubernetesVersion),
+    // The disk is chosen when the config is sent. In the hash, the default stands for that choice.
+    installDisk: own?.installDisk ?? DEFAULT_INSTALL_DISK,
+    ...(own?.installDiskSelector !== undefined && { installDiskSelector: own.installDiskSelector }),
+    schematicId: schematicIdFor(rows, around.imageFactory, machine),
+    ...(around.imageFactory !== undefined && { imageFactory: around.imageFactory }),
+    certSANs: [cluster.endpointHost],
+    discoveryEndpoint: around.discoveryUrl,
+    skipNodeRegistration: set.role === 'control-plane' && cluster.hiddenNodes,
+    patches: patchesFor(rows, set, machine),
+    ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
+  };
+}
+
+function patchesFor(rows: ClusterRows, set: MachineSetView, machine: MachineRow): WeightedPatch[] {
+  const { cluster } = rows;
+  const stored = rows.patches
+    .filter(
+      (p) =>
+        (p.machineSetId === undefined || p.machineSetId === set.id) &&
+        (p.machineId === undefined || p.machineId === machine.id),
+    )
+    .map(({ name, weight, origin, content }) => ({ name, weight, origin, content }));
+  const managed = cluster.managed
+    ? managedPatches({ role: set.role, contractVersion: cluster.createdWithTalos })
+    : [];
+  return [...stored, ...managed].sort((a, b) => a.weight - b.weight || byName(a, b));
+}
+
+/** Tenant patches keep their template order, because all from the hundredth on share a weight. */
+const byName = (a: WeightedPatch, b: WeightedPatch): number =>
+  a.origin === 'tenant' || a.name === b.name ? 0 : a.name < b.name ? -1 : 1;
+
+/**
+ * Equal hashes mean equal configs; secrets count by their revision. A changed hash triggers a rollout, so it ignores
+ * patch names and field order.
+ */
+export function inputHash({ patches, ...input }: SecretlessInput): string {
+  const seen = { ...input, patches: patches.map(({ content }) => content) };
+  return createHash('sha256')
+    .update(JSON.stringify(sortKeys(seen)))
+    .digest('hex');
+}

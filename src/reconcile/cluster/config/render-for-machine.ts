@@ -1,0 +1,53 @@
+/** Renders the config to send to a machine, from stored inputs and facts read from the machine. */
+import { chooseInstallDisk } from '../../../domain/disk/choose-install-disk';
+import { parseConfigDocuments, valueAt } from '../../../domain/machine-config/config-document';
+import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
+import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
+import type { ClusterSecrets } from '../../ports/cluster-secrets';
+import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import { inputHash, machineConfigInput, type ConfigSurroundings } from './machine-config-inputs';
+import { findSet, targetOf } from '../step-target';
+
+export interface RenderedConfig {
+  readonly target: ConfiguredTarget;
+  readonly hash: string;
+  readonly text: string;
+  /** Where Talos is installed, for messages. */
+  readonly installDisk: string;
+  /** Errors found by local validation. */
+  readonly faults: readonly string[];
+}
+
+interface Tools {
+  readonly secrets: ClusterSecrets;
+  readonly talos: TalosMachines;
+  readonly around: ConfigSurroundings;
+}
+
+export async function renderForMachine(
+  tools: Tools,
+  rows: ClusterRows,
+  machine: MachineRow,
+  mode: ConfigMode,
+): Promise<RenderedConfig> {
+  const target = await targetOf(tools, rows, machine);
+  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.around);
+  const own = rows.cluster.spec.machines.find((m) => m.machineId === machine.id);
+  const disk = await chooseInstallDisk(await tools.talos.listDisks(target, mode), own ?? {});
+  const text = renderMachineConfig({ ...input, installDisk: disk.path, secrets: target.secrets });
+  const faults = validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`);
+  const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path };
+  if (hasDiskSelector(text)) {
+    return { ...config, installDisk: 'the disk that machine.install.diskSelector matches' };
+  }
+  // A running machine is installed already.
+  return disk.fault !== undefined && mode === 'maintenance'
+    ? { ...config, faults: [...faults, disk.fault] }
+    : config;
+}
+
+/** A patch may set Talos's own selector, which takes precedence over `install.disk`. */
+const hasDiskSelector = (text: string): boolean =>
+  text.includes('diskSelector') &&
+  parseConfigDocuments(text).some((document) => Boolean(valueAt(document, 'machine.install.diskSelector')));

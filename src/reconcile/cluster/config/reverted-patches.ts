@@ -1,0 +1,36 @@
+/**
+ * After a rollback, a machine set falls back to its last good patches until the template's patches change. Replacements,
+ * restores and upgrades then work without the config that is known to fail.
+ */
+import { createHash } from 'node:crypto';
+import type { ConfigRejection } from '../../../domain/planner/model/cluster-snapshot';
+import { isRetried } from '../../../domain/planner/config/config-status';
+import type { ClusterRows, PatchRow } from '../cluster-rows';
+
+/** Identifies the template's patches for one set. */
+export function patchesHash({ patches }: ClusterRows, setId: string): string {
+  const own = patches.filter(
+    ({ origin, machineSetId = setId }) => origin === 'tenant' && machineSetId === setId,
+  );
+  return createHash('sha256')
+    .update(JSON.stringify(own.map(({ machineId, content }) => [machineId, content])))
+    .digest('hex');
+}
+
+/** Why the set does not use the template's patches; undefined when it does. */
+export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
+  const revert = rows.cluster.revertedSets?.[setId];
+  return revert !== undefined && revert.hash === patchesHash(rows, setId) && !isRetried(revert, rows.cluster)
+    ? revert
+    : undefined;
+}
+
+/** A machine that had no patches of its own keeps those that the template gives it now, such as its address. */
+export function goodPatchesOf({ cluster: { goodPatches }, patches }: ClusterRows): readonly PatchRow[] {
+  if (goodPatches === undefined) {
+    return patches;
+  }
+  const isNew = ({ machineId }: PatchRow): boolean =>
+    machineId !== undefined && !goodPatches.some((good) => good.machineId === machineId);
+  return [...goodPatches, ...patches.filter((patch) => patch.origin !== 'tenant' || isNew(patch))];
+}

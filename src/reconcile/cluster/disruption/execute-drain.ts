@@ -1,0 +1,76 @@
+/** Executes the steps that drain and uncordon a Node. */
+import type { Drain } from '../../../domain/planner/model/cluster-snapshot';
+import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import { DomainError } from '../../../domain/shared/errors';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import type { StepTools } from '../step-tools';
+import { findMachine, targetOf } from '../step-target';
+import { nodeNameOf } from '../../../domain/machine/reported-names';
+
+type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
+
+/** An unavailable API server does not fail the reconcile: the step is retried or skipped. */
+function reasonOf(error: unknown): string {
+  if (error instanceof DomainError) {
+    return error.message;
+  }
+  throw error;
+}
+
+/** Records the start first, so that the drain timeout runs even if no API server answers. */
+export async function drainNode(
+  tools: StepTools,
+  { machineId, viaMachineId, target: hostname }: StepOf<'DrainNode'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, nodes, now } = tools;
+  const machine = findMachine(rows, machineId);
+  const before = machine.drain;
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const begun: Drain = { startedAt: now(), left: [], ...before, triedAt: now() };
+  const told = {
+    type: 'Normal',
+    reason: 'Draining',
+    message: `${hostname}: its pods move elsewhere`,
+  } as const;
+  await (before === undefined ? store.withEvent(told) : store).recordDrain(lease, machineId, begun);
+  const left = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
+  if (typeof left !== 'string') {
+    const ended = left.length === 0 ? { endedAt: now() } : {};
+    await store.recordDrain(lease, machineId, { ...begun, left, ...ended });
+  }
+}
+
+export function giveUpDrain(
+  { store, now }: StepTools,
+  { machineId, target: hostname, because }: StepOf<'GiveUpDrain'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const at = now();
+  const { drain = { startedAt: at, triedAt: at, left: [] } } = findMachine(rows, machineId);
+  const message = `${hostname}: ${because}; it goes down all the same`;
+  return store
+    .withEvent({ type: 'Warning', reason: 'DrainGivenUp', message })
+    .recordDrain(lease, machineId, { ...drain, endedAt: at });
+}
+
+/** Best effort: a user can uncordon the Node by hand, so a failure blocks nothing. */
+export async function uncordonNode(
+  tools: StepTools,
+  { machineId, viaMachineId, target: hostname }: StepOf<'UncordonNode'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const node = nodeNameOf(findMachine(rows, machineId));
+  const failure = await tools.nodes.uncordon(via, node).then(() => undefined, reasonOf);
+  const message = `${hostname}: it takes no new pods, ${failure}; try: kubectl uncordon ${node}`;
+  const store =
+    failure === undefined
+      ? tools.store
+      : tools.store.withEvent({ type: 'Warning', reason: 'StaysCordoned', message });
+  await store.recordDrain(lease, machineId, null);
+}

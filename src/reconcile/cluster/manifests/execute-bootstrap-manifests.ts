@@ -1,0 +1,67 @@
+/** Records the versions of Talos's bootstrap manifests at creation, and updates the manifests after upgrades. */
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import { firstFew } from '../../../domain/shared/first-few';
+import type { Lease } from '../../runtime/lease';
+import { reasonOf } from '../../runtime/reason-of';
+import type { ClusterRows } from '../cluster-rows';
+import { normal, oneLine } from '../step-events';
+import type { StepTools } from '../step-tools';
+import { findMachine, targetOf } from '../step-target';
+
+/** The maximum number of user-owned fields to record. */
+const MOST_KEPT = 20;
+
+/** Records the bootstrapped machine's versions, since the spec may already ask for newer ones. */
+export function recordBootstrapped(
+  { store, now }: StepTools,
+  { cluster, machines }: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const first = machines.find(({ id }) => id === cluster.bootstrapMachineId);
+  const talosVersion = first?.facts?.talosVersion;
+  const kubernetesVersion = first?.kubernetes?.versions.proxy;
+  const at = now();
+  const made =
+    cluster.restore === undefined && talosVersion !== undefined && kubernetesVersion !== undefined
+      ? { talosVersion, kubernetesVersion, at, kept: [] }
+      : undefined;
+  return store.recordBootstrapped(lease, cluster.id, at, made);
+}
+
+/** Apply errors are recorded, not thrown. */
+export async function syncBootstrapManifests(
+  tools: StepTools,
+  { viaMachineId }: Extract<ClusterStep, { type: 'SyncBootstrapManifests' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, kubernetes, now } = tools;
+  const { id, spec, bootstrapManifests: before } = rows.cluster;
+  const { talosVersion, kubernetesVersion } = spec;
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const renewal = await talos.bootstrapManifests(via).then(
+    // Skip Secrets: their token never changes, and Kubernetes stores them in a different form than Talos renders.
+    (made) =>
+      kubernetes.renew(
+        via,
+        made.filter(({ kind }) => kind !== 'Secret'),
+      ),
+    // Throwing would end every reconcile before its later steps, which may replace machines.
+    (error: unknown) => ({ kept: [], failures: [reasonOf(error)] }),
+  );
+  const at = now();
+  const [message] = renewal.failures.map(oneLine);
+  const kept = renewal.kept.slice(0, MOST_KEPT).map(oneLine);
+  const others = kept.length === 0 ? '' : `; as others have set it stays: ${firstFew(kept)}`;
+  const told =
+    message === undefined
+      ? normal(
+          'ManifestsSynced',
+          `CoreDNS, flannel and kube-proxy are those of Talos ${talosVersion}${others}`,
+        )
+      : ({ type: 'Warning', reason: 'ManifestFailed', message } as const);
+  const failure = message === undefined ? {} : { failure: { since: before?.failure?.since ?? at, message } };
+  await store
+    .withEvent(told)
+    .recordBootstrapManifests(lease, id, { talosVersion, kubernetesVersion, at, kept, ...failure });
+}

@@ -1,0 +1,87 @@
+import { ObjectError, type ObjectFault } from '../../../domain/manifest/object-error';
+import type { KubernetesObject } from '../../../domain/manifest/read-manifest';
+import { step } from '../../../domain/planner/model/cluster-step';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows, ManifestRecord } from '../cluster-rows';
+import { executeStep } from '../execute-step';
+import type { StepTools } from '../step-tools';
+import { hashOf } from './manifest-records';
+
+const content = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {debug: yes}\n';
+
+interface Outcome {
+  record?: ManifestRecord | undefined;
+  data?: unknown;
+}
+
+async function apply(
+  before: ManifestRecord | undefined,
+  minute = 0,
+  fault?: ObjectFault,
+  text = content,
+): Promise<Outcome> {
+  const outcome: Outcome = {};
+  const tools = {
+    now: () => new Date(minute * 60_000),
+    secrets: { load: async () => ({}) },
+    store: {
+      recordManifest: async (...args: [Lease, string, string, ManifestRecord]) => {
+        outcome.record = args[3];
+      },
+    },
+    kubernetes: {
+      delete: async () => undefined,
+      apply: async (_: unknown, [object]: [KubernetesObject]) => {
+        outcome.data = object.body['data'];
+        if (fault !== undefined) {
+          throw new ObjectError(object, fault, 'failed');
+        }
+      },
+    },
+  } as unknown as StepTools;
+  const rows = {
+    cluster: {
+      id: 'c',
+      spec: { manifests: [{ name: 'm', mode: 'full', content: text }] },
+      manifests: { m: before },
+    },
+    sets: [{ id: 's', role: 'control-plane' }],
+    machines: [{ id: 'a', setId: 's' }],
+  } as unknown as ClusterRows;
+  await executeStep(
+    tools,
+    step('ApplyManifest', 'm', '', { name: 'm', viaMachineId: 'a' }),
+    rows,
+    {} as Lease,
+  );
+  return outcome;
+}
+
+test.each([
+  ['was never applied', {}, true],
+  ['release 0.1 applied', { hash: hashOf(content) }, 'yes'],
+  ['release 0.1 applied, after a restore', { revertedHash: hashOf(content) }, 'yes'],
+  ['was edited since', { hash: 'other' }, true],
+])('an unquoted yes in a manifest that %s', async (_, stored, debug) => {
+  const first = await apply({ mode: 'full', objects: [], ...stored });
+  const second = await apply(first.record);
+  expect([first.data, second.data]).toEqual([{ debug }, { debug }]);
+});
+
+test.each<[ObjectFault, number, boolean]>([
+  ['malformed', 0, true],
+  ['dependency', 14, false],
+  ['dependency', 15, true],
+  ['transient', 60, false],
+])('a %s failure after %i minutes is final: %s', async (fault, minute, final) => {
+  const { record } = await apply(undefined, 0, fault);
+  expect((await apply(record, minute, fault)).record?.failure).toMatchObject({ final, fault });
+});
+
+test('an empty file does not prune the objects that the manifest had', async () => {
+  const { record } = await apply(undefined);
+  expect((await apply(record, 0, undefined, '\n')).record).toMatchObject({
+    objects: [{ name: 'a' }],
+    failure: { final: true, message: expect.stringContaining('is empty') },
+  });
+});

@@ -1,0 +1,132 @@
+/** Applies and removes template manifests. API errors are recorded for the planner to act on. */
+import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import { ObjectError } from '../../../domain/manifest/object-error';
+import { readManifest, refOf, type ObjectRef } from '../../../domain/manifest/read-manifest';
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import { DomainError } from '../../../domain/shared/errors';
+import type { ClusterSecrets } from '../../ports/cluster-secrets';
+import type { KubernetesObjects } from '../../ports/kubernetes-objects';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows, ManifestRecord } from '../cluster-rows';
+import type { ClusterStateRepository } from '../cluster-state.repository';
+import { hashOf, yamlVersionOf } from './manifest-records';
+import { findMachine, targetOf } from '../step-target';
+
+interface Tools {
+  readonly store: ClusterStateRepository;
+  readonly secrets: ClusterSecrets;
+  readonly kubernetes: KubernetesObjects;
+  readonly now: () => Date;
+}
+
+type ManifestStep = Extract<ClusterStep, { type: 'ApplyManifest' | 'RemoveManifest' }>;
+
+export async function applyManifest(
+  tools: Tools,
+  { name, viaMachineId }: ManifestStep,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, kubernetes, now } = tools;
+  const { id, spec, manifests } = rows.cluster;
+  const manifest = spec.manifests.find((one) => one.name === name);
+  if (manifest === undefined) {
+    return;
+  }
+  const { mode, content } = manifest;
+  const hash = hashOf(content);
+  // Objects from a `one-time` apply belong to the tenant, even if the manifest later switches to `full`.
+  const before = manifests[name]?.mode === 'full' ? manifests[name].objects : [];
+  const yaml = yamlVersionOf(manifests[name], hash);
+  const { objects, faults } = readManifest(content, yaml);
+  const refs = objects.map(refOf);
+  const dropped = mode === 'full' ? before.filter((ref) => !refs.some((one) => isSame(one, ref))) : [];
+  // Record the objects before applying them, so that a crash cannot leave untracked ones.
+  const record: ManifestRecord = { ...manifests[name], mode, objects: [...refs, ...dropped] };
+  await store.recordManifest(lease, id, name, record);
+  const failure = await failureOf(async () => {
+    const [fault] = faults;
+    if (fault !== undefined) {
+      throw new DomainError('refused', 'KUBERNETES_REFUSED', fault.reason);
+    }
+    // A failed `helm template > file` leaves an empty file.
+    if (content.trim() === '' && dropped.length > 0) {
+      const message = `manifest ${name} is empty; to delete its objects, remove it from the template`;
+      throw new DomainError('refused', 'KUBERNETES_REFUSED', message);
+    }
+    const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+    await kubernetes.apply(via, objects, mode);
+    await kubernetes.delete(via, dropped, dropped.length === 0 ? [] : namedBy(spec));
+  });
+  await store.recordManifest(
+    lease,
+    id,
+    name,
+    failure === undefined
+      ? { mode, objects: refs, hash, yaml, appliedAt: now() }
+      : { ...record, failure: nextFailure(record.failure, failure, hash, now()) },
+  );
+}
+
+/** Deletes the objects of a `full` manifest. Those of a `one-time` manifest belong to the tenant. */
+export async function removeManifest(
+  tools: Tools,
+  { name, viaMachineId }: ManifestStep,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, kubernetes, now } = tools;
+  const { id, spec, manifests } = rows.cluster;
+  const record = manifests[name];
+  const refs = record?.mode === 'full' ? record.objects : [];
+  const failure = await failureOf(async () =>
+    kubernetes.delete(await targetOf(tools, rows, findMachine(rows, viaMachineId)), refs, namedBy(spec)),
+  );
+  await store.recordManifest(
+    lease,
+    id,
+    name,
+    failure === undefined || record === undefined
+      ? undefined
+      : { ...record, failure: nextFailure(record.failure, failure, '', now()) },
+  );
+}
+
+type Failure = NonNullable<ManifestRecord['failure']>;
+type Attempt = Pick<Failure, 'message' | 'final' | 'fault'>;
+
+/** A kind or namespace that is missing for this long is probably misspelled. The operation fails; retries continue. */
+const DEPENDENCY_TIMEOUT_MS = 15 * 60_000;
+
+/** Changed content starts a new series of failures. */
+function nextFailure(previous: Failure | undefined, attempt: Attempt, hash: string, at: Date): Failure {
+  const since = previous?.hash === hash ? (previous.since ?? previous.at) : at;
+  const isOverdue = attempt.fault === 'dependency' && at.getTime() - since.getTime() >= DEPENDENCY_TIMEOUT_MS;
+  return { ...attempt, final: attempt.final || isOverdue, at, since, hash };
+}
+
+/** Objects in any current manifest, since an object can move from one manifest to another. */
+const namedBy = ({ manifests }: ClusterSpec): ObjectRef[] =>
+  manifests.flatMap(({ content }) => readManifest(content).objects.map(refOf));
+
+const isSame = (a: ObjectRef, b: ObjectRef): boolean =>
+  a.apiVersion === b.apiVersion && a.kind === b.kind && a.name === b.name && a.namespace === b.namespace;
+
+const MAX_TOLD = 500;
+
+async function failureOf(act: () => Promise<void>): Promise<Attempt | undefined> {
+  try {
+    await act();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof DomainError)) {
+      throw error;
+    }
+    const message = error.message.replace(/[\s\p{Cc}]+/gu, ' ').slice(0, MAX_TOLD);
+    return {
+      message,
+      final: error.kind === 'refused',
+      ...(error instanceof ObjectError && { fault: error.fault }),
+    };
+  }
+}

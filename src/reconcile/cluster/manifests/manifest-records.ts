@@ -1,0 +1,39 @@
+/** Compares the template's manifests with what was applied. */
+import { createHash } from 'node:crypto';
+import type { YamlVersion } from '../../../domain/manifest/manifest-json';
+import type { ManifestView } from '../../../domain/planner/model/manifest-view';
+import type { ClusterRow, ManifestRecord } from '../cluster-rows';
+
+export const hashOf = (content: string): string => createHash('sha256').update(content).digest('hex');
+
+/** Applied content keeps its meaning until it is edited: an unquoted `yes` that was a string stays one. */
+export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string): YamlVersion =>
+  (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
+
+export function viewManifests({ spec, manifests: records }: ClusterRow): ManifestView[] {
+  const wanted = spec.manifests.map(({ name, mode, content }): ManifestView => {
+    const record = Object.hasOwn(records, name) ? records[name] : undefined;
+    const hash = hashOf(content);
+    // A `one-time` manifest is never applied again, even if it or its objects change.
+    const isApplied = record?.hash !== undefined && (mode === 'one-time' || record.hash === hash);
+    return {
+      name,
+      mode,
+      need: isApplied ? 'nothing' : 'application',
+      ...(record?.appliedAt && { appliedAt: record.appliedAt }),
+      // Changed content is tried at once, regardless of an earlier failure.
+      ...(record?.failure?.hash === hash && { failure: record.failure }),
+    };
+  });
+  const names = new Set(spec.manifests.map(({ name }) => name));
+  const left = Object.entries(records).filter(([name]) => !names.has(name));
+  return [
+    ...wanted,
+    ...left.map(
+      ([name, { mode, failure }]): ManifestView => ({
+        ...{ name, mode, need: 'removal' },
+        ...(failure?.hash === '' && { failure }),
+      }),
+    ),
+  ];
+}

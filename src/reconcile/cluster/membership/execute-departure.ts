@@ -1,0 +1,154 @@
+/** Executes the steps that remove a machine from a running cluster. Each is recorded before it is sent. */
+import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import { DomainError } from '../../../domain/shared/errors';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import type { ClusterEvent } from '../cluster-state.repository';
+import type { StepTools } from '../step-tools';
+import { findMachine, findSet, targetOf } from '../step-target';
+import { nodeNameOf, reportedHostname } from '../../../domain/machine/reported-names';
+
+type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
+
+export async function leaveEtcd(
+  tools: StepTools,
+  { machineId, memberId, forfeitLeadership }: StepOf<'LeaveEtcd'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, now } = tools;
+  const machine = findMachine(rows, machineId);
+  const target = await targetOf(tools, rows, machine);
+  await store
+    .withEvent({ type: 'Normal', reason: 'LeavingEtcd', message: `${machine.hostname}: it leaves etcd` })
+    .recordMembershipChange(lease, rows.cluster.id, { memberId, sentAt: now() }, machineId);
+  if (forfeitLeadership) {
+    await forfeit(tools, rows, machine);
+  }
+  await talos.leaveEtcd(target);
+}
+
+/** Best effort: transferring leadership first only avoids the pause of an election. */
+async function forfeit(tools: StepTools, rows: ClusterRows, machine: MachineRow): Promise<void> {
+  try {
+    await tools.talos.forfeitLeadership(await targetOf(tools, rows, machine));
+  } catch (error) {
+    if (!(error instanceof DomainError)) {
+      throw error;
+    }
+  }
+}
+
+export async function removeMember(
+  tools: StepTools,
+  { memberId, viaMachineId, target: name, because }: StepOf<'RemoveMember'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, now } = tools;
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const message = `${name}: its etcd member is removed by another one, because ${because}`;
+  await store
+    .withEvent(warning('RemovingMember', message))
+    .recordMembershipChange(lease, rows.cluster.id, { memberId, sentAt: now() });
+  await talos.removeMember(via, memberId);
+}
+
+export function remediate(
+  { store, now }: StepTools,
+  step: StepOf<'Remediate'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { requestId, target: hostname, reason, because: message, attempt, arithmetic, restoreFrom } = step;
+  const start = { requestId, hostname, reason, message, attempt, arithmetic, at: now() };
+  const told = `${hostname}: ${message}; another machine takes its place (attempt ${attempt})`;
+  return store
+    .withEvent(warning('Remediating', told))
+    .remediate(lease, rows.cluster, findSet(rows, step.setId), {
+      ...start,
+      ...(restoreFrom && { restoreFrom, isRequested: step.isRequested === true }),
+    });
+}
+
+export function refuseReplacement(
+  tools: StepTools,
+  { target: hostname, markedId, reason, because, arithmetic }: StepOf<'RefuseReplacement'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const numbers = Object.keys(arithmetic).length === 0 ? '' : ` ${JSON.stringify(arithmetic)}`;
+  const message = `${hostname} is not replaced (${reason}): ${because}${numbers}`;
+  return tools.store
+    .withEvent(warning('ReplacementRefused', message))
+    .refuseReplacement(lease, rows.cluster, markedId, message);
+}
+
+export function endRemediation(
+  { store, now }: StepTools,
+  { remediationId, outcome, target: hostname, because }: StepOf<'EndRemediation'>,
+  lease: Lease,
+): Promise<void> {
+  return store
+    .withEvent({
+      type: outcome === 'Failed' ? 'Warning' : 'Normal',
+      reason: `Remediation${outcome}`,
+      message: `${hostname}: ${because}`,
+    })
+    .endRemediation(lease, remediationId, outcome, now());
+}
+
+/** Best effort: an unavailable discovery service or API server does not block the removal. */
+export async function removeTraces(
+  tools: StepTools,
+  { machineId, viaMachineId }: StepOf<'RemoveTraces'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, nodes, discovery, secrets } = tools;
+  const machine = findMachine(rows, machineId);
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const left = [
+    await reasonToLeave(() => nodes.delete(via, nodeNameOf(machine)), 'its Kubernetes Node'),
+    await reasonToLeave(async () => {
+      const { cluster } = await secrets.load(rows.cluster.id);
+      const affiliates = await discovery.list(cluster.id, cluster.secret);
+      const own = affiliates.filter((a) => isOf(machine, a));
+      await Promise.all(own.map((affiliate) => discovery.delete(cluster.id, affiliate.id)));
+    }, 'its discovery record'),
+  ].filter((what) => what !== undefined);
+  if (left.length > 0) {
+    await store.recordEvent(lease, warning('TracesLeft', `${machine.hostname}: ${left.join('; ')}`));
+  }
+}
+
+/** By node identity where it is known: a patch may give its replacement the same hostname. */
+function isOf(machine: MachineRow, affiliate: { nodeId: string; hostname?: string }): boolean {
+  const { nodeId } = machine.facts ?? {};
+  return nodeId === undefined
+    ? affiliate.hostname === reportedHostname(machine)
+    : affiliate.nodeId === nodeId;
+}
+
+async function reasonToLeave(work: () => Promise<void>, what: string): Promise<string | undefined> {
+  try {
+    await work();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof DomainError) || error.kind !== 'unavailable') {
+      throw error;
+    }
+    return `${what} is left, ${error.message}`;
+  }
+}
+
+export function forgetRequest(
+  { store }: StepTools,
+  { requestId, forced, target, because }: StepOf<'ForgetRequest'>,
+  lease: Lease,
+): Promise<void> {
+  const told = warning('EndForced', `${target}: ${because}; its machine may still exist`);
+  return (forced ? store.withEvent(told) : store).forgetRequest(lease, requestId, forced);
+}
+
+const warning = (reason: string, message: string): ClusterEvent => ({ type: 'Warning', reason, message });

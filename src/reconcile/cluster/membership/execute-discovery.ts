@@ -1,0 +1,76 @@
+/** Reads and deletes a cluster's discovery records. An unavailable service blocks nothing. */
+import { findStaleAffiliates } from '../../../domain/planner/membership/find-stale-affiliates';
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import { counted } from '../../../domain/shared/counted';
+import { DomainError } from '../../../domain/shared/errors';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import type { StepTools } from '../step-tools';
+
+const UNAVAILABLE =
+  'the discovery service does not answer; records of machines that are no more expire within 30 minutes';
+
+export async function lookAtAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
+  const { secrets, discovery, store, now } = tools;
+  const before = rows.cluster.discovery?.stale ?? [];
+  const { cluster } = await secrets.load(rows.cluster.id);
+  const affiliates = await unlessAway(() => discovery.list(cluster.id, cluster.secret));
+  const lookedAt = now();
+  await store.recordDiscoveryLook(
+    lease,
+    rows.cluster.id,
+    affiliates === 'away'
+      ? { lookedAt, stale: before, failure: UNAVAILABLE }
+      : { lookedAt, stale: findStaleAffiliates(rows.machines, affiliates, before, lookedAt) },
+  );
+}
+
+export async function deleteAffiliates(
+  tools: StepTools,
+  { affiliateIds }: Extract<ClusterStep, { type: 'DeleteAffiliates' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { secrets, discovery, store, now } = tools;
+  const { lookedAt = now(), stale = [] } = rows.cluster.discovery ?? {};
+  const { cluster } = await secrets.load(rows.cluster.id);
+  const done = await unlessAway(() =>
+    Promise.all(affiliateIds.map((id) => discovery.delete(cluster.id, id))),
+  );
+  if (done === 'away') {
+    return store.recordDiscoveryLook(lease, rows.cluster.id, {
+      lookedAt: now(),
+      stale,
+      failure: UNAVAILABLE,
+    });
+  }
+  const left = stale.filter((s) => !affiliateIds.includes(s.affiliateId));
+  const message = `${counted(affiliateIds.length, 'discovery record')} of machines that are no more removed`;
+  await store
+    .withEvent({ type: 'Normal', reason: 'DiscoveryCleaned', message })
+    .recordDiscoveryLook(lease, rows.cluster.id, { lookedAt, stale: left });
+}
+
+/** Deletes all discovery records of a cluster that is being deleted. */
+export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
+  const { secrets, discovery, store } = tools;
+  const { cluster } = await secrets.load(rows.cluster.id);
+  const done = await unlessAway(async () => {
+    const affiliates = await discovery.list(cluster.id, cluster.secret);
+    return Promise.all(affiliates.map((affiliate) => discovery.delete(cluster.id, affiliate.id)));
+  });
+  if (done === 'away') {
+    await store.recordEvent(lease, { type: 'Warning', reason: 'AffiliatesLeft', message: UNAVAILABLE });
+  }
+}
+
+async function unlessAway<T>(work: () => Promise<T>): Promise<T | 'away'> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof DomainError) || error.kind !== 'unavailable') {
+      throw error;
+    }
+    return 'away';
+  }
+}

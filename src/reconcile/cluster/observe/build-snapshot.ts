@@ -1,0 +1,115 @@
+/** Builds the planner's snapshot from stored rows and fresh facts. */
+import { needsGatewayPort } from '../../../domain/cluster/gateway-ports';
+import { machineHostname } from '../../../domain/cluster/machine-hostname';
+import type { MarkKind } from '../../../domain/machine/machine-marks';
+import type { ClusterSnapshot, MachineView } from '../../../domain/planner/model/cluster-snapshot';
+import { isRetried } from '../../../domain/planner/config/config-status';
+import { AVAILABLE } from '../../../domain/planner/status/available-condition';
+import type { Hold } from '../../../domain/shared/hold';
+import {
+  goodInput,
+  inputHash,
+  machineConfigInput,
+  type ConfigSurroundings,
+} from '../config/machine-config-inputs';
+import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
+import { kubernetesOf } from '../upgrades/machine-kubernetes';
+import { viewManifests } from '../manifests/manifest-records';
+import { revertOf } from '../config/reverted-patches';
+import { unregistered, wantedImage } from '../provision/wanted-image';
+
+export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now: Date): ClusterSnapshot {
+  const { cluster, sets, requests } = rows;
+  return {
+    now,
+    cluster: {
+      id: cluster.id,
+      name: cluster.name,
+      managed: cluster.managed,
+      unprotectedUpgrade: cluster.unprotectedUpgrade,
+      generation: cluster.generation,
+      spec: cluster.spec,
+      hasSecrets: cluster.hasSecrets,
+      wasReady: wasReady(cluster),
+      strays: cluster.strays,
+      ...availableSince(cluster),
+      ...(needsGatewayPort(cluster, around.clusterPorts, now) && { needsGatewayPort: true }),
+      ...(cluster.deleteRequestedAt && { deleteRequestedAt: cluster.deleteRequestedAt }),
+      ...(cluster.bootstrapMachineId !== undefined && { bootstrapMachineId: cluster.bootstrapMachineId }),
+      ...(cluster.bootstrapSentAt && { bootstrapSentAt: cluster.bootstrapSentAt }),
+      ...(cluster.bootstrapBootId !== undefined && { bootstrapBootId: cluster.bootstrapBootId }),
+      ...(cluster.upgradeRetriedAt && { upgradeRetriedAt: cluster.upgradeRetriedAt }),
+      ...(cluster.pause && { pause: cluster.pause }),
+      ...(cluster.freeze && { freeze: cluster.freeze }),
+      ...(cluster.upgradeHold && { upgradeHold: cluster.upgradeHold }),
+      ...(cluster.bootstrappedAt && { bootstrappedAt: cluster.bootstrappedAt }),
+      ...(cluster.discovery && { discovery: cluster.discovery }),
+      ...(cluster.backup && { backup: cluster.backup }),
+      ...(cluster.restore && { restore: cluster.restore }),
+      ...(cluster.recovery && { recovery: cluster.recovery }),
+      ...(cluster.caRotation && { caRotation: cluster.caRotation }),
+      ...(cluster.bootstrapManifests && { bootstrapManifests: cluster.bootstrapManifests }),
+      ...(cluster.membershipChange && { membershipChange: cluster.membershipChange }),
+    },
+    sets: sets.map((set) => {
+      const revert = revertOf(rows, set.id);
+      return revert === undefined ? set : { ...set, revert };
+    }),
+    requests,
+    machines: rows.machines.flatMap((machine) => viewOf(rows, machine, around)),
+    wanted: sets.flatMap((set) =>
+      set.wantedMachineIds.map((machineId) => ({
+        machineId,
+        setId: set.id,
+        hostname: machineHostname([cluster.name], machineId),
+        availability: rows.named.find((n) => n.machineId === machineId)?.availability ?? ('absent' as const),
+      })),
+    ),
+    unregistered: unregistered(rows, around.imageFactory),
+    manifests: viewManifests(cluster),
+    remediations: rows.remediations,
+    affiliatesCleaned: cluster.affiliatesCleaned,
+  };
+}
+
+function availableSince({ conditions }: ClusterRow): { availableSince?: Date } {
+  const available = conditions.find((c) => c.type === AVAILABLE && c.status === 'True');
+  return available === undefined ? {} : { availableSince: new Date(available.lastTransitionTime) };
+}
+
+function wasReady(cluster: ClusterRow): boolean {
+  return ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'].includes(cluster.state);
+}
+
+function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundings): MachineView[] {
+  const set = rows.sets.find((s) => s.id === machine.setId);
+  if (set === undefined) {
+    return [];
+  }
+  const desiredConfigHash = inputHash(machineConfigInput(rows, set, machine, around));
+  const { wanted, missing } = wantedImage(rows.cluster, around.imageFactory, set.name, machine.id);
+  const marked = (kind: MarkKind): Hold | undefined =>
+    rows.marks.find((m) => m.machineId === (machine.requestId ?? machine.id) && m.kind === kind);
+  const [lock, kept, replacementAsked] = [marked('lock'), marked('keep'), marked('replace')];
+  const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
+  const { configRejection, ...rest } = machine;
+  return [
+    {
+      ...rest,
+      ...(configRejection && !isRetried(configRejection, rows.cluster) && { configRejection }),
+      role: set.role,
+      kubernetes: kubernetesOf(rows, set.role, machine),
+      // The Kubernetes versions are recorded just before the first config is sent.
+      ...(machine.kubernetes && { configSent: true }),
+      locked: isLocked || lock !== undefined,
+      ...(kept && { kept }),
+      ...(replacementAsked && { replacementAsked }),
+      desiredConfigHash,
+      ...(configRejection?.rolledBack && {
+        goodConfigHash: inputHash(goodInput(rows, set, machine, around)),
+      }),
+      ...(wanted !== undefined && { wantedSchematic: wanted }),
+      ...(missing && { awaitsImage: true }),
+    },
+  ];
+}

@@ -1,0 +1,107 @@
+/** Probes a cluster's machines before planning. An unreachable machine is recorded as a fact, not thrown. */
+import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
+import { remember } from '../../../domain/machine/machine-history';
+import { isGone } from '../../../domain/machine/machine-presence';
+import { refuseImpostor } from '../../../domain/machine/refuse-impostor';
+import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
+import { limitFactsAge } from '../../../domain/planner/observe/limit-facts-age';
+import { doMembersDisagree } from '../../../domain/planner/observe/observe-membership';
+import type { ClusterNodes } from '../../ports/cluster-nodes';
+import type { TalosMachines } from '../../ports/talos-machines';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import type { SeenFacts } from '../cluster-state.repository';
+import { nodeNameOf } from '../../../domain/machine/reported-names';
+
+/** Kubernetes takes this long to mark a Node NotReady, so an earlier Ready status proves nothing. */
+const SILENT_MS = 60_000;
+
+export interface ProbeTerms {
+  readonly now: () => Date;
+  readonly secrets: SecretsBundle | undefined;
+}
+
+export async function probeMachines(
+  { talos, nodes }: { readonly talos: TalosMachines; readonly nodes: ClusterNodes },
+  rows: ClusterRows,
+  terms: ProbeTerms,
+): Promise<SeenFacts[]> {
+  const { cluster } = rows;
+  const isSettled =
+    cluster.state === 'Ready' &&
+    cluster.observedGeneration === cluster.generation &&
+    rows.operations.length === 0;
+  const roleOf = ({ setId }: MachineRow): MachineView['role'] =>
+    rows.sets.find(({ id }) => id === setId)?.role ?? 'worker';
+  const due = rows.machines.filter((m) =>
+    isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })),
+  );
+  const look = (machines: readonly MachineRow[]): Promise<SeenFacts[]> =>
+    Promise.all(
+      machines.map(async (machine) => {
+        const role = roleOf(machine);
+        const { talosEndpoint, kubernetesEndpoint } = machine;
+        const found = await talos.probe({
+          talosEndpoint,
+          kubernetesEndpoint,
+          role,
+          ...(terms.secrets && { secrets: terms.secrets }),
+        });
+        const facts = refuseImpostor(machine.id, found);
+        const at = terms.now();
+        return { machineId: machine.id, facts, history: remember(machine, facts, role, at), at };
+      }),
+    );
+  const first = await look(due);
+  const { machines } = withFacts(rows, first);
+  // Member lists can differ if a change happened between two probes, so probe once more.
+  const again = doMembersDisagree(machines) ? machines.filter((m) => !m.gone && m.facts?.etcd) : [];
+  const seen = [
+    ...first.filter((one) => !again.some(({ id }) => id === one.machineId)),
+    ...(await look(again)),
+  ];
+  return withWordOfOthers(nodes, withFacts(rows, seen), seen, terms);
+}
+
+/** For a machine that we cannot reach, asks Kubernetes whether its kubelet still reports. */
+function withWordOfOthers(
+  nodes: ClusterNodes,
+  { machines }: ClusterRows,
+  seen: readonly SeenFacts[],
+  { secrets }: ProbeTerms,
+): Promise<SeenFacts[]> {
+  const peer = machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
+  return Promise.all(
+    seen.map(async (one) => {
+      const { facts, history, at, machineId } = one;
+      const since = history.unhealthySince ?? at;
+      const isSilent = facts.contact === 'unreachable' && at.getTime() - since.getTime() >= SILENT_MS;
+      const machine = machines.find((m) => m.id === machineId);
+      if (!isSilent || machine === undefined || peer === undefined || secrets === undefined) {
+        return one;
+      }
+      const via = { ...peer, role: 'control-plane', secrets } as const;
+      const nodeReady = await nodes.isReady(via, nodeNameOf(machine)).catch(() => undefined);
+      return nodeReady === undefined ? one : { ...one, facts: { ...facts, nodeReady } };
+    }),
+  );
+}
+
+/** Facts with a future timestamp come from a skewed clock, and count as stale. */
+function isDue({ destroyed, factsAt }: MachineRow, now: Date, maxAgeMs: number): boolean {
+  return (
+    destroyed !== true && (factsAt === undefined || Math.abs(now.getTime() - factsAt.getTime()) >= maxAgeMs)
+  );
+}
+
+/** Returns the rows with the new facts merged in. */
+export function withFacts(rows: ClusterRows, seen: readonly SeenFacts[]): ClusterRows {
+  const machines = rows.machines.map((machine) => {
+    const fresh = seen.find((s) => s.machineId === machine.id);
+    if (fresh === undefined) {
+      return machine;
+    }
+    const next = { ...machine, facts: fresh.facts, history: fresh.history, factsAt: fresh.at };
+    return { ...next, gone: isGone(next) };
+  });
+  return { ...rows, machines };
+}

@@ -1,0 +1,28 @@
+/** Starts etcd on the pinned machine, empty or from an uploaded snapshot. */
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import type { StepTools } from '../step-tools';
+import { findMachine, targetOf } from '../step-target';
+
+/**
+ * The call is recorded before it is sent, because etcd may exist from then on. `not-yet` says nothing about an earlier call
+ * whose answer was lost, so the earlier record is put back.
+ */
+export async function bootstrap(
+  tools: StepTools,
+  machineId: string,
+  rows: ClusterRows,
+  lease: Lease,
+  from?: 'recover',
+): Promise<void> {
+  const { store, talos, now } = tools;
+  const { id, bootstrapSentAt = null } = rows.cluster;
+  const machine = findMachine(rows, machineId);
+  const target = await targetOf(tools, rows, machine);
+  await store.recordBootstrapSent(lease, id, now());
+  if ((await talos.bootstrap(target, from)) === 'not-yet') {
+    await store.recordBootstrapSent(lease, id, bootstrapSentAt);
+  } else {
+    await store.recordBootstrapSent(lease, id, now(), machine.facts?.bootId);
+  }
+}

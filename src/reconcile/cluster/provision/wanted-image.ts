@@ -1,0 +1,111 @@
+/**
+ * Resolves each machine's image. No machine is requested, configured or upgraded with a schematic until the Image
+ * Factory has registered it.
+ */
+import { createHash } from 'node:crypto';
+import {
+  isPlain,
+  PLAIN_SCHEMATIC,
+  printSchematic,
+  wantedSchematic,
+  type Schematic,
+  type UnregisteredSchematic,
+} from '../../../domain/schematic/schematic';
+import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
+
+export interface WantedImage {
+  /** Absent if the template names no image, in which case the machine keeps its own. */
+  readonly wanted?: string;
+  /** Set until the Image Factory has registered the schematic. */
+  readonly missing?: UnregisteredSchematic;
+  /** The key under which the factory's response is stored. */
+  readonly key?: string;
+}
+
+export function wantedImage(
+  { spec, schematics }: ClusterRow,
+  factory: string | undefined,
+  setName: string,
+  machineId?: string,
+): WantedImage {
+  const schematic = wantedSchematic(spec, setName, machineId);
+  if (schematic === undefined) {
+    return {};
+  }
+  if (isPlain(schematic)) {
+    return { wanted: PLAIN_SCHEMATIC };
+  }
+  return registration(schematics, factory, schematic);
+}
+
+function registration(
+  schematics: ClusterRow['schematics'],
+  factory: string | undefined,
+  schematic: Schematic,
+): WantedImage {
+  const text = printSchematic(schematic);
+  // The key includes the factory, so that a new factory gets the schematic too.
+  const key = `${factory ?? ''} ${createHash('sha256').update(text).digest('hex')}`.trim();
+  const answer = schematics[key];
+  return answer !== undefined && 'id' in answer
+    ? { key, wanted: answer.id }
+    : { key, missing: { key, text, ...answer } };
+}
+
+/** The template's schematic if it has one, otherwise the machine's original one. */
+export function schematicIdFor(
+  { cluster, sets }: ClusterRows,
+  factory: string | undefined,
+  machine: MachineRow,
+): string {
+  const set = sets.find(({ id }) => id === machine.setId);
+  const { wanted, missing } = wantedImage(cluster, factory, set?.name ?? '', machine.id);
+  const own = machine.history.schematicId;
+  return wanted ?? missing?.key ?? (own === undefined || own === '' ? PLAIN_SCHEMATIC : own);
+}
+
+/** Adds the image for new machines to each set. */
+export function withImages(rows: ClusterRows, factory: string | undefined): ClusterRows {
+  const sets = rows.sets.map((set) => {
+    const { wanted, missing } = wantedImage(rows.cluster, factory, set.name);
+    return {
+      ...set,
+      ...(wanted !== undefined && { schematicId: wanted }),
+      ...(missing && { awaitsImage: true as const }),
+    };
+  });
+  return { ...rows, sets };
+}
+
+/**
+ * A private factory serves only the schematics posted to it, the plain one included. Its ID is fixed and the factory may
+ * have it already, so a failed registration holds back no machine.
+ */
+function plainImage({ cluster, sets, machines }: ClusterRows, factory: string): WantedImage {
+  const image = registration(cluster.schematics, factory, { extensions: [], kernelArgs: [] });
+  const installed = machines.filter(({ history }) => history.healthyAt !== undefined).length;
+  const allInstalled = installed >= sets.reduce((sum, { replicas }) => sum + replicas, 0);
+  return image.missing && allInstalled ? { ...image, missing: { ...image.missing, optional: true } } : image;
+}
+
+function allWanted(rows: ClusterRows, factory: string | undefined): WantedImage[] {
+  const { cluster, sets, machines } = rows;
+  const nameOf = new Map(sets.map(({ id, name }) => [id, name]));
+  return [
+    ...(factory === undefined ? [] : [plainImage(rows, factory)]),
+    ...sets.filter((set) => !set.retired).map(({ name }) => wantedImage(cluster, factory, name)),
+    ...machines.map((m) => wantedImage(cluster, factory, nameOf.get(m.setId) ?? '', m.id)),
+  ];
+}
+
+/** Stored schematics that the template no longer uses. */
+export function outdatedSchematics(rows: ClusterRows, factory: string | undefined): string[] {
+  const wanted = new Set(allWanted(rows, factory).map(({ key }) => key));
+  return Object.keys(rows.cluster.schematics).filter((key) => !wanted.has(key));
+}
+
+/** The template's distinct schematics that the factory has not registered. */
+export function unregistered(rows: ClusterRows, factory: string | undefined): UnregisteredSchematic[] {
+  const missing = allWanted(rows, factory).flatMap((image) => image.missing ?? []);
+  return [...new Map(missing.map((one) => [one.key, one])).values()];
+}

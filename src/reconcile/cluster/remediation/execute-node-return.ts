@@ -1,0 +1,28 @@
+/** Restarts a kubelet so that it registers its Node again. */
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import { normal } from '../step-events';
+import type { StepTools } from '../step-tools';
+import { findMachine, targetOf } from '../step-target';
+import { nodeNameOf } from '../../../domain/machine/reported-names';
+
+/** Checks with Kubernetes first, because the Node status from Talos may be stale. */
+export async function restartKubelet(
+  tools: StepTools,
+  { machineId, viaMachineId, target: hostname }: Extract<ClusterStep, { type: 'RestartKubelet' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, nodes, talos, now } = tools;
+  const machine = findMachine(rows, machineId);
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  if ((await nodes.isReady(via, nodeNameOf(machine))) !== undefined) {
+    return;
+  }
+  const message = `${hostname}: its Node is gone; its kubelet starts anew, which registers it`;
+  await store
+    .withEvent(normal('RegisteringNode', message))
+    .recordKubernetes(lease, machineId, { kubeletRestartedAt: now() });
+  await talos.restartKubelet(await targetOf(tools, rows, machine));
+}

@@ -1,0 +1,27 @@
+/** Carries out one repair action. It is recorded first, so that an action that fails or hangs leads to the next one. */
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import type { StepTools } from '../step-tools';
+import { findMachine, targetOf } from '../step-target';
+
+export async function repairMachine(
+  tools: StepTools,
+  { machineId, action, because }: Extract<ClusterStep, { type: 'RepairMachine' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { talos, now } = tools;
+  const machine = findMachine(rows, machineId);
+  const store = tools.store.withEvent({
+    type: 'Warning',
+    reason: 'Repairing',
+    message: `${machine.hostname}: ${because}`,
+  });
+  await store.recordRepair(lease, machine, { action, at: now() });
+  if (action === 'RestartKubelet') {
+    await talos.restartKubelet(await targetOf(tools, rows, machine));
+  } else if (action === 'Reboot') {
+    await talos.reboot(await targetOf(tools, rows, machine));
+  }
+}

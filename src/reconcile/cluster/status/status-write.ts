@@ -1,0 +1,212 @@
+/** Computes the status, operation and event updates for a plan. Pure; returns nothing if nothing changed. */
+import { isDeepStrictEqual } from 'node:util';
+import type { ClusterPlan, MachineProjection } from '../../../domain/planner/model/cluster-plan';
+import { FAILING } from '../../../domain/planner/status/failing-condition';
+import { BOOTSTRAP_MANIFESTS } from '../../../domain/planner/manifests/plan-bootstrap-manifests';
+import { CA_STAGE, KUBERNETES_STAGE } from '../../../domain/planner/status/progress';
+import { HALTS, isDone } from '../../../domain/planner/status/condition-queries';
+import { mergeProgress } from '../../../domain/planner/status/merge-progress';
+import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
+import type { ClusterRow, ClusterRows, OperationRow, ProjectionRow } from '../cluster-rows';
+import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
+
+export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
+  const { cluster } = rows;
+  // Keep the failing condition until a plan has no steps, which shows that the step succeeded.
+  const failing = plan.steps.length === 0 ? [] : cluster.conditions.filter((c) => c.type === FAILING);
+  const conditions = mergeConditions(cluster.conditions, [...plan.conditions, ...failing], now);
+  const kinds = rows.operations.map(({ kind }) => kind);
+  const shown = failing[0] === undefined ? plan : withFailure(plan, failing[0].message);
+  const operations = rows.operations.flatMap((op) => advance(op, turnOf(op, kinds, shown), cluster, now));
+  const machines = difference(rows.projections, plan.machines, now);
+  const isUnchanged =
+    cluster.state === plan.state &&
+    cluster.observedGeneration === cluster.generation &&
+    isDeepStrictEqual(conditions, cluster.conditions) &&
+    isDeepStrictEqual(plan.explain, cluster.explain) &&
+    isDeepStrictEqual(plan.stuck, cluster.stuck) &&
+    operations.length + machines.put.length + machines.remove.length === 0;
+  if (isUnchanged) {
+    return undefined;
+  }
+  return {
+    state: plan.state,
+    conditions,
+    explain: plan.explain,
+    stuck: plan.stuck,
+    observedGeneration: cluster.generation,
+    machines,
+    operations,
+    events: events(cluster, plan, conditions),
+  };
+}
+
+/** Adds the cause to the first unfinished step, where `--wait` and the console show it. */
+function withFailure(plan: ClusterPlan, cause: string): ClusterPlan {
+  const current = plan.progress.find(({ state }) => state !== 'done');
+  const progress = plan.progress.map((one) =>
+    one === current ? { ...one, message: [one.message, cause].filter(Boolean).join('; ') } : one,
+  );
+  return { ...plan, progress };
+}
+
+/** Operations that end only when the whole template is applied, so they stay open while paused. */
+const OF_TEMPLATE: readonly string[] = ['update', 'upgrade', 'upgrade-kubernetes'];
+
+type Turn = Pick<ClusterPlan, 'progress' | 'complete' | 'conditions' | 'explain'> & {
+  readonly begun: boolean;
+};
+
+/** The part of the plan that applies to one of several concurrent operations. */
+function turnOf({ kind }: OperationRow, kinds: readonly string[], plan: ClusterPlan): Turn {
+  if (kind === 'rotate-ca') {
+    // The plan omits the CA rotation stage once it is complete.
+    const isOver = !plan.progress.some(({ name }) => name === CA_STAGE);
+    const over = { name: CA_STAGE, state: 'done', message: '' } as const;
+    const progress = isOver ? [...plan.progress, over] : plan.progress;
+    return { ...plan, progress, complete: plan.complete && isOver, begun: true };
+  }
+  const isPaused = plan.conditions.some(({ reason }) => reason === 'Paused');
+  const isReady = plan.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
+  const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused;
+  const progress = plan.progress.filter(({ name }) => name !== CA_STAGE);
+  // A combined Talos and Kubernetes upgrade is two operations.
+  if (kind === 'upgrade' && kinds.includes('upgrade-kubernetes')) {
+    const stages = progress.filter(({ name }) => name !== KUBERNETES_STAGE);
+    const conditions = plan.conditions.filter(({ type }) => type !== 'KubernetesUpToDate');
+    return { ...plan, progress: stages, conditions, complete: hasTalos, begun: true };
+  }
+  const waits = kind === 'upgrade-kubernetes' && kinds.includes('upgrade') && !hasTalos;
+  const complete = plan.complete && !(isPaused && OF_TEMPLATE.includes(kind));
+  return { ...plan, progress, complete, begun: !waits };
+}
+
+/** Updates a running operation from the plan's progress. A delete operation ends only when the rows are deleted. */
+function advance(
+  operation: OperationRow,
+  plan: Turn,
+  cluster: ClusterRow,
+  now: Date,
+): StatusWrite['operations'] {
+  if (operation.kind !== 'delete' && cluster.deleteRequestedAt !== undefined) {
+    return [{ ...operation, state: 'Superseded', message: 'the cluster is being deleted' }];
+  }
+  const failure = abortOf(operation, plan, cluster) ?? failureOf(operation, plan, cluster);
+  // A completed operation omits the stages that a user is holding.
+  const progress = plan.complete ? plan.progress.filter((stage) => stage.state === 'done') : plan.progress;
+  const steps = mergeProgress(operation.steps, progress, now);
+  const open = plan.begun ? 'Running' : 'Pending';
+  const state = failure !== undefined ? 'Failed' : plan.complete ? 'Succeeded' : open;
+  const next = { ...operation, steps, state, message: plan.explain.summary };
+  return isDeepStrictEqual(next, operation)
+    ? []
+    : [failure === undefined ? next : { ...next, error: failure }];
+}
+
+const UPGRADE_FAILURES: Readonly<Record<string, string>> = {
+  RolledBack: 'ROLLED_BACK',
+  UpgradeTimedOut: 'UPGRADE_TIMED_OUT',
+  VersionAhead: 'VERSION_AHEAD',
+  ComponentTimedOut: 'COMPONENT_TIMED_OUT',
+  ComponentRefused: 'COMPONENT_REFUSED',
+};
+
+/** An abort fails the operations created before it. Later ones do not wait for the aborted upgrade. */
+function abortOf(
+  { createdAt }: OperationRow,
+  { conditions }: Turn,
+  { upgradeHold }: ClusterRow,
+): OperationFailure | undefined {
+  // Ignore the manifests' condition, which says Aborted even while a machine is still upgrading.
+  const aborted = conditions.find((c) => c.reason === 'Aborted' && c.type !== BOOTSTRAP_MANIFESTS);
+  return aborted !== undefined && upgradeHold !== undefined && createdAt <= upgradeHold.at
+    ? { code: 'UPGRADE_ABORTED', message: aborted.message }
+    : undefined;
+}
+
+interface OperationFailure {
+  readonly code: string;
+  readonly message: string;
+}
+
+const UPGRADES = ['upgrade', 'upgrade-kubernetes'];
+const CHANGES = ['create', 'update'];
+
+/** Fails an operation only for problems that waiting cannot fix. */
+function failureOf({ kind }: OperationRow, plan: Turn, before: ClusterRow): OperationFailure | undefined {
+  const provisioned = plan.conditions.find((c) => c.type === 'MachinesProvisioned');
+  if (provisioned?.reason === 'ProvisioningFailed') {
+    return { code: 'PROVISIONING_FAILED', message: provisioned.message };
+  }
+  const isOld = ({ type, reason }: ConditionDraft): boolean =>
+    before.conditions.some((c) => c.type === type && c.reason === reason);
+  // A halt fails the operations running at that time, but not later ones such as a restore.
+  const hadHalted = (c: ConditionDraft): boolean => HALTS.includes(c.reason) && isOld(c);
+  const broken = plan.conditions.find(
+    (c) => c.status === 'False' && c.reason in UPGRADE_FAILURES && (UPGRADES.includes(kind) || !hadHalted(c)),
+  );
+  if (broken !== undefined) {
+    return { code: UPGRADE_FAILURES[broken.reason] ?? broken.reason, message: broken.message };
+  }
+  // An existing rejection fails only operations that change the template.
+  const concerns = (c: ConditionDraft): boolean => CHANGES.includes(kind) || !isOld(c);
+  const manifests = plan.conditions.find((c) => c.reason === 'ManifestRefused' && concerns(c));
+  if (manifests !== undefined) {
+    return { code: 'MANIFEST_REFUSED', message: manifests.message };
+  }
+  const accepted = plan.conditions.find((c) => c.type === 'ConfigAccepted' && concerns(c));
+  const isUnaffected =
+    accepted?.reason === 'ConfigRolledBack' && (kind === 'remediate' || kind === 'restore');
+  return accepted?.status === 'False' && !isUnaffected
+    ? { code: 'CONFIG_REJECTED', message: accepted.message }
+    : undefined;
+}
+
+function difference(
+  before: readonly ProjectionRow[],
+  machines: readonly MachineProjection[],
+  now: Date,
+): StatusWrite['machines'] {
+  const known = new Map(before.map((b) => [b.id, b]));
+  const after = machines.map((m) => ({
+    ...m,
+    conditions: mergeConditions(known.get(m.id)?.conditions ?? [], m.conditions, now),
+  }));
+  const put = after.filter((m) => !isDeepStrictEqual(known.get(m.id), m));
+  const remove = before.filter((b) => !after.some((m) => m.id === b.id)).map((b) => b.id);
+  return { put, remove };
+}
+
+/** States in which condition changes become events. During creation the operation shows them instead. */
+const LIVING: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
+
+/** One event for each condition whose status changed. */
+function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
+  const known = new Map(cluster.conditions.map((c) => [c.type, c.status]));
+  const turned = conditions.filter(
+    ({ type, status }) => type !== 'Ready' && known.has(type) && known.get(type) !== status,
+  );
+  return !LIVING.includes(cluster.state)
+    ? []
+    : turned.map(({ type, status, reason, message }) => ({
+        type: plan.state === 'Degraded' && status !== 'True' ? 'Warning' : 'Normal',
+        // Use the type for a true condition, because reasons such as Fresh or AllApplied mean little alone.
+        reason: status === 'True' ? type : reason,
+        message,
+      }));
+}
+
+/** The condition events, plus events for changes of Ready and of the state. */
+function events(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
+  return [...turns(cluster, plan, conditions), ...summary(cluster, plan, conditions)];
+}
+
+function summary(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
+  const ready = conditions.find((c) => c.type === 'Ready');
+  const before = cluster.conditions.find((c) => c.type === 'Ready');
+  if (ready === undefined || (plan.state === cluster.state && ready.status === before?.status)) {
+    return [];
+  }
+  const type = plan.state === 'Degraded' ? 'Warning' : 'Normal';
+  return [{ type, reason: plan.state, message: ready.message }];
+}

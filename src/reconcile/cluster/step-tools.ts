@@ -1,0 +1,35 @@
+/** The ports that step executors use. */
+import type { BackupArchive } from '../backup/backup-archive';
+import type { BackupScheduleRepository } from '../backup/backup-schedule.repository';
+import type { BackupKeys } from '../backup/backup-keys';
+import type { EtcdSnapshots } from '../ports/etcd-snapshots';
+import type { ClusterSecrets } from '../ports/cluster-secrets';
+import type { ClusterNodes } from '../ports/cluster-nodes';
+import type { Discovery } from '../ports/discovery';
+import type { KubernetesObjects } from '../ports/kubernetes-objects';
+import type { Schematics } from '../ports/schematics';
+import type { TalosMachines } from '../ports/talos-machines';
+import type { ClusterStateRepository } from './cluster-state.repository';
+import type { ConfigSurroundings } from './config/machine-config-inputs';
+
+export interface RestoreTools {
+  /** Absent if the installation has no backup store. */
+  readonly backups?: {
+    readonly archive: BackupArchive;
+    readonly book: Pick<BackupScheduleRepository, 'listKept'>;
+    readonly keys: BackupKeys;
+    readonly snapshots: EtcdSnapshots;
+  };
+}
+
+export interface StepTools extends RestoreTools {
+  readonly store: ClusterStateRepository;
+  readonly secrets: ClusterSecrets;
+  readonly talos: TalosMachines;
+  readonly nodes: ClusterNodes;
+  readonly discovery: Discovery;
+  readonly schematics: Schematics;
+  readonly kubernetes: KubernetesObjects;
+  readonly around: ConfigSurroundings;
+  readonly now: () => Date;
+}

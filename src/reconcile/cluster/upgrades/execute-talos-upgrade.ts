@@ -1,0 +1,117 @@
+/** Upgrades Talos on one machine and records the outcome. */
+import { installerImage } from '../../../domain/machine-config/render/installer-image';
+import { installerOf } from '../../../domain/machine-config/render/render-machine-config';
+import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
+import { whyNotInterrupt } from '../../../domain/planner/disruption/disruption-safety';
+import { DomainError } from '../../../domain/shared/errors';
+import type { Lease } from '../../runtime/lease';
+import { buildSnapshot } from '../observe/build-snapshot';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import { normal, oneLine } from '../step-events';
+import type { StepTools } from '../step-tools';
+import { machineConfigInput } from '../config/machine-config-inputs';
+import { probeMachines, withFacts } from '../observe/probe-machines';
+import { findMachine, findSet, targetOf } from '../step-target';
+
+type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
+
+/** Records the upgrade before sending it, so that after a crash no other control-plane machine is disrupted. */
+export async function upgradeTalos(
+  tools: StepTools,
+  step: StepOf<'UpgradeTalos'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { store, talos, now, around } = tools;
+  const { machineId, from, to, bootId, forfeitLeadership, schematicId } = step;
+  const machine = findMachine(rows, machineId);
+  const target = await targetOf(tools, rows, machine);
+  const handOver = async (): Promise<void> => {
+    if (forfeitLeadership) {
+      await talos.forfeitLeadership(target);
+    }
+  };
+  const sent = {
+    kind: 'upgrade',
+    target: to,
+    bootId,
+    ...(schematicId !== undefined && { schematicId }),
+  } as const;
+  await handOver();
+  const what = from === to ? `another image of Talos ${to}` : `Talos ${from} to ${to}`;
+  await store
+    .withEvent(normal('UpgradeStarted', `${machine.hostname}: ${what}`))
+    .recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
+  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, around);
+  // A template's schematic comes from the factory. Without one, a patch may name any installer image.
+  const image =
+    schematicId === undefined
+      ? installerOf({ ...input, talosVersion: to, secrets: target.secrets })
+      : installerImage({ ...input, talosVersion: to, schematicId });
+  const beforeReboot = async (): Promise<void> => {
+    await refuseUnfit(tools, rows, machine);
+    await handOver();
+    // Restart the timer for the machine to go down.
+    await store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
+  };
+  const call = { observed: from, target: to, managed: rows.cluster.managed, image, beforeReboot };
+  await talos.upgrade(target, call).then(
+    // Up to Talos 1.12 the call returns after the image pull, which must not count against the reboot.
+    () => store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() }),
+    (error: unknown) => notSent(tools, machine, lease, error),
+  );
+}
+
+/** Checks quorum again before the reboot: the installer took minutes, and Talos does not check it. */
+async function refuseUnfit(tools: StepTools, rows: ClusterRows, { id, setId }: MachineRow): Promise<void> {
+  if (findSet(rows, setId).role !== 'control-plane') {
+    return;
+  }
+  const { around, now, secrets } = tools;
+  const seen = await probeMachines(tools, rows, {
+    now,
+    secrets: await secrets.load(rows.cluster.id, rows.cluster.secretsRevision),
+  });
+  const snapshot = buildSnapshot(withFacts(rows, seen), around, now());
+  const [machine] = snapshot.machines.filter((m) => m.id === id);
+  const what = { action: 'UpgradeTalos', what: 'its upgrade' };
+  const refusal = machine && whyNotInterrupt(snapshot, machine, what);
+  if (refusal !== undefined) {
+    throw new DomainError('stale', 'MACHINE_NEEDED', refusal.waiting.map((w) => w.message).join('; '));
+  }
+}
+
+/** Clears an upgrade that certainly did not start. A failed installer halts the upgrade, like a rollback. */
+async function notSent(
+  { store }: StepTools,
+  machine: MachineRow,
+  lease: Lease,
+  error: unknown,
+): Promise<void> {
+  if (error instanceof DomainError && error.code === 'INSTALLER_FAILED') {
+    const message = `${machine.hostname}: it keeps its old Talos, ${oneLine(error.message)}`;
+    return store
+      .withEvent({ type: 'Warning', reason: 'RolledBack', message })
+      .recordUpgradeEnd(lease, machine.id, 'RolledBack');
+  }
+  if (error instanceof DomainError && error.code === 'MACHINE_NEEDED') {
+    await store.recordUpgradeEnd(lease, machine.id, null);
+  }
+  throw error;
+}
+
+export function endUpgrade(
+  { store }: StepTools,
+  step: StepOf<'EndUpgrade'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { hostname } = findMachine(rows, step.machineId);
+  return store
+    .withEvent({
+      type: step.failure === null ? 'Normal' : 'Warning',
+      reason: step.failure ?? 'MachineIsBack',
+      message: `${hostname}: ${step.because}`,
+    })
+    .recordUpgradeEnd(lease, step.machineId, step.failure);
+}

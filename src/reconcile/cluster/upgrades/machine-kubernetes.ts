@@ -1,0 +1,52 @@
+/** The Kubernetes versions for a machine's config: the recorded ones, or for a new machine those the cluster runs. */
+import {
+  allAt,
+  joiningVersion,
+  restartingVersion,
+  type ComponentVersions,
+} from '../../../domain/kubernetes/components';
+import type { MachineConfigInput } from '../../../domain/machine-config/machine-config-input';
+import type { MachineKubernetes, MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+
+type Role = MachineSetView['role'];
+
+export function kubernetesOf(rows: ClusterRows, role: Role, machine: MachineRow): MachineKubernetes {
+  const { bootstrappedAt, bootstrapSentAt } = rows.cluster;
+  const { kubernetes } = machine;
+  if (bootstrappedAt === undefined && bootstrapSentAt === undefined) {
+    // No running component constrains the version yet.
+    return { versions: allAt(role, versionToStart(rows)) };
+  }
+  const isJoining = kubernetes === undefined || machine.facts?.contact === 'maintenance';
+  return isJoining ? { versions: allAt(role, versionToJoin(rows, machine)) } : kubernetes;
+}
+
+/** Once a machine may have a config, all others start with its version. A newer one in the spec follows as an upgrade. */
+function versionToStart({ cluster: { restore, spec }, machines }: ClusterRows): string {
+  const former = machines
+    .filter(
+      (m) => restore !== undefined || m.configAppliedAt !== undefined || m.configRejection === undefined,
+    )
+    .flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
+  return restartingVersion(former, spec.kubernetesVersion);
+}
+
+function versionToJoin({ cluster, machines }: ClusterRows, self: MachineRow): string {
+  const others = machines.flatMap(({ id, gone, kubernetes }) =>
+    id === self.id || gone || kubernetes === undefined ? [] : [kubernetes.versions],
+  );
+  return joiningVersion(others, cluster.spec.kubernetesVersion);
+}
+
+type Versions = Pick<MachineConfigInput, 'kubernetesVersion' | 'kubernetesComponents'>;
+
+/** Collapses equal versions into one, so that a settled machine's config hash does not depend on upgrade records. */
+export function configVersions(versions: ComponentVersions, asked: string): Versions {
+  const kubernetesVersion = versions.kubelet ?? asked;
+  const others = Object.entries(versions).filter(([, version]) => version !== kubernetesVersion);
+  return {
+    kubernetesVersion,
+    ...(others.length > 0 && { kubernetesComponents: Object.fromEntries(others) }),
+  };
+}

@@ -1,0 +1,23 @@
+/** What the control API needs from the simulator. */
+import type { ImageFactory } from '../image-factory/image-factory';
+import type { KeptDisks } from '../machine/kept-disks';
+import type {
+  SimulatorInfo,
+  MachineView,
+  PutMachineBody,
+  PowerSwitch,
+  RemovalTerms,
+} from './control-api-types';
+import type { Fault } from '../machine/faults';
+
+export interface DataCenter {
+  readonly imageFactory: ImageFactory;
+  readonly keptDisks: KeptDisks;
+  info(): SimulatorInfo;
+  list(site?: string): MachineView[];
+  find(ref: string): MachineView | undefined;
+  put(ref: string, body: PutMachineBody): Promise<{ created: boolean; machine: MachineView }>;
+  switchPower(ref: string, action: PowerSwitch): Promise<void>;
+  remove(ref: string, terms: RemovalTerms): Promise<boolean>;
+  setFault(ref: string | undefined, fault: Fault): Promise<boolean>;
+}
