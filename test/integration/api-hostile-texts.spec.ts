@@ -155,6 +155,11 @@ describe('hostile texts', () => {
         ]);
       }
       for (const field of ['talosVersion', 'kubernetesVersion']) {
+        const fleet = await api.send('POST', 'fleet/upgrades', {
+          token: operator,
+          body: { [field]: version, reason },
+        });
+        expect(fleet.text).toContain('must be a version');
         expect(await faults('POST', `${upgrade}:plan`, { [field]: version })).toEqual([]);
         expect(await faults('GET', `tenants/acme/clusters?${field}=${version}`)).toEqual([]);
         expect(await faults('GET', `fleet/clusters?${field}=${version}`)).toEqual([]);
