@@ -211,3 +211,23 @@ test('stored manifest errors lose the values that they quote, and small backups 
   ]);
   expect(await select('SELECT read_due_at <= now() FROM etcd_backups')).toEqual([true]);
 });
+
+test('stored Talos errors lose their config excerpts, also when two events differ in nothing else', async () => {
+  await loadReleasedDatabase();
+  const messages = ['a', 'b'].map((key) => `unknown keys found during decoding: ${key}: hunter2`);
+  const error = { code: 'CONFIG_REJECTED', message: messages[0] };
+  await sql.query('UPDATE machines SET config_rejection = $1', [error]);
+  await sql.query('UPDATE operations SET error = $1', [error]);
+  await sql.query(
+    `INSERT INTO events (id, tenant_id, cluster_id, type, reason, message)
+     SELECT gen_random_uuid(), tenant_id, id, 'Warning', 'ConfigRejected', m FROM clusters, unnest($1::text[]) m`,
+    [messages],
+  );
+  await deploy();
+  for (const table of ['machines', 'operations', 'events']) {
+    const text = (await select(`SELECT t::text FROM ${table} t`)).join();
+    expect(text).toContain('unknown keys found during decoding');
+    expect(text).not.toContain('hunter2');
+  }
+  expect(await select(`SELECT id FROM events WHERE reason = 'ConfigRejected'`)).toHaveLength(2);
+});

@@ -15,11 +15,13 @@ UPDATE "machines"
 SET config_rejection = config_rejection || jsonb_build_object('message', without_excerpt(config_rejection ->> 'message'))
 WHERE config_rejection ? 'message';
 
-UPDATE "events" SET message = without_excerpt(message) WHERE reason IN ('ConfigRejected', 'ComponentRefused');
+-- Event messages are unique, and two may differ only in their excerpts. The ID keeps them apart.
+UPDATE "events" SET message = without_excerpt(message) || ' (details removed from event ' || id || ')'
+WHERE message <> without_excerpt(message);
 
 UPDATE "operations"
 SET error = error || jsonb_build_object('message', without_excerpt(error ->> 'message'))
-WHERE error ->> 'code' = 'CONFIG_REJECTED';
+WHERE error ->> 'message' <> without_excerpt(error ->> 'message');
 
 ALTER TABLE "machines" FORCE ROW LEVEL SECURITY;
 ALTER TABLE "events" FORCE ROW LEVEL SECURITY;
