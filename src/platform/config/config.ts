@@ -40,101 +40,141 @@ function isNetwork(text: string): boolean {
 const isKey = (base64: string): boolean => Buffer.from(base64, 'base64').length === 32;
 const KEY_HINT = 'must be 32 bytes in base64';
 
-const Schema = z.object({
+/** tools/settings.mjs generates docs/reference/settings.md from the descriptions and defaults. */
+export const ConfigSchema = z.object({
   ROLES: z
     .string()
     .default(ROLES.join(','))
     .transform((v) => v.split(',').map((r) => r.trim()))
-    .pipe(z.array(z.enum(ROLES)).min(1)),
-  LISTEN_HOST: z.string().default('127.0.0.1'),
-  HTTP_PORT: port.default(8080),
-  PROVIDER_PORT: port.default(8081),
-  KUBE_GATEWAY_PORT: port.default(8443),
-  /** Each cluster gets one of these, for KubePrism. Machines must reach the gateway on the same port numbers. */
-  KUBE_GATEWAY_CLUSTER_PORTS: portRange.prefault('20000-21999'),
-  /** Talos's own: an endpoint without a port means it. */
-  TALOS_PROXY_PORT: port.default(50000),
-  /** URL under which people reach the API. */
-  PUBLIC_URL: z.url().default('http://127.0.0.1:8080'),
-  /**
-   * Whoever has a token may make a link that signs a browser in with it. Leave it off where strangers share the
-   * installation: a link also signs in whoever is tricked into following it.
-   */
-  SIGN_IN_LINKS: flag.default(false),
-  /** host:port under which kubectl and kubelets reach the gateway. */
-  KUBE_GATEWAY_ADDRESS: z.string().default('127.0.0.1:8443'),
-  /** host:port under which talosctl reaches the Talos API proxy; its certificate carries the host. */
-  TALOS_PROXY_ADDRESS: z.string().default('127.0.0.1:50000'),
-  /** Names that the certificate of the providers' door carries. */
+    .pipe(z.array(z.enum(ROLES)).min(1))
+    .describe('Comma-separated roles that this process runs.'),
+  LISTEN_HOST: z.string().default('127.0.0.1').describe('Address that the listeners bind to.'),
+  HTTP_PORT: port.default(8080).describe('Port for the API, console, health checks and metrics.'),
+  PROVIDER_PORT: port.default(8081).describe('gRPC port for provider agents.'),
+  KUBE_GATEWAY_PORT: port.default(8443).describe('Shared Kubernetes gateway port, routed by SNI.'),
+  KUBE_GATEWAY_CLUSTER_PORTS: portRange
+    .prefault('20000-21999')
+    .describe('One gateway port per cluster, for KubePrism. Forward them with the same port numbers.'),
+  TALOS_PROXY_PORT: port.default(50000).describe('Port of the Talos API proxy.'),
+  PUBLIC_URL: z.url().default('http://127.0.0.1:8080').describe('External URL of the API and console.'),
+  SIGN_IN_LINKS: flag
+    .default(false)
+    .describe(
+      'Lets token holders create links that sign in anyone who follows them. Unsafe with untrusted tenants.',
+    ),
+  KUBE_GATEWAY_ADDRESS: z
+    .string()
+    .default('127.0.0.1:8443')
+    .describe('External `host:port` of the Kubernetes gateway.'),
+  TALOS_PROXY_ADDRESS: z
+    .string()
+    .default('127.0.0.1:50000')
+    .describe('External `host:port` of the Talos API proxy. The host goes into its certificate.'),
   PROVIDER_NAMES: z
     .string()
     .default('localhost,127.0.0.1')
-    .transform((v) => v.split(',')),
-  /** Each cluster's endpoint is a name under this domain; the gateway routes by it (SNI). */
-  CLUSTER_DOMAIN: z.string().default('clusters.quorate.internal'),
-  /** Login in role quorate_app: row-level security applies. */
-  DATABASE_URL: z.string(),
-  /** Login in role quorate_system: the cross-tenant paths. */
-  DATABASE_SYSTEM_URL: z.string(),
-  DATABASE_POOL: z.coerce.number().int().min(1).max(100).default(8),
-  /** redis:// or rediss://; without it the queues live in PostgreSQL (schema bullmq). */
-  QUEUE_URL: z.string().optional(),
-  /**
-   * A name that one worker process has at a time, given by a supervisor that starts the next only after the end of the
-   * last: it frees what its predecessor held. Without it that is free when its leases run out.
-   */
+    .transform((v) => v.split(','))
+    .describe('Comma-separated names that agents connect to, for the server certificate.'),
+  CLUSTER_DOMAIN: z
+    .string()
+    .default('clusters.quorate.internal')
+    .describe('Parent domain for the endpoints of new clusters.'),
+  DATABASE_URL: z.string().describe('PostgreSQL URL for `quorate_app`, which sees one tenant at a time.'),
+  DATABASE_SYSTEM_URL: z
+    .string()
+    .describe('PostgreSQL URL for `quorate_system`, which works across tenants.'),
+  DATABASE_POOL: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(100)
+    .default(8)
+    .describe('Connections per database pool, 1 to 100.'),
+  QUEUE_URL: z
+    .string()
+    .optional()
+    .describe('`redis://` or `rediss://` URL. If unset, queues use the PostgreSQL schema `bullmq`.'),
   WORKER_NAME: z
     .string()
     .max(100)
     .optional()
-    .transform((v) => (v === '' ? undefined : v)),
-  WORKER_CONCURRENCY: z.coerce.number().int().min(1).max(200).default(16),
-  /** Service-account keys kept ready; one costs seconds of CPU. */
-  KEY_POOL_SIZE: z.coerce.number().int().min(1).max(1000).default(4),
-  /** 32 bytes, base64: wraps the data keys of secrets. */
-  SECRETS_KEY: z.string().refine(isKey, KEY_HINT),
-  /** Opens what it encrypted, and encrypts nothing: for the time of a rotation. */
-  SECRETS_KEY_SECOND: text.refine((v) => v === undefined || isKey(v), KEY_HINT),
-  /** Where etcd backups are kept, the same directory for all workers; without it and without a bucket there are none. */
-  BACKUP_DIR: text,
-  /** Any server that speaks S3, in place of the directory. The bucket has to be there. */
-  BACKUP_BUCKET: text,
-  BACKUP_BUCKET_ENDPOINT: z.url().default('https://s3.amazonaws.com'),
-  BACKUP_BUCKET_REGION: z.string().default('us-east-1'),
-  BACKUP_BUCKET_ACCESS_KEY_ID: z.string().default(''),
-  BACKUP_BUCKET_SECRET_ACCESS_KEY: z.string().default(''),
-  /** Starts an etcd from a backup of each cluster once a week, where etcd and etcdutl are on the PATH. */
-  BACKUP_DRILLS: flag.default(true),
-  /** Turns managed control planes on for the installation. */
-  MANAGED_CONTROL_PLANES: flag.default(true),
-  /**
-   * hidden: the machines of managed control planes made from now on are no nodes of Kubernetes, so that no tenant can run a
-   * pod on them. docs/how-to/strangers.md says what that costs.
-   */
-  CONTROL_PLANE_NODES: z.enum(['registered', 'hidden']).default('registered'),
-  /**
-   * Lets tenants bring infrastructure providers of their own. Their agents name the addresses that this server then
-   * dials: TENANT_MACHINE_NETWORKS says which ones it does.
-   */
-  TENANT_PROVIDERS: flag.default(false),
-  /** Where machines of tenants may be: 10.9.0.0/16,fd00:9::/32. Empty: at any public address. */
-  TENANT_MACHINE_NETWORKS: networks,
-  /** The same for buckets that tenants have for their backups. */
-  TENANT_BUCKET_NETWORKS: networks,
-  /** Discovery service of the machines, https://host[:port]/ or http:// in plaintext. */
-  DISCOVERY_URL: z.url().default('https://discovery.talos.dev/'),
-  /**
-   * Reads that a tenant may send to one process of the role api; changes are a fifth of it. Both may come ten seconds' worth
-   * at once. 0: as many as they like.
-   */
-  REQUESTS_PER_SECOND: z.coerce.number().min(0).max(1_000_000).default(100),
-  /** What forwards requests to the API. Only these are believed in whose name they come (X-Forwarded-For). */
-  TRUSTED_PROXIES: networks,
-  ALLOW_PRERELEASES: flag.default(false),
-  /**
-   * Makes the images of machines, and lists the releases of Talos. Without it: plain images of the public one, and the
-   * shipped releases.
-   */
+    .transform((v) => (v === '' ? undefined : v))
+    .describe(
+      'A name that only one process has at a time, such as a StatefulSet pod name. A restart then frees its leases at once instead of after 30 seconds.',
+    ),
+  WORKER_CONCURRENCY: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(200)
+    .default(16)
+    .describe('Concurrent reconciles per worker process, 1 to 200.'),
+  KEY_POOL_SIZE: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(1000)
+    .default(4)
+    .describe('Service-account keys to generate in advance, 1 to 1000. Each takes seconds of CPU.'),
+  SECRETS_KEY: z
+    .string()
+    .refine(isKey, KEY_HINT)
+    .describe(
+      'Encryption key from `openssl rand -base64 32`. Losing it loses all cluster secrets and backups.',
+    ),
+  SECRETS_KEY_SECOND: text
+    .refine((v) => v === undefined || isKey(v), KEY_HINT)
+    .describe('Decrypt-only key for a [key rotation](../how-to/rotate-keys.md).'),
+  BACKUP_DIR: text.describe(
+    'Backup directory shared by all `worker` and `api` processes. Keep it off the disks that hold machines. Without it or a bucket, there are no backups.',
+  ),
+  BACKUP_BUCKET: text.describe(
+    'Existing S3 bucket, used instead of `BACKUP_DIR`. Have it abort incomplete uploads after a day.',
+  ),
+  BACKUP_BUCKET_ENDPOINT: z
+    .url()
+    .default('https://s3.amazonaws.com')
+    .describe('URL of the S3-compatible service.'),
+  BACKUP_BUCKET_REGION: z.string().default('us-east-1').describe('Region of the bucket.'),
+  BACKUP_BUCKET_ACCESS_KEY_ID: z.string().default('').describe('S3 access key ID.'),
+  BACKUP_BUCKET_SECRET_ACCESS_KEY: z.string().default('').describe('S3 secret access key.'),
+  BACKUP_DRILLS: flag
+    .default(true)
+    .describe(
+      'Enables weekly [restore drills](../how-to/backups.md), which need temporary space for the largest etcd database.',
+    ),
+  MANAGED_CONTROL_PLANES: flag.default(true).describe('Enables managed control planes.'),
+  CONTROL_PLANE_NODES: z
+    .enum(['registered', 'hidden'])
+    .default('registered')
+    .describe(
+      'With `hidden`, new managed control planes [do not register as Nodes](../how-to/strangers.md).',
+    ),
+  TENANT_PROVIDERS: flag
+    .default(false)
+    .describe('Lets tenants register providers. The server connects to the addresses they report.'),
+  TENANT_MACHINE_NETWORKS: networks.describe(
+    'Comma-separated CIDRs allowed for tenant machines. If empty, any public address.',
+  ),
+  TENANT_BUCKET_NETWORKS: networks.describe(
+    'Comma-separated CIDRs allowed for tenant buckets. If empty, any public address.',
+  ),
+  DISCOVERY_URL: z
+    .url()
+    .default('https://discovery.talos.dev/')
+    .describe('Talos discovery service: `https://host[:port]/`, or `http://` for plaintext.'),
+  REQUESTS_PER_SECOND: z.coerce
+    .number()
+    .min(0)
+    .max(1_000_000)
+    .default(100)
+    .describe(
+      'Read limit per tenant and API process, with a 10-second burst. Writes get a fifth of it. 0 disables the limit.',
+    ),
+  TRUSTED_PROXIES: networks.describe('Comma-separated CIDRs whose `X-Forwarded-For` is trusted.'),
+  ALLOW_PRERELEASES: flag
+    .default(false)
+    .describe('Allows prereleases, unless a version policy says otherwise.'),
   IMAGE_FACTORY_URL: z
     .string()
     .optional()
@@ -142,18 +182,26 @@ const Schema = z.object({
     .refine(
       (v) => v === undefined || isSafeUrl(v),
       'must be https://, or http:// to this machine, and hold no password',
+    )
+    .describe(
+      'Image Factory, such as `https://factory.talos.dev`; HTTP only on loopback. If empty, only plain public images and built-in releases are available.',
     ),
-  /** Identity providers by which people log in. */
-  OIDC_ISSUERS: OidcIssuers,
-  /** What /metrics asks for, as a bearer token. Without it a process that serves the API has none to show, others show theirs. */
-  METRICS_TOKEN: text,
-  LOG_LEVEL: z.enum(['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']).default('info'),
+  OIDC_ISSUERS: OidcIssuers.describe(
+    'JSON list of [identity providers](../how-to/login.md). If empty, only tokens work.',
+  ),
+  METRICS_TOKEN: text.describe(
+    'Bearer token for `/metrics`. If empty, `api` processes serve no metrics and others need no token.',
+  ),
+  LOG_LEVEL: z
+    .enum(['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'])
+    .default('info')
+    .describe('`fatal`, `error`, `warn`, `info`, `debug`, `trace` or `silent`.'),
 });
 
 /** What may stand in the environment; `.env.example` shows each of them. */
-export const CONFIG_KEYS: readonly string[] = Object.keys(Schema.shape);
+export const CONFIG_KEYS: readonly string[] = Object.keys(ConfigSchema.shape);
 
-export type ConfigValues = z.output<typeof Schema>;
+export type ConfigValues = z.output<typeof ConfigSchema>;
 
 export type SettingSource = 'environment' | 'file' | 'default';
 
@@ -185,7 +233,7 @@ const sourceOf = (env: NodeJS.ProcessEnv, key: string): SettingSource =>
   env[key] !== undefined ? 'environment' : env[`${key}_FILE`] !== undefined ? 'file' : 'default';
 
 export function loadConfig(env: NodeJS.ProcessEnv): Config {
-  const parsed = Schema.safeParse(withFiles(env));
+  const parsed = ConfigSchema.safeParse(withFiles(env));
   if (parsed.success) {
     const sources = Object.fromEntries(CONFIG_KEYS.map((key) => [key, sourceOf(env, key)]));
     return new Config(Object.freeze(parsed.data), sources as Config['sources']);
