@@ -1,4 +1,4 @@
-# Production wiring on one host: sh tools/generate-secrets.sh (creates .env), then docker compose up.
+# Single-host deployment: sh tools/generate-secrets.sh (creates .env), then docker compose up.
 # The lab profile adds simulated machines: docker compose --profile lab up
 name: quorate
 
@@ -18,7 +18,7 @@ x-server: &server
     KUBE_GATEWAY_CLUSTER_PORTS: ${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}
     TALOS_PROXY_PORT: '50000'
     PUBLIC_URL: ${PUBLIC_URL:-http://127.0.0.1:8080}
-    # What comes from this host has the address of its bridge.
+    # Requests from this host arrive from the Docker bridge address.
     TRUSTED_PROXIES: ${TRUSTED_PROXIES:-172.30.80.1/32}
     SIGN_IN_LINKS: ${SIGN_IN_LINKS:-false}
     OIDC_ISSUERS: ${OIDC_ISSUERS:-}
@@ -35,7 +35,7 @@ x-server: &server
     KEY_POOL_SIZE: ${KEY_POOL_SIZE:-4}
     SECRETS_KEY: ${SECRETS_KEY:?}
     SECRETS_KEY_SECOND: ${SECRETS_KEY_SECOND:-}
-    # A volume of api and worker. A bucket, where one is named, takes its place.
+    # A volume shared by api and worker. BACKUP_BUCKET overrides it.
     BACKUP_DIR: /var/lib/quorate/backups
     BACKUP_BUCKET: ${BACKUP_BUCKET:-}
     BACKUP_BUCKET_ENDPOINT: ${BACKUP_BUCKET_ENDPOINT:-https://s3.amazonaws.com}
@@ -85,7 +85,7 @@ services:
     volumes: ['redis:/data']
     healthcheck: { test: [CMD, redis-cli, ping], interval: 2s, retries: 30 }
 
-  # Runs to its end before any server starts; all three steps are safe to repeat.
+  # Completes before any server starts; all three steps are safe to repeat.
   # On a new database the seed rejects the example key and tokens.
   migrate:
     <<: *server
@@ -113,7 +113,7 @@ services:
     <<: *server
     environment: { <<: *server-environment, ROLES: api }
     volumes: ['backups:/var/lib/quorate']
-    # Plain HTTP: a proxy on this host speaks TLS before it, see docs/how-to/deploy.md.
+    # Plain HTTP: terminate TLS in a proxy on this host. See docs/how-to/deploy.md.
     ports: ['127.0.0.1:8080:8080']
 
   providers:
@@ -138,7 +138,7 @@ services:
     environment: { <<: *server-environment, ROLES: talos-proxy }
     ports: ['${PUBLISH_ON:-127.0.0.1}:50000:50000']
 
-  # Its machines listen on this address, so it must be one that the other containers reach.
+  # Simulated machines listen on this address, so the other containers must be able to reach it.
   simulator:
     image: quorate:local
     restart: unless-stopped
@@ -161,7 +161,7 @@ services:
       AGENT_NAME: platform-1
       AGENT_ENDPOINT: providers:8081
       AGENT_JOIN_TOKEN: ${HIDDEN_PROVIDER_JOIN_TOKEN:?}
-      # The first answer is trusted from then on. Nobody else is in this network; elsewhere say https://, or AGENT_CA_FILE.
+      # The CA is trusted on first use. Outside this private network, use https:// or AGENT_CA_FILE.
       AGENT_CA_URL: http://api:8080/api/v1/provider-ca
       AGENT_SITE: platform
       AGENT_STATE_DIR: /var/lib/quorate
