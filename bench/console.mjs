@@ -148,7 +148,7 @@ export async function run() {
             'B12',
             `largest paint, ${device} (this processor ${rate.toFixed(1)} times slower), ${visit} visit`,
             `${(ms / 1000).toFixed(2)} s`,
-            rate === SLOWER ? 'target 1.5' : '-',
+            '-',
           ),
         ),
       ),
