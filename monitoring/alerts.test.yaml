@@ -120,7 +120,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page }
             exp_annotations:
-              { summary: '2.865% of requests fail: the errors of a month are used up within days' }
+              { summary: '2.865% of requests are failing; the monthly error budget will run out within days' }
       - { eval_time: 130m, alertname: QuorateApiErrors, exp_alerts: [] }
 
   - name: errors that are few and go on are a ticket

@@ -12,17 +12,17 @@ groups:
         expr: max(quorate_signal_clusters{signal="inquorate"}) > (max(quorate_remediation_breaker_clusters) or vector(0))
         for: 2m
         labels: { severity: page }
-        annotations: { summary: '{{ $value }} control planes have no etcd quorum that is known' }
+        annotations: { summary: '{{ $value }} control planes have no confirmed etcd quorum' }
       - alert: QuorateClustersStuck
         expr: max(quorate_signal_clusters{signal="stuck"}) > (max(quorate_remediation_breaker_clusters) or vector(0))
         for: 15m
         labels: { severity: ticket }
-        annotations: { summary: '{{ $value }} clusters wait for longer than they should' }
+        annotations: { summary: '{{ $value }} clusters are stuck' }
       - alert: QuorateBackupsOverdue
         expr: max(quorate_signal_clusters{signal="not-backed-up"}) > (max(quorate_remediation_breaker_clusters) or vector(0))
         for: 15m
         labels: { severity: ticket }
-        annotations: { summary: '{{ $value }} clusters have missed two backups of their etcd' }
+        annotations: { summary: '{{ $value }} clusters have missed two etcd backups' }
       - alert: QuorateOperationsFail
         expr: |
           sum(max by (kind) (quorate_operations_last_day{outcome="failed"})) >= 3
@@ -30,7 +30,7 @@ groups:
             > 0.05 * sum(max by (kind, outcome) (quorate_operations_last_day))
         for: 15m
         labels: { severity: ticket }
-        annotations: { summary: '{{ $value }} operations of the last day failed, more than one in twenty' }
+        annotations: { summary: '{{ $value }} operations failed in the last 24 hours (over 5%)' }
 
   - name: quorate-workers
     rules:
@@ -39,36 +39,35 @@ groups:
         expr: absent(quorate_signal_clusters)
         for: 5m
         labels: { severity: page }
-        annotations: { summary: 'No worker is scraped, or none of them reaches the database' }
+        annotations: { summary: 'No worker is being scraped, or none can reach the database' }
       - alert: QuorateReconcileLate
         expr: max(quorate_signal_age_seconds{signal="due"}) > 60
         for: 5m
         labels: { severity: page }
-        annotations:
-          { summary: 'A cluster that is due has waited for a worker for {{ $value | humanizeDuration }}' }
+        annotations: { summary: 'A cluster reconcile has been queued for {{ $value | humanizeDuration }}' }
       - alert: QuorateChangesUnpublished
         expr: max(quorate_signal_age_seconds{signal="unpublished"}) > 30
         for: 2m
         labels: { severity: page }
-        annotations: { summary: 'A change has not been passed on for {{ $value | humanizeDuration }}' }
+        annotations: { summary: 'A change has been in the outbox for {{ $value | humanizeDuration }}' }
       - alert: QuorateReconcileFails
         expr: max(quorate_signal_age_seconds{signal="failing"}) > 900
         labels: { severity: ticket }
-        annotations: { summary: 'Passes of a cluster have failed for {{ $value | humanizeDuration }}' }
+        annotations: { summary: 'A cluster has failed to reconcile for {{ $value | humanizeDuration }}' }
       - alert: QuorateProviderSilent
         expr: max by (provider) (quorate_provider_silence_seconds) > 120
         for: 1m
         labels: { severity: page }
         annotations:
           {
-            summary: 'No agent of the provider {{ $labels.provider }} was heard for {{ $value | humanizeDuration }}',
+            summary: 'No agent heartbeat from provider {{ $labels.provider }} for {{ $value | humanizeDuration }}',
           }
       - alert: QuoratePlatformBackupOld
         # -1: a worker that has not seen one since it started.
         expr: max(quorate_platform_backup_age_seconds) > 9000 or max(quorate_platform_backup_age_seconds) < 0
         for: 30m
         labels: { severity: ticket }
-        annotations: { summary: "The platform's own database has no backup of the last two and a half hours" }
+        annotations: { summary: 'No platform database backup in the last 2.5 hours' }
       - alert: QuorateExampleCredentials
         expr: max by (setting) (quorate_example_credentials) > 0
         labels: { severity: page }
@@ -78,9 +77,7 @@ groups:
         for: 10m
         labels: { severity: ticket }
         annotations:
-          {
-            summary: '{{ $labels.instance }} answers late: its event loop lags by {{ $value | humanizeDuration }}',
-          }
+          { summary: '{{ $labels.instance }} is slow: event loop lag is {{ $value | humanizeDuration }}' }
 
   # 99.9 % of requests are answered without an error of ours, over thirty days. An alert comes when the budget of errors
   # is spent too fast, by a long window and by a short one, so that it ends soon after the errors do.
@@ -103,7 +100,7 @@ groups:
         labels: { severity: page }
         annotations:
           {
-            summary: '{{ $value | humanizePercentage }} of requests fail: the errors of a month are used up within days',
+            summary: '{{ $value | humanizePercentage }} of requests are failing; the monthly error budget will run out within days',
           }
       - alert: QuorateApiErrorsLast
         expr: quorate:api_errors:ratio3d > 0.001 and quorate:api_errors:ratio6h > 0.001
@@ -111,13 +108,11 @@ groups:
         labels: { severity: ticket }
         annotations:
           {
-            summary: '{{ $value | humanizePercentage }} of the requests of three days failed, more than a month allows',
+            summary: '{{ $value | humanizePercentage }} of requests failed over 3 days, above the error budget rate',
           }
       - alert: QuorateApiSlow
         expr: histogram_quantile(0.99, sum by (le, method) (rate(quorate_http_request_duration_seconds_bucket[10m]))) > 1
         for: 15m
         labels: { severity: ticket }
         annotations:
-          {
-            summary: 'One {{ $labels.method }} in a hundred takes longer than {{ $value | humanizeDuration }}',
-          }
+          { summary: 'p99 latency of {{ $labels.method }} requests is {{ $value | humanizeDuration }}' }

@@ -1,4 +1,4 @@
-# IPv4 and IPv6 side by side. The order of the families matters: the first is the one that Services get by default.
+# Dual-stack IPv4 and IPv6. Order matters: Services use the first address family by default.
 # First: a machine class (quorate machine-class create small --provider <one of quorate provider list>)
 kind: Cluster
 name: demo-dual-stack
@@ -14,7 +14,7 @@ patches:
           podSubnets:
             - 10.244.0.0/16
             - fd00:10:244::/56
-          serviceSubnets: # an IPv6 range of services is at most a /108
+          serviceSubnets: # the IPv6 service subnet must be /108 or smaller
             - 10.96.0.0/12
             - fd00:10:96::/112
 ---

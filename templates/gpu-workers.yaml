@@ -21,12 +21,12 @@ labels:
 machineClass:
   name: gpu
   size: 2
-systemExtensions: # in the image of this set alone; changing them is an upgrade of these machines
+systemExtensions: # for this set only; changing them upgrades its machines
   - siderolabs/nvidia-open-gpu-kernel-modules-lts
   - siderolabs/nvidia-container-toolkit-lts
 upgradeStrategy:
   rolling:
-    maxParallelism: 1 # never more than one GPU machine away
+    maxParallelism: 1 # at most one GPU machine is unavailable at a time
 patches:
   - name: nvidia
     inline:
@@ -39,5 +39,5 @@ patches:
             - name: nvidia_modeset
         sysctls:
           net.core.bpf_jit_harden: '1'
-        nodeTaints: # keeps everything else away from these machines
+        nodeTaints: # keeps other workloads off these machines
           nvidia.com/gpu: present:NoSchedule

@@ -1,4 +1,4 @@
-# A managed control plane of three machines: one may fail without anybody noticing.
+# A managed control plane of three machines: tolerates the failure of one.
 kind: Cluster
 name: demo-ha
 kubernetes:

@@ -1,4 +1,4 @@
-# A managed control plane with workers of your own: the platform runs the first, a machine class makes the second.
+# A managed control plane with workers of your own: the workers are provisioned from a machine class.
 # First: a machine class (quorate machine-class create small --provider <one of quorate provider list>)
 kind: Cluster
 name: demo-workers
@@ -17,7 +17,7 @@ kind: Workers
 name: general
 machineClass:
   name: small
-  size: 2 # made, and given back when the number shrinks
+  size: 2 # provisioned on demand and released on scale-down
 updateStrategy:
   rolling:
-    maxParallelism: 1 # one worker at a time takes a changed config
+    maxParallelism: 1 # apply config changes to one worker at a time

@@ -1,6 +1,6 @@
-# Control plane and workers on machines of your own: three of each, made by a machine class. Nothing is managed.
+# Control plane and workers on machines of your own: three of each, from a machine class. Nothing is managed.
 # First: a machine class (quorate machine-class create small --provider <one of quorate provider list>)
-# Machines that exist already are named by their UUIDs instead: machines: [..., ..., ...]
+# To use existing machines, list their UUIDs instead: machines: [..., ..., ...]
 kind: Cluster
 name: demo-own
 kubernetes:
@@ -11,7 +11,7 @@ talos:
 kind: ControlPlane
 machineClass:
   name: small
-  size: 3 # 1, 3 or 5: an even number fails no later than the odd one below it
+  size: 3 # 1, 3 or 5: an even number adds no fault tolerance
 ---
 kind: Workers
 machineClass:

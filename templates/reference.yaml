@@ -1,17 +1,17 @@
-# Every field of a cluster template. Comments say what is required, what is left out by default, and what excludes what.
+# Every field of a cluster template. Comments mark required fields, defaults and mutually exclusive fields.
 # A template is one YAML file of several documents: one Cluster, one ControlPlane, any number of Workers and Machine.
 # First: two machines of your own (quorate machine list); without them the cluster comes up, and waits for its workers
 kind: Cluster
 name: reference # required; letters, digits, - and _
-labels: # texts; keys with the prefix omni.sidero.dev/ are reserved
+labels: # strings; keys with the prefix omni.sidero.dev/ are reserved
   team: platform
 annotations:
   contact: platform@example.com
 kubernetes:
-  version: v1.34.3 # required; the v may be left out
+  version: v1.34.3 # required; the v prefix is optional
   manifests: # applied to the cluster
     - name: namespaces
-      mode: full # full: kept in step with the template; one-time: applied once
+      mode: full # full: kept in sync with the template; one-time: applied once
       inline: # or file: a path relative to this folder
         apiVersion: v1
         kind: Namespace
@@ -42,7 +42,7 @@ features:
   enableNodeAuditSkip: false
   backupConfiguration:
     interval: 1h # 1h to 24h, 0 for off; managed control planes are backed up hourly by default
-systemExtensions: [] # in the images of machines; replaced by those of a set, and these by those of a Machine
+systemExtensions: [] # added to machine images; a set overrides this list, and a Machine overrides its set
 patches: # for every machine of the cluster
   - name: owner
     inline:
@@ -53,7 +53,7 @@ patches: # for every machine of the cluster
 kind: ControlPlane
 managed: # or machines: with UUIDs, or machineClass: with name and size
   enabled: true
-  provider: default # who runs it; default: default
+  provider: default # provider alias; default: default
   size: m # xs and s: one machine; m and l: three; xl: five; default: xs
 labels:
   tier: control
@@ -65,11 +65,11 @@ systemExtensions:
 machines: # or machineClass: {name: ..., size: 3}; size may be unlimited
   - 5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f01
   - 5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f02
-updateStrategy: # how config changes roll
+updateStrategy: # rollout of config changes
   type: Rolling
   rolling:
     maxParallelism: 1
-upgradeStrategy: # how Talos upgrades roll
+upgradeStrategy: # rollout of Talos upgrades
   rolling:
     maxParallelism: 1
 patches:
@@ -84,7 +84,7 @@ name: 5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f01
 locked: false # true: no changes to this machine; workers only
 install:
   disk: /dev/vda # or diskSelector: an expression such as disk.transport == "nvme" && disk.size > 100u * GB
-kernelArgs: # replaces those of the set and of the cluster; not together with machineClass
+kernelArgs: # overrides the set and cluster values; cannot be used with machineClass
   - console=ttyS0
 patches:
   - name: hostname

@@ -1,5 +1,5 @@
 # A new cluster that starts from the etcd backup of another one. The control plane comes up with its data; workers join
-# as new machines. bootstrapSpec counts once, when the cluster is created, and cannot be changed afterwards.
+# as new machines. bootstrapSpec applies only when the cluster is created, and cannot be changed afterwards.
 # First: a backup (quorate backup list -o yaml has its id, and that of its cluster)
 kind: Cluster
 name: demo-restored
@@ -15,4 +15,4 @@ managed:
   size: m
 bootstrapSpec:
   clusterUUID: 3f6c0d0e-9f6d-4d0b-8a55-0f8d3c1b7a21 # clusterId of the backup
-  snapshot: 01930b6e-7c00-7000-8000-000000000001 # its id
+  snapshot: 01930b6e-7c00-7000-8000-000000000001 # id of the backup

@@ -62,7 +62,7 @@ describe('the console', () => {
     visitors.push(first, second);
     await first.page.getByText('No clusters yet').waitFor();
     expect(first.page.url()).not.toContain('sign-in');
-    await second.page.getByText('The sign-in link is used up or too old').waitFor();
+    await second.page.getByText('The sign-in link has expired or was already used').waitFor();
     const scripts = await first.page.evaluate<number>(
       `performance.getEntriesByType('resource').filter(({ name }) => name.endsWith('.js')).reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0)`,
     );

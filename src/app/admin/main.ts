@@ -6,7 +6,7 @@ import { declareToken } from './token-commands';
 
 async function main(): Promise<void> {
   const program = new Command('quorate-admin').description(
-    'Administration of a Quorate installation, with the configuration of its servers',
+    'Administer a Quorate installation, using its server configuration',
   );
   const say = (line: string): void => void process.stdout.write(`${line}\n`);
   declarePlatform(program, process.env, say);

@@ -11,7 +11,7 @@ import { openPlatform, type OpenPlatform } from './open-platform';
 type Say = (line: string) => void;
 
 export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: Say): void {
-  const platform = program.command('platform').description("The platform's own database: back up, restore");
+  const platform = program.command('platform').description('Back up and restore the platform database');
   const using =
     <A extends unknown[]>(work: (open: OpenPlatform, ...args: A) => Promise<void>) =>
     async (...args: A): Promise<void> => {
@@ -20,11 +20,11 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
     };
   platform
     .command('backup')
-    .description('back it up now; a worker does so each hour')
+    .description('back up the database now; a worker also does this hourly')
     .action(using(async (open) => say(await backUpPlatform(open.backups()))));
   platform
     .command('backups')
-    .description('list its backups, newest first')
+    .description('list database backups, newest first')
     .action(
       using(async (open) => {
         const found = await open.backups().archive.list();
@@ -33,25 +33,22 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
     );
   platform
     .command('restore')
-    .description('fill a new database from a backup, with all processes of Quorate stopped')
-    .argument('[backup]', 'its id; without it the newest one')
+    .description('restore a backup into a new database; stop all Quorate processes first')
+    .argument('[backup]', 'backup ID (default: the newest)')
     .action(using((open, id?: string) => restore(open, id, say)));
   platform
     .command('clusters')
-    .description('list the clusters of a restored platform to which nothing is done yet, and why')
+    .description('list the clusters on hold after a platform restore, with reasons')
     .action(using((open) => listHeld(open, say)));
   platform
     .command('adopt')
-    .description('give machines that were made since the backup to the clusters whose certificates they have')
+    .description('assign machines created since the backup to the clusters whose certificates they hold')
     .action(using((open) => adopt(open, say)));
   platform
     .command('release')
-    .description('let clusters of a restored platform go on')
-    .argument(
-      '[clusters...]',
-      'as tenant/cluster; without any: all whose machines are what their records say',
-    )
-    .requiredOption('--reason <text>', 'why, for the audit trail')
+    .description('resume reconciling clusters after a platform restore')
+    .argument('[clusters...]', 'tenant/cluster (default: all clusters whose machines match their records)')
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .action(
       using((open, names: string[], { reason }: { reason: string }) => release(open, names, reason, say)),
     );

@@ -14,7 +14,7 @@ export function declareToken(program: Command, env: NodeJS.ProcessEnv, say: (lin
     .description('Recover operator access')
     .command('recover')
     .description('create and print a platform-admin token that expires in 24 hours')
-    .requiredOption('--reason <text>', 'why, for the audit trail')
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .action(async ({ reason }: { reason: string }) => {
       if (reason.trim() === '') {
         throw new Error('--reason must not be empty');

@@ -13,12 +13,12 @@ type RestoreFlags = Parameters<(typeof actions)['restore']>[2];
 
 export function declareBackupCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/backups/backup-actions') as typeof actions;
-  const backup = group(program, 'backup', 'Backups of etcd: list, take, restore, download');
+  const backup = group(program, 'backup', 'List, create, restore and download etcd backups');
   leaf(backup, {
     usage: 'list',
-    about: 'List the backups, newest first, those of deleted clusters among them',
+    about: 'List backups, newest first, including those of deleted clusters',
     examples: ['quorate backup list --cluster shop'],
-    options: [option('--cluster <name>', 'only of this cluster'), WATCH()],
+    options: [option('--cluster <name>', 'filter by cluster'), WATCH()],
     run: (_, flags: ListFlags) => load().list(terminal, flags),
   }).alias('ls');
   leaf(backup, {
@@ -30,7 +30,7 @@ export function declareBackupCommands(program: Command, { terminal }: ProgramCon
   });
   leaf(backup, {
     usage: 'restore <cluster> <backup>',
-    about: 'Wipe the control plane of a cluster, and begin its etcd anew from a backup of it',
+    about: 'Wipe the control plane and restore etcd from a backup. Changes made since the backup are lost.',
     examples: [
       'quorate backup restore shop 01930b6e-7c00-7000-8000-000000000000 --reason "bad migration" --wait',
     ],
@@ -39,14 +39,14 @@ export function declareBackupCommands(program: Command, { terminal }: ProgramCon
   });
   leaf(backup, {
     usage: 'download <backup>',
-    about: 'Write the etcd snapshot of a backup to a file; not of control planes of the platform',
+    about: "Download a backup's etcd snapshot (not available for managed control planes)",
     examples: [
       'quorate backup download 01930b6e-7c00-7000-8000-000000000000 --file shop.db',
       'curl -fOJ "$(quorate backup download 01930b6e-7c00-7000-8000-000000000000 --link)"',
     ],
     options: [
-      option('--file <path>', 'write it there; without it, a name of cluster and time'),
-      option('--link', 'print a link for another machine instead: it works once, within five minutes'),
+      option('--file <path>', 'output file (default: named after the cluster and time)'),
+      option('--link', 'print a single-use download link instead, valid for five minutes'),
     ],
     run: ([id = ''], flags: DownloadFlags) => load().download(terminal, id, flags),
   });
@@ -55,30 +55,30 @@ export function declareBackupCommands(program: Command, { terminal }: ProgramCon
 
 function declareBucketCommands(backup: Command, terminal: ProgramContext['terminal']): void {
   const load = (): typeof buckets => require('../commands/backups/bucket-actions') as typeof buckets;
-  const bucket = group(backup, 'bucket', 'A bucket of your own for backups: show, set, remove');
+  const bucket = group(backup, 'bucket', 'Manage your own backup bucket');
   leaf(bucket, {
     usage: 'show',
-    about: 'Show where backups of your own control planes go',
+    about: 'Show where backups of your own control planes are stored',
     examples: ['quorate backup bucket show'],
     run: (_, flags: SessionFlags) => load().show(terminal, flags),
   });
   leaf(bucket, {
     usage: 'set <bucket>',
-    about: 'Send new backups of your own control planes to an S3 bucket, after it was tried',
+    about: 'Test an S3 bucket and use it for new backups of your own control planes',
     examples: [
       'quorate backup bucket set acme-etcd --endpoint-url https://s3.eu-central-1.amazonaws.com --region eu-central-1 --access-key-id AKIA... --secret-stdin < secret.txt',
     ],
     options: [
-      required('--endpoint-url <url>', 'of anybody who speaks S3'),
-      option('--region <name>', 'its region', 'us-east-1'),
-      required('--access-key-id <id>', 'the key that may write, read and delete objects in it'),
+      required('--endpoint-url <url>', 'S3-compatible endpoint'),
+      option('--region <name>', 'bucket region', 'us-east-1'),
+      required('--access-key-id <id>', 'access key with permission to write, read and delete objects'),
       option('--secret-stdin', 'read the secret key from standard input instead of asking'),
     ],
     run: ([name = ''], flags: buckets.SetFlags) => load().set(terminal, name, flags),
   });
   leaf(bucket, {
     usage: 'remove',
-    about: "Send new backups to the platform's store again",
+    about: 'Switch new backups back to platform storage',
     examples: ['quorate backup bucket remove'],
     run: (_, flags: SessionFlags) => load().remove(terminal, flags),
   });

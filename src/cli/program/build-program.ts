@@ -50,8 +50,8 @@ const argumentsOf = ({ registeredArguments }: Command): string[] =>
 function configure(program: Command, { terminal, version }: ProgramContext): void {
   program
     .name('quorate')
-    .description('Managed Talos control planes: templates in, Kubernetes control planes with a quorum out.')
-    .version(version, '-V, --version', 'print the version of the client')
+    .description('Create and manage Talos Kubernetes control planes from templates.')
+    .version(version, '-V, --version', 'print the client version')
     .helpOption('-h, --help', 'show help')
     .commandsGroup(OWN)
     .helpCommand('help [command]', 'show help for a command')
@@ -80,18 +80,18 @@ export function buildProgram(context: ProgramContext): Command {
   declareClusterCommands(program, context);
   declareBackupCommands(program, context);
   declareOptionsCommand(program, context);
-  program.commandsGroup('What happens:');
+  program.commandsGroup('Activity:');
   declareOperationCommands(program, context);
-  program.commandsGroup('Machines of your own:');
+  program.commandsGroup('Your machines:');
   declareMachineCommands(program, context);
-  program.commandsGroup('Your login:');
+  program.commandsGroup('Authentication:');
   declareContextCommands(program, context);
-  program.commandsGroup('Who may do what, and who did:');
+  program.commandsGroup('Access control and audit:');
   declareMemberCommands(program, context);
   declareTokenCommands(program, context);
   declareSupportCommands(program, context);
   declareAuditCommands(program, context);
-  program.commandsGroup('For operators of the installation:');
+  program.commandsGroup('Platform administration:');
   declareTenantCommands(program, context);
   declareReleaseCommands(program, context);
   declareFleetCommands(program, context);

@@ -41,7 +41,7 @@ export function declareClusterCommands(program: Command, context: ProgramContext
   });
   leaf(cluster, {
     usage: 'explain <name>',
-    about: 'Say what happens next, what is waited for, and what was refused and why',
+    about: 'Show the next steps, pending waits and blocked actions, with reasons',
     examples: ['quorate cluster explain shop'],
     options: [WATCH()],
     run: ([name = ''], flags: WatchFlags) => load().explain(terminal, name, flags),
@@ -54,9 +54,9 @@ export function declareClusterCommands(program: Command, context: ProgramContext
     run: ([name = ''], flags: WatchFlags) => load().machines(terminal, name, flags),
   });
   declareTimelineCommand(cluster, context);
-  cluster.commandsGroup('Use one:');
+  cluster.commandsGroup('Access:');
   declareCredentialCommands(cluster, context);
-  cluster.commandsGroup('Change one:');
+  cluster.commandsGroup('Modify:');
   declareScaleCommands(cluster, context);
   declareClusterControlCommands(cluster, context);
   leaf(cluster, {
@@ -66,10 +66,10 @@ export function declareClusterCommands(program: Command, context: ProgramContext
     options: [...CONFIRM(), ...WAIT()],
     run: ([name = ''], flags: FlagsOf<'remove'>) => load().remove(terminal, name, flags),
   });
-  cluster.commandsGroup('Upgrade one:');
+  cluster.commandsGroup('Upgrade:');
   leaf(cluster, {
     usage: 'upgrades <name>',
-    about: 'List where Talos and Kubernetes of a cluster may go, and why not elsewhere',
+    about: 'List Talos and Kubernetes upgrade targets, and why others are unavailable',
     examples: ['quorate cluster upgrades shop'],
     run: ([name = ''], flags: SessionFlags) => load().upgrades(terminal, name, flags),
   });
@@ -82,6 +82,6 @@ export function declareClusterCommands(program: Command, context: ProgramContext
     run: ([name = ''], flags: FlagsOf<'retryUpgrade'>) => load().retryUpgrade(terminal, name, flags),
   });
   declareUpgradeControlCommands(cluster, context);
-  cluster.commandsGroup('Care for its machines:');
+  cluster.commandsGroup('Machine maintenance:');
   declareMachineControlCommands(cluster, context);
 }

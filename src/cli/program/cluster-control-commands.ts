@@ -7,29 +7,30 @@ import { CONFIRM, WAIT } from './template-commands';
 type RotateFlags = Parameters<(typeof actions)['rotateCa']>[2];
 
 const load = (): typeof actions => require('../commands/clusters/cluster-control-actions') as typeof actions;
-export const REASON = (): Option => required('--reason <text>', 'why; explain and the audit trail show it');
+export const REASON = (): Option =>
+  required('--reason <text>', 'reason, shown by explain and in the audit log');
 
-export const DRY_RUN = (): Option => option('--dry-run', 'say what would happen, and change nothing');
+export const DRY_RUN = (): Option => option('--dry-run', 'show what would happen without changing anything');
 
 /** The commands of `quorate cluster` that hold what would be done to one. */
 export function declareClusterControlCommands(cluster: Command, { terminal }: ProgramContext): void {
   leaf(cluster, {
     usage: 'pause <name>',
-    about: 'Hold everything that would be done to a cluster, its deletion included',
+    about: 'Pause all actions on a cluster, including deletion',
     examples: ['quorate cluster pause shop --reason "audit until Friday"'],
     options: [REASON()],
     run: ([name = ''], flags: actions.ReasonFlags) => load().pause(terminal, name, flags),
   });
   leaf(cluster, {
     usage: 'resume <name>',
-    about: 'Let a paused cluster go on',
+    about: 'Resume a paused cluster',
     examples: ['quorate cluster resume shop', 'quorate cluster resume shop --dry-run'],
     options: [DRY_RUN()],
     run: ([name = ''], flags: SessionFlags) => load().resume(terminal, name, flags),
   });
   leaf(cluster, {
     usage: 'rotate-ca <name>',
-    about: 'Replace the certificate authorities, so that every kubeconfig made before is refused',
+    about: 'Rotate the cluster CAs, invalidating all existing kubeconfigs',
     examples: [
       'quorate cluster rotate-ca shop --reason "a kubeconfig leaked" --wait',
       'quorate cluster rotate-ca shop --reason "once a year" --grace 1d',
@@ -50,26 +51,26 @@ export function declareClusterControlCommands(cluster: Command, { terminal }: Pr
 export function declareUpgradeControlCommands(cluster: Command, { terminal }: ProgramContext): void {
   leaf(cluster, {
     usage: 'upgrade-status <name>',
-    about: 'Show where upgrades and reboots of a cluster stand, and who holds them',
+    about: 'Show upgrade and reboot progress, and who paused it',
     examples: ['quorate cluster upgrade-status shop'],
     run: ([name = ''], flags: SessionFlags) => load().upgradeStatus(terminal, name, flags),
   });
   leaf(cluster, {
     usage: 'pause-upgrade <name>',
-    about: 'Let the machine in flight finish, and begin with no other until it is resumed',
+    about: 'Pause the rollout after the current machine finishes',
     examples: ['quorate cluster pause-upgrade shop --reason "sale"'],
     options: [REASON()],
     run: ([name = ''], flags: actions.ReasonFlags) => load().pauseUpgrade(terminal, name, flags),
   });
   leaf(cluster, {
     usage: 'resume-upgrade <name>',
-    about: 'Let paused upgrades and reboots go on',
+    about: 'Resume paused upgrades and reboots',
     examples: ['quorate cluster resume-upgrade shop'],
     run: ([name = ''], flags: SessionFlags) => load().resumeUpgrade(terminal, name, flags),
   });
   leaf(cluster, {
     usage: 'abort-upgrade <name>',
-    about: 'Let the machine in flight finish, and leave the others as they are',
+    about: 'Abort the rollout after the current machine; the rest stay unchanged',
     examples: ['quorate cluster abort-upgrade shop --reason "wrong version"'],
     options: [REASON()],
     run: ([name = ''], flags: actions.ReasonFlags) => load().abortUpgrade(terminal, name, flags),

@@ -11,7 +11,7 @@ type VersionFlags = Parameters<typeof actions.version>[2];
 const load = (): typeof actions => require('../commands/access/context-actions') as typeof actions;
 
 function declareContexts(program: Command, { terminal }: ProgramContext): void {
-  const context = group(program, 'context', 'Servers that you are logged in to').alias('config');
+  const context = group(program, 'context', 'Manage saved server logins').alias('config');
   leaf(context, {
     usage: 'get-contexts',
     about: 'List the contexts',
@@ -21,14 +21,14 @@ function declareContexts(program: Command, { terminal }: ProgramContext): void {
   }).alias('list');
   leaf(context, {
     usage: 'use-context <name>',
-    about: 'Choose the context that commands use',
+    about: 'Set the current context',
     examples: ['quorate context use-context production'],
     local: 'no-output',
     run: ([name = '']) => load().useContext(terminal, name),
   }).alias('use');
   leaf(context, {
     usage: 'delete-context <name>',
-    about: 'Forget a context and its token',
+    about: 'Remove a context and its token',
     examples: ['quorate context delete-context old'],
     local: 'no-output',
     run: ([name = '']) => load().deleteContext(terminal, name),
@@ -39,7 +39,7 @@ export function declareContextCommands(program: Command, context: ProgramContext
   const { terminal } = context;
   leaf(program, {
     usage: 'login <url>',
-    about: 'Keep a server and a token as a context',
+    about: 'Log in and save the server and token as a context',
     examples: [
       'quorate login https://quorate.example.com --browser',
       'quorate login https://quorate.example.com --device',
@@ -50,19 +50,19 @@ export function declareContextCommands(program: Command, context: ProgramContext
       option('--token-stdin', 'read the token from standard input instead of asking'),
       option('--browser', 'log in with an identity provider, in a browser on this machine'),
       option('--device', 'log in with an identity provider, in a browser on another machine'),
-      option('--issuer <name>', 'which identity provider, where there are several'),
-      option('--tenant <name>', 'the tenant; found by the token when left out'),
-      option('--cluster <name>', 'for this one alone, with your role on it, by --browser or --device'),
-      option('--context <name>', 'how to call the context; the name of the tenant when left out'),
+      option('--issuer <name>', 'identity provider, if there are several'),
+      option('--tenant <name>', "tenant (default: the token's tenant)"),
+      option('--cluster <name>', 'limit the login to your role on this cluster; needs --browser or --device'),
+      option('--context <name>', 'context name (default: the tenant name)'),
     ],
     run: ([url = ''], flags: LoginFlags) => load().login(terminal, url, flags),
   });
   leaf(program, {
     usage: 'logout',
-    about: 'Forget the current context and its token',
+    about: 'Remove the current context and its token',
     examples: ['quorate logout', 'quorate logout --context old'],
     local: 'no-output',
-    options: [option('--context <name>', 'this one instead')],
+    options: [option('--context <name>', 'remove this context instead')],
     run: (_, { context: name }: { readonly context?: string }) => load().logout(terminal, name),
   });
   leaf(program, {
@@ -73,7 +73,7 @@ export function declareContextCommands(program: Command, context: ProgramContext
   });
   leaf(program, {
     usage: 'console',
-    about: 'Print a link that opens the web console, signed in',
+    about: 'Print a sign-in link for the web console',
     examples: ['quorate console', 'xdg-open "$(quorate console)"', 'quorate console --tenant platform'],
     local: 'no-output',
     options: SERVER(),
@@ -85,9 +85,9 @@ export function declareContextCommands(program: Command, context: ProgramContext
 export function declareOwnCommands(program: Command, { terminal, version }: ProgramContext): void {
   leaf(program, {
     usage: 'version',
-    about: 'Show the version of the client and of the server',
+    about: 'Show the client and server versions',
     examples: ['quorate version', 'quorate version --client'],
-    options: [option('--client', 'only of the client')],
+    options: [option('--client', 'show only the client version')],
     run: (_, flags: VersionFlags) => load().version(terminal, version, flags),
   });
   leaf(program, {
@@ -110,5 +110,7 @@ export function declareOwnCommands(program: Command, { terminal, version }: Prog
     },
   })
     .addArgument(new Argument('<shell>', 'the shell').choices(['bash', 'zsh', 'fish']))
-    .addArgument(new Argument('[words...]', 'for the script: what was typed; the last of them is completed'));
+    .addArgument(
+      new Argument('[words...]', 'used by the script: the words typed so far; the last is completed'),
+    );
 }

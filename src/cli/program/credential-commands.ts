@@ -3,7 +3,7 @@ import type * as actions from '../commands/credentials/credential-actions';
 import type * as plugin from '../commands/credentials/kubernetes-credential';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 
-const FILE = () => option('--file <path>', 'write it there, readable by nobody else, instead of printing it');
+const FILE = () => option('--file <path>', 'write to this file, readable only by you, instead of printing');
 
 /** Of `quorate cluster`. */
 export function declareCredentialCommands(cluster: Command, { terminal }: ProgramContext): void {
@@ -18,19 +18,19 @@ export function declareCredentialCommands(cluster: Command, { terminal }: Progra
     ],
     options: [
       FILE(),
-      option('--ttl <duration>', 'how long it is valid, at most 24h', '1h'),
-      option('--exec', 'hold no certificate: kubectl runs quorate for one, as long as your token lives'),
+      option('--ttl <duration>', 'validity period, at most 24h', '1h'),
+      option('--exec', 'embed no certificate: kubectl gets one from quorate while your token is valid'),
     ],
     run: ([name = ''], flags: actions.CredentialFlags) => load().kubeconfig(terminal, name, flags),
   });
   leaf(cluster, {
     usage: 'talosconfig <name>',
-    about: 'Issue a short-lived talosconfig for the machines of a cluster that are your own',
+    about: 'Issue a short-lived talosconfig for your own machines in a cluster',
     examples: [
       'quorate cluster talosconfig shop --file shop.talosconfig',
       'talosctl --talosconfig shop.talosconfig --nodes shop-worker-1 services',
     ],
-    options: [FILE(), option('--ttl <duration>', 'how long it is valid, at most 24h', '8h')],
+    options: [FILE(), option('--ttl <duration>', 'validity period, at most 24h', '8h')],
     run: ([name = ''], flags: actions.CredentialFlags) => load().talosconfig(terminal, name, flags),
   });
 }
@@ -38,9 +38,9 @@ export function declareCredentialCommands(cluster: Command, { terminal }: Progra
 /** What other programs run. */
 export function declareCredentialPlugins(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof plugin => require('../commands/credentials/kubernetes-credential') as typeof plugin;
-  leaf(group(program, 'credential', 'Credentials for other programs: kubectl runs it'), {
+  leaf(group(program, 'credential', 'Credential plugin for kubectl'), {
     usage: 'kubernetes',
-    about: 'Print a client certificate for kubectl, a new one when half of its hour is over',
+    about: 'Print a one-hour client certificate for kubectl, renewed after 30 minutes',
     examples: ['quorate credential kubernetes --cluster shop'],
     options: [required('--cluster <name>', 'the cluster')],
     run: (_, flags: Parameters<typeof plugin.kubernetes>[1]) => load().kubernetes(terminal, flags),

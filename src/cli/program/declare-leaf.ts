@@ -32,11 +32,11 @@ export const required = (flags: string, about: string): Option =>
   new Option(flags, about).makeOptionMandatory();
 
 const OUTPUT = (): Option => option('-o, --output <format>', 'table, wide, json, yaml or name', 'table');
-export const WATCH = (): Option => option('-w, --watch', 'go on, and show what changes');
+export const WATCH = (): Option => option('-w, --watch', 'watch for changes');
 export const SERVER = (): Option[] => [
-  option('--endpoint <url>', 'the server (QUORATE_ENDPOINT)').helpGroup('Which server:'),
-  option('--tenant <name>', 'the tenant (QUORATE_TENANT)').helpGroup('Which server:'),
-  option('--context <name>', 'a context of the configuration (QUORATE_CONTEXT)').helpGroup('Which server:'),
+  option('--endpoint <url>', 'the server (QUORATE_ENDPOINT)').helpGroup('Connection:'),
+  option('--tenant <name>', 'the tenant (QUORATE_TENANT)').helpGroup('Connection:'),
+  option('--context <name>', 'the saved context to use (QUORATE_CONTEXT)').helpGroup('Connection:'),
 ];
 
 export const examplesText = (examples: readonly string[]): string =>

@@ -14,15 +14,15 @@ function declareMachines(program: Command, { terminal }: ProgramContext): void {
     about: 'List the machines',
     examples: ['quorate machine list', 'quorate machine list --free --provider rack-1'],
     options: [
-      option('--search <text>', 'part of the name of their host, or the id of one'),
-      option('--provider <name>', 'of this one alone'),
+      option('--search <text>', 'hostname substring or machine ID'),
+      option('--provider <name>', 'filter by provider'),
       option('--contact <state>', 'configured, maintenance, unreachable or foreign'),
-      option('--free', 'that belong to no cluster'),
+      option('--free', 'only machines that belong to no cluster'),
       WATCH(),
     ],
     run: (_, flags: actions.MachineFlags) => load().listMachines(terminal, flags),
   }).alias('ls');
-  const machineClass = group(program, 'machine-class', 'Shapes of machines that templates name');
+  const machineClass = group(program, 'machine-class', 'Manage the machine classes that templates refer to');
   leaf(machineClass, {
     usage: 'list',
     about: 'List the machine classes',
@@ -36,7 +36,7 @@ function declareMachines(program: Command, { terminal }: ProgramContext): void {
       'quorate machine-class create large --provider rack-1 --cpus 8 --memory-gib 32 --disk-gib 200',
     ],
     options: [
-      required('--provider <name>', 'the provider that makes such machines'),
+      required('--provider <name>', 'provider that creates the machines'),
       option('--cpus <count>', 'processors', '2'),
       option('--memory-gib <count>', 'memory in GiB', '4'),
       option('--disk-gib <count>', 'disk in GiB', '20'),
@@ -52,7 +52,7 @@ function declareMachines(program: Command, { terminal }: ProgramContext): void {
 }
 
 function declareProviders(program: Command, { terminal }: ProgramContext): void {
-  const provider = group(program, 'provider', 'Where machines come from');
+  const provider = group(program, 'provider', 'Manage infrastructure providers');
   leaf(provider, {
     usage: 'list',
     about: 'List the providers',
@@ -64,7 +64,7 @@ function declareProviders(program: Command, { terminal }: ProgramContext): void 
     usage: 'create <name>',
     about: 'Create a provider; its agents join with a token',
     examples: ['quorate provider create rack-1'],
-    options: [option('--alias <name>', 'operators only: the name under which tenants order from it')],
+    options: [option('--alias <name>', 'operators only: the name tenants use to select this provider')],
     run: async ([name = ''], flags: FlagsOf<'createProvider'>) =>
       load().createProvider(terminal, name, flags),
   });
@@ -76,15 +76,15 @@ function declareProviders(program: Command, { terminal }: ProgramContext): void 
   });
   leaf(provider, {
     usage: 'revoke-agent <name> <agent>',
-    about: 'End the access of one agent at once',
+    about: "Revoke an agent's access immediately",
     examples: ['quorate provider revoke-agent rack-1 rack-1-a'],
     run: ([name = '', agent = ''], flags: SessionFlags) => load().revokeAgent(terminal, [name, agent], flags),
   });
   leaf(provider, {
     usage: 'token <name>',
-    about: 'Create a token by which agents join; it is shown once',
+    about: 'Create a join token for agents; it is shown once',
     examples: ['quorate provider token rack-1 --ttl 1h > join-token'],
-    options: [option('--ttl <duration>', 'how long agents can join with it', '1d')],
+    options: [option('--ttl <duration>', 'validity period of the token', '1d')],
     run: async ([name = ''], flags: FlagsOf<'createJoinToken'>) =>
       load().createJoinToken(terminal, name, flags),
   });

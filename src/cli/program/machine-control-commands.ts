@@ -12,7 +12,7 @@ type RemediateFlags = Parameters<(typeof actions)['remediate']>[2];
 export function declareMachineControlCommands(cluster: Command, { terminal }: ProgramContext): void {
   leaf(cluster, {
     usage: 'lock-machine <name> <machine>',
-    about: 'Hold changes of a worker back: no config, no upgrade, no replacement',
+    about: 'Lock a worker against config changes, upgrades and replacement',
     examples: ['quorate cluster lock-machine shop shop-pool-4k2 --reason "long batch job"'],
     options: [REASON()],
     run: ([name = '', machine = ''], flags: actions.MarkFlags) =>
@@ -20,14 +20,14 @@ export function declareMachineControlCommands(cluster: Command, { terminal }: Pr
   });
   leaf(cluster, {
     usage: 'unlock-machine <name> <machine>',
-    about: 'Take the lock of a worker back',
+    about: 'Unlock a worker',
     examples: ['quorate cluster unlock-machine shop shop-pool-4k2'],
     run: ([name = '', machine = ''], flags: SessionFlags) =>
       load().mark(terminal, [name, machine], 'unlock', flags),
   });
   leaf(cluster, {
     usage: 'keep-machine <name> <machine>',
-    about: 'Never replace a machine, whatever is wrong with it',
+    about: 'Exclude a machine from replacement, even if it is unhealthy',
     examples: ['quorate cluster keep-machine shop shop-pool-4k2 --reason "disk is being read"'],
     options: [REASON()],
     run: ([name = '', machine = ''], flags: actions.MarkFlags) =>
@@ -35,14 +35,14 @@ export function declareMachineControlCommands(cluster: Command, { terminal }: Pr
   });
   leaf(cluster, {
     usage: 'unkeep-machine <name> <machine>',
-    about: 'Replace a machine again when it is unhealthy',
+    about: 'Re-enable automatic replacement of a machine',
     examples: ['quorate cluster unkeep-machine shop shop-pool-4k2'],
     run: ([name = '', machine = ''], flags: SessionFlags) =>
       load().mark(terminal, [name, machine], 'unkeep', flags),
   });
   leaf(cluster, {
     usage: 'force-end <name> <machine>',
-    about: 'Wait no longer for an offline provider to destroy a machine; it may still exist',
+    about: 'Stop waiting for an offline provider to destroy a machine; it may still exist',
     examples: ['quorate cluster force-end shop shop-pool-4k2 --reason "rack is gone for good" --dry-run'],
     options: [REASON(), DRY_RUN()],
     run: ([name = '', machine = ''], flags: actions.MarkFlags) =>
@@ -50,7 +50,7 @@ export function declareMachineControlCommands(cluster: Command, { terminal }: Pr
   });
   leaf(cluster, {
     usage: 'remediate-machine <name> <machine>',
-    about: 'Replace a machine by another one now, if nothing forbids it',
+    about: 'Replace a machine now, if safety checks allow it',
     examples: ['quorate cluster remediate-machine shop shop-pool-4k2 --reason "bad disk" --wait'],
     options: [REASON(), DRY_RUN(), ...WAIT()],
     run: ([name = '', machine = ''], flags: RemediateFlags) =>

@@ -7,7 +7,7 @@ type AddFlags = Parameters<typeof actions.add>[2];
 
 export function declareMemberCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/access/member-actions') as typeof actions;
-  const member = group(program, 'member', 'Who may log in, by groups of an identity provider');
+  const member = group(program, 'member', 'Manage access for identity provider groups');
   leaf(member, {
     usage: 'list',
     about: 'List the groups and their roles',
@@ -16,20 +16,20 @@ export function declareMemberCommands(program: Command, { terminal }: ProgramCon
   }).alias('ls');
   leaf(member, {
     usage: 'add <issuer:group>',
-    about: 'Give everybody in a group a role',
+    about: 'Grant a role to a group',
     examples: [
       'quorate member add corp:developers --role operator',
       'quorate member add corp:shop-team --role operator --cluster shop,blog',
     ],
     options: [
       required('--role <role>', 'viewer, operator or admin'),
-      option('--cluster <names>', 'on these and nothing else; for viewer and operator'),
+      option('--cluster <names>', 'limit access to these clusters; viewer and operator roles only'),
     ],
     run: ([name = ''], flags: AddFlags) => load().add(terminal, name, flags),
   });
   leaf(member, {
     usage: 'remove <issuer:group>',
-    about: 'Take the role back, and end the logins that rest on it',
+    about: "Revoke a group's role and end the logins that depend on it",
     examples: ['quorate member remove corp:developers'],
     run: ([name = ''], flags: SessionFlags) => load().remove(terminal, name, flags),
   });

@@ -9,8 +9,8 @@ type WatchFlags = Parameters<typeof actions.watch>[2];
 type StuckFlags = Parameters<typeof actions.stuck>[1];
 
 const LIST = (): Option[] => [
-  option('--cluster <name>', 'only of this cluster'),
-  option('--limit <rows>', 'at most so many, newest first', '50'),
+  option('--cluster <name>', 'filter by cluster'),
+  option('--limit <rows>', 'maximum number of results, newest first', '50'),
   WATCH(),
 ];
 
@@ -18,9 +18,9 @@ export function declareTimelineCommand(cluster: Command, { terminal }: ProgramCo
   const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   leaf(cluster, {
     usage: 'timeline <name>',
-    about: 'List what happened to a cluster, newest first: events, conditions and operations',
+    about: "List a cluster's events, condition changes and operations, newest first",
     examples: ['quorate cluster timeline shop --limit 200'],
-    options: [option('--limit <rows>', 'at most so many, newest first', '50'), WATCH()],
+    options: [option('--limit <rows>', 'maximum number of results, newest first', '50'), WATCH()],
     run: ([name = ''], flags: ListFlags) => load().timeline(terminal, name, flags),
   });
 }
@@ -43,25 +43,25 @@ export function declareOperationCommands(program: Command, { terminal }: Program
   });
   leaf(operation, {
     usage: 'watch <id>',
-    about: 'Follow an operation to its end; Ctrl-C stops only the watching',
+    about: 'Watch an operation until it ends; Ctrl-C does not cancel the operation',
     examples: ['quorate operation watch 01930b6e-7c00-7000-8000-000000000000'],
     options: [option('--timeout <duration>', 'how long to wait', '15m')],
     run: ([id = ''], flags: WatchFlags) => load().watch(terminal, id, flags),
   });
   leaf(program, {
     usage: 'events',
-    about: 'List what happened, newest first',
+    about: 'List events, newest first',
     examples: ['quorate events --cluster shop', 'quorate events --watch -o json | jq .message'],
     options: LIST(),
     run: (_, flags: ListFlags) => load().events(terminal, flags),
   });
   leaf(program, {
     usage: 'stuck',
-    about: 'List what waits for too long, and what can safely be done',
+    about: 'List stuck resources and safe ways to fix them',
     examples: ['quorate stuck --cluster shop', 'quorate stuck --all --tenant platform'],
     options: [
-      option('--cluster <name>', 'only of this cluster'),
-      option('--all', 'operators only: of all tenants, and machines without an owner'),
+      option('--cluster <name>', 'filter by cluster'),
+      option('--all', 'operators only: include all tenants and unowned machines'),
     ],
     run: (_, flags: StuckFlags) => load().stuck(terminal, flags),
   });
@@ -71,7 +71,7 @@ export function declareOptionsCommand(program: Command, { terminal }: ProgramCon
   const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   leaf(program, {
     usage: 'options',
-    about: 'Show the sizes, versions and providers to choose from',
+    about: 'Show the available sizes, versions and providers',
     examples: ['quorate options'],
     run: (_, flags: SessionFlags) => load().options(terminal, flags),
   });

@@ -6,34 +6,29 @@ import { group, leaf, required, type ProgramContext } from './declare-leaf';
 
 export function declarePlatformCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/fleet/platform-actions') as typeof actions;
-  const platform = group(
-    program,
-    'platform',
-    'The installation as a whole: its settings, and whether changes are frozen',
-  );
+  const platform = group(program, 'platform', 'Installation settings and change freezes');
   leaf(platform, {
     usage: 'status',
-    about: 'Say whether changes are frozen, since when, and why',
+    about: 'Show whether changes are frozen, since when, and why',
     examples: ['quorate platform status'],
     run: (_, flags: SessionFlags) => load().status(terminal, flags),
   });
   leaf(platform, {
     usage: 'show',
-    about:
-      'Operators only: the settings in force, the key of the secrets, and the newest backup of the platform',
+    about: 'Operators only: show effective settings, encryption key status and the latest platform backup',
     examples: ['quorate platform show --tenant platform'],
     run: (_, flags: SessionFlags) => load().show(terminal, flags),
   });
   leaf(platform, {
     usage: 'freeze',
-    about: 'Operators only: hold all changes by tenants, and begin no further step on any cluster',
+    about: 'Operators only: block all tenant changes and start no new steps on any cluster',
     examples: ['quorate platform freeze --reason "the storage is moved" --tenant platform'],
-    options: [required('--reason <text>', 'every tenant reads it')],
+    options: [required('--reason <text>', 'reason, visible to all tenants')],
     run: (_, flags: Parameters<typeof actions.freeze>[1]) => load().freeze(terminal, flags),
   });
   leaf(platform, {
     usage: 'unfreeze',
-    about: 'Operators only: let changes go on',
+    about: 'Operators only: lift the change freeze',
     examples: ['quorate platform unfreeze --tenant platform'],
     run: (_, flags: SessionFlags) => load().unfreeze(terminal, flags),
   });

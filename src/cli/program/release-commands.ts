@@ -5,23 +5,19 @@ import { group, leaf, option, required, type ProgramContext } from './declare-le
 
 export function declareReleaseCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/fleet/release-actions') as typeof actions;
-  const release = group(
-    program,
-    'release',
-    'Releases of Talos: list, withdraw, restore, and the policy of versions',
-  );
+  const release = group(program, 'release', 'Manage Talos releases and version policies');
   leaf(release, {
     usage: 'list',
-    about: 'List the releases that are known, newest first',
+    about: 'List known releases, newest first',
     examples: ['quorate release list'],
     run: (_, flags: SessionFlags) => load().list(terminal, flags),
   }).alias('ls');
   leaf(release, {
     usage: 'withdraw <version>',
-    about: 'Offer a release to nobody any more; clusters that run it stay as they are',
+    about: 'Stop offering a release; clusters that run it are unaffected',
     examples: ['quorate release withdraw 1.13.8 --reason "etcd loses writes" --use 1.13.9 --tenant platform'],
     options: [
-      required('--reason <text>', 'what is wrong with it; tenants read it'),
+      required('--reason <text>', 'reason, visible to tenants'),
       required('--use <version>', 'the release to use instead'),
     ],
     run: ([version = ''], flags: Parameters<typeof actions.withdraw>[2]) =>
@@ -29,13 +25,13 @@ export function declareReleaseCommands(program: Command, { terminal }: ProgramCo
   });
   leaf(release, {
     usage: 'restore <version>',
-    about: 'Take the withdrawal of a release back',
+    about: 'Restore a withdrawn release',
     examples: ['quorate release restore 1.13.8 --tenant platform'],
     run: ([version = ''], flags: SessionFlags) => load().restore(terminal, version, flags),
   });
   leaf(release, {
     usage: 'policy [scope]',
-    about: 'Show which versions of Talos are allowed; with a field, set it',
+    about: 'Show the Talos version policy, or update it with flags',
     examples: [
       'quorate release policy --tenant platform',
       'quorate release policy --end-of-support refuse --grace-days 60 --tenant platform',
@@ -43,12 +39,18 @@ export function declareReleaseCommands(program: Command, { terminal }: ProgramCo
       'quorate release policy tier/xl --managed-minimum "" --tenant platform',
     ],
     options: [
-      option('--managed-minimum <version>', 'lowest Talos of a managed cluster; "" as the wider policy says'),
-      option('--general-minimum <version>', "lowest Talos of a new cluster of a tenant's own machines"),
-      new Option('--prereleases <word>', 'whether they are offered').choices(['allow', 'refuse', '']),
-      option('--end-of-support <word>', 'warn or refuse, when the community no longer supports a minor'),
-      option('--grace-days <number>', 'after the release of the next minor, until that holds'),
-      option('--only <versions>', 'only these are offered, with commas in between'),
+      option('--managed-minimum <version>', 'minimum Talos version for managed clusters; "" to inherit'),
+      option(
+        '--general-minimum <version>',
+        "minimum Talos version for new clusters on a tenant's own machines",
+      ),
+      new Option('--prereleases <word>', 'whether to offer prereleases').choices(['allow', 'refuse', '']),
+      option('--end-of-support <word>', 'warn or refuse when a minor version is out of community support'),
+      option(
+        '--grace-days <number>',
+        'days after the next minor release until the end-of-support rule applies',
+      ),
+      option('--only <versions>', 'offer only these versions (comma-separated)'),
     ],
     run: ([scope = 'installation'], flags: actions.PolicyFlags) => load().policy(terminal, scope, flags),
   });

@@ -8,7 +8,7 @@ export function declareScaleCommands(cluster: Command, { terminal }: ProgramCont
   const load = (): typeof actions => require('../commands/templates/scale-actions') as typeof actions;
   leaf(cluster, {
     usage: 'scale <name> <set=number...>',
-    about: 'Give machine sets another number of machines, as a sync of the template with them would',
+    about: 'Scale machine sets; equivalent to syncing the template with new counts',
     examples: [
       'quorate cluster scale shop gpu=5 --wait',
       'quorate cluster scale shop control-planes=3 gpu=0 --dry-run',
@@ -18,7 +18,7 @@ export function declareScaleCommands(cluster: Command, { terminal }: ProgramCont
   });
   leaf(cluster, {
     usage: 'resize <name> <size>',
-    about: 'Give a managed control plane another size, one machine at a time',
+    about: 'Resize a managed control plane, one machine at a time',
     examples: ['quorate cluster resize shop m --dry-run', 'quorate cluster resize shop m --wait'],
     options: CHANGE(),
     run: ([name = '', size = ''], flags: Parameters<typeof actions.resize>[3]) =>

@@ -9,23 +9,23 @@ type LookFlagsOf<K extends 'diff' | 'render'> = Parameters<(typeof looks)[K]>[1]
 
 const FILE = (): Option => required('-f, --file <path>', 'the template; - reads standard input');
 export const WAIT = (): Option[] => [
-  option('--wait', 'follow the operation to its end'),
+  option('--wait', 'wait for the operation to finish'),
   option('--timeout <duration>', 'how long to wait', '15m'),
 ];
 const TERMS = (): Option[] => [
-  option('--allow-downgrade', 'accept an older Talos; own machines only'),
-  option('--allow-unprotected', 'upgrade a control plane of one machine without a verified backup'),
+  option('--allow-downgrade', 'allow a Talos downgrade; own machines only'),
+  option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
 ];
 /** Of a change that can be looked at before it is made. */
 export const CHANGE = (): Option[] => [
-  option('--dry-run', 'show what would change, and change nothing'),
-  option('--preview-token <token>', 'carry out what this preview showed, or nothing'),
+  option('--dry-run', 'show the changes without applying them'),
+  option('--preview-token <token>', 'apply only if the changes still match this preview'),
   option('--yes', 'do not ask before machines are wiped'),
   ...WAIT(),
 ];
 export const CONFIRM = (): Option[] => [
-  option('--confirm <name>', 'the name of the cluster, instead of the question'),
-  option('--yes', 'do not ask'),
+  option('--confirm <name>', 'confirm with the cluster name instead of a prompt'),
+  option('--yes', 'skip the confirmation prompt'),
 ];
 
 export function declareTemplateCommands(program: Command, { terminal }: ProgramContext): void {
@@ -34,40 +34,40 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
   const template = group(program, 'template', 'Cluster templates: validate, diff, sync, export, delete');
   leaf(template, {
     usage: 'validate',
-    about: 'Check a template as a sync would, and change nothing',
+    about: 'Validate a template as a sync would, without applying it',
     examples: ['quorate template validate -f templates/managed-xs.yaml'],
     options: [FILE()],
     run: (_, flags: FlagsOf<'validate'>) => load().validate(terminal, flags),
   });
   leaf(template, {
     usage: 'render',
-    about: 'Show what a template becomes: sets, machines, patches with their weights; secrets are redacted',
+    about: "Render a template's machine sets, machines and weighted patches; secrets are redacted",
     examples: ['quorate template render -f cluster.yaml'],
     options: [FILE()],
     run: (_, flags: LookFlagsOf<'render'>) => loadLooks().render(terminal, flags),
   });
   leaf(template, {
     usage: 'diff',
-    about: 'Show what a sync would change, what it costs, and in which order',
+    about: 'Show the changes a sync would make, their impact and their order',
     examples: ['quorate template diff -f cluster.yaml', 'quorate template diff -f cluster.yaml --exit-code'],
-    options: [FILE(), option('--exit-code', 'end with 20 when there is a difference'), ...TERMS()],
+    options: [FILE(), option('--exit-code', 'exit with code 20 if there are differences'), ...TERMS()],
     run: (_, flags: LookFlagsOf<'diff'>) => loadLooks().diff(terminal, flags),
   });
   leaf(template, {
     usage: 'export <cluster>',
-    about: 'Write the template that a living cluster is made of; patches may hold secrets',
+    about: "Export a cluster's template; patches may contain secrets",
     examples: ['quorate template export shop > shop.yaml', 'quorate template export shop --dir shop'],
     options: [
-      option('--dir <folder>', 'write the template, and the files that it names, into this folder'),
-      option('--overwrite', 'replace files that are there'),
-      option('--generation <number>', 'as it was before: template history lists them'),
+      option('--dir <folder>', 'write the template and its referenced files to this directory'),
+      option('--overwrite', 'overwrite existing files'),
+      option('--generation <number>', 'export an earlier revision, as listed by template history'),
     ],
     run: ([name = ''], flags: Parameters<typeof looks.exportTemplate>[2]) =>
       loadLooks().exportTemplate(terminal, name, flags),
   });
   leaf(template, {
     usage: 'history <cluster>',
-    about: 'List what a cluster was made of before, newest first; export writes one of them',
+    about: 'List earlier template revisions, newest first; use export to get one',
     examples: [
       'quorate template history shop',
       'quorate template export shop --generation 3 > before.yaml && quorate template sync -f before.yaml',
@@ -76,7 +76,7 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
   });
   leaf(template, {
     usage: 'sync',
-    about: 'Make the cluster what the template says',
+    about: 'Create or update a cluster from a template',
     examples: [
       'quorate template sync -f templates/managed-xs.yaml --wait',
       'quorate template sync -f cluster.yaml --dry-run',
@@ -86,7 +86,7 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
   });
   leaf(template, {
     usage: 'status',
-    about: 'Say whether the cluster is what the template says, and how it is',
+    about: "Show a cluster's status and whether it matches the template",
     examples: ['quorate template status -f cluster.yaml', 'quorate template status -f cluster.yaml --wait'],
     options: [FILE(), ...WAIT()],
     run: (_, flags: FlagsOf<'status'>) => load().status(terminal, flags),

@@ -19,17 +19,20 @@ export function declareTenantCommands(program: Command, { terminal }: ProgramCon
     usage: 'create <name>',
     about: 'Create a tenant',
     examples: ['quorate tenant create acme --display-name "Acme Inc." --tenant platform'],
-    options: [option('--display-name <text>', 'how people call it')],
+    options: [option('--display-name <text>', 'display name')],
     run: ([name = ''], flags: FlagsOf<'create'>) => load().create(terminal, name, flags),
   });
   leaf(tenant, {
     usage: 'quota',
-    about: 'Show how much a tenant may have, and has; with a number, set it',
+    about: "Show a tenant's quota and usage, or set limits with flags",
     examples: ['quorate tenant quota --tenant acme', 'quorate tenant quota --tenant acme --clusters 20'],
     options: [
-      option('--clusters <number>', 'so many clusters'),
-      option('--machines <number>', 'so many machines in templates; managed control planes do not count'),
-      option('--tokens <number>', 'so many tokens that are valid'),
+      option('--clusters <number>', 'maximum number of clusters'),
+      option(
+        '--machines <number>',
+        'maximum number of machines in templates, excluding managed control planes',
+      ),
+      option('--tokens <number>', 'maximum number of valid tokens'),
     ],
     run: async (_, flags: QuotaFlags) => load().quota(terminal, flags),
   });
@@ -40,13 +43,13 @@ export function declareTokenCommands(program: Command, { terminal }: ProgramCont
   const token = group(program, 'token', 'API tokens of the tenant');
   leaf(token, {
     usage: 'list',
-    about: 'List the tokens, never their secrets',
+    about: 'List tokens, without their secrets',
     examples: ['quorate token list'],
     run: (_, flags: SessionFlags) => load().listTokens(terminal, flags),
   }).alias('ls');
   leaf(token, {
     usage: 'create <name>',
-    about: 'Create a token and print it this one time',
+    about: 'Create a token; it is shown once',
     examples: [
       'quorate token create ci --role operator --ttl 90d > token.txt',
       'quorate token create deploy --role operator --cluster shop,blog > token.txt',
@@ -54,22 +57,25 @@ export function declareTokenCommands(program: Command, { terminal }: ProgramCont
     ],
     options: [
       required('--role <role>', 'viewer, operator or admin'),
-      option('--cluster <names>', 'it reaches these and nothing else; for viewer and operator'),
-      option('--ttl <duration>', 'how long it is valid; for ever when left out'),
-      option('--recovery <why>', 'as the platform, for a tenant that lost its admins; works after a day'),
+      option('--cluster <names>', 'limit access to these clusters; viewer and operator roles only'),
+      option('--ttl <duration>', 'validity period (default: no expiry)'),
+      option(
+        '--recovery <why>',
+        'operators only: recover a tenant that lost its admins; valid after 24 hours',
+      ),
     ],
     run: async ([name = ''], flags: FlagsOf<'createToken'>) => load().createToken(terminal, name, flags),
   });
   leaf(token, {
     usage: 'rotate <name>',
-    about: 'Give a token a new secret and print it this one time',
+    about: "Rotate a token's secret; the new secret is shown once",
     examples: ['quorate token rotate ci --keep-former 1h > token.txt'],
-    options: [option('--keep-former <duration>', 'so long the secret before it works, too')],
+    options: [option('--keep-former <duration>', 'how long the previous secret stays valid')],
     run: async ([name = ''], flags: FlagsOf<'rotateToken'>) => load().rotateToken(terminal, name, flags),
   });
   leaf(token, {
     usage: 'revoke <name>',
-    about: 'Revoke a token at once',
+    about: 'Revoke a token immediately',
     examples: ['quorate token revoke ci'],
     run: ([name = ''], flags: SessionFlags) => load().revokeToken(terminal, name, flags),
   });

@@ -4,9 +4,9 @@ import { leaf, option, type ProgramContext } from './declare-leaf';
 import { WAIT } from './template-commands';
 
 const VERSIONS = (): Option[] => [
-  option('--talos <version>', 'the version of Talos to go to'),
-  option('--kubernetes <version>', 'the version of Kubernetes to go to'),
-  option('--allow-unprotected', 'upgrade a control plane of one machine without a verified backup'),
+  option('--talos <version>', 'target Talos version'),
+  option('--kubernetes <version>', 'target Kubernetes version'),
+  option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
 ];
 
 /** The commands of `quorate cluster` that ask for other versions. */
@@ -14,14 +14,14 @@ export function declareUpgradeCommands(cluster: Command, { terminal }: ProgramCo
   const load = (): typeof actions => require('../commands/upgrades/upgrade-actions') as typeof actions;
   leaf(cluster, {
     usage: 'plan-upgrade <name>',
-    about: 'Show what other versions would mean: allowed or not, what is waited for, which machine when',
+    about: 'Preview an upgrade: whether it is allowed, what it waits for, and the machine order',
     examples: ['quorate cluster plan-upgrade shop --kubernetes v1.36.3'],
     options: VERSIONS(),
     run: ([name = ''], flags: actions.VersionFlags) => load().planUpgrade(terminal, name, flags),
   });
   leaf(cluster, {
     usage: 'start-upgrade <name>',
-    about: 'Put a cluster on other versions, as a sync of its template with them would',
+    about: 'Upgrade a cluster; equivalent to syncing the template with new versions',
     examples: [
       'quorate cluster start-upgrade shop --kubernetes v1.36.3 --wait',
       'quorate cluster start-upgrade shop --talos v1.13.9 --kubernetes v1.36.3',

@@ -10,7 +10,7 @@ const Text = z.string().max(253).optional();
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 const fields = {
-  seq: Count.describe('1 for the first row of the tenant, without a gap.'),
+  seq: Count.describe('Per-tenant sequence number, starting at 1, with no gaps.'),
   at: Time,
   actor: z.string(),
   action: z.string(),
@@ -58,7 +58,7 @@ export const listAudit = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/audit',
   tag: 'Audit',
-  summary: 'Lists who did what, newest first',
+  summary: 'Lists audit log entries, newest first',
   access: { resource: 'audit', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({
@@ -79,10 +79,9 @@ export const exportAudit = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/audit:export',
   tag: 'Audit',
-  summary: 'Sends the whole trail as JSON lines, oldest row first',
+  summary: 'Exports the full audit log as JSON lines, oldest first',
   description:
-    'hash is SHA-256 over prevHash and the row. The last line, end, names the last row: an export without it was cut off. ' +
-    'Whoever takes an export is in the trail.',
+    'hash is SHA-256 over prevHash and the row. The final line, end, identifies the last row: an export without it is truncated. Exports are audited.',
   access: { resource: 'audit', verb: 'export' },
   params: TenantParams,
   status: 200,
@@ -95,9 +94,9 @@ export const verifyAudit = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/audit:verify',
   tag: 'Audit',
-  summary: 'Walks the chain of the trail and compares its end',
+  summary: "Verifies the audit log's hash chain and its last entry",
   description:
-    'seq and hash are of an earlier export: its end must still be in the chain, which also shows a trail that was rewritten whole.',
+    'Pass seq and hash from an earlier export to check that its last entry is still in the chain. This also detects a fully rewritten log.',
   access: { resource: 'audit', verb: 'verify' },
   params: TenantParams,
   query: z
@@ -107,8 +106,8 @@ export const verifyAudit = declareRoute({
   response: z
     .strictObject({
       intact: z.boolean(),
-      rows: Count.describe('That fit, from the first on.'),
-      seq: Count.describe('Of the end that was noted beside the chain.'),
+      rows: Count.describe('Number of valid rows, counted from the first.'),
+      seq: Count.describe('Sequence number of the separately stored chain head.'),
       hash: Hash,
       fault: z.strictObject({ seq: Count, reason: z.enum(AUDIT_FAULTS) }).nullable(),
     })

@@ -8,7 +8,7 @@ const Place = {
     .url({ protocol: /^https?$/ })
     .max(300)
     .refine((text) => /^https?:\/\/[^/?#@]+\/?$/.test(text), 'must be a host and no more')
-    .describe('https://s3.eu-central-1.amazonaws.com, or of anybody who speaks S3.'),
+    .describe('An S3-compatible endpoint, such as https://s3.eu-central-1.amazonaws.com.'),
   region: z.string().regex(/^[a-z0-9-]{1,40}$/),
   bucket: z.string().regex(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/),
   accessKeyId: z.string().regex(/^[\w-]{1,128}$/),
@@ -19,7 +19,7 @@ export const BackupBucketView = z
     bucket: z
       .strictObject({ ...Place, since: Time })
       .nullable()
-      .describe("null = the tenant has none, and its backups are in the platform's store."),
+      .describe("Null if the tenant's backups use platform storage."),
   })
   .meta({ id: 'BackupBucket' });
 
@@ -50,9 +50,9 @@ export const putBackupBucket = declareRoute({
   method: 'PUT',
   path,
   tag: 'Backups',
-  summary: "Sends new backups of the tenant's own control planes to a bucket of its own",
+  summary: "Sets the bucket for new backups of the tenant's own control planes",
   description:
-    'It is tried before: a small object is written, read and removed. Earlier backups stay where they are until they are too old.',
+    'Tests the bucket first by writing, reading and deleting a small object. Existing backups stay in place until they expire.',
   access: { resource: 'backup-bucket', verb: 'set' },
   params: TenantParams,
   body: z.strictObject({
@@ -68,8 +68,8 @@ export const deleteBackupBucket = declareRoute({
   method: 'DELETE',
   path,
   tag: 'Backups',
-  summary: "Sends new backups to the platform's store again",
-  description: 'Those in the bucket are read there until they are too old: leave the keys valid until then.',
+  summary: 'Switches new backups back to platform storage',
+  description: 'Existing backups are read from the bucket until they expire. Keep the keys valid until then.',
   access: { resource: 'backup-bucket', verb: 'remove' },
   params: TenantParams,
   status: 204,

@@ -10,24 +10,22 @@ const Bytes = z.int().min(0);
 export const BackupView = z
   .strictObject({
     id: z.string(),
-    cluster: z.string().describe('Its name when the backup was taken; the cluster may be gone.'),
+    cluster: z.string().describe('Cluster name at backup time; the cluster may have been deleted.'),
     clusterId: z.string(),
-    managed: z
-      .boolean()
-      .describe("Of a control plane of the platform's: it is restored, and not handed out."),
-    takenAt: Time.describe('Everything that was written to etcd before is in it.'),
+    managed: z.boolean().describe('Backups of managed control planes can be restored but not downloaded.'),
+    takenAt: Time.describe('The backup contains all etcd writes before this time.'),
     reason: z.string().describe('schedule, request, upgrade or deletion'),
     snapshotBytes: Bytes,
     storedBytes: Bytes.describe('Compressed and encrypted.'),
-    sha256: z.string().describe('Of the snapshot.'),
+    sha256: z.string().describe('SHA-256 of the snapshot.'),
     talosVersion: z.string(),
     kubernetesVersion: z.string(),
-    verifiedAt: Time.nullable().describe('When it was read back from its store and its hash agreed.'),
+    verifiedAt: Time.nullable().describe('When the backup was read back and its hash verified.'),
     drilledAt: Time.nullable().describe(
-      'When an etcd was started from it, to see that it does; of a sample.',
+      'When the backup was test-restored into etcd. Only a sample is tested.',
     ),
-    drilledKeys: Count.nullable().describe('How many keys that etcd had.'),
-    drilledRevision: z.int().min(0).nullable().describe('Of its last write.'),
+    drilledKeys: Count.nullable().describe('Number of keys in the test restore.'),
+    drilledRevision: z.int().min(0).nullable().describe('Revision of the last write.'),
     broken: z.string().nullable().describe('Why it cannot be restored.'),
   })
   .meta({ id: 'Backup' });
@@ -51,7 +49,7 @@ export const listBackups = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/backups',
   tag: 'Backups',
-  summary: 'Lists the backups of etcd, newest first, those of deleted clusters among them',
+  summary: 'Lists etcd backups, newest first, including those of deleted clusters',
   access: { resource: 'backup', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),
@@ -64,8 +62,7 @@ export const summarizeBackups = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/backups:summary',
   tag: 'Backups',
-  summary:
-    'Says which clusters have a backup of each day of the last fortnight, and which backup was restored last to try it',
+  summary: 'Shows daily backup coverage for the last 14 days and the latest test restore',
   access: { resource: 'backup', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ cluster: z.string().max(253).optional() }),
@@ -77,9 +74,11 @@ export const summarizeBackups = declareRoute({
           z.strictObject({
             day: z.iso.date(),
             good: Count.describe('Clusters with a backup of that day.'),
-            broken: Count.describe('Those whose backups of that day cannot be restored.'),
-            missing: Count.describe('Those that have none, though it was their turn.'),
-            without: z.array(z.string()).describe('Names of broken and missing ones, ten at most.'),
+            broken: Count.describe('Clusters whose backups from that day cannot be restored.'),
+            missing: Count.describe('Clusters that were due for a backup but have none.'),
+            without: z
+              .array(z.string())
+              .describe('Names of up to ten clusters with broken or missing backups.'),
           }),
         )
         .describe('In UTC, today last.'),
@@ -101,20 +100,19 @@ export const createBackupDownload = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/backups/{backup}:download',
   tag: 'Backups',
-  summary: 'Makes a link to the snapshot of a backup, for five minutes and one download',
-  description:
-    "For backups of control planes of the tenant's own; those of the platform's are not handed out.",
+  summary: 'Creates a single-use snapshot download link, valid for five minutes',
+  description: 'Not available for backups of managed control planes.',
   access: { resource: 'backup', verb: 'download' },
   params: z.strictObject({ tenant: PathName, backup: PathName }),
   status: 201,
   secret: true,
   response: z
     .strictObject({
-      url: z.string().describe('Works without a token: keep it to yourself.'),
+      url: z.string().describe('Requires no token. Keep it secret.'),
       expiresAt: Time,
       fileName: z.string(),
       bytes: Bytes,
-      sha256: z.string().describe('Of the file.'),
+      sha256: z.string().describe('SHA-256 of the file.'),
     })
     .meta({ id: 'BackupDownload' }),
 });
@@ -124,8 +122,8 @@ export const followBackupDownload = declareRoute({
   method: 'GET',
   path: 'backup-downloads/{code}',
   tag: 'Backups',
-  summary: 'Sends the snapshot that a link was made for, once',
-  description: 'Checked while it is sent: one that was damaged in its store breaks off before its end.',
+  summary: 'Downloads a snapshot through a single-use link',
+  description: 'The snapshot is verified while streaming. The download is aborted if it is corrupt.',
   access: 'public',
   params: z.strictObject({ code: PathName }),
   status: 200,

@@ -9,7 +9,9 @@ const BrowserSessionView = z
   .strictObject({
     principal: whoAmI.response,
     csrfToken: z.string().describe('Send it with every change, in the header X-Quorate-CSRF.'),
-    expiresAt: Time.describe('Sooner when its token ends, or when no page was open for an hour.'),
+    expiresAt: Time.describe(
+      'The session ends earlier if its token does, or after an hour with no open page.',
+    ),
   })
   .meta({ id: 'BrowserSession' });
 
@@ -29,8 +31,7 @@ export const openBrowserSession = declareRoute({
   tag: 'Identity',
   summary: 'Signs a browser in',
   description:
-    'With a token, with the code of a sign-in link, or with the code and the verifier of a login. Sets a cookie that no ' +
-    'script can read. The session may what the token may, and ends with it.',
+    "Accepts a token, a sign-in link code, or a login code and verifier. Sets an HttpOnly cookie. The session has the token's permissions and ends with it.",
   access: 'public',
   body: z.strictObject({
     token: z.string().min(1).max(200).optional(),
@@ -46,7 +47,7 @@ export const getBrowserSession = declareRoute({
   method: 'GET',
   path: 'session',
   tag: 'Identity',
-  summary: 'Says who is signed in in this browser; 204 = nobody',
+  summary: 'Returns the current browser session, or 204 if signed out',
   access: 'public',
   headers: {
     'X-Quorate-Support':
@@ -64,7 +65,7 @@ export const endBrowserSession = declareRoute({
   method: 'DELETE',
   path: 'session',
   tag: 'Identity',
-  summary: 'Signs the browser out, open watches included',
+  summary: 'Signs the browser out and closes its watches',
   access: 'public',
   headers: {
     'X-Quorate-CSRF': 'With a cookie, every request that is not a GET needs the csrfToken of its session.',
@@ -77,8 +78,8 @@ export const createSignInLink = declareRoute({
   method: 'POST',
   path: 'sign-in-links',
   tag: 'Identity',
-  summary: 'Makes a link that signs a browser in as the caller, once and within ten minutes',
-  description: 'Where SIGN_IN_LINKS is on: on a machine that nobody shares.',
+  summary: 'Creates a single-use sign-in link for the caller, valid for ten minutes',
+  description: 'Requires SIGN_IN_LINKS, which is intended for single-user machines.',
   access: { resource: 'sign-in-link', verb: 'create' },
   status: 201,
   secret: true,

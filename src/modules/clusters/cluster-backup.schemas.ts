@@ -10,12 +10,12 @@ export const backUpCluster = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}:back-up',
   tag: 'Backups',
-  summary: 'Asks for a backup of etcd now; it is in the list of backups when it is complete',
+  summary: 'Requests an etcd backup; it is listed once complete',
   access: { resource: 'backup', verb: 'create' },
   params: ClusterParams,
   status: 202,
   response: z
-    .strictObject({ askedAt: Time.describe('The backup that follows is younger.') })
+    .strictObject({ askedAt: Time.describe('The resulting backup is newer than this time.') })
     .meta({ id: 'BackupRequest' }),
 });
 
@@ -24,7 +24,7 @@ export const restoreCluster = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}:restore',
   tag: 'Backups',
-  summary: 'Wipes the control plane and begins its etcd anew from a backup of this cluster',
+  summary: 'Wipes the control plane and restores etcd from a backup of this cluster',
   access: { resource: 'backup', verb: 'restore' },
   params: ClusterParams,
   body: z.strictObject({ backup: z.string().min(1).max(100).describe('Id of the backup.'), reason: Reason }),

@@ -18,10 +18,9 @@ export const pauseCluster = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}:pause',
   tag: 'Clusters',
-  summary: 'Holds everything that would be done to a cluster, its deletion included',
+  summary: 'Pauses all actions on a cluster, including deletion',
   description:
-    'Its status is still written, and explain shows what waits. What a provider was asked for already goes on. ' +
-    'Asked again with the same reason, nothing changes.',
+    'Status is still updated, and explain shows pending steps. Existing provider requests continue. Repeating the request with the same reason has no effect.',
   access: { resource: 'cluster', verb: 'pause' },
   params: ClusterParams,
   body: WithReason,
@@ -36,10 +35,9 @@ export const rotateCa = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}:rotate-ca',
   tag: 'Clusters',
-  summary: 'Gives a cluster new certificate authorities; what the old ones signed is refused afterwards',
+  summary: 'Rotates the cluster CAs, invalidating certificates signed by the old ones',
   description:
-    'Those of the Kubernetes and of the Talos API, machine by machine and without a reboot. Every kubeconfig has to be ' +
-    'fetched again. Quorate restarts the kube-system workloads after the switch; then restart other pods that use the Kubernetes API.',
+    'Rotates the Kubernetes and Talos API CAs, one machine at a time, without reboots. Every kubeconfig has to be fetched again. Quorate restarts the kube-system workloads after the switch; then restart other pods that use the Kubernetes API.',
   access: { resource: 'cluster', verb: 'rotate-ca' },
   params: ClusterParams,
   body: WithReason.extend({
@@ -59,8 +57,8 @@ export const resumeCluster = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}:resume',
   tag: 'Clusters',
-  summary: 'Lets a paused cluster go on',
-  description: 'With dryRun, only the steps that would begin.',
+  summary: 'Resumes a paused cluster',
+  description: 'With dryRun, only returns the steps that would start.',
   access: { resource: 'cluster', verb: 'resume' },
   params: ClusterParams,
   query: DryRun,

@@ -45,10 +45,10 @@ export const presentHold = (hold: StoredHold | null): z.output<typeof HoldView> 
   hold === null ? null : { by: hold.by, at: hold.at, reason: hold.reason };
 
 const actionsOf = <A extends string>(actions: readonly A[]) => ({
-  allowedActions: z.array(z.enum(actions)).describe('What the caller may do with it now.'),
+  allowedActions: z.array(z.enum(actions)).describe('Actions currently available to the caller.'),
   refusedActions: z
     .array(z.strictObject({ action: z.enum(actions), code: z.string(), reason: z.string() }))
-    .describe('And what not, with the refusal that a request would get.'),
+    .describe('Unavailable actions, with the error each would return.'),
 });
 
 export const ClusterView = z
@@ -57,22 +57,20 @@ export const ClusterView = z
     name: z.string(),
     managed: z.boolean(),
     size: z.string().nullable().describe('Size tier of a managed control plane.'),
-    provider: z.string().nullable().describe('Alias under which a managed control plane was ordered.'),
+    provider: z.string().nullable().describe('Provider alias of a managed control plane.'),
     hiddenNodes: z
       .boolean()
-      .describe(
-        'The machines of its control plane are no nodes of Kubernetes: kubectl shows the others alone.',
-      ),
+      .describe('Control plane machines are not Kubernetes nodes, so kubectl does not list them.'),
     talosVersion: z.string(),
     kubernetesVersion: z.string(),
     labels: z.record(z.string(), z.string()),
-    state: z.string().describe('One word for tables; further words may come. The conditions are the truth.'),
+    state: z
+      .string()
+      .describe('One-word summary; more values may be added. The conditions are authoritative.'),
     conditions: z.array(ConditionView),
     generation: Count,
     observedGeneration: Count,
-    endpoint: z
-      .string()
-      .describe('Name of the Kubernetes API in its certificates; reach it by the kubeconfig.'),
+    endpoint: z.string().describe('Name in the Kubernetes API certificates. Use the kubeconfig to connect.'),
     createdAt: Time,
     updatedAt: Time,
     deleteRequestedAt: Time.nullable(),
@@ -122,15 +120,15 @@ export const ClusterMachineView = z
     state: z.string(),
     ready: z.boolean(),
     talosVersion: z.string().nullable(),
-    kubernetesVersion: z.string().nullable().describe('The oldest that a part of it runs.'),
-    message: z.string().describe('What is not as it should be; empty when nothing is.'),
+    kubernetesVersion: z.string().nullable().describe('The oldest version that any component runs.'),
+    message: z.string().describe('Current problems; empty if there are none.'),
     conditions: z
       .array(ConditionView)
-      .describe('What its health is judged from; and EtcdLeader, which one of the control plane has.'),
+      .describe('Health conditions, plus EtcdLeader on one control plane machine.'),
     marks: z
       .array(z.strictObject({ kind: z.enum(MARK_KINDS), by: z.string(), at: Time, reason: z.string() }))
       .describe(
-        'lock: no changes. keep: never replaced by itself. replace: another machine was asked for. end: its end was forced.',
+        'lock: no changes. keep: no automatic replacement. replace: replacement requested. end: removal forced.',
       ),
     createdAt: Time,
     updatedAt: Time,
@@ -175,17 +173,13 @@ export const listClusters = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/clusters',
   tag: 'Clusters',
-  summary: 'Lists the clusters, all of them or some',
+  summary: 'Lists clusters, with optional filters',
   access: { resource: 'cluster', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({
     ...PageQuery,
-    order: z.enum(CLUSTER_ORDERS).default('name').describe('With a minus before it: the other way round.'),
-    search: z
-      .string()
-      .max(253)
-      .optional()
-      .describe('A part of the name; small and capital letters are alike.'),
+    order: z.enum(CLUSTER_ORDERS).default('name').describe('Prefix with - to reverse the order.'),
+    search: z.string().max(253).optional().describe('Case-insensitive substring of the name.'),
     state: z
       .string()
       .max(200)
@@ -230,7 +224,7 @@ export const summarizeClusters = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/clusters:summary',
   tag: 'Clusters',
-  summary: 'Counts the clusters by what a list of them can be filtered by',
+  summary: 'Counts clusters by filter value',
   access: { resource: 'cluster', verb: 'list' },
   params: TenantParams,
   status: 200,
@@ -256,7 +250,7 @@ export const deleteCluster = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}',
   tag: 'Clusters',
   summary: 'Deletes a cluster with all its machines',
-  description: 'Asked again, it answers the operation that already runs.',
+  description: 'Repeating the request returns the running operation.',
   access: { resource: 'cluster', verb: 'delete' },
   params: ClusterParams,
   status: 202,
@@ -282,7 +276,7 @@ export const createKubeconfig = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}/kubeconfig',
   tag: 'Clusters',
-  summary: 'Issues a short-lived kubeconfig; the audit trail names who asked',
+  summary: 'Issues a short-lived kubeconfig; the request is audited',
   access: { resource: 'kubeconfig', verb: 'create' },
   params: ClusterParams,
   body: z.strictObject({ ttlSeconds: z.int().min(60).max(86_400).default(3600) }),

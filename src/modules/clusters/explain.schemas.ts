@@ -8,14 +8,14 @@ import type { ExplainedCluster } from './queries/clusters.query';
 
 const Replacement = z
   .strictObject({
-    machine: z.string().describe('The one that was given up.'),
+    machine: z.string().describe('The machine that was replaced.'),
     reason: z.string(),
     message: z.string(),
-    arithmetic: z.record(z.string(), z.unknown()).describe('The numbers by which it was allowed.'),
-    attempt: Count.describe('1 for the first of a row of replacements that failed.'),
+    arithmetic: z.record(z.string(), z.unknown()).describe('The calculation that allowed the replacement.'),
+    attempt: Count.describe('Attempt number in a series of failed replacements, starting at 1.'),
     outcome: z
       .enum(['Replacing', 'Replaced', 'Failed', 'Dropped'])
-      .describe('Of the machine in its place. Dropped: none is wanted any more.'),
+      .describe('State of the replacement machine. Dropped: no longer needed.'),
     startedAt: Time,
     endedAt: Time.nullable(),
   })
@@ -80,7 +80,7 @@ export const explainCluster = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/clusters/{cluster}/explain',
   tag: 'Clusters',
-  summary: 'Says what happens next, what is waited for, and what was refused by which arithmetic',
+  summary: 'Shows the next steps, pending waits and blocked actions, with their safety calculations',
   access: { resource: 'cluster', verb: 'explain' },
   params: ClusterParams,
   status: 200,

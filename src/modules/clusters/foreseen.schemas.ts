@@ -2,7 +2,10 @@ import { z } from 'zod';
 import type { Consequence } from '../../domain/preview/list-consequences';
 
 export const DryRun = z.strictObject({
-  dryRun: z.enum(['true', 'false']).default('false').describe('Only says what would happen.'),
+  dryRun: z
+    .enum(['true', 'false'])
+    .default('false')
+    .describe('Shows what would happen without changing anything.'),
 });
 
 export const Consequences = z.array(z.strictObject({ what: z.string(), destructive: z.boolean() }));

@@ -36,7 +36,7 @@ export const listEvents = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/events',
   tag: 'Operations',
-  summary: 'Lists what happened, newest first; equal events are counted',
+  summary: 'Lists events, newest first; repeated events are aggregated',
   access: { resource: 'event', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),

@@ -8,12 +8,12 @@ export const TimelineEntry = z
   .strictObject({
     at: Time,
     kind: z.enum(TIMELINE_KINDS),
-    id: z.string().describe('Of the event or the operation.'),
+    id: z.string().describe('Identifies the event or operation.'),
     type: z.string().describe('Normal or Warning.'),
     reason: z.string(),
     message: z.string(),
     count: Count,
-    firstAt: Time.describe('When the same happened first.'),
+    firstAt: Time.describe('Time of the first occurrence.'),
   })
   .meta({ id: 'TimelineEntry' });
 
@@ -33,8 +33,8 @@ export const readTimeline = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/clusters/{cluster}/timeline',
   tag: 'Clusters',
-  summary: 'Lists what happened to a cluster, newest first: its events, changed conditions and operations',
-  description: 'Of a cluster that is deleted, too, until another one has its name.',
+  summary: "Lists a cluster's events, condition changes and operations, newest first",
+  description: 'Also works for a deleted cluster, until its name is reused.',
   access: { resource: 'event', verb: 'list' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
   query: z.strictObject(PageQuery),

@@ -16,9 +16,13 @@ const MOST_SOAK_SECONDS = 30 * 86_400;
 
 const StartBody = z
   .strictObject({
-    talosVersion: Version.optional().describe('Left out: as it is.'),
-    kubernetesVersion: Version.optional().describe('Left out: as it is.'),
-    tenants: z.array(Name).max(1000).default([]).describe('Only clusters of these tenants; none: of all.'),
+    talosVersion: Version.optional().describe('Omit to keep the current version.'),
+    kubernetesVersion: Version.optional().describe('Omit to keep the current version.'),
+    tenants: z
+      .array(Name)
+      .max(1000)
+      .default([])
+      .describe('Only clusters of these tenants. Empty means all tenants.'),
     stages: z
       .array(
         z
@@ -27,16 +31,16 @@ const StartBody = z
       )
       .max(10)
       .default(['1', '10%'])
-      .describe('So many clusters may have begun in each stage; after the last one all may.'),
+      .describe('Cumulative cluster limit for each stage; the rest follow the last stage.'),
     soakSeconds: z
       .int()
       .min(0)
       .max(MOST_SOAK_SECONDS)
       .default(3600)
-      .describe('Between two stages, for what shows late.'),
-    atOnce: z.int().min(1).max(1000).default(5).describe('Clusters that are upgraded at a time.'),
-    stopAfter: z.int().min(1).max(1000).default(1).describe('So many failures halt it.'),
-    reason: z.string().trim().min(1).max(300).describe('The audit trail of the platform keeps it.'),
+      .describe('Wait between stages, to catch delayed failures.'),
+    atOnce: z.int().min(1).max(1000).default(5).describe('Number of clusters to upgrade concurrently.'),
+    stopAfter: z.int().min(1).max(1000).default(1).describe('Number of failures that halts the upgrade.'),
+    reason: z.string().trim().min(1).max(300).describe('Recorded in the platform audit log.'),
   })
   .refine((body) => body.talosVersion !== undefined || body.kubernetesVersion !== undefined, {
     path: ['talosVersion'],
@@ -63,7 +67,7 @@ export const FleetUpgradeModel = z
     by: z.string(),
     state: z
       .enum(FLEET_UPGRADE_STATES)
-      .describe('Halted: too many clusters have failed, and no other begins until it is resumed.'),
+      .describe('Halted: too many clusters failed; no more start until the upgrade is resumed.'),
     message: z.string(),
     startedAt: Time,
     endedAt: Time.nullable(),
@@ -95,7 +99,9 @@ export const FleetUpgradeClusterModel = z
     name: z.string().describe('TENANT/CLUSTER'),
     state: z
       .enum(MEMBER_STATES)
-      .describe('Skipped: it was refused, is deleted, or its tenant has asked for other versions.'),
+      .describe(
+        'Skipped: the upgrade was rejected, the cluster was deleted, or its tenant requested other versions.',
+      ),
     message: z.string(),
     endedAt: Time.nullable(),
   })
@@ -114,7 +120,7 @@ const params = z.strictObject({ upgrade: PathName });
 
 export const listFleetUpgrades = declareRoute({
   ...{ id: 'listFleetUpgrades', method: 'GET', path: 'fleet/upgrades', tag },
-  summary: 'Lists the upgrades of many clusters, newest first',
+  summary: 'Lists fleet upgrades, newest first',
   access: read,
   query: z.strictObject(PageQuery),
   status: 200,
@@ -123,10 +129,9 @@ export const listFleetUpgrades = declareRoute({
 
 export const startFleetUpgrade = declareRoute({
   ...{ id: 'startFleetUpgrade', method: 'POST', path: 'fleet/upgrades', tag },
-  summary: 'Puts the managed clusters of all tenants on other versions, in stages',
+  summary: 'Upgrades the managed clusters of all tenants in stages',
   description:
-    'Those that are below by one minor at most. Each is upgraded by the rules of its own tenant, while it is Ready and ' +
-    'nobody holds it. With dryRun, only which clusters would be upgraded when.',
+    "Includes clusters at most one minor version behind. Each is upgraded under its tenant's rules, when it is Ready and not paused. Use dryRun to preview the clusters and their order.",
   access: { resource: 'fleet-upgrade', verb: 'start' },
   query: DryRun,
   body: StartBody,
@@ -136,7 +141,7 @@ export const startFleetUpgrade = declareRoute({
 
 export const getFleetUpgrade = declareRoute({
   ...{ id: 'getFleetUpgrade', method: 'GET', path: 'fleet/upgrades/{upgrade}', tag },
-  summary: 'Says where an upgrade of many clusters stands',
+  summary: 'Shows the status of a fleet upgrade',
   access: read,
   params,
   status: 200,
@@ -145,7 +150,7 @@ export const getFleetUpgrade = declareRoute({
 
 export const listFleetUpgradeClusters = declareRoute({
   ...{ id: 'listFleetUpgradeClusters', method: 'GET', path: 'fleet/upgrades/{upgrade}/clusters', tag },
-  summary: 'Lists the clusters of such an upgrade in the order of their turns',
+  summary: 'Lists the clusters of a fleet upgrade in rollout order',
   access: read,
   params,
   query: z.strictObject({ ...PageQuery, state: z.enum(MEMBER_STATES).optional() }),
@@ -155,7 +160,7 @@ export const listFleetUpgradeClusters = declareRoute({
 
 export const pauseFleetUpgrade = declareRoute({
   ...{ id: 'pauseFleetUpgrade', method: 'POST', path: 'fleet/upgrades/{upgrade}:pause', tag },
-  summary: 'Lets the clusters in flight finish, and begins with no other until it is resumed',
+  summary: 'Pauses a fleet upgrade after the clusters in progress finish',
   access: { resource: 'fleet-upgrade', verb: 'pause' },
   params,
   status: 200,
@@ -164,7 +169,7 @@ export const pauseFleetUpgrade = declareRoute({
 
 export const resumeFleetUpgrade = declareRoute({
   ...{ id: 'resumeFleetUpgrade', method: 'POST', path: 'fleet/upgrades/{upgrade}:resume', tag },
-  summary: 'Lets it go on; failures until now do not count any more',
+  summary: 'Resumes a fleet upgrade; earlier failures no longer count',
   access: { resource: 'fleet-upgrade', verb: 'resume' },
   params,
   status: 200,
@@ -173,7 +178,7 @@ export const resumeFleetUpgrade = declareRoute({
 
 export const abortFleetUpgrade = declareRoute({
   ...{ id: 'abortFleetUpgrade', method: 'POST', path: 'fleet/upgrades/{upgrade}:abort', tag },
-  summary: 'Lets the clusters in flight finish; all others stay as they are',
+  summary: 'Aborts a fleet upgrade after the clusters in progress finish; the rest stay unchanged',
   access: { resource: 'fleet-upgrade', verb: 'abort' },
   params,
   status: 200,

@@ -18,18 +18,18 @@ const Seconds = z.number().min(0);
 const Signal = z
   .enum(FLEET_SIGNALS)
   .describe(
-    'inquorate: etcd has no quorum that is known. not-backed-up: its backups are overdue. stuck: something waits for longer than it should. failing: the last passes of the reconciler failed. unpublished: a change of it has not been passed on yet. due: it waits for a worker. in-pass: a worker is at it.',
+    'inquorate: no confirmed etcd quorum. not-backed-up: backups are overdue. stuck: waiting longer than expected. failing: recent reconciles failed. unpublished: a change is still in the outbox. due: waiting for a worker. in-pass: being reconciled.',
   );
 const counted = <T extends z.ZodType>(value: T) =>
   z.array(
-    z.strictObject({ value, count: Count, since: Time.describe('Of the one that is so for longest.') }),
+    z.strictObject({ value, count: Count, since: Time.describe('Refers to the longest-affected cluster.') }),
   );
 
 export const FleetView = z
   .strictObject({
-    at: Time.describe('When all this was counted.'),
+    at: Time.describe('When these counts were computed.'),
     clusters: ClusterSummaryView,
-    waits: counted(z.string()).describe('What clusters wait for, most first.'),
+    waits: counted(z.string()).describe('Wait reasons, most common first.'),
     signals: counted(Signal),
     syncs: z
       .array(
@@ -41,7 +41,7 @@ export const FleetView = z
           p95Seconds: Seconds.nullable(),
         }),
       )
-      .describe('How long operations that ended within the last day took, from the request to Ready.'),
+      .describe('Time from request to Ready for operations that ended in the last 24 hours.'),
   })
   .meta({ id: 'Fleet' });
 
@@ -75,7 +75,7 @@ export const FleetClusterView = z
     waitsFor: z.string().nullable(),
     waitsSince: Time.nullable(),
     message: z.string(),
-    passedAt: Time.nullable().describe('When the reconciler looked at it last.'),
+    passedAt: Time.nullable().describe('Time of the last reconcile.'),
     signals: z.array(Signal),
     createdAt: Time,
   })
@@ -122,7 +122,7 @@ export const FleetAgentView = z
     softwareVersion: z.string(),
     health: z.enum(PROVIDER_HEALTH),
     lastHeartbeatAt: Time.nullable(),
-    leases: Count.describe('Machine requests that it works on.'),
+    leases: Count.describe('Machine requests in progress.'),
   })
   .meta({ id: 'FleetAgent' });
 
@@ -140,7 +140,7 @@ export const getFleet = declareRoute({
   method: 'GET',
   path: 'fleet',
   tag: 'Fleet',
-  summary: 'For staff of the platform: whether the installation is well, in figures over all tenants',
+  summary: 'Operators only: shows fleet health across all tenants',
   access,
   status: 200,
   response: FleetView,
@@ -151,15 +151,15 @@ export const listFleetClusters = declareRoute({
   method: 'GET',
   path: 'fleet/clusters',
   tag: 'Fleet',
-  summary: 'For staff of the platform: the clusters behind the figures',
+  summary: 'Operators only: lists the clusters of all tenants',
   access,
   query: z.strictObject({
     ...PageQuery,
     order: z
       .enum(FLEET_ORDERS)
       .default('waitsSince')
-      .describe('waitsSince: whoever waits for longest first. With a minus before it: the other way round.'),
-    search: z.string().max(253).optional().describe('A part of TENANT/CLUSTER.'),
+      .describe('waitsSince: longest waiting first. Prefix with - to reverse the order.'),
+    search: z.string().max(253).optional().describe('Substring of TENANT/CLUSTER.'),
     state: z
       .string()
       .max(200)
@@ -180,7 +180,7 @@ export const listFleetOperations = declareRoute({
   method: 'GET',
   path: 'fleet/operations',
   tag: 'Fleet',
-  summary: 'For staff of the platform: operations that ended within the last day, slowest first',
+  summary: 'Operators only: lists operations that ended in the last 24 hours, slowest first',
   access,
   query: z.strictObject({ ...PageQuery, kind: z.string().max(100).optional() }),
   status: 200,
@@ -192,7 +192,7 @@ export const listFleetAgents = declareRoute({
   method: 'GET',
   path: 'fleet/agents',
   tag: 'Fleet',
-  summary: 'For staff of the platform: the agents of its own providers, whoever is silent for longest first',
+  summary: 'Operators only: lists platform provider agents, oldest heartbeat first',
   access,
   query: z.strictObject(PageQuery),
   status: 200,

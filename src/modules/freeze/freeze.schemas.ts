@@ -8,7 +8,7 @@ export const FreezeView = z
     frozen: z.boolean(),
     since: Time.nullable(),
     reason: z.string().nullable(),
-    by: z.string().nullable().describe('Only the staff of the platform read it.'),
+    by: z.string().nullable().describe('Visible only to platform operators.'),
   })
   .meta({ id: 'Freeze' });
 
@@ -27,7 +27,7 @@ export const getFreeze = declareRoute({
   method: 'GET',
   path: 'freeze',
   tag: 'Platform',
-  summary: 'Says whether changes are frozen, since when, and why',
+  summary: 'Shows whether changes are frozen, since when, and why',
   access: { resource: 'freeze', verb: 'get' },
   status: 200,
   response: FreezeView,
@@ -38,10 +38,10 @@ export const freezePlatform = declareRoute({
   method: 'PUT',
   path: 'freeze',
   tag: 'Platform',
-  summary: 'Freezes all changes by tenants, and begins no further step on any cluster',
-  description: 'What runs finishes. Clusters serve, and are looked at and backed up as before.',
+  summary: 'Blocks all tenant changes and starts no new steps on any cluster',
+  description: 'Running steps finish. Clusters keep serving, and monitoring and backups continue.',
   access: { resource: 'freeze', verb: 'set' },
-  body: z.strictObject({ reason: z.string().trim().min(1).max(300).describe('Every tenant reads it.') }),
+  body: z.strictObject({ reason: z.string().trim().min(1).max(300).describe('Visible to all tenants.') }),
   status: 200,
   response: FreezeView,
 });
@@ -51,7 +51,7 @@ export const unfreezePlatform = declareRoute({
   method: 'DELETE',
   path: 'freeze',
   tag: 'Platform',
-  summary: 'Lets changes go on',
+  summary: 'Lifts the change freeze',
   access: { resource: 'freeze', verb: 'end' },
   status: 204,
 });

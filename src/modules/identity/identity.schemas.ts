@@ -11,13 +11,13 @@ const Challenge = z.string().regex(/^[\w-]{43}$/);
 export const LoginCode = z.string().min(1).max(12_000);
 
 const wished = {
-  issuer: z.string().max(31).optional().describe('Needed where there are several.'),
-  tenant: z.string().max(63).optional().describe('Needed for people of several tenants.'),
+  issuer: z.string().max(31).optional().describe('Required if there are several identity providers.'),
+  tenant: z.string().max(63).optional().describe('Required for users with roles in several tenants.'),
   cluster: z
     .string()
     .max(63)
     .optional()
-    .describe('For this one alone, with the role that groups were given on it by its name.'),
+    .describe('Limits the login to this cluster, with the role granted specifically on it.'),
 };
 
 const Login = z
@@ -25,7 +25,10 @@ const Login = z
     token: z.string(),
     subject: z.string(),
     role: z.enum(TOKEN_ROLES),
-    clusters: z.array(z.string()).nullable().describe('That the login is for; null = all of the tenant.'),
+    clusters: z
+      .array(z.string())
+      .nullable()
+      .describe('Clusters the login can access; null means the whole tenant.'),
     expiresAt: Time,
   })
   .meta({ id: 'Login' });
@@ -35,7 +38,7 @@ export const listIssuers = declareRoute({
   method: 'GET',
   path: 'auth/issuers',
   tag: 'Identity',
-  summary: 'Lists where people can log in',
+  summary: 'Lists identity providers',
   access: 'public',
   status: 200,
   response: z
@@ -50,13 +53,13 @@ export const beginLogin = declareRoute({
   method: 'GET',
   path: 'auth/login',
   tag: 'Identity',
-  summary: 'Sends a browser to an issuer, and from there back to `redirect` with a code or an error',
+  summary: 'Redirects to an identity provider, then back to `redirect` with a code or an error',
   description: 'For programs on the same machine, and pages of this installation. No cookie is set.',
   access: 'public',
   query: z.strictObject({
     ...wished,
     redirect: z.string().max(500).describe('http://127.0.0.1:PORT/..., or a page under the public URL.'),
-    state: z.string().max(200).describe('Comes back unchanged.'),
+    state: z.string().max(200).describe('Returned unchanged.'),
     challenge: Challenge.describe('SHA-256 of a verifier (PKCE, S256).'),
   }),
   status: 302,
@@ -67,7 +70,7 @@ export const finishLogin = declareRoute({
   method: 'GET',
   path: 'auth/callback',
   tag: 'Identity',
-  summary: 'Where issuers send browsers back to',
+  summary: 'Handles the identity provider callback',
   access: 'public',
   query: z.looseObject({ state: z.string().max(4000) }),
   status: 302,
@@ -78,18 +81,18 @@ export const beginDeviceLogin = declareRoute({
   method: 'POST',
   path: 'auth/device',
   tag: 'Identity',
-  summary: 'Begins a login on a machine without a browser: its user confirms it in one elsewhere',
+  summary: 'Starts a device login, which the user confirms in a browser on another machine',
   access: 'public',
   body: z.strictObject(wished),
   status: 201,
   secret: true,
   response: z
     .strictObject({
-      code: z.string().describe('For the machine alone: whoever has it gets the login.'),
-      userCode: z.string().describe('For its user, who types it at the identity provider.'),
+      code: z.string().describe('Keep secret on the device: anyone with this code can obtain the login.'),
+      userCode: z.string().describe('The code the user enters at the identity provider.'),
       url: z.string(),
       expiresInSeconds: z.number(),
-      intervalSeconds: z.number().describe('Ask no more often.'),
+      intervalSeconds: z.number().describe('Minimum polling interval.'),
     })
     .meta({ id: 'DeviceLogin' }),
 });
@@ -99,15 +102,15 @@ export const finishDeviceLogin = declareRoute({
   method: 'POST',
   path: 'auth/device-token',
   tag: 'Identity',
-  summary: 'Answers the token of a login that was confirmed elsewhere, once',
+  summary: 'Returns the token of a confirmed device login, once',
   access: 'public',
   body: z.strictObject({ code: z.string().max(8000) }),
   status: 200,
   secret: true,
   response: z
     .strictObject({
-      login: Login.nullable().describe('null = nobody has confirmed it yet.'),
-      slowDown: z.boolean().describe('From now on wait five seconds longer each time.'),
+      login: Login.nullable().describe('Null until the login is confirmed.'),
+      slowDown: z.boolean().describe('Increase the polling interval by five seconds.'),
     })
     .meta({ id: 'DeviceLoginState' }),
 });
@@ -117,7 +120,7 @@ export const redeemLogin = declareRoute({
   method: 'POST',
   path: 'auth/token',
   tag: 'Identity',
-  summary: 'Turns the code of a login into a token, once and within a minute',
+  summary: 'Exchanges a login code for a token; the code works once, within a minute',
   access: 'public',
   body: z.strictObject({ code: LoginCode, verifier: z.string().min(43).max(128) }),
   status: 201,
@@ -134,7 +137,7 @@ export const RoleBindingView = z
     clusters: z
       .array(z.string())
       .nullable()
-      .describe('Where the group has it; null = in all of the tenant. Not a later cluster of the same name.'),
+      .describe('Clusters in scope; null means the whole tenant. Excludes later clusters that reuse a name.'),
     createdBy: z.string(),
     createdAt: Time,
   })
@@ -151,7 +154,7 @@ export const listRoleBindings = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/role-bindings',
   tag: 'Identity',
-  summary: 'Lists which groups have which role in the tenant',
+  summary: "Lists the tenant's role bindings",
   access: { resource: 'role-binding', verb: 'list' },
   params: TenantParams,
   status: 200,
@@ -163,7 +166,7 @@ export const createRoleBinding = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/role-bindings',
   tag: 'Identity',
-  summary: 'Gives everybody in a group of an issuer a role in the tenant, or on single clusters of it',
+  summary: 'Grants an identity provider group a role in the tenant or on specific clusters',
   access: { resource: 'role-binding', verb: 'create' },
   params: TenantParams,
   body: z.strictObject({
@@ -179,7 +182,9 @@ export const createRoleBinding = declareRoute({
       .min(1)
       .max(50)
       .optional()
-      .describe('On these and nothing else; for viewer and operator. Absent = in all of the tenant.'),
+      .describe(
+        'Limits access to these clusters; viewer and operator roles only. Omit for the whole tenant.',
+      ),
   }),
   status: 201,
   response: RoleBindingView,
@@ -190,7 +195,7 @@ export const deleteRoleBinding = declareRoute({
   method: 'DELETE',
   path: 'tenants/{tenant}/role-bindings/{binding}',
   tag: 'Identity',
-  summary: 'Takes the role back, and ends the logins that rest on it',
+  summary: 'Revokes a role binding and ends the logins that depend on it',
   access: { resource: 'role-binding', verb: 'delete' },
   params: z.strictObject({ tenant: PathName, binding: PathName }),
   status: 204,

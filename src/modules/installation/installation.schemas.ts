@@ -10,17 +10,17 @@ export const InstallationView = z
         z.strictObject({
           name: z.string(),
           source: z.enum(['environment', 'file', 'default']),
-          value: z.string().nullable().describe('null: nothing is set, or it is withheld.'),
-          withheld: z.boolean().describe('It is set, and may hold a secret.'),
+          value: z.string().nullable().describe('Null if unset or redacted.'),
+          withheld: z.boolean().describe('The value is set but may contain a secret.'),
         }),
       )
-      .describe('Of the process that answers; each role has its own.'),
+      .describe('Settings of the responding process; each role has its own.'),
     key: z
       .strictObject({
         keyId: z.string(),
-        since: Time.nullable().describe('When the oldest secret under it was encrypted.'),
+        since: Time.nullable().describe('When the oldest secret using this key was encrypted.'),
         secrets: Count,
-        behind: Count.describe('Still encrypted with another key: rotate-secrets takes them along.'),
+        behind: Count.describe('Secrets still encrypted with another key; rotate-secrets re-encrypts them.'),
       })
       .describe('SECRETS_KEY, which encrypts all secrets of the installation.'),
     backups: z
@@ -28,12 +28,12 @@ export const InstallationView = z
         standing: z
           .enum(['Fresh', 'Due', 'Missed', 'Off'])
           .describe(
-            'Missed: two turns have failed; the log of the workers says why. Off: the process that answers has no store.',
+            'Missed: two scheduled backups failed; see the worker logs. Off: the responding process has no backup store.',
           ),
         newestAt: Time.nullable(),
         kept: Count,
       })
-      .describe("Of the platform's own database. One counts when it was read back to its end."),
+      .describe('Platform database backup. A backup counts once it has been read back in full.'),
   })
   .meta({ id: 'Installation' });
 
@@ -52,8 +52,7 @@ export const getInstallation = declareRoute({
   method: 'GET',
   path: 'installation',
   tag: 'Platform',
-  summary:
-    'Says which settings are in force, how old the key of the secrets is, and the newest backup of the platform',
+  summary: 'Shows effective settings, encryption key age and the latest platform backup',
   access: { resource: 'installation', verb: 'get' },
   status: 200,
   response: InstallationView,

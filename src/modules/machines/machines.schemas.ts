@@ -74,10 +74,13 @@ export const listMachines = declareRoute({
   params: TenantParams,
   query: z.strictObject({
     ...PageQuery,
-    search: z.string().max(253).optional().describe('Part of the name of its host, or its id.'),
+    search: z.string().max(253).optional().describe('Hostname substring or machine ID.'),
     provider: z.string().max(63).optional(),
     contact: z.enum(CONTACTS).optional(),
-    free: z.enum(['true', 'false']).optional().describe('Of no cluster, or of any.'),
+    free: z
+      .enum(['true', 'false'])
+      .optional()
+      .describe('Filters by whether the machine belongs to a cluster.'),
   }),
   status: 200,
   response: pageOf(MachineView),
@@ -101,10 +104,10 @@ export const createMachineClass = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/machine-classes',
   tag: 'Machines',
-  summary: 'Creates a machine class: a shape that one of the own providers makes',
+  summary: "Creates a machine class for one of the tenant's providers",
   access: { resource: 'machine-class', verb: 'create' },
   params: TenantParams,
-  body: z.strictObject({ name: Name, provider: Name.describe('One of the own providers.'), ...shape }),
+  body: z.strictObject({ name: Name, provider: Name.describe("One of the tenant's providers."), ...shape }),
   status: 201,
   response: MachineClassView,
 });

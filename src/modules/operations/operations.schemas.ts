@@ -10,7 +10,7 @@ export const OperationView = z
     kind: z
       .string()
       .describe(
-        'create, update, upgrade (of Talos), upgrade-kubernetes, remediate or delete; further kinds may come.',
+        'create, update, upgrade (of Talos), upgrade-kubernetes, remediate or delete; more kinds may be added.',
       ),
     state: z.enum(OPERATION_STATES),
     cluster: z.string().nullable(),

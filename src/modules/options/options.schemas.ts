@@ -9,7 +9,7 @@ const Size = z.strictObject({
   diskBytes: z.int().min(0),
   talosVersions: z
     .array(z.string())
-    .describe('What a managed control plane of this size may be created with.'),
+    .describe('Versions available for a new managed control plane of this size.'),
 });
 
 const Range = z.strictObject({ min: z.string(), max: z.string() });
@@ -19,8 +19,7 @@ export const getOptions = declareRoute({
   method: 'GET',
   path: 'options',
   tag: 'Options',
-  summary:
-    'What this installation offers to the caller: sizes, versions, providers of managed control planes',
+  summary: 'Lists the sizes, versions and managed control plane providers available to the caller',
   access: { resource: 'options', verb: 'get' },
   status: 200,
   response: z
@@ -32,13 +31,13 @@ export const getOptions = declareRoute({
         .array(
           z.strictObject({
             version: z.string(),
-            kubernetes: Range.describe('Minors, both ends included.'),
+            kubernetes: Range.describe('Inclusive range of minor versions.'),
             managed: Range.nullable().describe(
               'The same for managed control planes; null: none can be created.',
             ),
           }),
         )
-        .describe('What a cluster may be created with, oldest first. All known releases are in /releases.'),
+        .describe('Versions available for new clusters, oldest first. All known releases are in /releases.'),
       versionPolicy: z
         .strictObject({
           managedMinimum: z.string(),
@@ -47,7 +46,7 @@ export const getOptions = declareRoute({
           endOfSupport: z.enum(['warn', 'refuse']),
           supportGraceDays: z.int().min(0).max(3650),
         })
-        .describe('Of the tenant; a size tier may narrow it.'),
+        .describe('Applies to the tenant; a size tier may restrict it further.'),
     })
     .meta({ id: 'Options' }),
 });

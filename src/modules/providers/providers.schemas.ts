@@ -11,7 +11,7 @@ export const ProviderView = z
     alias: z
       .string()
       .nullable()
-      .describe('Name under which tenants order from it; only of platform providers.'),
+      .describe('The name tenants use to select this provider; platform providers only.'),
     hidden: z.boolean(),
     health: z.enum(PROVIDER_HEALTH),
     lastHeartbeatAt: Time.nullable(),
@@ -56,7 +56,7 @@ export const createProvider = declareRoute({
   body: z.strictObject({
     name: Name,
     alias: Name.optional().describe(
-      'Platform tenant only: the name that tenants order by. Such a provider is hidden.',
+      'Platform tenant only: the name tenants use to select this provider. The provider itself is hidden.',
     ),
   }),
   status: 201,
@@ -98,8 +98,8 @@ export const revokeAgent = declareRoute({
   method: 'DELETE',
   path: 'tenants/{tenant}/providers/{name}/agents/{agent}',
   tag: 'Providers',
-  summary: 'Ends the access of one agent at once',
-  description: 'Its machines stay. With a join token that is still valid it could join again.',
+  summary: "Revokes an agent's access immediately",
+  description: "The agent's machines are kept. It can register again with a valid join token.",
   access: { resource: 'provider-agent', verb: 'revoke' },
   params: z.strictObject({ tenant: PathName, name: PathName, agent: PathName }),
   status: 204,
@@ -110,7 +110,7 @@ export const createJoinToken = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/providers/{name}/join-tokens',
   tag: 'Providers',
-  summary: 'Creates a token by which agents register, and shows it this one time',
+  summary: 'Creates a join token for agents; it is shown once',
   access: { resource: 'join-token', verb: 'create' },
   params: z.strictObject({ tenant: PathName, name: PathName }),
   body: z.strictObject({ ttlSeconds: z.int().min(60).max(31_536_000).default(86_400) }),
@@ -175,8 +175,8 @@ export const getProviderCa = declareRoute({
   method: 'GET',
   path: 'provider-ca',
   tag: 'Providers',
-  summary: 'Root certificate of the door for provider agents',
-  description: 'PEM. Agents verify the server by it when they register.',
+  summary: 'Returns the root certificate of the provider agent gateway',
+  description: 'PEM. Agents use it to verify the server when they register.',
   access: 'public',
   status: 200,
   response: z.string().meta({ description: 'PEM' }),

@@ -6,8 +6,8 @@ const Use = z.strictObject({ limit: Count, used: Count });
 export const QuotaView = z
   .strictObject({
     clusters: Use,
-    machines: Use.describe('That templates ask for; those of managed control planes do not count.'),
-    tokens: Use.describe('That are neither revoked nor expired.'),
+    machines: Use.describe('Machines requested by templates, excluding managed control planes.'),
+    tokens: Use.describe('Tokens that are neither revoked nor expired.'),
   })
   .meta({ id: 'Quota' });
 
@@ -16,7 +16,7 @@ export const getQuota = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/quota',
   tag: 'Tenancy',
-  summary: 'Reads how much the tenant may have, and has',
+  summary: "Reads the tenant's quota and usage",
   access: { resource: 'quota', verb: 'get' },
   params: TenantParams,
   status: 200,
@@ -28,7 +28,7 @@ export const putQuota = declareRoute({
   method: 'PUT',
   path: 'tenants/{tenant}/quota',
   tag: 'Tenancy',
-  summary: 'Sets how much the tenant may have; what is left out goes back to its default',
+  summary: "Sets the tenant's quota; omitted limits are reset to their defaults",
   access: { resource: 'quota', verb: 'write' },
   params: TenantParams,
   body: z.strictObject({

@@ -14,19 +14,21 @@ const Withdrawn = z.strictObject({ reason: z.string(), use: z.string() });
 export const ReleaseView = z
   .strictObject({
     version: z.string(),
-    releasedOn: z.string().nullable().describe('A day; null for a discovered one.'),
+    releasedOn: z.string().nullable().describe('Release date; null for a discovered release.'),
     kubernetes: z
       .strictObject({
         min: z.string(),
         max: z.string(),
-        managedMin: z.string().describe('What managed control planes begin with.'),
+        managedMin: z.string().describe('Minimum for managed control planes.'),
       })
       .nullable()
-      .describe('Minors, both ends included; null: not known yet, and so not offered.'),
-    supportEndedOn: z.string().nullable().describe('The day on which the next minor was released.'),
+      .describe(
+        'Inclusive range of minor versions. Null if unknown, in which case the release is not offered.',
+      ),
+    supportEndedOn: z.string().nullable().describe('Release date of the next minor version.'),
     withdrawn: Withdrawn.nullable(),
-    caution: z.string().nullable().describe('Known to hurt; allowed, and said.'),
-    discovered: z.boolean().describe('Named by the Image Factory, and in no shipped catalogue yet.'),
+    caution: z.string().nullable().describe('Known issues. The release is allowed, with a warning.'),
+    discovered: z.boolean().describe('Listed by the Image Factory but not yet in the bundled catalog.'),
   })
   .meta({ id: 'TalosRelease' });
 export type ReleaseView = z.output<typeof ReleaseView>;
@@ -53,8 +55,8 @@ export const listReleases = declareRoute({
   method: 'GET',
   path: 'releases',
   tag: 'Releases',
-  summary: 'Lists the Talos releases that this installation knows, newest first',
-  description: 'What a tenant may choose of them is in /options: policies narrow the list.',
+  summary: 'Lists known Talos releases, newest first',
+  description: 'See /options for the releases that version policies allow a tenant to use.',
   access: { resource: 'release', verb: 'list' },
   status: 200,
   response: z
@@ -71,14 +73,14 @@ const Reason = z
   .min(1)
   .max(300)
   .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must hold no control characters')
-  .describe('Follows "was withdrawn:" in what tenants read.');
+  .describe('Shown to tenants after "was withdrawn:".');
 
 export const withdrawRelease = declareRoute({
   id: 'withdrawRelease',
   method: 'POST',
   path: 'releases/{version}:withdraw',
   tag: 'Releases',
-  summary: 'Offers a Talos release to nobody any more; clusters that run it stay as they are',
+  summary: 'Stops offering a Talos release; clusters that run it are unaffected',
   access: { resource: 'release', verb: 'withdraw' },
   params: ReleaseParams,
   body: z.strictObject({ reason: Reason, use: VersionText.describe('The release to use instead.') }),
@@ -91,7 +93,7 @@ export const restoreRelease = declareRoute({
   method: 'POST',
   path: 'releases/{version}:restore',
   tag: 'Releases',
-  summary: 'Takes back the withdrawal of a Talos release by an operator',
+  summary: 'Restores a Talos release that an operator withdrew',
   access: { resource: 'release', verb: 'restore' },
   params: ReleaseParams,
   status: 200,

@@ -8,10 +8,13 @@ const Target = z
   .strictObject({
     version: z.string(),
     allowed: z.boolean(),
-    code: z.string().optional().describe('Of the refusal.'),
+    code: z.string().optional().describe('Error code, if the target is rejected.'),
     reason: z.string().optional(),
     remedy: z.string().optional(),
-    next: z.string().optional().describe('The version to go to first, where a minor would be skipped.'),
+    next: z
+      .string()
+      .optional()
+      .describe('The intermediate version required to avoid skipping a minor version.'),
     warnings: z.array(z.strictObject({ code: z.string(), reason: z.string(), remedy: z.string() })),
   })
   .meta({ id: 'UpgradeTarget' });
@@ -55,12 +58,9 @@ export const listUpgrades = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/clusters/{cluster}/upgrades',
   tag: 'Clusters',
-  summary:
-    'Lists where the Talos and the Kubernetes of a cluster may go, and why not elsewhere; newest first',
+  summary: 'Lists Talos and Kubernetes upgrade targets, newest first, and why others are unavailable',
   description:
-    'All of the present minor and of the next one, and one of each minor beyond. Each target is judged alone, as a sync ' +
-    'that changes nothing else. Of Kubernetes any patch release in the range of the Talos may be chosen: listed are ' +
-    'those that a Talos release begins with.',
+    'Includes all releases of the current and next minor versions, and one of each later minor. Each target is validated as a sync that changes nothing else. Any Kubernetes patch release that the Talos version supports is allowed; only the defaults of Talos releases are listed.',
   access: { resource: 'cluster', verb: 'list-upgrades' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
   status: 200,

@@ -11,16 +11,18 @@ const Days = z.int().min(0).max(3650);
 
 const PolicyBody = z
   .strictObject({
-    managedMinimum: VersionText.optional().describe('Lowest Talos of a managed cluster.'),
+    managedMinimum: VersionText.optional().describe('Minimum Talos version for managed clusters.'),
     generalMinimum: VersionText.optional().describe(
-      "Lowest Talos of a new cluster of a tenant's own machines.",
+      "Minimum Talos version for new clusters on a tenant's own machines.",
     ),
     allowPrereleases: z.boolean().optional(),
     endOfSupport: EndOfSupport.optional().describe(
-      'What follows when the community no longer supports a minor.',
+      'Action when a minor version is out of community support.',
     ),
-    supportGraceDays: Days.optional().describe("Days after the next minor's release until that holds."),
-    talosVersions: z.array(VersionText).max(500).optional().describe('Only these are offered.'),
+    supportGraceDays: Days.optional().describe(
+      'Days after the next minor release until the end-of-support rule applies.',
+    ),
+    talosVersions: z.array(VersionText).max(500).optional().describe('Only these versions are offered.'),
   })
   .meta({ id: 'VersionPolicyPart' });
 
@@ -37,11 +39,13 @@ export const PolicyView = z
   .strictObject({
     scope: z.enum(POLICY_SCOPES),
     subject: z.string().describe('The tier or the tenant; empty for the installation.'),
-    policy: Written.describe('As written; what it leaves out is as the wider policy says.'),
+    policy: Written.describe('The policy as written; omitted fields are inherited.'),
     effective: Written.required()
       .partial({ talosVersions: true })
-      .describe('What holds here. A tier and a tenant only narrow it: for a cluster both count.'),
-    version: Count.describe('0: nothing was written yet.'),
+      .describe(
+        'The effective policy. Tier and tenant policies can only restrict it, and both apply to a cluster.',
+      ),
+    version: Count.describe('0 if the policy has never been set.'),
     updatedBy: z.string().nullable(),
     updatedAt: Time.nullable(),
   })
@@ -77,8 +81,7 @@ const write = {
   method: 'PUT',
   access: { resource: 'version-policy', verb: 'write' },
   body: PolicyBody,
-  description:
-    'Replaces all of it: a field that is left out is as the wider policy says. Clusters stay as they are.',
+  description: 'Replaces the whole policy; omitted fields are inherited. Existing clusters are unaffected.',
 } as const;
 
 const installation = { path: 'version-policies/installation' } as const;
@@ -95,35 +98,35 @@ export const getInstallationPolicy = declareRoute({
   ...read,
   ...installation,
   id: 'getInstallationVersionPolicy',
-  summary: 'Reads which Talos versions the installation allows',
+  summary: "Reads the installation's Talos version policy",
 });
 export const putInstallationPolicy = declareRoute({
   ...write,
   ...installation,
   id: 'putInstallationVersionPolicy',
-  summary: 'Says which Talos versions the installation allows',
+  summary: "Sets the installation's Talos version policy",
 });
 export const getTierPolicy = declareRoute({
   ...read,
   ...tier,
   id: 'getTierVersionPolicy',
-  summary: 'Reads how a size tier narrows the Talos versions',
+  summary: "Reads a size tier's Talos version policy",
 });
 export const putTierPolicy = declareRoute({
   ...write,
   ...tier,
   id: 'putTierVersionPolicy',
-  summary: 'Narrows the Talos versions of a size tier',
+  summary: 'Restricts the Talos versions of a size tier',
 });
 export const getTenantPolicy = declareRoute({
   ...read,
   ...tenant,
   id: 'getTenantVersionPolicy',
-  summary: 'Reads how the Talos versions of a tenant are narrowed',
+  summary: "Reads a tenant's Talos version policy",
 });
 export const putTenantPolicy = declareRoute({
   ...write,
   ...tenant,
   id: 'putTenantVersionPolicy',
-  summary: 'Narrows the Talos versions of a tenant',
+  summary: 'Restricts the Talos versions of a tenant',
 });

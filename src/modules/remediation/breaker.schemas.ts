@@ -12,7 +12,7 @@ const BreakerView = z
     failingClusters: z.int(),
     openedAt: Time,
     recoveredAt: Time.nullable().describe(
-      'Since when few machines fail. The breaker closes 10 minutes later.',
+      'When the failure rate dropped. The breaker closes 10 minutes later.',
     ),
   })
   .meta({ id: 'RemediationBreaker' });

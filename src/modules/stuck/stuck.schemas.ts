@@ -5,13 +5,13 @@ import { declareRoute } from '../../platform/http/route';
 import type { StuckRow, UnownedMachine } from './stuck.repository';
 
 const fields = {
-  kind: z.string().describe('Cluster, Machine or MachineRequest; further kinds may come.'),
+  kind: z.string().describe('Cluster, Machine or MachineRequest; more kinds may be added.'),
   name: z.string(),
   waitsFor: z.string(),
   since: Time,
   message: z.string(),
-  action: z.string().describe('What can safely be done.'),
-  forceable: z.boolean().describe('Its end may be forced: machines/{name}:force-end.'),
+  action: z.string().describe('Safe ways to fix the problem.'),
+  forceable: z.boolean().describe('Removal can be forced with machines/{name}:force-end.'),
 };
 
 export const StuckView = z.strictObject({ cluster: z.string(), ...fields }).meta({ id: 'StuckObject' });
@@ -52,8 +52,8 @@ export const listStuck = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/stuck',
   tag: 'Operations',
-  summary: 'Lists what waits for longer than it should, what for, since when, and what can safely be done',
-  description: 'A page is of clusters, in the order of their names.',
+  summary: 'Lists stuck resources, what they are waiting for, since when, and safe fixes',
+  description: 'Paginated by cluster, in name order.',
   access: { resource: 'stuck-object', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),
@@ -66,8 +66,7 @@ export const listStuckAnywhere = declareRoute({
   method: 'GET',
   path: 'stuck',
   tag: 'Operations',
-  summary:
-    'For staff of the platform: the same of all tenants, and machines of its providers without an owner',
+  summary: 'Operators only: lists stuck resources of all tenants, and unowned machines of platform providers',
   access: { resource: 'stuck-object', verb: 'list-all' },
   query: z.strictObject(PageQuery),
   status: 200,

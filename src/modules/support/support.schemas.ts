@@ -12,16 +12,16 @@ const Clusters = z.array(Name).min(1).max(20);
 
 const fields = {
   id: z.string(),
-  staff: z.string().describe('Name of the token of whoever opened it.'),
+  staff: z.string().describe('Name of the token that opened the session.'),
   reason: z.string(),
-  clusters: z.array(z.string()).describe('That it sees; no others.'),
+  clusters: z.array(z.string()).describe('The only clusters the session can view.'),
   elevation: z
     .strictObject({ clusters: z.array(z.string()), by: z.string(), at: Time, reason: z.string() })
     .nullable()
-    .describe('Where it may also act; null = nowhere.'),
+    .describe('Write access of the session; null if read-only.'),
   openedAt: Time,
   expiresAt: Time,
-  endedAt: Time.nullable().describe('Before it expired.'),
+  endedAt: Time.nullable().describe('Set if the session was ended before it expired.'),
   endedBy: z.string().nullable(),
 };
 export const SupportSessionView = z.strictObject(fields).meta({ id: 'SupportSession' });
@@ -53,7 +53,7 @@ export function presentSupportSession(row: SupportSessionRow): z.output<typeof S
 const ConsentView = z
   .strictObject({
     given: z.boolean(),
-    until: Time.nullable().describe('null = until it is withdrawn.'),
+    until: Time.nullable().describe('Null means until revoked.'),
     by: z.string().nullable(),
     at: Time.nullable(),
   })
@@ -73,7 +73,7 @@ export const listSupportSessions = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/support-sessions',
   tag: 'Support',
-  summary: "Lists who of the platform's staff is or was in the tenant's account, newest first",
+  summary: "Lists the tenant's current and past support sessions, newest first",
   access: { resource: 'support-session', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
@@ -86,10 +86,9 @@ export const openSupportSession = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/support-sessions',
   tag: 'Support',
-  summary: "Opens a read-only session of the platform's staff in named clusters of a tenant",
+  summary: 'Opens a read-only support session for specific clusters of a tenant',
   description:
-    'The tenant is told of it, and may end it. It takes managed control planes, or the consent of the tenant. The token ' +
-    'is shown this one time; it works until the session expires, and never for a secret.',
+    "The tenant is notified and can end the session. Requires managed control planes or the tenant's consent. The token is shown once, expires with the session and cannot read secrets.",
   access: { resource: 'support-session', verb: 'open' },
   params: TenantParams,
   body: z.strictObject({
@@ -107,8 +106,8 @@ export const elevateSupportSession = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/support-sessions/{session}:elevate',
   tag: 'Support',
-  summary: 'Lets a session also act on some of its clusters, for a reason of its own',
-  description: 'Asked again, the clusters named last count. An empty list takes it back.',
+  summary: 'Gives a session write access to some of its clusters; requires a separate reason',
+  description: 'Each request replaces the cluster list. An empty list revokes write access.',
   access: { resource: 'support-session', verb: 'elevate' },
   params: SessionParams,
   body: z.strictObject({ reason: SupportReason, clusters: z.array(Name).max(20) }),
@@ -121,7 +120,7 @@ export const endSupportSession = declareRoute({
   method: 'DELETE',
   path: 'tenants/{tenant}/support-sessions/{session}',
   tag: 'Support',
-  summary: 'Ends a session at once, open watches included',
+  summary: 'Ends a session immediately and closes its watches',
   access: { resource: 'support-session', verb: 'end' },
   params: SessionParams,
   status: 204,
@@ -132,7 +131,7 @@ export const getSupportConsent = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/support-consent',
   tag: 'Support',
-  summary: 'Says whether support may look into clusters that the platform does not manage',
+  summary: 'Shows whether support may view clusters that the platform does not manage',
   access: { resource: 'support-consent', verb: 'get' },
   params: TenantParams,
   status: 200,
@@ -144,10 +143,10 @@ export const giveSupportConsent = declareRoute({
   method: 'PUT',
   path: 'tenants/{tenant}/support-consent',
   tag: 'Support',
-  summary: 'Lets support look into all clusters of the tenant, each time with a reason',
+  summary: "Allows support to view all of the tenant's clusters; each session requires a reason",
   access: { resource: 'support-consent', verb: 'give' },
   params: TenantParams,
-  body: z.strictObject({ until: Time.optional().describe('Absent = until it is withdrawn.') }),
+  body: z.strictObject({ until: Time.optional().describe('Omit to allow access until revoked.') }),
   status: 200,
   response: ConsentView,
 });
@@ -157,7 +156,7 @@ export const withdrawSupportConsent = declareRoute({
   method: 'DELETE',
   path: 'tenants/{tenant}/support-consent',
   tag: 'Support',
-  summary: 'Takes the consent back, and ends every open session',
+  summary: 'Revokes support consent and ends all open sessions',
   access: { resource: 'support-consent', verb: 'withdraw' },
   params: TenantParams,
   status: 204,

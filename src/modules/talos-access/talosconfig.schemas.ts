@@ -8,9 +8,9 @@ export const createTalosconfig = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}/talosconfig',
   tag: 'Clusters',
-  summary: 'Issues a talosconfig for the machines of the cluster that are the tenant’s own',
+  summary: "Issues a talosconfig for the tenant's own machines in a cluster",
   description:
-    'It opens the door for talosctl and no machine; the certificate in it is refused as soon as the token that asked for it is revoked.',
+    'Valid for the Talos API proxy, not for direct machine access. The certificate is rejected as soon as the requesting token is revoked.',
   access: { resource: 'talosconfig', verb: 'create' },
   params: ClusterParams,
   body: z.strictObject({ ttlSeconds: z.int().min(60).max(86_400).default(28_800) }),

@@ -5,11 +5,11 @@ import { PreviewToken, PreviewView, SyncedView } from './templates.schemas';
 
 const SizeBody = z
   .strictObject({
-    size: z.string().min(1).max(40).optional().describe('Of a managed control plane: a size tier.'),
+    size: z.string().min(1).max(40).optional().describe('Size tier of a managed control plane.'),
     machines: z
       .record(z.string().min(1).max(63), z.int().min(0).max(1000))
       .optional()
-      .describe('How many, by machine set; of sets whose machines come from a class.'),
+      .describe('Machine count per set, for sets that use a machine class.'),
   })
   .refine(({ size, machines }) => size !== undefined || Object.keys(machines ?? {}).length > 0, {
     error: 'must name a size or a machine set',
@@ -20,9 +20,9 @@ export const scaleCluster = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}:scale',
   tag: 'Clusters',
-  summary: 'Gives a living cluster another size, or other numbers of machines',
+  summary: "Changes a cluster's size tier or machine counts",
   description:
-    'As a sync of its own template with these sizes: write them into yours, too. What it has already begins nothing. With dryRun, only what would change.',
+    "Equivalent to syncing the cluster's template with these sizes; update your copy too. Unchanged sizes start no operation. Use dryRun to preview.",
   access: { resource: 'cluster', verb: 'scale' },
   params: ClusterParams,
   query: z.strictObject({

@@ -19,13 +19,18 @@ const TemplateBody = z.strictObject({
     .string()
     .min(1)
     .describe(
-      'The text of the template, several YAML documents; at most 1 MiB, whose excess is told with its place.',
+      'The template as multi-document YAML. At most 1 MiB; a larger template gets an error with a location.',
     ),
-  fileName: z.string().min(1).max(500).default('template.yaml').describe('How errors call the template.'),
+  fileName: z
+    .string()
+    .min(1)
+    .max(500)
+    .default('template.yaml')
+    .describe('Template name used in error messages.'),
   files: z
     .record(z.string().min(1).max(500), z.string())
     .default({})
-    .describe('The files beside the template that it names, by relative path. The server opens none itself.'),
+    .describe('Files the template references, by relative path. The server reads no files itself.'),
 });
 
 const Change = z.strictObject({
@@ -63,19 +68,17 @@ const Group = z.strictObject({
   role: z.enum(['control-plane', 'worker']),
   machines: z.int().describe('How many machines the group will have.'),
   effect: z.enum(['install', 'none', 'live', 'reboot', 'remove']),
-  reboot: z.array(z.string()).describe('Fields by which these machines have to reboot.'),
-  diff: z.string().describe('Unified, with secrets redacted; what the platform adds by itself is not in it.'),
+  reboot: z.array(z.string()).describe('Changed fields that require these machines to reboot.'),
+  diff: z.string().describe('Unified diff with secrets redacted. Excludes settings added by the platform.'),
 });
 
 export const PreviewView = Check.extend({
   action: z.enum(['create', 'update', 'none', 'refused']),
-  exists: z.boolean().describe('There is a cluster of that name: a sync changes it, or would be refused.'),
-  violations: z
-    .array(ViolationView)
-    .describe('Why a sync would be refused; nothing else of it is checked then.'),
+  exists: z.boolean().describe('A cluster with this name exists: a sync would update it or be rejected.'),
+  violations: z.array(ViolationView).describe('Why a sync would be rejected; further checks are skipped.'),
   groups: z.array(Group),
   consequences: Consequences.describe('What happens to machines, in this order.'),
-  token: z.string().nullable().describe('For previewToken of the sync; null when it would be refused.'),
+  token: z.string().nullable().describe('Pass as previewToken to sync; null if the sync would be rejected.'),
 }).meta({ id: 'SyncPreview' });
 
 export function presentPreview(preview: SyncPreview): z.output<typeof PreviewView> {
@@ -102,7 +105,7 @@ const Status = z
   .strictObject({
     cluster: z.string(),
     exists: z.boolean(),
-    inSync: z.boolean().describe('The cluster was last synced from what this template says.'),
+    inSync: z.boolean().describe("The template matches the cluster's last sync."),
     status: ClusterView.nullable(),
     operation: OperationView.nullable().describe('The newest operation of the cluster.'),
   })
@@ -124,7 +127,7 @@ export function presentStatus(
 export const SyncedView = OperationView.extend({
   unchanged: z
     .boolean()
-    .describe('There was nothing to change: the operation is the latest of the cluster, running or over.'),
+    .describe("Nothing changed: the operation is the cluster's latest, running or finished."),
   warnings: z.array(ViolationView),
 }).meta({ id: 'SyncedTemplate' });
 
@@ -161,7 +164,7 @@ const ExportedTemplate = z
     template: z.string(),
     files: z
       .record(z.string(), z.string())
-      .describe('Relative path to text: what the template names with file, to lie beside it.'),
+      .describe('Contents of the files referenced with file, by path relative to the template.'),
   })
   .meta({ id: 'ExportedTemplate' });
 
@@ -171,7 +174,7 @@ export const validateTemplate = declareRoute({
   ...base,
   id: 'validateTemplate',
   path: 'tenants/{tenant}/templates:validate',
-  summary: 'Checks a template as a sync would, and changes nothing',
+  summary: 'Validates a template as a sync would, without applying it',
   access: { resource: 'template', verb: 'validate' },
   status: 200,
   response: CheckedTemplate,
@@ -181,22 +184,22 @@ const Terms = {
   allowDowngrade: z
     .enum(['true', 'false'])
     .default('false')
-    .describe('Own machines only; a managed cluster never goes down.'),
+    .describe('Own machines only; managed clusters cannot be downgraded.'),
   allowUnprotected: z
     .enum(['true', 'false'])
     .default('false')
-    .describe('Upgrade a control plane of one machine although there is no verified backup of it.'),
+    .describe('Upgrade a single-machine control plane without a verified backup.'),
 };
 
-export const PreviewToken = z.string().max(100).optional().describe('Of the preview that was agreed to.');
+export const PreviewToken = z.string().max(100).optional().describe('Token of the approved preview.');
 
 export const previewTemplate = declareRoute({
   ...base,
   id: 'previewTemplate',
   path: 'tenants/{tenant}/templates:preview',
-  summary: 'Shows what a sync would do to the machines: differences, reboots, their order, and what is lost',
+  summary: 'Previews a sync: differences, reboots, machine order and data loss',
   description:
-    'A change that would be refused is shown too, with its violations. A sync with the token carries out this and nothing else: it fails with PREVIEW_STALE when the cluster or the template is another one by then.',
+    'Rejected changes are also shown, with their violations. A sync with the token applies exactly this preview, or fails with PREVIEW_STALE if the cluster or template has changed.',
   access: { resource: 'template', verb: 'preview' },
   query: z.strictObject(Terms),
   status: 200,
@@ -207,9 +210,9 @@ export const syncTemplate = declareRoute({
   ...base,
   id: 'syncTemplate',
   path: 'tenants/{tenant}/templates:sync',
-  summary: 'Makes the cluster what the template says',
+  summary: 'Creates or updates a cluster from a template',
   description:
-    'Answers an operation; an unchanged template begins none and answers the latest of the cluster. With dryRun, only what would change.',
+    "Returns an operation. An unchanged template starts none and returns the cluster's latest. Use dryRun to preview.",
   access: { resource: 'template', verb: 'sync' },
   query: z.strictObject({
     dryRun: z.enum(['true', 'false', 'all']).default('false'),
@@ -225,8 +228,7 @@ export const renderTemplate = declareRoute({
   ...base,
   id: 'renderTemplate',
   path: 'tenants/{tenant}/templates:render',
-  summary:
-    'Shows what a template becomes: sets, machines, and patches with their weights; secrets are redacted',
+  summary: "Renders a template's machine sets, machines and weighted patches; secrets are redacted",
   access: { resource: 'template', verb: 'render' },
   status: 200,
   response: Rendered,
@@ -237,8 +239,8 @@ export const exportTemplate = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/clusters/{cluster}/template',
   tag: 'Templates',
-  summary: 'Writes the template that a living cluster is made of; the audit trail names who asked',
-  description: 'Syncing it changes nothing. Patches are shown as they were written, with any secret in them.',
+  summary: "Exports a cluster's template; the request is audited",
+  description: 'Syncing the export changes nothing. Patches are returned as written, including any secrets.',
   access: { resource: 'template', verb: 'export' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
   query: z.strictObject({
@@ -248,7 +250,7 @@ export const exportTemplate = declareRoute({
       .min(1)
       .max(2_147_483_647)
       .optional()
-      .describe('Of an earlier one; left out: as it is.'),
+      .describe('Generation of an earlier revision; omit for the current one.'),
   }),
   status: 200,
   secret: true,
@@ -259,7 +261,7 @@ const RevisionView = z
   .strictObject({
     generation: z.int(),
     until: Time,
-    changedBy: z.string().describe('Who changed it then.'),
+    changedBy: z.string().describe('Who made the change.'),
   })
   .meta({ id: 'ClusterRevision' });
 
@@ -273,8 +275,8 @@ export const listRevisions = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/clusters/{cluster}/revisions',
   tag: 'Templates',
-  summary: 'Lists what a cluster was made of before, newest first',
-  description: 'The last 20. The template of one is exported by its generation.',
+  summary: 'Lists earlier template revisions, newest first',
+  description: 'Returns the last 20. Export a revision by its generation.',
   access: { resource: 'template', verb: 'export' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
   status: 200,
@@ -285,7 +287,7 @@ export const templateStatus = declareRoute({
   ...base,
   id: 'templateStatus',
   path: 'tenants/{tenant}/templates:status',
-  summary: 'Says whether the cluster is what the template says, and how it is',
+  summary: "Shows a cluster's status and whether it matches the template",
   access: { resource: 'template', verb: 'status' },
   status: 200,
   response: Status,

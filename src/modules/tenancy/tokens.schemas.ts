@@ -14,13 +14,13 @@ const fields = {
   clusters: z
     .array(z.string())
     .nullable()
-    .describe('What it is for; null = all of the tenant. Not a later cluster of the same name.'),
+    .describe('Clusters in scope; null means the whole tenant. Excludes later clusters that reuse a name.'),
   createdAt: Time,
-  validFrom: Time.nullable().describe('Not before; null = from the first.'),
+  validFrom: Time.nullable().describe('Start of validity; null if valid from creation.'),
   expiresAt: Time.nullable(),
   revokedAt: Time.nullable(),
-  lastUsedAt: Time.nullable().describe('Exact to the minute.'),
-  person: z.string().nullable().describe('Who logged in by it; null = nobody, it is a token.'),
+  lastUsedAt: Time.nullable().describe('Accurate to the minute.'),
+  person: z.string().nullable().describe('The logged-in user; null for an API token.'),
 };
 export const TokenView = z.strictObject(fields).meta({ id: 'Token' });
 const CreatedToken = z.strictObject({ ...fields, token: z.string() }).meta({ id: 'CreatedToken' });
@@ -45,15 +45,18 @@ export const whoAmI = declareRoute({
   method: 'GET',
   path: 'whoami',
   tag: 'Tenancy',
-  summary: 'Says whose token this is, and with which role',
+  summary: "Shows the caller's identity and role",
   access: { resource: 'tenant', verb: 'get' },
   status: 200,
   response: z
     .strictObject({
-      name: z.string().describe('Of the token.'),
+      name: z.string().describe("The token's name."),
       role: z.enum(ROLES),
-      tenant: z.string().describe('That the token belongs to.'),
-      clusters: z.array(z.string()).nullable().describe('That the token is for; null = all of the tenant.'),
+      tenant: z.string().describe('The tenant that owns the token.'),
+      clusters: z
+        .array(z.string())
+        .nullable()
+        .describe('Clusters the token can access; null means the whole tenant.'),
       support: z
         .strictObject({
           session: z.string(),
@@ -62,7 +65,7 @@ export const whoAmI = declareRoute({
           clusters: z.array(z.strictObject({ name: z.string(), elevated: z.boolean() })),
         })
         .nullable()
-        .describe("Of the platform's staff inside a support session; null for everybody else."),
+        .describe("The operator's support session; null for other callers."),
     })
     .meta({ id: 'Caller' }),
 });
@@ -85,7 +88,7 @@ export const listTokens = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/tokens',
   tag: 'Tenancy',
-  summary: 'Lists the tokens of a tenant, never their secrets',
+  summary: "Lists a tenant's tokens, without their secrets",
   access: { resource: 'token', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
@@ -98,7 +101,7 @@ export const createToken = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/tokens',
   tag: 'Tenancy',
-  summary: 'Creates a token and shows its secret this one time',
+  summary: 'Creates a token; its secret is shown once',
   access: { resource: 'token', verb: 'create' },
   params: TenantParams,
   body: z.strictObject({
@@ -109,15 +112,17 @@ export const createToken = declareRoute({
       .min(1)
       .max(50)
       .optional()
-      .describe('It reaches these and nothing else; for viewer and operator. Absent = all of the tenant.'),
-    ttlSeconds: z.int().min(60).max(31_536_000).optional().describe('Absent = does not expire.'),
+      .describe(
+        'Limits access to these clusters; viewer and operator roles only. Omit for the whole tenant.',
+      ),
+    ttlSeconds: z.int().min(60).max(31_536_000).optional().describe('Omit for no expiry.'),
     recovery: z
       .string()
       .min(10)
       .max(500)
       .optional()
       .describe(
-        "Of the platform's staff: why they make an admin for a tenant that has one. The token works after a day, in which the tenant can revoke it.",
+        'Operators only: the reason for creating an admin token for a tenant that already has one. The token becomes valid after 24 hours, during which the tenant can revoke it.',
       ),
   }),
   status: 201,
@@ -130,7 +135,7 @@ export const rotateToken = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/tokens/{name}:rotate',
   tag: 'Tenancy',
-  summary: 'Gives a token a new secret and shows it this one time',
+  summary: "Rotates a token's secret; the new secret is shown once",
   access: { resource: 'token', verb: 'rotate' },
   params: z.strictObject({ tenant: PathName, name: PathName }),
   body: z.strictObject({
@@ -139,7 +144,7 @@ export const rotateToken = declareRoute({
       .min(0)
       .max(604_800)
       .default(0)
-      .describe('So long the secret before it works, too; 0 = it ends at once.'),
+      .describe('How long the previous secret stays valid; 0 invalidates it immediately.'),
   }),
   status: 200,
   secret: true,
@@ -151,7 +156,7 @@ export const deleteToken = declareRoute({
   method: 'DELETE',
   path: 'tenants/{tenant}/tokens/{name}',
   tag: 'Tenancy',
-  summary: 'Revokes a token at once, open watches included',
+  summary: 'Revokes a token immediately and closes its watches',
   access: { resource: 'token', verb: 'delete' },
   params: z.strictObject({ tenant: PathName, name: PathName }),
   status: 204,

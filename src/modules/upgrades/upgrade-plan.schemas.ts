@@ -8,38 +8,38 @@ import { SyncedView } from '../templates/templates.schemas';
 
 const Version = z.string().min(1).max(128).optional();
 const WishBody = z.strictObject({
-  talosVersion: Version.describe('Left out: as it is.'),
-  kubernetesVersion: Version.describe('Left out: as it is.'),
+  talosVersion: Version.describe('Omit to keep the current version.'),
+  kubernetesVersion: Version.describe('Omit to keep the current version.'),
   allowDowngrade: z
     .boolean()
     .default(false)
-    .describe('Own machines only; a managed cluster never goes down.'),
+    .describe('Own machines only; managed clusters cannot be downgraded.'),
   allowUnprotected: z
     .boolean()
     .default(false)
-    .describe('Upgrade a control plane of one machine although there is no verified backup of it.'),
+    .describe('Upgrade a single-machine control plane without a verified backup.'),
 });
 
 export const UpgradePlanView = z
   .strictObject({
     cluster: z.string(),
     allowed: z.boolean().describe('upgrade:start would be accepted.'),
-    violations: z.array(ViolationView).describe('Why not.'),
+    violations: z.array(ViolationView).describe('Why the upgrade would be rejected.'),
     warnings: z.array(ViolationView),
-    operations: z.array(z.enum(OPERATION_KINDS)).describe('One after the other.'),
+    operations: z.array(z.enum(OPERATION_KINDS)).describe('Run sequentially.'),
     checks: z.array(
       z.strictObject({
         name: z.string(),
         status: z
           .enum(['passed', 'waits', 'warning'])
-          .describe('waits: it is accepted, and begins when that is over.'),
+          .describe('waits: the upgrade is accepted and starts once this check passes.'),
         message: z.string(),
       }),
     ),
     machines: z
       .array(z.strictObject({ name: z.string(), machineSet: z.string(), reboots: z.boolean() }))
       .describe(
-        'In their order; the one that leads etcd when its turn comes goes last of the control plane.',
+        'In rollout order. Whichever machine is the etcd leader at the time is upgraded last in the control plane.',
       ),
     consequences: z.array(z.strictObject({ what: z.string(), destructive: z.boolean() })),
   })
@@ -70,9 +70,8 @@ export const planUpgrade = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}/upgrade:plan',
   tag: 'Clusters',
-  summary:
-    'Shows what other versions would mean: whether they are allowed, what is waited for, which machine when',
-  description: 'Changes nothing. Asked about no version, it tells of what is under way.',
+  summary: 'Previews an upgrade: whether it is allowed, what it waits for, and the machine order',
+  description: 'Changes nothing. With no version, describes the upgrade in progress.',
   access: { resource: 'cluster', verb: 'plan-upgrade' },
   params: ClusterParams,
   body: WishBody,
@@ -85,10 +84,9 @@ export const startUpgrade = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/clusters/{cluster}/upgrade:start',
   tag: 'Clusters',
-  summary: 'Puts a living cluster on other versions',
+  summary: 'Upgrades a cluster',
   description:
-    'As a sync of its own template with these versions: write them into yours, too. Both at once are two operations, ' +
-    'Talos first; answered is the last. What it is on already begins nothing, and answers `unchanged`.',
+    "Equivalent to syncing the cluster's template with these versions; update your copy too. Changing both creates two operations, Talos first, and returns the last. Requesting the current versions starts nothing and returns `unchanged`.",
   access: { resource: 'cluster', verb: 'start-upgrade' },
   params: ClusterParams,
   body: WishBody,

@@ -16,8 +16,8 @@ export const Frame = z
   .strictObject({
     type: z.enum(['ADDED', 'MODIFIED', 'DELETED', 'BOOKMARK', 'ERROR']),
     kind: z.enum(WATCHED_KINDS).optional(),
-    id: z.string().optional().describe('Id of the object; of a deleted one it is all that is left.'),
-    object: z.unknown().optional().describe('The object as a GET shows it; of ERROR, a problem.'),
+    id: z.string().optional().describe('Object ID. For a deleted object, only the ID is sent.'),
+    object: z.unknown().optional().describe('The object as returned by GET, or a problem for ERROR.'),
   })
   .meta({ id: 'WatchFrame' });
 export type Frame = z.output<typeof Frame>;
@@ -27,10 +27,9 @@ export const watchChanges = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/watch',
   tag: 'Operations',
-  summary: 'Tells of changes as server-sent events',
+  summary: 'Streams changes as server-sent events',
   description:
-    'Without Last-Event-ID it begins with all clusters and the newest operations as ADDED, then a BOOKMARK, then changes. ' +
-    'The id of each frame resumes after it. A comment every 15 s keeps the connection; the server ends it after some minutes: resume.',
+    "Without Last-Event-ID, sends all clusters and the newest operations as ADDED, then a BOOKMARK, then changes. Use a frame's id to resume after it. A keepalive comment is sent every 15 s. The server closes the stream after a few minutes; reconnect to resume.",
   access: { resource: 'change', verb: 'watch' },
   params: TenantParams,
   query: z.strictObject({
@@ -40,14 +39,14 @@ export const watchChanges = declareRoute({
     begin: z
       .enum(['all', 'now'])
       .default('all')
-      .describe('now: with the BOOKMARK, for who has read already what there is.'),
+      .describe('now: start at the BOOKMARK, for clients that already have the current state.'),
     sinceSeconds: z.coerce
       .number()
       .int()
       .min(0)
       .max(MAX_SINCE_SECONDS)
       .default(0)
-      .describe('And with the changes of so many seconds before, for who reads what there is meanwhile.'),
+      .describe('Also replays this many seconds of changes, for clients that list concurrently.'),
   }),
   headers: { 'Last-Event-ID': 'The id of the last frame that was seen: goes on after it.' },
   status: 200,

@@ -11,7 +11,7 @@ const getOpenApi = declareRoute({
   method: 'GET',
   path: 'openapi.json',
   tag: 'Options',
-  summary: 'This document',
+  summary: 'Returns this OpenAPI document',
   access: 'public',
   status: 200,
   response: z.looseObject({ openapi: z.string() }),

@@ -63,7 +63,7 @@ function describeRoute(route: RouteDeclaration, schemas: SchemaBook, problem: Js
 function responses(route: RouteDeclaration, schemas: SchemaBook, problem: Json): Json {
   const { status, response, alternatives = {}, contentType = 'application/json' } = route;
   const described = (schema: z.ZodType | undefined): Json => ({
-    description: 'As asked.',
+    description: 'Success.',
     headers: { 'X-Request-Id': { schema: { type: 'string' } } },
     ...(schema === undefined
       ? {}

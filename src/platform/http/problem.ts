@@ -13,10 +13,7 @@ export const ViolationView = z
     code: z.string(),
     reason: z.string(),
     remedy: z.string(),
-    missing: z
-      .string()
-      .optional()
-      .describe('The name of what is asked for and not there: a file, a machine class, a machine.'),
+    missing: z.string().optional().describe('Name of the missing file, machine class or machine.'),
   })
   .meta({ id: 'Violation' });
 

@@ -11,7 +11,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   TOKEN_INVALID: {
     status: 401,
     title: 'The token is not valid',
-    help: 'It is wrong, expired or revoked: ask an admin of the tenant for a new one.',
+    help: 'The token is incorrect, expired or revoked. Ask a tenant admin for a new one.',
   },
   BROWSER_SESSION_ENDED: {
     status: 401,
@@ -20,104 +20,116 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   CSRF_TOKEN_INVALID: {
     status: 403,
-    title: 'The request does not come from a page of this installation',
+    title: 'CSRF check failed',
     help: 'With a cookie, send the csrfToken of GET /api/v1/session in the header X-Quorate-CSRF.',
   },
   SIGN_IN_LINK_INVALID: {
     status: 401,
-    title: 'The sign-in link is used up or too old',
-    help: 'Make another: quorate console. A link is good for ten minutes, and once.',
+    title: 'The sign-in link has expired or was already used',
+    help: 'Create a new link: quorate console. Each link works once, within ten minutes.',
   },
   SIGN_IN_LINKS_DISABLED: {
     status: 409,
-    title: 'There are no sign-in links here',
-    help: 'Sign in with an identity provider or a token. Only a token makes links, and only where SIGN_IN_LINKS is on.',
+    title: 'Sign-in links are not available',
+    help: 'Sign in with an identity provider or a token. Creating a link requires a token and SIGN_IN_LINKS enabled.',
   },
   FORBIDDEN: {
     status: 403,
-    title: 'The role of this token may not do this',
+    title: "The token's role does not allow this action",
     help: 'Ask an admin of the tenant for a token with a higher role.',
   },
 
   MANAGED_RESOURCE: {
     status: 403,
-    title: 'It belongs to the platform',
-    help: 'Machines of a managed control plane are looked after by the platform; ask its operator.',
+    title: 'The resource is managed by the platform',
+    help: 'The platform maintains the machines of managed control planes. Contact the operator.',
   },
 
   // tenancy
-  TENANT_NOT_FOUND: { status: 404, title: 'There is no such tenant', help: gone },
-  TENANT_NAME_TAKEN: { status: 409, title: 'The name of the tenant is taken', help: 'Choose another name.' },
-  TOKEN_NOT_FOUND: { status: 404, title: 'There is no such token', help: gone },
+  TENANT_NOT_FOUND: { status: 404, title: 'Tenant not found', help: gone },
+  TENANT_NAME_TAKEN: {
+    status: 409,
+    title: 'The tenant name is already in use',
+    help: 'Choose another name.',
+  },
+  TOKEN_NOT_FOUND: { status: 404, title: 'Token not found', help: gone },
   TOKEN_NAME_TAKEN: {
     status: 409,
-    title: 'The name of the token is taken',
-    help: 'Choose another name; names of revoked tokens are not used again.',
+    title: 'The token name is already in use',
+    help: 'Choose another name; names of revoked tokens cannot be reused.',
   },
   TOKEN_ROLE_INVALID: {
     status: 422,
     title: 'The role does not exist in this tenant',
-    help: 'Tenants know viewer, operator and admin; the platform tenant knows platform-support, platform-admin and platform-auditor.',
+    help: 'Tenant roles are viewer, operator and admin; platform roles are platform-support, platform-admin and platform-auditor.',
   },
 
   TENANT_HAS_ADMIN: {
     status: 409,
-    title: 'The tokens of a tenant are made by its admins',
-    help: 'Only its first admin is made by the platform at once. To look into its clusters open a support session: quorate support open. For a tenant that has lost its admin tokens: quorate token create NAME --role admin --recovery WHY; it works after a day.',
+    title: "Only a tenant's admins can create its tokens",
+    help: 'The platform can create only the first admin token without a delay. To view the clusters, open a support session: quorate support open. If the tenant has lost its admin tokens: quorate token create NAME --role admin --recovery WHY; the token becomes valid after 24 hours.',
   },
 
   // people
   ISSUER_NOT_FOUND: {
     status: 404,
-    title: 'There is no such identity provider',
-    help: 'GET /api/v1/auth/issuers lists them; whoever runs the installation adds one in OIDC_ISSUERS.',
+    title: 'Identity provider not found',
+    help: 'GET /api/v1/auth/issuers lists the identity providers; operators add them in OIDC_ISSUERS.',
   },
   ISSUER_UNAVAILABLE: {
     status: 503,
-    title: 'The identity provider does not answer',
+    title: 'The identity provider is unavailable',
     retryable: true,
-    help: 'Log in a little later, or work with a token.',
+    help: 'Try again later, or use a token.',
   },
-  ISSUER_WITHOUT_DEVICES: { status: 409, title: 'It has no device flow', help: 'Log in with --browser.' },
-  LOGIN_FAILED: { status: 401, title: 'The login failed', help: 'Begin anew: a code is good once.' },
+  ISSUER_WITHOUT_DEVICES: {
+    status: 409,
+    title: 'The identity provider does not support the device flow',
+    help: 'Log in with --browser.',
+  },
+  LOGIN_FAILED: { status: 401, title: 'The login failed', help: 'Log in again: each code works only once.' },
   LOGIN_NOT_ALLOWED: {
     status: 403,
-    title: 'No group of yours has a role here',
+    title: 'None of your groups has a role here',
     help: 'Ask an admin of the tenant to run: quorate member add ISSUER:GROUP --role ROLE.',
   },
   LOGIN_TENANT_NEEDED: {
     status: 409,
     title: 'You have a role in several tenants',
-    help: 'Say in which one to work: quorate login URL --browser --tenant NAME.',
+    help: 'Choose a tenant: quorate login URL --browser --tenant NAME.',
   },
-  LOGIN_REDIRECT_INVALID: { status: 400, title: 'The login does not lead there', help: 'See the detail.' },
-  ROLE_BINDING_NOT_FOUND: { status: 404, title: 'There is no such role binding', help: gone },
+  LOGIN_REDIRECT_INVALID: {
+    status: 400,
+    title: 'The login redirect is not allowed',
+    help: 'See the detail.',
+  },
+  ROLE_BINDING_NOT_FOUND: { status: 404, title: 'Role binding not found', help: gone },
   ROLE_BINDING_EXISTS: {
     status: 409,
-    title: 'The group has a role already',
+    title: 'The group already has a role',
     help: 'Remove it first: quorate member remove ISSUER:GROUP.',
   },
 
   // support sessions
   SUPPORT_NOT_ALLOWED: {
     status: 409,
-    title: 'Support may not look there',
+    title: 'Support access is not allowed',
     help: 'Name clusters with a managed control plane, or have an admin of the tenant run: quorate support allow.',
   },
   SUPPORT_OUT_OF_SCOPE: {
     status: 409,
-    title: 'The support session does not name this cluster',
+    title: 'The support session does not include this cluster',
     help: 'quorate support list shows what it names. Open another session for more.',
   },
   SUPPORT_SESSION_ENDED: {
     status: 401,
-    title: 'The support session is over',
-    help: 'It expired or was ended; quorate support list says by whom. Open another when there is a reason.',
+    title: 'The support session has ended',
+    help: 'The session expired or was ended; quorate support list shows by whom. Open a new one if needed.',
   },
   SUPPORT_SESSION_CLOSED: {
     status: 409,
-    title: 'A support session that is over is not elevated',
-    help: 'Open another when there is a reason: quorate support open.',
+    title: 'An ended support session cannot be elevated',
+    help: 'Open a new session if needed: quorate support open.',
   },
-  SUPPORT_SESSION_NOT_FOUND: { status: 404, title: 'There is no such support session', help: gone },
+  SUPPORT_SESSION_NOT_FOUND: { status: 404, title: 'Support session not found', help: gone },
 };

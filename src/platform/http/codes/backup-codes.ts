@@ -3,7 +3,7 @@ import type { ProblemCode } from './problem-code';
 export const BACKUP_CODES: Readonly<Record<string, ProblemCode>> = {
   BACKUP_NOT_FOUND: {
     status: 404,
-    title: 'There is no such backup',
+    title: 'Backup not found',
     help: 'List the backups: quorate backup list.',
   },
   BACKUP_UNREADABLE: {
@@ -14,22 +14,22 @@ export const BACKUP_CODES: Readonly<Record<string, ProblemCode>> = {
   BUCKET_REFUSED: {
     status: 409,
     title: 'The bucket cannot be used for backups',
-    help: 'Check endpoint, region, name and keys; the keys have to write, read and delete objects.',
+    help: 'Check the endpoint, region, name and keys. The keys need permission to write, read and delete objects.',
   },
   BACKUP_DOWNLOAD_OVER: {
     status: 404,
-    title: 'The link to the backup is used up or too old',
-    help: 'Make another: quorate backup download. A link is good for five minutes, and once.',
+    title: 'The backup link has expired or was already used',
+    help: 'Create a new link: quorate backup download. Each link works once, within five minutes.',
   },
   RESTORE_REFUSED: {
     status: 409,
-    title: 'This backup cannot be restored there',
+    title: 'The backup cannot be restored to this cluster',
     retryable: false,
-    help: 'Choose another backup of this cluster; one of another cluster begins a new one, by bootstrapSpec.',
+    help: 'Choose another backup of this cluster. To use a backup of a different cluster, create a new cluster with bootstrapSpec.',
   },
   RESTORE_RUNNING: {
     status: 409,
-    title: 'The cluster is being restored already',
+    title: 'A restore is already in progress',
     retryable: true,
     help: 'Wait until it is ready: quorate cluster explain NAME.',
   },

@@ -4,7 +4,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   TEMPLATE_INVALID: {
     status: 422,
     title: 'The template is not valid',
-    help: 'errors[] names file, line and remedy of each fault; nothing was changed.',
+    help: 'errors[] lists the file, line and fix for each error; nothing was changed.',
   },
   CHANGE_REFUSED: {
     status: 409,
@@ -13,17 +13,17 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   MANAGED_CONTROL_PLANES_DISABLED: {
     status: 409,
-    title: 'Managed control planes are off in this installation',
+    title: 'Managed control planes are disabled in this installation',
     help: 'Use machines of your own under ControlPlane, or ask the operator to turn them on.',
   },
   NOTHING_TO_RETRY: {
     status: 409,
-    title: 'Nothing halted or was aborted',
+    title: 'No halted or aborted rollout to retry',
     help: 'quorate cluster explain NAME says what it waits for.',
   },
   NOTHING_TO_ABORT: {
     status: 409,
-    title: 'No upgrade is under way',
+    title: 'No upgrade is in progress',
     help: 'quorate cluster upgrade-status NAME says where it stands. To keep later ones from beginning, pause them.',
   },
   UPGRADE_ABORTED: {
@@ -33,17 +33,17 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   CLUSTER_MACHINE_NOT_FOUND: {
     status: 404,
-    title: 'There is no such machine in the cluster',
+    title: 'Machine not found in the cluster',
     help: 'quorate cluster machines NAME lists them.',
   },
   NOT_FORCEABLE: {
     status: 409,
-    title: 'Its end cannot be forced',
+    title: 'The machine cannot be force-removed',
     help: 'quorate stuck lists what waits, and what can safely be done. Only a deletion that waits for an offline provider is forced.',
   },
   CONTROL_PLANE_NOT_LOCKED: {
     status: 409,
-    title: 'Machines of a control plane are not locked',
+    title: 'Control plane machines cannot be locked',
     help: 'Pause its upgrades (quorate cluster pause-upgrade), or keep the machine from being replaced (quorate cluster keep-machine).',
   },
   LOCKED_BY_TEMPLATE: {
@@ -60,25 +60,25 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     status: 409,
     title: 'Another machine is being replaced',
     retryable: true,
-    help: 'One at a time: wait for its operation (quorate operation list --cluster NAME).',
+    help: 'Wait for the current replacement to finish (quorate operation list --cluster NAME).',
   },
-  CLUSTER_NOT_FOUND: { status: 404, title: 'There is no such cluster', help: gone },
+  CLUSTER_NOT_FOUND: { status: 404, title: 'Cluster not found', help: gone },
   REVISION_NOT_FOUND: {
     status: 404,
-    title: 'There is no such revision',
-    help: 'The last ones are kept: quorate template history NAME.',
+    title: 'Revision not found',
+    help: 'Only recent revisions are kept: quorate template history NAME.',
   },
   CA_ROTATION_RUNNING: {
     status: 409,
-    title: 'The cluster is getting new certificate authorities already',
+    title: 'A CA rotation is already in progress',
     retryable: true,
-    help: 'Wait until it has them: quorate cluster explain NAME.',
+    help: 'Wait for the rotation to finish: quorate cluster explain NAME.',
   },
   UPGRADE_RUNNING: {
     status: 409,
-    title: 'An upgrade is not over',
+    title: 'An upgrade has not finished',
     retryable: true,
-    help: 'Wait for its end. One that was aborted or has halted ends by a retry, or by a sync to what runs.',
+    help: 'Wait for it to finish. If it halted or was aborted, retry it or sync to the running versions.',
   },
   CLUSTER_DELETING: {
     status: 409,
@@ -88,7 +88,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   CLUSTER_NOT_READY: {
     status: 409,
-    title: 'The cluster does not answer yet',
+    title: 'The cluster is not reachable yet',
     retryable: true,
     help: 'Wait for its operation: `quorate operation watch`.',
   },

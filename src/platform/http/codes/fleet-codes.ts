@@ -3,13 +3,13 @@ import type { ProblemCode } from './problem-code';
 export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
   PLATFORM_FROZEN: {
     status: 503,
-    title: 'Changes are frozen for a while',
+    title: 'Changes are temporarily frozen',
     retryable: true,
-    help: 'Clusters go on as they are. Repeat the request when the staff of the platform have ended it: quorate platform status.',
+    help: 'Clusters keep running. Retry after an operator lifts the freeze: quorate platform status.',
   },
   FLEET_UPGRADE_NOT_FOUND: {
     status: 404,
-    title: 'There is no such fleet upgrade',
+    title: 'Fleet upgrade not found',
     help: 'List them: quorate fleet upgrade list.',
   },
   FLEET_UPGRADE_EMPTY: {
@@ -19,13 +19,13 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   FLEET_UPGRADE_REFUSED: {
     status: 409,
-    title: 'The first clusters would refuse these versions',
-    help: 'Choose versions that fit each other: quorate release list.',
+    title: 'The versions are not valid for the first clusters',
+    help: 'Choose compatible versions: quorate release list.',
   },
   FLEET_UPGRADE_OPEN: {
     status: 409,
-    title: 'Another fleet upgrade is under way',
-    help: 'Wait for its end, or abort it: quorate fleet upgrade list.',
+    title: 'Another fleet upgrade is in progress',
+    help: 'Wait for it to finish, or abort it: quorate fleet upgrade list.',
   },
   FLEET_UPGRADE_OVER: {
     status: 409,

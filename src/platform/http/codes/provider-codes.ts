@@ -1,10 +1,10 @@
 import { gone, type ProblemCode } from './problem-code';
 
 export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
-  MACHINE_CLASS_NOT_FOUND: { status: 404, title: 'There is no such machine class', help: gone },
+  MACHINE_CLASS_NOT_FOUND: { status: 404, title: 'Machine class not found', help: gone },
   MACHINE_CLASS_NAME_TAKEN: {
     status: 409,
-    title: 'The name of the machine class is taken',
+    title: 'The machine class name is already in use',
     help: 'Choose another name.',
   },
   MACHINE_CLASS_IN_USE: {
@@ -12,23 +12,23 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The machine class is in use',
     help: 'Remove it from the templates that name it first.',
   },
-  JOIN_TOKEN_NOT_FOUND: { status: 404, title: 'There is no such join token', help: gone },
-  AGENT_NOT_FOUND: { status: 404, title: 'There is no such agent', help: gone },
-  PROVIDER_NOT_FOUND: { status: 404, title: 'There is no such provider', help: gone },
+  JOIN_TOKEN_NOT_FOUND: { status: 404, title: 'Join token not found', help: gone },
+  AGENT_NOT_FOUND: { status: 404, title: 'Agent not found', help: gone },
+  PROVIDER_NOT_FOUND: { status: 404, title: 'Provider not found', help: gone },
   PROVIDER_NAME_TAKEN: {
     status: 409,
-    title: 'The name of the provider is taken',
+    title: 'The provider name is already in use',
     help: 'Choose another name.',
   },
   PROVIDER_ALIAS_TAKEN: { status: 409, title: 'The alias is taken', help: 'Choose another alias.' },
   TENANT_PROVIDERS_DISABLED: {
     status: 409,
-    title: 'Tenants bring no providers here',
+    title: 'Tenant providers are disabled',
     help: 'Use a managed control plane, or ask the operator about TENANT_PROVIDERS.',
   },
   PROVIDER_ALIAS_NOT_ALLOWED: {
     status: 422,
-    title: 'Only providers of the platform have an alias',
-    help: 'Leave out alias and hidden.',
+    title: 'Only platform providers can have an alias',
+    help: 'Omit alias and hidden.',
   },
 };

@@ -3,7 +3,7 @@ import type { ProblemCode } from './problem-code';
 export const RELEASE_CODES: Readonly<Record<string, ProblemCode>> = {
   RELEASE_NOT_FOUND: {
     status: 404,
-    title: 'There is no such release',
+    title: 'Release not found',
     help: 'The known Talos releases are in /api/v1/releases.',
   },
   RELEASE_REPLACEMENT_INVALID: {
@@ -13,12 +13,12 @@ export const RELEASE_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   RELEASE_WITHDRAWN_AT_SOURCE: {
     status: 409,
-    title: 'The release was withdrawn by its makers',
-    help: 'Only the withdrawal of an operator can be taken back.',
+    title: 'The release was withdrawn upstream',
+    help: 'Only releases withdrawn by an operator can be restored.',
   },
   TIER_NOT_FOUND: {
     status: 404,
-    title: 'There is no such size tier',
+    title: 'Size tier not found',
     help: 'The tiers are in /api/v1/options.',
   },
 };

@@ -19,22 +19,22 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
   REQUEST_MALFORMED: { status: 400, title: 'The request is malformed', help: 'See the detail.' },
   REQUEST_INVALID: {
     status: 422,
-    title: 'The request does not fit its schema',
+    title: 'The request does not match the schema',
     help: 'errors[] names each field by JSON pointer; the schema is in /api/v1/openapi.json.',
   },
   ROUTE_NOT_FOUND: {
     status: 404,
-    title: 'There is no such route',
+    title: 'Route not found',
     help: 'The routes are listed in /api/v1/openapi.json.',
   },
   PAGE_TOKEN_INVALID: {
     status: 400,
-    title: 'The page token is not usable',
-    help: 'Start again without pageToken; a token fits only the list and the filter it came from.',
+    title: 'Invalid page token',
+    help: 'Start again without pageToken; a token is valid only for its original list and filter.',
   },
   IDEMPOTENCY_KEY_INVALID: {
     status: 400,
-    title: 'The idempotency key is not usable',
+    title: 'Invalid idempotency key',
     help: 'Send 1 to 128 printable characters, for instance a UUID.',
   },
   IDEMPOTENCY_MISMATCH: {
@@ -44,14 +44,14 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   IDEMPOTENCY_IN_PROGRESS: {
     status: 409,
-    title: 'The first request with this idempotency key still runs',
+    title: 'A request with this idempotency key is still in progress',
     retryable: true,
     help: 'Repeat the request after the time in Retry-After.',
   },
   PREVIEW_STALE: {
     status: 412,
     title: 'The preview is out of date',
-    help: 'Make a new preview, look at it, and sync with its token.',
+    help: 'Create and review a new preview, then sync with its token.',
   },
   VERSION_CONFLICT: {
     status: 412,
@@ -60,26 +60,26 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   INTERNAL: {
     status: 500,
-    title: 'Something went wrong on our side',
+    title: 'Internal server error',
     retryable: true,
-    help: 'Repeat the request; when it stays, tell your operator the requestId.',
+    help: 'Retry the request. If the error persists, give your operator the requestId.',
   },
   UNAVAILABLE: {
     status: 503,
     title: 'The service is not available',
     retryable: true,
-    help: 'Repeat the request a little later.',
+    help: 'Retry the request later.',
   },
   QUOTA_EXCEEDED: {
     status: 429,
-    title: 'The quota of the tenant is used up',
-    help: 'Remove what is no longer needed, or ask the operator of the installation for a larger quota; GET /api/v1/tenants/{tenant}/quota shows both.',
+    title: 'Tenant quota exceeded',
+    help: 'Remove unused resources, or ask the operator for a larger quota; GET /api/v1/tenants/{tenant}/quota shows limits and usage.',
   },
   RATE_LIMITED: {
     status: 429,
     title: 'Too many requests',
     retryable: true,
-    help: 'Repeat the request after the time in Retry-After; the headers RateLimit-* say what is left. A watch replaces polling.',
+    help: 'Retry after the time in Retry-After; the RateLimit-* headers show the remaining allowance. Use a watch instead of polling.',
   },
   WATCH_LIMIT: {
     status: 429,
