@@ -10,7 +10,7 @@ import { median, report } from './measure.mjs';
 const CLUSTERS = 2000;
 const CHANGES_PER_SECOND = 50;
 const WATCHED_MS = 20_000;
-/** Of the budget, whatever processor this is. */
+/** CPU throttling that does not depend on the speed of this processor. */
 const SLOWER = 4;
 const VISITORS = 7;
 /** As `measureSpeed` has them: what Chromium's tools take for a phone of the middle, four times slower than a desktop, and of the lowest class. */
