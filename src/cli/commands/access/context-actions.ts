@@ -78,7 +78,7 @@ export async function whoami(terminal: Terminal, flags: SessionFlags): Promise<v
     api.target.tenant === ''
       ? null
       : (await api.get<Tenant>(`tenants/${encodeURIComponent(api.target.tenant)}`)).name;
-  const { support = null } = caller;
+  const support = caller.support ?? null;
   const me = {
     endpoint,
     tenant,
