@@ -8,7 +8,7 @@ export interface Verbatim {
   readonly verbatim: string;
 }
 
-/** Writes controls as `\uXXXX`, which keeps the value of a JSON string or a double-quoted YAML string. */
+/** Writes controls as `\u001b`, which keeps the value of a JSON string or a double-quoted YAML string. */
 export const printable = (text: string | Verbatim): string =>
   typeof text === 'string'
     ? text.replace(CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`)
