@@ -129,13 +129,19 @@ test('after a restore the Nodes are those of the machines that are there now, an
   const late = await until('a worker that the backup does not know', async () =>
     (await nodes()).find((name) => name.startsWith('shrunk-late')),
   );
+  const registered = `SELECT FROM machines WHERE hostname = $1 AND history ? 'registeredKubelet'`;
+  await until(
+    'a probe has seen its Node',
+    async () => (await world.sql.query(registered, [late])).rowCount === 1,
+    60_000,
+  );
   await world.restore(id, backup);
   await until('Restored', async () => (await world.events(id, 'Restored'))[0], 120_000);
-  await until('the worker is a Node again', async () => (await nodes()).includes(late));
+  await until('the worker is a Node again', async () => (await nodes()).includes(late), 120_000);
   await until('the manifest is applied again', isApplied);
   expect(await nodes()).toEqual([machine, late, theirs].sort());
   expect(await world.events(id, 'RegisteringNode')).toEqual([expect.stringContaining(late)]);
-});
+}, 300_000);
 
 test('three machines are lost at once: nothing is done by itself, and a restore brings the cluster back', async () => {
   const id = await world.create('three', 'm', 3, HOURLY);

@@ -2,7 +2,7 @@ import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/supp
 import type { MachineFacts } from '../../machine/machine-facts';
 import type { MachineView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
-import { REGISTRATION_GRACE_MS, RESTART_RETRY_MS } from './plan-node-return';
+import { FIRST_REGISTRATION_GRACE_MS, REGISTRATION_GRACE_MS, RESTART_RETRY_MS } from './plan-node-return';
 
 const kubelet = { state: 'Running', healthy: true, since: 'first start' };
 const lost: Partial<MachineFacts> = { ready: false, unmetConditions: ['nodeReady'], services: { kubelet } };
@@ -69,8 +69,13 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
   },
   {
     name: 'a kubelet that never registered is not restarted',
-    given: without('w').marked('w', { history: { unhealthySince: later(-5 * REGISTRATION_GRACE_MS) } }),
+    given: without('w').marked('w', { history: { unhealthySince: later(1 - FIRST_REGISTRATION_GRACE_MS) } }),
     restarted: [],
+  },
+  {
+    name: 'until so much later that its Node must have been lost between two probes',
+    given: without('w').marked('w', { history: { unhealthySince: later(-FIRST_REGISTRATION_GRACE_MS) } }),
+    restarted: ['w'],
   },
   {
     name: 'a new kubelet process gets time to register',

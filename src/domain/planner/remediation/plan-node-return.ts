@@ -10,6 +10,8 @@ import { step } from '../model/cluster-step';
 export const RESTART_RETRY_MS = 60_000;
 /** Time for a new kubelet process to register. It is shorter than the time after which a machine is replaced. */
 export const REGISTRATION_GRACE_MS = 3 * 60_000;
+/** For a machine never seen with a Node, which may have lost one between two probes. Shorter than the startup limit. */
+export const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
 
 export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
   const missing = livingMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
@@ -44,7 +46,7 @@ const wasLeftStopped = ({ facts, kubernetes }: MachineView): boolean =>
   facts.nodeReady === undefined &&
   facts.services?.['kubelet']?.state === 'Finished';
 
-/** This kubelet process was seen with a Node, or the machine had one before and the kubelet has had time to register. */
+/** This kubelet process was seen with a Node, or has had enough time to register. */
 function hasRegistered(
   { now, cluster }: ClusterSnapshot,
   { facts, history, kubernetes }: MachineView,
@@ -53,10 +55,9 @@ function hasRegistered(
   if (registeredKubelet !== undefined && registeredKubelet === facts?.services?.['kubelet']?.since) {
     return true;
   }
-  return (
-    (registeredKubelet ?? healthyAt) !== undefined &&
-    [unhealthySince, cluster.availableSince, kubernetes.kubeletRestartedAt].every(
-      (at) => at === undefined || now.getTime() - at.getTime() >= REGISTRATION_GRACE_MS,
-    )
+  const isFirst = (registeredKubelet ?? healthyAt) === undefined;
+  const graceMs = isFirst ? FIRST_REGISTRATION_GRACE_MS : REGISTRATION_GRACE_MS;
+  return [unhealthySince, cluster.availableSince, kubernetes.kubeletRestartedAt].every(
+    (at) => at === undefined || now.getTime() - at.getTime() >= graceMs,
   );
 }
