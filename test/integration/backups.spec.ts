@@ -132,7 +132,10 @@ test('after a restore the Nodes are those of the machines that are there now, an
   const registered = `SELECT FROM machines WHERE hostname = $1 AND history ? 'registeredKubelet'`;
   await until(
     'a probe has seen its Node',
-    async () => (await world.sql.query(registered, [late])).rowCount === 1,
+    async () => {
+      await world.hint(id);
+      return (await world.sql.query(registered, [late])).rowCount === 1;
+    },
     60_000,
   );
   await world.restore(id, backup);
