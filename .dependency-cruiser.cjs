@@ -94,7 +94,7 @@ module.exports = {
       comment: 'The CLI knows the server by its REST API alone; use the types generated from OpenAPI.',
       severity: 'error',
       from: { path: '^src/cli/', pathNot: TEST },
-      to: { path: '^src/', pathNot: ['^src/cli/', '^src/generated/api'] },
+      to: { path: '^src/', pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$'] },
     },
     {
       name: 'console-knows-the-api',
@@ -119,15 +119,28 @@ module.exports = {
       from: { path: '^src/simulator/', pathNot: TEST },
       to: {
         path: '^src/',
-        pathNot: ['^src/simulator/', '^src/generated/proto/', '^src/platform/supervised-process'],
+        pathNot: [
+          '^src/simulator/',
+          '^src/generated/proto/',
+          '^src/platform/supervised-process',
+          '^src/platform/network/wireguard-go',
+        ],
       },
     },
     {
       name: 'programs-are-not-libraries',
       comment: 'Agent, CLI and simulator are processes of their own; talk to them by their protocol.',
       severity: 'error',
-      from: { path: '^src/', pathNot: ['^src/(agent|cli|simulator)/', TEST] },
-      to: { path: '^src/(agent|cli|simulator)/' },
+      from: { path: '^src/', pathNot: ['^src/(agent|cli|embedded|simulator)/', TEST] },
+      to: { path: '^src/(agent|cli|embedded|simulator)/' },
+    },
+    {
+      name: 'embedded-spawns-the-server',
+      comment:
+        'The supervisor runs the server and agents as child processes. Configure them through their environment.',
+      severity: 'error',
+      from: { path: '^src/embedded/', pathNot: TEST },
+      to: { path: '^src/', pathNot: '^src/(embedded|simulator)/' },
     },
     {
       name: 'no-circular',
@@ -163,7 +176,7 @@ module.exports = {
     },
   ],
   options: {
-    doNotFollow: { path: '^(node_modules|src/generated|console/src/generated)/' },
+    doNotFollow: { path: '^(node_modules|dist|src/generated|console/src/generated)/' },
     tsConfig: { fileName: 'tsconfig.json' },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: {

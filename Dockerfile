@@ -4,7 +4,7 @@ WORKDIR /app
 ENV PRISMA_SCHEMA_ENGINE_BINARY=/usr/local/bin/node
 COPY package.json package-lock.json .npmrc ./
 # Optional packages are the embedded PostgreSQL: an image is given a database.
-RUN npm ci --include=dev --no-audit --no-fund
+RUN npm ci --ignore-scripts --include=dev --no-audit --no-fund
 COPY . .
 RUN node_modules/.bin/prisma generate \
  && node_modules/.bin/buf generate \
@@ -15,19 +15,24 @@ RUN node_modules/.bin/prisma generate \
 FROM node:22-slim AS packages
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
-RUN npm ci --omit=dev --omit=optional --no-audit --no-fund
+RUN npm ci --ignore-scripts --omit=dev --omit=optional --no-audit --no-fund
 
 FROM node:22-slim
+# For the link role.
+RUN apt-get update \
+ && apt-get install -y --no-install-recommends iproute2 nftables wireguard-go wireguard-tools \
+ && rm -rf /var/lib/apt/lists/*
 WORKDIR /app
 ENV NODE_ENV=production NODE_OPTIONS=--enable-source-maps LISTEN_HOST=0.0.0.0
+# For restore drills.
+COPY --from=registry.k8s.io/etcd:v3.6.12 /usr/local/bin/etcd /usr/local/bin/etcdutl /usr/local/bin/
 COPY --from=packages /app/node_modules node_modules
 COPY --from=build /app/dist dist
 COPY --from=build /app/dist-console dist-console
 COPY package.json LICENSE ./
 COPY bin bin
 COPY prisma prisma
-COPY tools/db.mjs tools/pg.mjs tools/schema-engine.mjs tools/
-COPY tools/start tools/start
+COPY tools/db.mjs tools/load.mjs tools/node-version.mjs tools/
 RUN install -d -o node -g node /var/lib/quorate
 USER node
 EXPOSE 8080 8081 8443

@@ -1,10 +1,11 @@
 # Single-host deployment: sh tools/generate-secrets.sh (creates .env), then docker compose up.
 # The lab profile adds simulated machines: docker compose --profile lab up
+# With LINK_URL set, the link profile lets machines join from anywhere.
 name: quorate
 
-x-server: &server
-  build: .
+x-server: &server # Built once, by the migrate service.
   image: quorate:local
+  pull_policy: never
   restart: unless-stopped
   networks: [quorate]
   depends_on:
@@ -17,6 +18,15 @@ x-server: &server
     KUBE_GATEWAY_PORT: '8443'
     KUBE_GATEWAY_CLUSTER_PORTS: ${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}
     TALOS_PROXY_PORT: '50000'
+    LINK_URL: ${LINK_URL:-}
+    LINK_LISTEN_HOST: 0.0.0.0
+    LINK_PORT: '8090'
+    LINK_TLS_CERT: ${LINK_TLS_CERT:-}
+    LINK_TLS_KEY: ${LINK_TLS_KEY:-}
+    LINK_WIREGUARD_PORT: '50180'
+    LINK_WIREGUARD_ADDRESS: ${LINK_WIREGUARD_ADDRESS:-}
+    LINK_DIALER_PORT: '8091'
+    LINK_DIALER_ADDRESS: link:8091
     PUBLIC_URL: ${PUBLIC_URL:-http://127.0.0.1:8080}
     # Requests from this host arrive from the Docker bridge address.
     TRUSTED_PROXIES: ${TRUSTED_PROXIES:-172.30.80.1/32}
@@ -28,6 +38,8 @@ x-server: &server
     CLUSTER_DOMAIN: ${CLUSTER_DOMAIN:-clusters.quorate.internal}
     DATABASE_URL: postgresql://quorate_app:${QUORATE_APP_PASSWORD:?}@postgres:5432/quorate
     DATABASE_SYSTEM_URL: postgresql://quorate_system:${QUORATE_SYSTEM_PASSWORD:?}@postgres:5432/quorate
+    DATABASE_DIRECT_URL: ''
+    DATABASE_SYSTEM_DIRECT_URL: ''
     DATABASE_POOL: ${DATABASE_POOL:-8}
     QUEUE_URL: redis://redis:6379
     WORKER_NAME: ${WORKER_NAME:-}
@@ -43,14 +55,22 @@ x-server: &server
     BACKUP_BUCKET_ACCESS_KEY_ID: ${BACKUP_BUCKET_ACCESS_KEY_ID:-}
     BACKUP_BUCKET_SECRET_ACCESS_KEY: ${BACKUP_BUCKET_SECRET_ACCESS_KEY:-}
     BACKUP_DRILLS: ${BACKUP_DRILLS:-true}
+    MONITORING_INTERVAL_SECONDS: ${MONITORING_INTERVAL_SECONDS:-60}
     REQUESTS_PER_SECOND: ${REQUESTS_PER_SECOND:-100}
     MANAGED_CONTROL_PLANES: ${MANAGED_CONTROL_PLANES:-true}
+    PROVIDER_ALIASES: ${PROVIDER_ALIASES:-}
     CONTROL_PLANE_NODES: ${CONTROL_PLANE_NODES:-registered}
     TENANT_PROVIDERS: ${TENANT_PROVIDERS:-false}
-    TENANT_MACHINE_NETWORKS: ${TENANT_MACHINE_NETWORKS:-172.30.80.10/32}
+    # The server's default, plus the simulator of the lab profile.
+    TENANT_MACHINE_NETWORKS: ${TENANT_MACHINE_NETWORKS:-public,172.30.80.10/32}
     TENANT_BUCKET_NETWORKS: ${TENANT_BUCKET_NETWORKS:-}
     ALLOW_PRERELEASES: ${ALLOW_PRERELEASES:-false}
     DISCOVERY_URL: ${DISCOVERY_URL:-https://discovery.talos.dev/}
+    EMBEDDED_DISCOVERY_URL: ${EMBEDDED_DISCOVERY_URL:-}
+    DISCOVERY_LISTEN_HOST: 0.0.0.0
+    DISCOVERY_PORT: '8093'
+    DISCOVERY_TLS_CERT: ${DISCOVERY_TLS_CERT:-}
+    DISCOVERY_TLS_KEY: ${DISCOVERY_TLS_KEY:-}
     IMAGE_FACTORY_URL: ${IMAGE_FACTORY_URL:-}
     METRICS_TOKEN: ${METRICS_TOKEN:-}
     LOG_LEVEL: ${LOG_LEVEL:-info}
@@ -75,7 +95,8 @@ services:
       POSTGRES_DB: quorate
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?}
     volumes: ['postgres:/var/lib/postgresql']
-    healthcheck: { test: [CMD-SHELL, pg_isready -U postgres -d quorate], interval: 2s, retries: 30 }
+    healthcheck:
+      { test: [CMD-SHELL, pg_isready -h 127.0.0.1 -U postgres -d quorate], interval: 2s, retries: 30 }
 
   redis:
     image: redis:7
@@ -89,6 +110,8 @@ services:
   # On a new database the seed rejects the example key and tokens.
   migrate:
     <<: *server
+    build: .
+    pull_policy: build
     restart: 'no'
     depends_on:
       postgres: { condition: service_healthy }
@@ -138,6 +161,25 @@ services:
     environment: { <<: *server-environment, ROLES: talos-proxy }
     ports: ['${PUBLISH_ON:-127.0.0.1}:50000:50000']
 
+  link:
+    <<: *server
+    profiles: [link]
+    environment: { <<: *server-environment, ROLES: link }
+    # Docker gives added capabilities only to root.
+    user: root
+    cap_drop: [ALL]
+    cap_add: [NET_ADMIN]
+    devices: [/dev/net/tun]
+    sysctls: { net.ipv6.conf.all.disable_ipv6: 0, net.ipv6.conf.default.disable_ipv6: 0 }
+    ports: ['${PUBLISH_ON:-127.0.0.1}:8090:8090', '${PUBLISH_ON:-127.0.0.1}:50180:50180/udp']
+
+  # Needs EMBEDDED_DISCOVERY_URL; for simulated machines, http://discovery:8093/.
+  discovery:
+    <<: *server
+    profiles: [discovery]
+    environment: { <<: *server-environment, ROLES: discovery }
+    ports: ['${PUBLISH_ON:-127.0.0.1}:8093:8093']
+
   # Simulated machines listen on this address, so the other containers must be able to reach it.
   simulator:
     image: quorate:local
@@ -150,7 +192,7 @@ services:
     environment:
       SIMULATOR_HOST: 172.30.80.10
       SIMULATOR_PORT: '8083'
-      SIMULATOR_DISCOVERY_PORT: '8084'
+      SIMULATOR_DISCOVERY_URL: ${EMBEDDED_DISCOVERY_URL:-}
       SIMULATOR_TOKEN: ${SIMULATOR_TOKEN:?}
       SIMULATOR_STATE_DIR: /var/lib/quorate
     volumes: ['simulator:/var/lib/quorate']

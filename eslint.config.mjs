@@ -109,6 +109,7 @@ export default tseslint.config(
       'src/app/seed.ts',
       'src/app/rotate-secrets.ts',
       'src/cli/**',
+      'src/embedded/**',
     ],
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
   },
@@ -119,7 +120,7 @@ export default tseslint.config(
   },
   {
     // Programs whose output people read.
-    files: ['src/cli/**', 'src/{agent,simulator}/main.ts'],
+    files: ['src/{cli,embedded}/**', 'src/{agent,simulator}/main.ts'],
     rules: { 'no-console': 'off' },
   },
   {

@@ -49,8 +49,12 @@ module.exports = {
     },
     // Adapters and generated files against the real programs: kube-apiserver, etcd and talosctl. A missing program fails.
     { ...base, ...database, displayName: 'contract', testMatch: ['<rootDir>/test/contract/**/*.spec.ts'] },
+    // PgBouncer, TLS-only PostgreSQL, Redis Sentinel and SeaweedFS. Part of `npm run test:soak`.
+    { ...base, ...database, displayName: 'services', testMatch: ['<rootDir>/test/services/**/*.spec.ts'] },
     // Whole processes, killed at will; slow.
     { ...base, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.spec.ts'] },
+    // Machines behind NAT, with real WireGuard and kubelets. Only through `npm run test:network`.
+    { ...base, displayName: 'network', testMatch: ['<rootDir>/test/network/**/*.spec.ts'] },
     // The console of such an installation, in Chromium.
     { ...base, displayName: 'browser', testMatch: ['<rootDir>/test/browser/**/*.spec.ts'] },
   ],

@@ -1,10 +1,9 @@
 #!/usr/bin/env node
-// For operators. Where no database is configured it means the embedded installation of this directory.
-import { createRequire } from 'node:module';
+import { load } from '../tools/load.mjs';
 
+// Without a configured database, the target is the embedded installation.
 if (process.env.DATABASE_SYSTEM_URL === undefined && process.env.DATABASE_SYSTEM_URL_FILE === undefined) {
-  const { administrate } = await import('../tools/start/administrate.mjs');
-  process.exitCode = await administrate(process.argv.slice(2));
+  process.exitCode = await load('embedded/admin.js').runAdmin(process.argv.slice(2));
 } else {
-  createRequire(import.meta.url)('../dist/app/admin/main.js');
+  load('app/admin/main.js');
 }

@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-// For those who write a provider: docs/how-to/write-a-provider.md
-import { createRequire } from 'node:module';
+import { load } from '../tools/load.mjs';
 
-createRequire(import.meta.url)('../dist/agent/check/main.js');
+load('agent/check/main.js');

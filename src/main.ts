@@ -7,6 +7,7 @@ import { CONSOLE_DIR, serveConsole } from './platform/http/console';
 import { countRequests } from './platform/http/count-requests';
 import { Metrics } from './platform/metrics/metrics';
 import { createFastifyAdapter } from './platform/http/fastify-adapter';
+import { awaitDatabase } from './app/await-database';
 
 /** Wrong configuration: sysexits' EX_CONFIG, so that a supervisor can tell it from a crash. */
 const EX_CONFIG = 78;
@@ -19,6 +20,7 @@ async function main(): Promise<void> {
   metrics.collectProcess();
   await runServer({
     config,
+    prepare: (warn) => awaitDatabase(config.values, warn),
     module: AppModule.forRoles(config, metrics),
     adapter: () => createFastifyAdapter({ trustedProxies: config.values.TRUSTED_PROXIES }),
     configureHttp: (app) => {

@@ -15,7 +15,7 @@ const require = createRequire(import.meta.url);
 const cases = folderArgument ?? process.env.QUORATE_CASES_DIR;
 if (!cases || !existsSync(cases)) {
   console.log(
-    cases ? `${cases} is no folder: no cases were run.` : 'No folder of cases is named: none were run.',
+    cases ? `${cases} is not a directory: no cases were run.` : 'No case directory given: no cases were run.',
   );
   process.exit(cases ? 1 : 0);
 }
@@ -24,9 +24,10 @@ require('../test/support/typescript.cjs').readTypeScript();
 const { parseTemplate } = require('../src/domain/template/parse-template');
 const { printTemplate } = require('../src/domain/template/print-template');
 const { diffClusterSpec } = require('../src/domain/cluster/diff-cluster-spec');
-const { judgeResults } = require('../src/domain/template/judge-results');
+const { SHIPPED_RELEASES } = require('../src/domain/releases/shipped-releases');
+const { TEMPLATE_TASKS } = require('../src/modules/templates/template-tasks');
 const { toldOf: saying } = require('../test/cases/ask-rules');
-const { judgeVersionRow } = require('../test/cases/judge-version-row');
+const { checkVersionRow } = require('../test/cases/check-version-row');
 
 const argued = new Set(
   [
@@ -66,11 +67,18 @@ const record = (id, expected, got, note) => results.push({ id, expected, got, no
 /** Rows that say nothing this program can try, each with the reason. */
 const notRun = [];
 
-/** What a sync would say before anything is sent: the text, then what each machine would be sent. */
-function judge(input) {
-  const { spec, violations, locate } = parseTemplate(input);
-  const found = spec === undefined ? violations : judgeResults(spec, { locate });
-  return { got: found.length === 0, violations: found };
+/** The tasks that `template validate` runs. Only the checks against an installation's policy and machines are left out. */
+async function judge({ text, fileName = 'template.yaml', files }) {
+  const source = { template: text, fileName, files };
+  const { spec, violations, warnings } = TEMPLATE_TASKS.compile(source);
+  const review = spec && (await TEMPLATE_TASKS.review({ source, spec, catalogue: SHIPPED_RELEASES }));
+  const found = review ? [...review.contents, ...review.images, ...review.configs] : violations;
+  return {
+    got: found.length === 0,
+    spec: found.length === 0 ? spec : undefined,
+    violations: found,
+    warnings,
+  };
 }
 
 /** A refusal that does not say where and what to do is half a refusal. */
@@ -89,27 +97,27 @@ function checkPlaced(id, violations) {
   }
 }
 /** What is exported is valid, and syncs without a change. */
-function checkRoundTrip(id, input) {
+async function checkRoundTrip(id, input) {
   const { spec } = parseTemplate(input);
   const { template, files } = printTemplate(spec);
-  const { got, violations } = judge({ text: template, files });
+  const { got, violations } = await judge({ text: template, files });
   const changes = got ? diffClusterSpec(spec, parseTemplate({ text: template, files }).spec) : [];
   if (!got || changes.length > 0)
     record(id, 'exported', 'changed', saying(violations) || changes.map(({ path }) => path).join(', '));
 }
 
-function runTemplates() {
+async function runTemplates() {
   const folder = join(cases, 'templates');
   if (!existsSync(folder)) return;
   const files = filesBelow(folder);
   for (const [file, , , verdict] of rowsOf(join(folder, 'INDEX.md'), /^\d+-.*\.ya?ml$/)) {
     const text = readFileSync(join(folder, file), 'utf8');
     const started = Date.now();
-    const { got, violations } = judge({ text, fileName: file, files });
+    const { got, violations } = await judge({ text, fileName: file, files });
     const id = `templates/${file.split('-')[0]}`;
     record(id, verdict.replaceAll('*', ''), got ? 'valid' : 'invalid', saying(violations));
     checkPlaced(id, violations);
-    if (got) checkRoundTrip(id, { text, fileName: file, files });
+    if (got) await checkRoundTrip(id, { text, fileName: file, files });
     if (Date.now() - started > 2000) record(id, 'quick', 'slow', '');
   }
 }
@@ -128,7 +136,7 @@ function patchVerdict(file, text, managed, kind = 'ControlPlane') {
       return `kind: ${name}\n${fields}${patches}`;
     })
     .join('---\n');
-  return parseTemplate({ text: template, fileName: file, files: { 'patch.yaml': text } });
+  return judge({ text: template, fileName: file, files: { 'patch.yaml': text } });
 }
 
 /**
@@ -136,9 +144,8 @@ function patchVerdict(file, text, managed, kind = 'ControlPlane') {
  * written for, byte by byte, or is refused by name, or it is said whom it does not reach; and what the machines would
  * refuse in its result is told before they are asked.
  */
-function howTaken(id, file, text, kind) {
-  const { spec, violations, warnings, locate } = patchVerdict(file, text, true, kind);
-  const found = spec === undefined ? violations : judgeResults(spec, { locate });
+async function howTaken(id, file, text, kind) {
+  const { spec, violations: found, warnings } = await patchVerdict(file, text, true, kind);
   checkPlaced(id, found);
   if (found.length > 0) return { got: 'refused', note: saying(found) };
   const [patch] = { Cluster: spec.patches, ControlPlane: spec.controlPlane.patches }[kind];
@@ -147,25 +154,25 @@ function howTaken(id, file, text, kind) {
   return { got: isWhole ? 'taken whole' : 'taken by half', note: '' };
 }
 
-function runPatches() {
+async function runPatches() {
   const folder = join(cases, 'patches');
   if (!existsSync(folder)) return;
   for (const [file, , omni, managed] of rowsOf(join(folder, 'INDEX.md'), /^\d+-.*\.ya?ml$/)) {
     const text = readFileSync(join(folder, file), 'utf8');
     const id = `patches/${file.split('-')[0]}`;
-    const general = patchVerdict(file, text, false);
+    const general = await patchVerdict(file, text, false);
     record(id, omni, general.spec ? 'accept' : 'refuse', saying(general.violations));
     checkPlaced(id, general.violations);
     const hosted = managed.replaceAll('*', '');
     const expected = { accept: 'accept', reserved: 'refuse', invalid: 'refuse' }[hosted];
     if (expected === undefined) {
       for (const kind of ['Cluster', 'ControlPlane']) {
-        const { got, note } = howTaken(id, file, text, kind);
+        const { got, note } = await howTaken(id, file, text, kind);
         record(`${id} in ${kind}`, got === 'refused' ? got : 'taken whole', got, note);
       }
       continue;
     }
-    const own = patchVerdict(file, text, true, file.includes('worker') ? 'Workers' : 'ControlPlane');
+    const own = await patchVerdict(file, text, true, file.includes('worker') ? 'Workers' : 'ControlPlane');
     checkPlaced(id, own.violations);
     record(
       id,
@@ -175,8 +182,9 @@ function runPatches() {
     );
     if (expected === 'accept' && !own.spec) {
       // What is refused on the platform's machines must still be had on the tenant's own: that is not to be argued.
-      const workers = patchVerdict(file, text, true, 'Workers');
-      record(`${id} on workers`, 'accept', workers.spec ? 'accept' : 'refuse', saying(workers.violations));
+      const workers = await patchVerdict(file, text, true, 'Workers');
+      const isReserved = workers.violations.some(({ code }) => code === 'PATCH_RESERVED_FIELD');
+      record(`${id} on workers`, 'accept', isReserved ? 'refuse' : 'accept', saying(workers.violations));
     }
   }
 }
@@ -194,15 +202,15 @@ function runVersions() {
       .map((cell) => cell.trim());
     const [id = '', step] = cells;
     if (!/^V\d+$/.test(id)) continue;
-    const judged = judgeVersionRow(kind, cells);
+    const judged = checkVersionRow(kind, cells);
     if (judged === undefined) notRun.push(`${id} (${step})`);
     else record(id, judged.expected, judged.got, judged.note);
   }
 }
 
-runTemplates();
+await runTemplates();
 runVersions();
-runPatches();
+await runPatches();
 
 const differing = results.filter(({ expected, got }) => expected !== got);
 for (const { id, expected, got, note } of differing) {
@@ -215,11 +223,12 @@ const stale = [...argued].filter(
   (id) => /^(templates|patches|V)/.test(id) && !differing.some((one) => one.id === id),
 );
 console.log(
-  `${results.length} verdicts, ${results.length - differing.length} agree, ${differing.length - open.length} differ as argued, ${open.length} differ.`,
+  `${results.length} results: ${results.length - differing.length} match, ${differing.length - open.length} documented differences, ${open.length} unexpected differences.`,
 );
 if (notRun.length > 0) {
-  console.log(`${notRun.length} verdicts were not run${verbose ? ':' : ' (--verbose lists them).'}`);
+  console.log(`${notRun.length} checks were not run${verbose ? ':' : ' (--verbose lists them).'}`);
   if (verbose) notRun.forEach((one) => console.log(`  ${one}`));
 }
-if (stale.length > 0) console.log(`Argued without a difference here: ${stale.join(', ')}`);
+if (stale.length > 0) console.log(`Documented differences that no longer occur: ${stale.join(', ')}`);
+console.log(`${results.length - open.length} passed, ${open.length} failed`);
 process.exit(open.length === 0 ? 0 : 1);

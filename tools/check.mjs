@@ -15,7 +15,7 @@ const tsc = path.join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
 const gates = [
   {
     name: 'lint',
-    says: 'typed rules and house rules',
+    says: 'ESLint, including type-aware rules',
     run: tool('eslint', 'src', 'test', 'console', '--max-warnings', '0'),
   },
   {
@@ -36,7 +36,7 @@ const gates = [
   { name: 'format', says: 'prettier', run: tool('prettier', '--check', '.', '--log-level', 'warn') },
   {
     name: 'arrows',
-    says: 'who may import whom',
+    says: 'import rules',
     run: tool(
       'depcruise',
       ...['src', 'test', 'console/src'],
@@ -45,7 +45,7 @@ const gates = [
   },
   {
     name: 'schema',
-    says: 'migrations give schema.prisma',
+    says: 'migrations match schema.prisma',
     run: program(process.execPath, 'tools/db.mjs', 'drift-migrations'),
   },
   {
@@ -54,18 +54,23 @@ const gates = [
     run: program(process.execPath, 'tools/problems.mjs', '--check'),
   },
   {
+    name: 'template-schema',
+    says: 'docs/reference/template.schema.json is current',
+    run: program(process.execPath, 'tools/template-schema.mjs', '--check'),
+  },
+  {
     name: 'openapi',
     says: 'docs/reference/openapi.json is current',
     run: program(process.execPath, 'tools/openapi.mjs', '--check'),
   },
   {
     name: 'console-actions',
-    says: 'the console does nothing that no command does',
+    says: 'every console action has a CLI command',
     run: program(process.execPath, 'tools/console-actions.mjs', '--check'),
   },
   { name: 'proto', says: 'buf lint', run: tool('buf', 'lint') },
-  { name: 'lock-file', says: 'packages name no registry', run: () => checkPackageLock(root) },
-  { name: 'words', says: 'no stray words, no leftovers', run: () => checkWords(root) },
+  { name: 'lock-file', says: 'the lockfile has no registry URLs', run: () => checkPackageLock(root) },
+  { name: 'words', says: 'no forbidden markers or local paths', run: () => checkWords(root) },
 ];
 
 function tool(name, ...args) {
@@ -109,7 +114,7 @@ const names = process.argv.slice(2);
 const unknown = names.filter((name) => !gates.some((gate) => gate.name === name));
 if (unknown.length > 0) {
   console.error(
-    `check: no gate named ${unknown.join(', ')}; there are ${gates.map((gate) => gate.name).join(', ')}`,
+    `check: unknown check ${unknown.join(', ')}; choose from ${gates.map((gate) => gate.name).join(', ')}`,
   );
   process.exit(64);
 }

@@ -18,6 +18,10 @@ const COMMANDS = {
   revokeJoinToken: 'provider revoke-token',
   createKubeconfig: 'cluster kubeconfig',
   createMachineClass: 'machine-class create',
+  createMachineJoinToken: 'machine join',
+  revokeMachineJoinToken: 'machine revoke-token',
+  labelMachine: 'machine label',
+  removeMachine: 'machine remove',
   createRoleBinding: 'member add',
   createTenant: 'tenant create',
   createToken: 'token create',
@@ -101,18 +105,18 @@ const rows = [...writingCalls()].sort().map((call) => {
   const { operationId, summary } = operation;
   const command = COMMANDS[operationId];
   if (command === undefined)
-    faults.push(`the console can ${operationId}: name the command that does it in tools/console-actions.mjs`);
-  else if (!commands.has(command)) faults.push(`there is no command: quorate ${command}`);
+    faults.push(`console action ${operationId} has no CLI command: add it to tools/console-actions.mjs`);
+  else if (!commands.has(command)) faults.push(`unknown command: quorate ${command}`);
   return `| ${summary} | \`${method} ${route.replace('/api/v1', '')}\` | \`quorate ${command}\` |`;
 });
 
-const text = `# What the console does, and how to do it without
+const text = `# Console actions and their API and CLI equivalents
 
 <!-- Written by tools/console-actions.mjs from the calls in console/src: do not edit. -->
 
 Paths begin with \`/api/v1\`; [the API](../how-to/api.md) and [the command line](cli.md) say how to call them.
 
-| what it does | API | command |
+| Action | API | Command |
 | --- | --- | --- |
 ${rows.join('\n')}
 `;

@@ -17,6 +17,8 @@ const template = (name, size, talos = 'v1.13.9') =>
 const installation = await startInstallation(8, {
   SIMULATOR_LATENCY_MS: undefined,
   LOG_LEVEL: undefined,
+  SIMULATOR_ETCD: undefined,
+  MONITORING_INTERVAL_SECONDS: '5',
 });
 const browser = await launch();
 try {
@@ -66,7 +68,7 @@ try {
   await take('cluster');
   await open(page, '/t/demo/clusters/shop/config');
   await page.locator('.cm-content').fill(template('shop', 'l'));
-  await page.getByRole('button', { name: 'Apply this change' }).and(page.locator(':enabled')).waitFor();
+  await page.getByRole('button', { name: 'Apply changes' }).and(page.locator(':enabled')).waitFor();
   await take('config');
   await open(page, '/t/demo/new-cluster');
   await take('new-cluster');
@@ -92,11 +94,19 @@ try {
   await open(page, '/t/demo/clusters/shop/timeline');
   await take('timeline');
 
+  if (wanted.length === 0 || wanted.includes('monitoring')) {
+    // Lets the charts fill.
+    await sleep(2 * 60_000);
+    await open(page, '/t/demo/clusters/shop/monitoring?range=15m');
+    await page.locator('canvas').first().waitFor();
+    await take('monitoring');
+  }
+
   await open(staff, '/platform/tenants/demo');
-  const entrance = staff.getByRole('region', { name: 'Look into clusters' });
+  const entrance = staff.getByRole('region', { name: 'New support session' });
   await entrance.getByRole('textbox', { name: 'Reason' }).fill('etcd of shop answers slowly');
   await entrance.getByRole('textbox', { name: 'Clusters' }).fill('shop');
-  await entrance.getByRole('button', { name: 'Open for an hour' }).click();
+  await entrance.getByRole('button', { name: 'Open for 1 hour' }).click();
   await staff.getByRole('complementary', { name: 'Support session' }).waitFor();
   await staff.getByRole('link', { name: 'Clusters', exact: true }).click();
   await staff.getByRole('row').filter({ hasText: 'shop' }).waitFor();

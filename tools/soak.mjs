@@ -9,9 +9,16 @@ const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
 
   --seed             the first seed (default: a new one, which is printed)
   --runs             how many simulation runs (default: 2000)
-  --simulation-only  skip the tests that kill processes and machines`;
+  --simulation-only  skip the kill tests and the service tests
 
-const KILL_TESTS = ['test/e2e/survives-kills.spec.ts', 'test/e2e/keeps-every-key.spec.ts'];
+The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.`;
+
+const KILL_TESTS = [
+  'test/e2e/survives-kills.spec.ts',
+  'test/e2e/keeps-every-key.spec.ts',
+  'test/e2e/monitoring.spec.ts',
+  'test/contract/etcd-upkeep.spec.ts',
+];
 
 /** @returns {{ seed: number, runs: number, simulationOnly: boolean }} */
 function readOptions() {
@@ -55,8 +62,11 @@ const results = await Promise.all(
   }),
 );
 if (!simulationOnly) {
-  const jest = ['node_modules/jest/bin/jest.js', ...KILL_TESTS, '--selectProjects', 'e2e'];
+  const jest = ['node_modules/jest/bin/jest.js', ...KILL_TESTS, '--selectProjects', 'e2e', 'contract'];
   results.push(await runScript(jest, { QUORATE_SOAK: '1', E2E_SEED: String(seed) }));
+  results.push(
+    await runScript(['node_modules/jest/bin/jest.js', '--runInBand', '--selectProjects', 'services']),
+  );
 }
 if (results.includes(false)) {
   console.error(`The soak test failed. To repeat it: ${repeat}`);

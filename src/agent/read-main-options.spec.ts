@@ -39,7 +39,7 @@ describe(readMainOptions.name, () => {
   it.each([
     ['AGENT_SITE', 'My Lab', 'lower-case letters, digits and hyphens'],
     ['LIBVIRT_IMAGES_DIR', 'images', 'an absolute path'],
-    ['IMAGE_FACTORY_URL', 'http://factory.example.com', 'https://, or http:// to this machine'],
+    ['IMAGE_FACTORY_URL', 'http://factory.example.com', 'an https:// URL or a loopback http:// URL'],
   ])('refuses %s=%s: it must be %s', (key, value, expected) => {
     expect(() => readMainOptions({ ...onLibvirt, [key]: value })).toThrow(`${key} must be ${expected}`);
   });
@@ -67,7 +67,7 @@ describe(readMainOptions.name, () => {
     expect(() => readMainOptions(wrong)).toThrow(
       [
         'the agent cannot start:',
-        '  AGENT_PROVIDER must be simulated or libvirt',
+        '  AGENT_PROVIDER must be simulated, libvirt or kubevirt',
         '  AGENT_MAX_IN_FLIGHT must be a whole number from 1 to 1000',
         '  AGENT_ENDPOINT must be host:port',
         '  AGENT_NAME is not set',

@@ -54,6 +54,8 @@ import { ExtensionCatalogue } from '../modules/templates/ports/extension-catalog
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { ManagedCatalogue } from '../modules/templates/ports/managed-catalogue';
 import { TemplateCompiler } from '../modules/templates/ports/template-compiler';
+import { TemplateRunner } from '../modules/templates/ports/template-runner';
+import { ThreadedTemplateRunner } from '../infrastructure/templates/threaded-template-runner';
 import { EventRepository } from '../modules/events/event.repository';
 import { TimelineRepository } from '../modules/events/timeline.repository';
 import { FleetRepository } from '../modules/fleet/fleet.repository';
@@ -81,7 +83,7 @@ import { InstallationRepository } from '../modules/tenancy/commands/bootstrap-in
 import { TenantRepository } from '../modules/tenancy/tenant.repository';
 import { TokenRepository } from '../modules/tenancy/token.repository';
 import { ChangeFeed, ChangeSignal } from '../modules/watch/change-feed';
-import { Config } from '../platform/config/config';
+import { Config, sessionUrls } from '../platform/config/config';
 import { DerivedKeys } from '../platform/http/derived-keys';
 import { PageTokens } from '../platform/http/paging';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
@@ -94,6 +96,10 @@ import {
   makeTenantBuckets,
 } from './backup-parts';
 import { secretKeys } from './secret-keys';
+import { HttpBootImages } from '../infrastructure/image-factory/http-boot-images';
+import { PrismaJoinTokenRepository } from '../infrastructure/prisma/link/prisma-join-token.repository';
+import { BootImages } from '../modules/join-tokens/boot-images';
+import { JoinTokenRepository } from '../modules/join-tokens/join-token.repository';
 
 /** In the caller's tenant transaction. */
 const inTenant: Provider[] = [
@@ -107,6 +113,7 @@ const inTenant: Provider[] = [
   { provide: EventRepository, useClass: PrismaEventRepository },
   { provide: TimelineRepository, useClass: PrismaTimelineRepository },
   { provide: MachineRepository, useClass: PrismaMachineRepository },
+  { provide: JoinTokenRepository, useClass: PrismaJoinTokenRepository },
   { provide: MachineClassRepository, useClass: PrismaMachineClassRepository },
   { provide: TenantProviderRepository, useClass: PrismaTenantProviderRepository },
   { provide: TokenRepository, useClass: PrismaTokenRepository },
@@ -145,12 +152,12 @@ const watch: Provider[] = [
   {
     provide: PgChangeSignal,
     inject: [Config],
-    useFactory: ({ values }: Config) => new PgChangeSignal(values.DATABASE_URL),
+    useFactory: ({ values }: Config) => new PgChangeSignal(sessionUrls(values).app),
   },
   { provide: ChangeSignal, useExisting: PgChangeSignal },
 ];
 
-const door: Provider[] = [
+const httpProviders: Provider[] = [
   {
     provide: DerivedKeys,
     inject: [Config],
@@ -200,7 +207,13 @@ const door: Provider[] = [
     useFactory: ({ values }: Config) => new ArchivedPlatformBackups(makePlatformArchive(values)),
   },
   VersionRules,
+  {
+    provide: BootImages,
+    inject: [Config],
+    useFactory: ({ values }: Config) => new HttpBootImages(values.IMAGE_FACTORY_URL),
+  },
   { provide: TemplateCompiler, useClass: DomainTemplateCompiler },
+  { provide: TemplateRunner, useFactory: () => new ThreadedTemplateRunner() },
   {
     provide: ExtensionCatalogue,
     inject: [Config],
@@ -219,7 +232,7 @@ const door: Provider[] = [
   },
 ];
 
-const all = [...inTenant, ...acrossTenants, ...watch, ...door];
+const all = [...inTenant, ...acrossTenants, ...watch, ...httpProviders];
 
 @Global()
 @Module({ providers: all, exports: all })

@@ -30,6 +30,11 @@ import { HttpModule } from '../platform/http/http.module';
 import { ApiPortsModule } from './api-ports.module';
 import { TemplatesModule } from '../modules/templates/templates.module';
 import { UpgradesModule } from '../modules/upgrades/upgrades.module';
+import { JoinTokensModule } from '../modules/join-tokens/join-tokens.module';
+import { LogsModule } from '../modules/logs/logs.module';
+import { MonitoringModule } from '../modules/monitoring/monitoring.module';
+import { UsageModule } from '../modules/usage/usage.module';
+import { MonitoringPortsModule } from './monitoring-ports.module';
 
 @Module({
   imports: [
@@ -50,6 +55,10 @@ import { UpgradesModule } from '../modules/upgrades/upgrades.module';
     TalosAccessModule,
     OperationsModule,
     EventsModule,
+    MonitoringPortsModule,
+    MonitoringModule,
+    LogsModule,
+    UsageModule,
     StuckModule,
     FleetModule,
     FleetUpgradesModule,
@@ -57,6 +66,7 @@ import { UpgradesModule } from '../modules/upgrades/upgrades.module';
     RemediationModule,
     InstallationModule,
     MachinesModule,
+    JoinTokensModule,
     ProvidersModule,
     OptionsModule,
     ReleasesModule,

@@ -8,6 +8,8 @@ import { PlatformModule } from './platform.module';
 import { ProvidersRoleModule } from './providers.module';
 import { TalosProxyModule } from './talos-proxy.module';
 import { WorkerModule } from './worker.module';
+import { LinkModule } from './link.module';
+import { DiscoveryModule } from './discovery.module';
 
 const ROLE_MODULES = {
   api: ApiModule,
@@ -15,12 +17,14 @@ const ROLE_MODULES = {
   worker: WorkerModule,
   'kube-gateway': KubeGatewayModule,
   'talos-proxy': TalosProxyModule,
+  link: LinkModule,
+  discovery: DiscoveryModule,
 } as const;
 
 @Module({})
 export class AppModule {
   static forRoles(config: Config, metrics: Metrics): DynamicModule {
-    const roles = config.values.ROLES.map((role) => ROLE_MODULES[role]);
+    const roles = config.values.ROLES.filter((role) => config.has(role)).map((role) => ROLE_MODULES[role]);
     return { module: AppModule, imports: [PlatformModule.withConfig(config, metrics), ...roles] };
   }
 }

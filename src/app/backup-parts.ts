@@ -14,7 +14,7 @@ import { GrpcEtcdSnapshots } from '../infrastructure/talos/grpc-etcd-snapshots';
 import type { BackupContents } from '../modules/backups/backup-contents';
 import { PlatformBackups } from '../modules/installation/installation-state';
 import type { BackupStore } from '../reconcile/ports/backup-store';
-import type { Config, ConfigValues } from '../platform/config/config';
+import { type Config, type ConfigValues, sessionUrls } from '../platform/config/config';
 import { newId } from '../platform/ids';
 import type { Part } from '../platform/lifecycle/lifecycle';
 import { OpenNetworks } from '../platform/network/open-networks';
@@ -51,7 +51,7 @@ export function makeBackups({
   return store === undefined
     ? undefined
     : {
-        book: new PrismaBackupScheduleRepository(prisma),
+        repository: new PrismaBackupScheduleRepository(prisma),
         archive: new BackupArchive(store),
         keys: new BackupKeys(secretStore),
         secrets,
@@ -98,11 +98,11 @@ export function platformBackupPart(
   let newest: Date | undefined;
   metrics.readGauge(
     'platform_backup_age_seconds',
-    "Since the newest backup of the platform's own database; -1 before one was seen.",
+    'Age of the newest platform database backup; -1 if none is known.',
     () => (newest === undefined ? -1 : (Date.now() - newest.getTime()) / 1000),
   );
   const worker = new PlatformBackupWorker({
-    records: new PgPlatformRecords(values.DATABASE_SYSTEM_URL),
+    records: new PgPlatformRecords(sessionUrls(values).system),
     ...{ archive, log, now, newId },
     jitter: Math.random,
     seen: (takenAt) => (newest = takenAt),
@@ -126,40 +126,38 @@ function placedStoreOf(values: ConfigValues, buckets: TenantBuckets): BackupStor
   return home && new PlacedBackupStore(home, buckets);
 }
 
-function storeOf(values: ConfigValues): BackupStore | undefined {
+export function storeOf(values: ConfigValues): BackupStore | undefined {
   const { BACKUP_DIR: dir, BACKUP_BUCKET: bucket } = values;
   if (bucket === undefined) {
     return dir === undefined ? undefined : new DirectoryBackupStore(dir);
   }
-  return new S3BackupStore({
-    bucket,
-    endpoint: values.BACKUP_BUCKET_ENDPOINT,
-    region: values.BACKUP_BUCKET_REGION,
-    accessKeyId: values.BACKUP_BUCKET_ACCESS_KEY_ID,
-    secretAccessKey: values.BACKUP_BUCKET_SECRET_ACCESS_KEY,
-  });
+  return new S3BackupStore(
+    {
+      bucket,
+      endpoint: values.BACKUP_BUCKET_ENDPOINT,
+      region: values.BACKUP_BUCKET_REGION,
+      accessKeyId: values.BACKUP_BUCKET_ACCESS_KEY_ID,
+      secretAccessKey: values.BACKUP_BUCKET_SECRET_ACCESS_KEY,
+    },
+    { hostCredentials: true },
+  );
 }
 
 export function backupPart(tools: BackupTools, drills: boolean, log: JsonLogger, metrics: Metrics): Part {
-  const taken = metrics.counter('backups_total', 'Backups of etcd by outcome.', ['outcome']);
-  const seconds = metrics.histogram('backup_duration_seconds', 'Time of one backup of etcd.');
+  const taken = metrics.counter('backups_total', 'etcd backups by outcome.', ['outcome']);
+  const seconds = metrics.histogram('backup_duration_seconds', 'Duration of an etcd backup.');
   const ended = (outcome: BackupOutcome, duration: number): void => {
     taken.inc({ outcome });
     seconds.observe(duration);
   };
   const worker = new BackupWorker({ ...tools, log, ended });
-  const seen = metrics.counter(
-    'backup_inspections_total',
-    'Stored backups of etcd that were looked at again.',
-    ['outcome'],
-  );
+  const seen = metrics.counter('backup_inspections_total', 'Integrity checks of stored etcd backups.', [
+    'outcome',
+  ]);
   void removeAbandonedDrills(os.tmpdir());
   const drill = drills ? EtcdRestoreDrill.find() : undefined;
   if (drill === undefined) {
-    log.info(
-      {},
-      'no etcd is started from backups: that takes BACKUP_DRILLS, and etcd and etcdutl on the PATH',
-    );
+    log.info({}, 'restore drills are disabled: they need BACKUP_DRILLS, and etcd and etcdutl on the PATH');
   }
   const inspector = new BackupInspector({
     ...{ ...tools, log },

@@ -29,7 +29,7 @@ export const exampleError = (settings: readonly string[]): ConfigError =>
   );
 
 /** Reads the database, because a token keeps working after it is removed from the settings. */
-async function activeExampleTokens(store: PrismaInstallationRepository): Promise<string[]> {
+export async function activeExampleTokens(store: PrismaInstallationRepository): Promise<string[]> {
   const active: string[] = [];
   for (const [setting, token] of Object.entries(EXAMPLE_TOKENS)) {
     if (await store.acceptsToken(hashToken(token))) {

@@ -1,4 +1,4 @@
-/** The kube-gateway role: the door to the tenants' Kubernetes APIs. */
+/** The kube-gateway role: the gateway to the tenants' Kubernetes APIs. */
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { KubeGateway } from '../gateways/kube/kube-gateway';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';

@@ -10,7 +10,7 @@ import {
   readersOfMetrics,
   type HealthSources,
 } from '../platform/health/health-endpoints';
-import { HealthRegistry } from '../platform/health/health-registry';
+import { HealthRegistry, type HealthCheck } from '../platform/health/health-registry';
 import { Lifecycle, type Part } from '../platform/lifecycle/lifecycle';
 import { createJsonLogger } from '../platform/logging/json-logger';
 import { NestJsonLogger } from '../platform/logging/nest-logger';
@@ -29,6 +29,8 @@ export interface ServerParts {
   readonly adapter?: () => FastifyAdapter;
   /** What the API needs besides its modules: prefix, filters, hooks. */
   readonly configureHttp?: (app: NestFastifyApplication) => void | Promise<void>;
+  /** Runs before the modules are created. May return a further readiness check. */
+  readonly prepare?: (warn: (message: string) => void) => Promise<HealthCheck | undefined>;
   readonly metrics: () => Promise<string>;
 }
 
@@ -37,9 +39,13 @@ export async function runServer(parts: ServerParts): Promise<void> {
   const logger = new NestJsonLogger(createJsonLogger({ level: parts.config.values.LOG_LEVEL }));
   Logger.overrideLogger(logger);
   exitOnCrash(logger);
+  const pending = await parts.prepare?.((message) => logger.warn(message, 'Main'));
   const app = await createApplication(parts);
   const lifecycle = app.get(Lifecycle);
   const health = app.get(HealthRegistry);
+  if (pending !== undefined) {
+    health.register('schema', pending);
+  }
   const mayReadMetrics = readersOfMetrics(parts.config);
   lifecycle.register(httpPart(app, parts, { health, metrics: parts.metrics, mayReadMetrics }));
   const stop = stopper(app, lifecycle, health, logger);
@@ -151,7 +157,7 @@ function stopper(
     logger.log('stopping', { signal }, 'Main');
     health.setServing(false);
     const deadline = setTimeout(() => {
-      logger.fatal(`not stopped within ${String(STOP_DEADLINE_MS / 1000)} s`, 'Main');
+      logger.fatal(`shutdown timed out after ${String(STOP_DEADLINE_MS / 1000)} s`, 'Main');
       process.exit(1);
     }, STOP_DEADLINE_MS);
     await lifecycle.stop();

@@ -14,11 +14,11 @@ import { PrismaOutbox } from '../infrastructure/prisma/events/prisma-outbox';
 import { PrismaTenantUnitOfWork } from '../infrastructure/prisma/prisma-tenant-unit-of-work';
 import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
 import { StoredProviderCa } from '../infrastructure/pki/stored-provider-ca';
-import { StoredTalosDoorCa } from '../infrastructure/pki/stored-talos-door-ca';
+import { StoredTalosProxyCa } from '../infrastructure/pki/stored-talos-proxy-ca';
 import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../infrastructure/secrets/stored-cluster-secrets';
 import { ProviderCa } from '../modules/providers/provider-ca';
-import { TalosDoorCa } from '../modules/talos-access/talos-door-ca';
+import { TalosProxyCa } from '../modules/talos-access/talos-proxy-ca';
 import { AuditLog } from '../modules/tenancy/audit-log';
 import { Outbox } from '../modules/tenancy/outbox';
 import { TenantUnitOfWork } from '../modules/tenancy/tenant-unit-of-work';
@@ -31,8 +31,15 @@ import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { secretKeys } from './secret-keys';
 import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
 import { checkExampleCredentials } from './example-credentials';
+import { StoredLinkKeys } from '../infrastructure/secrets/stored-link-keys';
+import { LinkKeyRepository } from '../modules/link/link-keys';
+import { useLinkDialer } from '../platform/network/machine-dialer';
+import { ClientIdentities } from '../infrastructure/talos/client-identities';
 
 const now = (): Date => new Date();
+
+const hasPooler = (values: Config['values']): boolean =>
+  (values.DATABASE_DIRECT_URL ?? values.DATABASE_SYSTEM_DIRECT_URL) !== undefined;
 
 const providers: Provider[] = [
   Lifecycle,
@@ -41,19 +48,28 @@ const providers: Provider[] = [
     provide: AppPrisma,
     inject: [Config],
     useFactory: ({ values }: Config) =>
-      new AppPrisma({ url: values.DATABASE_URL, poolSize: values.DATABASE_POOL }),
+      new AppPrisma({
+        url: values.DATABASE_URL,
+        poolSize: values.DATABASE_POOL,
+        prepares: !hasPooler(values),
+      }),
   },
   {
     provide: SystemPrisma,
     inject: [Config],
     useFactory: ({ values }: Config) =>
-      new SystemPrisma({ url: values.DATABASE_SYSTEM_URL, poolSize: values.DATABASE_POOL }),
+      new SystemPrisma({
+        url: values.DATABASE_SYSTEM_URL,
+        poolSize: values.DATABASE_POOL,
+        prepares: !hasPooler(values),
+      }),
   },
   {
     provide: TenantUnitOfWork,
     inject: [AppPrisma],
     useFactory: (prisma: AppPrisma) => new PrismaTenantUnitOfWork(prisma),
   },
+  { provide: ClientIdentities, useFactory: () => new ClientIdentities(now) },
   { provide: Outbox, useClass: PrismaOutbox },
   { provide: AuditLog, useClass: PrismaAuditLog },
   {
@@ -75,9 +91,14 @@ const providers: Provider[] = [
     useFactory: (store: SecretRepository) => new StoredProviderCa(store, now),
   },
   {
-    provide: TalosDoorCa,
+    provide: TalosProxyCa,
     inject: [SecretRepository],
-    useFactory: (store: SecretRepository) => new StoredTalosDoorCa(store, now),
+    useFactory: (store: SecretRepository) => new StoredTalosProxyCa(store, now),
+  },
+  {
+    provide: LinkKeyRepository,
+    inject: [SecretRepository],
+    useFactory: (store: SecretRepository) => new StoredLinkKeys(store),
   },
   {
     provide: ClusterSecrets,
@@ -110,6 +131,7 @@ export class PlatformModule implements OnModuleInit {
   }
 
   async onModuleInit(): Promise<void> {
+    useLinkDialer(this.config.values);
     this.health.register('database', () => this.system.$queryRaw`SELECT 1`);
     this.lifecycle.register({
       name: 'database',

@@ -21,8 +21,10 @@ import { ProviderCa } from '../modules/providers/provider-ca';
 import { ProviderRepository } from '../modules/providers/provider.repository';
 import { ProviderMachineRepository } from '../modules/providers/provider-machine.repository';
 import { ProviderWorkSignal } from '../modules/providers/provider-work-signal';
-import { Config } from '../platform/config/config';
+import { Config, sessionUrls } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { joinConfiguration } from '../domain/link/join-configuration';
+import { LinkKeyRepository } from '../modules/link/link-keys';
 
 const providers: Provider[] = [
   { provide: MachineRequestRepository, useClass: PrismaMachineRequestRepository },
@@ -35,8 +37,9 @@ const providers: Provider[] = [
   },
   {
     provide: PgProviderWorkSignal,
-    inject: [Config],
-    useFactory: ({ values }: Config) => new PgProviderWorkSignal(values.DATABASE_URL),
+    inject: [Config, SystemPrisma],
+    useFactory: ({ values }: Config, prisma: SystemPrisma) =>
+      new PgProviderWorkSignal(sessionUrls(values).app, prisma),
   },
   { provide: ProviderWorkSignal, useExisting: PgProviderWorkSignal },
   { provide: PowerOperationRepository, useClass: PrismaPowerOperationRepository },
@@ -66,11 +69,12 @@ export class ProvidersRoleModule implements OnModuleInit {
     @Inject(AgentWork) private readonly agentWork: AgentWork,
     @Inject(AgentReports) private readonly reports: AgentReports,
     @Inject(AgentPower) private readonly power: AgentPower,
+    @Inject(LinkKeyRepository) private readonly linkKeys: LinkKeyRepository,
   ) {}
 
   onModuleInit(): void {
     const { ca, directory, signal, registration, agentWork, reports, power } = this;
-    const { LISTEN_HOST: host, PROVIDER_PORT: port, PROVIDER_NAMES: names } = this.config.values;
+    const { LISTEN_HOST: host, PROVIDER_PORT: port, PROVIDER_NAMES: names, LINK_URL } = this.config.values;
     const gateway = new ProviderGateway({
       host,
       port,
@@ -78,6 +82,9 @@ export class ProvidersRoleModule implements OnModuleInit {
       agentWork,
       reports,
       power,
+      ...(LINK_URL !== undefined && {
+        joinFor: async (id) => joinConfiguration(LINK_URL, (await this.linkKeys.load()).token('request', id)),
+      }),
       caPem: () => ca.caPem(),
       certificate: () => ca.issueServerCertificate(names),
       authenticate: async (call) => authenticateAgent(call, await ca.caPem(), directory, new Date()),

@@ -13,7 +13,7 @@ async function main(): Promise<void> {
     const { current, second } = secretKeys(values);
     const count = await new PrismaSecretRepository(prisma, current, second).rotate();
     process.stdout.write(
-      `${counted(count, 'secret is', 'secrets are')} encrypted anew, with the key ${current.id}\n`,
+      `${counted(count, 'secret is', 'secrets are')} re-encrypted with key ${current.id}\n`,
     );
   } finally {
     await prisma.$disconnect();

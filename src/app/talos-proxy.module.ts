@@ -1,4 +1,4 @@
-/** The talos-proxy role: the door for talosctl. */
+/** The talos-proxy role: the endpoint for talosctl. */
 import { Inject, Logger, Module, type OnModuleInit, type Provider } from '@nestjs/common';
 import { TalosProxy } from '../gateways/talos-proxy/talos-proxy';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
@@ -16,10 +16,17 @@ import {
   ManagedMachineNames,
   TalosClusterRepository,
 } from '../modules/talos-access/talos-cluster.repository';
-import { TalosDoorCa } from '../modules/talos-access/talos-door-ca';
+import { TalosProxyCa } from '../modules/talos-access/talos-proxy-ca';
 import { Config } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+import { KubernetesReads } from '../gateways/talos-proxy/kubernetes-reads';
+import { readForSupport } from '../infrastructure/kubernetes/read-for-support';
+import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
+import { PrismaControlPlaneRepository } from '../infrastructure/prisma/monitoring/prisma-control-plane.repository';
+import { SupportTrail } from '../modules/access/support-trail';
+import { ControlPlaneRepository } from '../modules/monitoring/control-planes';
+import { KubernetesAdmission } from '../modules/talos-access/kubernetes-admission';
 
 const providers: Provider[] = [
   {
@@ -33,6 +40,13 @@ const providers: Provider[] = [
     useFactory: (prisma: SystemPrisma) => new PrismaManagedMachineNames(prisma),
   },
   { provide: TalosClusterRepository, useClass: PrismaTalosClusterRepository },
+  {
+    provide: ControlPlaneRepository,
+    inject: [SystemPrisma],
+    useFactory: (prisma: SystemPrisma) => new PrismaControlPlaneRepository(prisma),
+  },
+  SupportTrail,
+  KubernetesAdmission,
   Authenticator,
   TalosCallers,
   TalosAdmission,
@@ -45,15 +59,18 @@ export class TalosProxyModule implements OnModuleInit {
   constructor(
     @Inject(Config) private readonly config: Config,
     @Inject(Lifecycle) private readonly lifecycle: Lifecycle,
-    @Inject(TalosDoorCa) private readonly ca: TalosDoorCa,
+    @Inject(TalosProxyCa) private readonly ca: TalosProxyCa,
     @Inject(ClusterSecrets) private readonly secrets: ClusterSecrets,
     @Inject(TalosAdmission) private readonly admission: TalosAdmission,
+    @Inject(KubernetesAdmission) private readonly kubernetes: KubernetesAdmission,
   ) {}
 
   onModuleInit(): void {
     const { ca, admission, secrets } = this;
     const { LISTEN_HOST: host, TALOS_PROXY_PORT: port, TALOS_PROXY_ADDRESS: address } = this.config.values;
     const machines = new Http2NodeConnections({ secrets, now: () => new Date() });
+    const credentials = new ControlPlaneCredentials(secrets);
+    const onFault = (what: string, error: unknown): void => this.logger.error(`${what} failed`, error);
     const proxy = new TalosProxy({
       host,
       port,
@@ -61,7 +78,12 @@ export class TalosProxyModule implements OnModuleInit {
       machines,
       caPem: () => ca.caPem(),
       certificate: () => ca.issueServerCertificate([address.replace(/:\d+$/, '').replace(/^\[|\]$/g, '')]),
-      onFault: (what, error) => this.logger.error(`${what} failed`, error),
+      kubernetes: new KubernetesReads({
+        admission: this.kubernetes,
+        read: (plane, request) => readForSupport(credentials, plane, request),
+        onFault,
+      }),
+      onFault,
     });
     this.lifecycle.register({
       name: 'talos-proxy',

@@ -4,6 +4,8 @@ import { connectQueues, type QueueConnection } from '../infrastructure/bullmq/qu
 import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/render/installer-image';
 import { BullmqReconcileQueue } from '../infrastructure/bullmq/bullmq-reconcile-queue';
 import { GrpcDiscovery } from '../infrastructure/discovery/grpc-discovery';
+import { StoredDiscovery } from '../infrastructure/discovery/stored-discovery';
+import { PrismaAffiliateRepository } from '../infrastructure/prisma/discovery/prisma-affiliate.repository';
 import { HttpImageFactory } from '../infrastructure/image-factory/http-image-factory';
 import { HttpSchematics } from '../infrastructure/image-factory/http-schematics';
 import { RestKubernetesObjects } from '../infrastructure/kubernetes/rest-kubernetes-objects';
@@ -15,6 +17,7 @@ import { PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-rele
 import { PrismaFencedWrites } from '../infrastructure/prisma/reconcile/reconcile-fenced-writes';
 import { ReconcileLeader } from '../infrastructure/prisma/reconcile/reconcile-leader';
 import { PgLeaseRepository } from '../infrastructure/prisma/reconcile/reconcile-leases';
+import { WorkerStandby } from '../infrastructure/prisma/reconcile/worker-standby';
 import { ReconcilePool } from '../infrastructure/prisma/reconcile/reconcile-pool';
 import { PgStepJournal } from '../infrastructure/prisma/reconcile/pg-step-journal';
 import { KubernetesNodes } from '../infrastructure/kubernetes/kubernetes-nodes';
@@ -24,7 +27,7 @@ import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
 import { exposeFleet } from '../modules/fleet/fleet-gauges';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
-import { Config } from '../platform/config/config';
+import { Config, sessionUrls } from '../platform/config/config';
 import { HealthRegistry } from '../platform/health/health-registry';
 import { newId } from '../platform/ids';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
@@ -42,6 +45,10 @@ import { PrismaBreakerRepository } from '../infrastructure/prisma/remediation/pr
 import { exposeBreakers } from '../modules/remediation/breaker-gauges';
 import { BreakerMonitor } from '../modules/remediation/breaker-monitor';
 import { reasonOf } from '../reconcile/runtime/reason-of';
+import { linkKernelArgs } from '../domain/link/join-configuration';
+import { TalosEtcdMaintenance } from '../infrastructure/talos/talos-etcd-maintenance';
+import { MonitoringWorkerModule } from './monitoring-worker.module';
+import { BurstLimit, EVENT_LOOP } from '../reconcile/runtime/burst-limit';
 
 const QUEUES = Symbol('queue connection');
 const now = (): Date => new Date();
@@ -54,7 +61,7 @@ const providers: Provider[] = [
     useFactory: ({ values }: Config) =>
       connectQueues({
         queueUrl: values.QUEUE_URL,
-        systemUrl: values.DATABASE_SYSTEM_URL,
+        systemUrl: sessionUrls(values).system,
         poolSize: values.DATABASE_POOL,
       }),
   },
@@ -62,17 +69,16 @@ const providers: Provider[] = [
     provide: ReconcilePool,
     inject: [Config],
     useFactory: ({ values }: Config) =>
-      new ReconcilePool({ url: values.DATABASE_SYSTEM_URL, poolSize: values.DATABASE_POOL }),
+      new ReconcilePool({ url: sessionUrls(values).system, poolSize: values.DATABASE_POOL }),
   },
-  { provide: ClientIdentities, useFactory: () => new ClientIdentities(now) },
   {
     provide: GrpcTalosMachines,
     inject: [ClientIdentities],
-    useFactory: (identities: ClientIdentities) => new GrpcTalosMachines({ identities, now }),
+    useFactory: (identities: ClientIdentities) => new GrpcTalosMachines({ identities }),
   },
 ];
 
-@Module({ providers })
+@Module({ imports: [MonitoringWorkerModule], providers })
 export class WorkerModule implements OnModuleInit {
   private readonly log: JsonLogger;
 
@@ -95,7 +101,7 @@ export class WorkerModule implements OnModuleInit {
 
   onModuleInit(): void {
     const { WORKER_CONCURRENCY: concurrency, WORKER_NAME: name } = this.config.values;
-    const { DATABASE_SYSTEM_URL: url } = this.config.values;
+    const url = sessionUrls(this.config.values).system;
     const { log, metrics } = this;
     const queue = new BullmqReconcileQueue(this.queues, { concurrency: concurrency * 2, log });
     const leases = new PgLeaseRepository(this.pool);
@@ -106,7 +112,7 @@ export class WorkerModule implements OnModuleInit {
       secretStore: this.secretStore,
     });
     if (backups === undefined) {
-      log.warn({}, 'neither BACKUP_DIR nor BACKUP_BUCKET is set: no etcd is backed up');
+      log.warn({}, 'etcd backups are disabled: set BACKUP_DIR or BACKUP_BUCKET');
     } else {
       this.lifecycle.register(backupPart(backups, this.config.values.BACKUP_DRILLS, log, metrics));
     }
@@ -129,11 +135,15 @@ export class WorkerModule implements OnModuleInit {
       },
       { owner: name ?? newId(), ...LOOP_DEFAULTS },
     );
-    const worker = new ReconcileWorker({ queue, leases, loop, log }, concurrency);
+    const standby = new WorkerStandby(this.pool, log);
+    const worker = new ReconcileWorker(
+      { queue, leases, loop, log, bursts: new BurstLimit(EVENT_LOOP) },
+      concurrency,
+    );
     const leader = new ReconcileLeader({ url, log }, new OutboxRelay({ queue, metrics, log }));
     metrics.readGauge(
       'service_account_keys_ready',
-      'Service-account keys that are ready to be taken.',
+      'Pregenerated service-account keys available.',
       () => this.keys.available,
     );
     exposeFleet(metrics, new PrismaFleetRepository(this.prisma));
@@ -149,10 +159,11 @@ export class WorkerModule implements OnModuleInit {
       stage: 'workers',
       start: async () => {
         this.keys.start();
-        await worker.start(name);
+        await standby.start(() => worker.start(name));
         idle.start();
       },
       stop: async () => {
+        await standby.stop();
         await idle.stop();
         await worker.stop();
         this.talos.close();
@@ -203,20 +214,25 @@ export class WorkerModule implements OnModuleInit {
   }
 
   private reconciler(backups: BackupTools | undefined): ClusterReconciler {
-    const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, IMAGE_FACTORY_URL: url } = this.config.values;
+    const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, LINK_URL, IMAGE_FACTORY_URL: url } = this.config.values;
     const imageFactory = url === undefined ? PUBLIC_IMAGE_FACTORY : new URL(url).host;
     const tools = {
       store: new PrismaClusterStateRepository(this.prisma, new PrismaFencedWrites(this.prisma)),
       secrets: this.secrets,
       talos: this.talos,
+      etcd: new TalosEtcdMaintenance(this.identities),
       nodes: new KubernetesNodes(this.identities),
       discovery: new GrpcDiscovery({ url: DISCOVERY_URL }),
+      embeddedDiscovery: new StoredDiscovery(new PrismaAffiliateRepository(this.prisma, now)),
       kubernetes: new RestKubernetesObjects(this.identities),
       schematics: new HttpSchematics(url === undefined ? undefined : { url }),
       around: {
         gatewayPort: portOf(KUBE_GATEWAY_ADDRESS),
         clusterPorts: this.config.values.KUBE_GATEWAY_CLUSTER_PORTS,
         discoveryUrl: DISCOVERY_URL,
+        embeddedDiscoveryUrl: this.config.values.EMBEDDED_DISCOVERY_URL,
+        linkUrl: LINK_URL,
+        ...(LINK_URL !== undefined && url !== undefined && { linkArgs: linkKernelArgs(LINK_URL) }),
         ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),
       },
       now,

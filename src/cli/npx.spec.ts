@@ -1,4 +1,3 @@
-/** Most of what `npx quorate` costs is npm. It must find the command without reading what is installed. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,13 +7,17 @@ const ROOT = path.resolve(__dirname, '../..');
 const cache = mkdtempSync(path.join(tmpdir(), 'quorate-npx-'));
 afterAll(() => rmSync(cache, { recursive: true, force: true }));
 
-test('npx runs the command of this folder, reads no tree of packages and asks no registry', () => {
-  const { stdout, stderr } = spawnSync('npx', ['--loglevel=silly', 'quorate', '--version'], {
-    cwd: ROOT,
-    encoding: 'utf8',
-    env: { ...process.env, npm_config_cache: cache },
-  });
+test('npx runs the command of this folder, builds nothing and asks no registry', () => {
+  const { stdout, stderr } = spawnSync(
+    'npx',
+    ['--loglevel=silly', '--foreground-scripts', 'quorate', '--version'],
+    {
+      cwd: ROOT,
+      encoding: 'utf8',
+      env: { ...process.env, npm_config_cache: cache },
+    },
+  );
   expect(stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
   expect(stderr).toContain('npm exec');
-  expect(stderr).not.toMatch(/arborist|shrinkwrap|http fetch/);
+  expect(stderr).not.toMatch(/setup: |http fetch/);
 });

@@ -70,7 +70,9 @@ const widest = (text: string): number =>
 test('Ctrl-C leaves the operation running, says how to go on, and leaves the terminal as it was', async () => {
   const { text, exitCode } = await interrupt('cluster delete shop --yes --wait', /\u001b\[2A/);
   expect(exitCode).toBe(130);
-  expect(text).toMatch(/\^C\nStopped watching; the work goes on\nNext: quorate operation watch op-1\n$/);
+  expect(text).toMatch(
+    /\^C\nStopped watching; the operation continues\nNext: quorate operation watch op-1\n$/,
+  );
   expect(text).toContain('\u001b[36m●'); // progress, in color
   expect(text).not.toContain('\u001b[?'); // no cursor is hidden, no other screen entered
   expect(widest(text)).toBe(COLUMNS);
@@ -93,7 +95,7 @@ test.each([
   { answer: 'another name', typed: 'shot\r', deletions: 0, said: /: shot\s+Error: nothing was changed/ },
   { answer: 'Ctrl-D', typed: '\u0004', deletions: 0, said: /: \s+Error: nothing was changed/ },
 ])('a question before a deletion hears $answer', async ({ typed, deletions, said }) => {
-  const { text } = await press(typed, 'cluster delete shop', /to go on: $/);
+  const { text } = await press(typed, 'cluster delete shop', /to continue: $/);
   expect(text).toMatch(said);
   expect(server.asked.filter(({ method }) => method === 'DELETE')).toHaveLength(deletions);
 });

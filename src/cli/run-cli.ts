@@ -59,7 +59,7 @@ function tellUsage(
     ({ flags }) => error.code === 'commander.missingMandatoryOptionValue' && what.includes(`'${flags}'`),
   );
   if (missing !== undefined) {
-    const next = `repeat the command with ${missing.flags}`;
+    const next = `rerun the command with ${missing.flags}`;
     return tell(
       context,
       new CliError(what, { exitCode: EXIT.usage, why: [missing.description], next }),
@@ -91,7 +91,7 @@ export async function runCli(args: readonly string[], context: ProgramContext): 
       context.terminal.env['QUORATE_DEBUG'] === undefined
         ? [String(error)]
         : String((error as Error).stack).split('\n');
-    const next = 'repeat with QUORATE_DEBUG=1 and report it';
-    return tell(context, new CliError('something went wrong in the command itself', { why, next }), command);
+    const next = 'rerun with QUORATE_DEBUG=1 and report the output';
+    return tell(context, new CliError('internal CLI error', { why, next }), command);
   }
 }

@@ -1,4 +1,4 @@
-/** So many at once for each, so that nobody takes a door from the others. */
+/** So many at once for each, so that nobody starves the others. */
 export class Places {
   private readonly taken = new Map<string, number>();
 

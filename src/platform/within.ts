@@ -2,7 +2,7 @@
 export async function within<T>(
   ms: number,
   work: Promise<T>,
-  late = (): Error => new Error(`not within ${ms} ms`),
+  late = (): Error => new Error(`timed out after ${ms} ms`),
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const end = new Promise<never>((_, reject) => {

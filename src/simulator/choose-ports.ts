@@ -90,5 +90,5 @@ function listen(port: number): Promise<Server | undefined> {
 }
 
 function numbersOf(ports: MachinePorts): number[] {
-  return [ports.talos, ports.kubernetes, ports.etcdClient, ports.etcdPeer];
+  return [ports.talos, ports.kubernetes, ports.etcdClient, ports.etcdPeer, ports.etcdTls ?? []].flat();
 }

@@ -12,6 +12,15 @@ function port(env: Environment, name: string): number {
   return value;
 }
 
+function discoveryUrl(env: Environment): string | undefined {
+  const local = port(env, 'SIMULATOR_DISCOVERY_PORT');
+  const url = env['SIMULATOR_DISCOVERY_URL'] || (local === 0 ? undefined : `http://127.0.0.1:${local}/`);
+  if (url !== undefined && !(/^https?:/.test(url) && URL.canParse(url))) {
+    throw new Error('SIMULATOR_DISCOVERY_URL must be an http:// or https:// URL');
+  }
+  return url;
+}
+
 export function readOptions(env: Environment): DataCenterOptions {
   const { SIMULATOR_STATE_DIR, SIMULATOR_TOKEN, SIMULATOR_HOST, SIMULATOR_LATENCY_MS, ETCD_BIN } = env;
   const etcd = (env['SIMULATOR_ETCD'] ?? 'auto') as EtcdChoice;
@@ -41,11 +50,12 @@ export function readOptions(env: Environment): DataCenterOptions {
     token: SIMULATOR_TOKEN,
     ...(SIMULATOR_HOST === undefined ? {} : { host: SIMULATOR_HOST }),
     port: port(env, 'SIMULATOR_PORT'),
-    discoveryPort: port(env, 'SIMULATOR_DISCOVERY_PORT'),
+    discoveryUrl: discoveryUrl(env),
     etcd,
     ...(ETCD_BIN === undefined ? {} : { etcdBinary: ETCD_BIN }),
     latencyMs,
     kubernetes,
+    ...(env['SIMULATOR_LINK'] === 'true' && { link: true }),
     binaries: readBinarySettings(env),
     ...(memoryMb ? { memoryBytes: Number(memoryMb) * 1e6 } : {}),
   };

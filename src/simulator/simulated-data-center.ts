@@ -1,4 +1,4 @@
-/** A simulated data centre: machines that speak the Talos API, their etcd, a discovery service and a control API. */
+/** A simulated data centre: machines that speak the Talos API, their etcd and a control API. */
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
@@ -16,9 +16,7 @@ import type {
   SimulatorInfo,
 } from './control-api/control-api-types';
 import { PortChooser } from './choose-ports';
-import { unseal, type Affiliate } from './discovery/affiliate-codec';
-import { AffiliateRegistry } from './discovery/affiliate-registry';
-import { startDiscovery, type RunningDiscovery } from './discovery/discovery-server';
+import { DiscoveryClients } from './discovery/discovery-clients';
 import { EngineChooser, type EtcdChoice } from './etcd/choose-engine';
 import type { EtcdEngine, RunningEtcdMember } from './etcd/etcd-engine';
 import { EMPTY_SCHEMATIC, ImageFactory } from './image-factory/image-factory';
@@ -29,6 +27,8 @@ import type { MachineWorld } from './machine/machine-world';
 import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
 import { switchPower } from './machine/switch-power';
+import { bootsLinked } from './link/link-settings';
+import { UnsupportedMachineError } from './control-api/data-center';
 
 const GIB = 1024 ** 3;
 const REPEAT_WARNING_MS = 10 * 60_000;
@@ -37,9 +37,10 @@ export interface DataCenterOptions {
   readonly stateDir: string;
   readonly token: string;
   readonly host?: string;
-  /** 0 or absent: any free one; the same for discoveryPort. */
+  /** 0 or absent: any free one. */
   readonly port?: number;
-  readonly discoveryPort?: number;
+  /** The only discovery service that machines connect to. */
+  readonly discoveryUrl?: string | undefined;
   readonly etcd?: EtcdChoice;
   readonly etcdBinary?: string;
   /** How long one stage of a boot takes; default 300. 0 for tests and benchmarks. */
@@ -48,14 +49,15 @@ export interface DataCenterOptions {
   readonly podSyncMs?: number;
   /** Default: simulated. */
   readonly kubernetes?: MachineWorld['kubernetes'];
+  /** The simulator has a network namespace of its own, so one of its machines may join by SideroLink. */
+  readonly link?: boolean;
+  readonly backendFor?: MachineWorld['backendFor'];
   /** Default: only the user's cache. */
   readonly binaries?: BinarySettings;
   /** For all real control planes together. Default: what the host has available. */
   readonly memoryBytes?: number;
   /** Messages for the user, as opposed to the log. */
   readonly notify?: (text: string) => void;
-  /** Of the discovery service, as the public one has it. Default true. */
-  readonly rateLimit?: boolean;
   readonly log?: (line: string) => void;
 }
 
@@ -63,22 +65,24 @@ export class SimulatedDataCenter implements MachineWorld {
   readonly files: MachineFiles;
   readonly keptDisks: KeptDisks;
   readonly engine: EtcdEngine;
-  readonly discovery = new AffiliateRegistry();
+  readonly discovery: DiscoveryClients;
   readonly notifier = new Notifier();
   readonly imageFactory: ImageFactory;
   readonly latencyMs: number;
   podSyncMs: number;
   kubeletAuthCacheMs = 5 * 60_000;
   readonly kubernetes: MachineWorld['kubernetes'];
+  readonly backendFor: MachineWorld['backendFor'];
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;
   readonly ports = new PortChooser();
   private readonly warnings = new Set<string>();
   private readonly machines = new Map<string, SimulatedMachine>();
+  /** Saves a search of all machines on each call between peers. A reset changes a machine's node ID. */
+  private readonly refsByNodeId = new Map<string, string>();
   /** PUT and DELETE of one ref, one after the other. */
   private readonly turns = new Map<string, Promise<unknown>>();
   private controlApi: RunningControlApi | undefined;
-  private discoveryServer: RunningDiscovery | undefined;
 
   constructor(private readonly options: DataCenterOptions) {
     mkdirSync(options.stateDir, { recursive: true, mode: 0o700 });
@@ -93,19 +97,17 @@ export class SimulatedDataCenter implements MachineWorld {
       this.binaries.etcd(),
     );
     this.kubernetes = options.kubernetes ?? 'simulated';
+    this.backendFor = options.backendFor;
     this.memory = new MemoryBudget(options.memoryBytes);
     this.latencyMs = options.latencyMs ?? 300;
     this.podSyncMs = options.podSyncMs ?? 5 * this.latencyMs;
-    this.discovery.onChange((clusterId) => this.notifier.notify(clusterId));
+    this.discovery = new DiscoveryClients(options.discoveryUrl ?? PUBLIC_DISCOVERY, (clusterId) =>
+      this.notifier.notify(clusterId),
+    );
   }
 
   /** Machines of an earlier life start again before the control API answers. */
   async start(): Promise<void> {
-    this.discoveryServer = await startDiscovery(
-      this.discovery,
-      this.options.discoveryPort ?? 0,
-      this.options.rateLimit ?? true,
-    );
     for (const record of this.files.loadAll()) {
       this.adopt(record);
     }
@@ -127,7 +129,6 @@ export class SimulatedDataCenter implements MachineWorld {
     // After etcd has stopped, so that a cancelled download is not recorded as a cluster's choice of backend.
     await this.binaries.close();
     await this.engine.close();
-    await this.discoveryServer?.close();
     this.ports.close();
     this.machines.clear();
   }
@@ -137,7 +138,7 @@ export class SimulatedDataCenter implements MachineWorld {
   }
 
   get discoveryEndpoint(): string {
-    return `http://127.0.0.1:${this.discoveryServer?.port ?? 0}/`;
+    return this.discovery.endpoint;
   }
 
   info(): SimulatorInfo {
@@ -180,6 +181,7 @@ export class SimulatedDataCenter implements MachineWorld {
         cpus: body.cpus ?? 2,
         memoryBytes: body.memoryBytes ?? 4 * GIB,
         diskBytes: body.diskBytes ?? 20 * GIB,
+        ...(body.kernelArgs && { kernelArgs: body.kernelArgs }),
         ...(body.disks && { disks: body.disks }),
         talosVersion: body.talosVersion.replace(/^v/, ''),
         schematicId: body.schematicId ?? EMPTY_SCHEMATIC,
@@ -188,6 +190,12 @@ export class SimulatedDataCenter implements MachineWorld {
         power: 'on',
         diskWiped: false,
       };
+      if (bootsLinked(record) && (this.options.link !== true || this.list().some(({ linked }) => linked))) {
+        this.ports.release(record.ports);
+        throw new UnsupportedMachineError(
+          'each SideroLink machine needs its own simulator, in its own network namespace, with SIMULATOR_LINK=true',
+        );
+      }
       this.files.save(record);
       return { created: true, machine: viewOf(this.adopt(record)) };
     });
@@ -234,44 +242,36 @@ export class SimulatedDataCenter implements MachineWorld {
     return true;
   }
 
-  /** Its own door, and the public name: this data centre has no Internet, so its resolver answers for that one. */
-  reachesDiscovery(endpoint: string): boolean {
-    const { hostname, port } = new URL(endpoint);
-    if (hostname === new URL(PUBLIC_DISCOVERY).hostname) {
-      return true;
-    }
-    return ['127.0.0.1', 'localhost'].includes(hostname) && Number(port) === this.discoveryServer?.port;
-  }
-
-  affiliates(config: NodeConfig): Affiliate[] {
-    if (config.discoveryEndpoint === undefined || !this.reachesDiscovery(config.discoveryEndpoint)) {
-      return [];
-    }
-    return this.discovery
-      .list(config.clusterId)
-      .flatMap(({ data }) => unseal(data, config.clusterSecret) ?? []);
-  }
-
   /** By discovery; without it, by what answers under the cluster's endpoint and has the same Kubernetes CA. */
   controlPlanes(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {
-    const others = [...this.machines.values()].filter(
-      (machine) => machine !== self && machine.isReachableByPeers && machine.config?.role === 'controlplane',
-    );
+    const isPeer = (machine: SimulatedMachine): boolean =>
+      machine !== self && machine.isReachableByPeers && machine.config?.role === 'controlplane';
     if (config.discoveryEndpoint === undefined) {
-      return others.filter(
+      return [...this.machines.values()].filter(
         (machine) =>
+          isPeer(machine) &&
           machine.config?.endpoint.href === config.endpoint.href &&
           machine.config.osCa.crt === config.osCa.crt,
       );
     }
-    const known = new Set(
-      this.affiliates(config)
-        .filter((affiliate) => affiliate.machineType === 'controlplane')
-        .map((affiliate) => affiliate.nodeId),
-    );
-    return others.filter(
-      (machine) => machine.record.nodeId !== undefined && known.has(machine.record.nodeId),
-    );
+    return this.discovery
+      .affiliates(config)
+      .filter((affiliate) => affiliate.machineType === 'controlplane')
+      .flatMap(({ nodeId }) => this.withNodeId(nodeId) ?? [])
+      .filter(isPeer)
+      .sort((a, b) => a.record.createdAt.localeCompare(b.record.createdAt));
+  }
+
+  private withNodeId(nodeId: string): SimulatedMachine | undefined {
+    const known = this.machines.get(this.refsByNodeId.get(nodeId) ?? '');
+    if (known?.record.nodeId === nodeId) {
+      return known;
+    }
+    const found = [...this.machines.values()].find(({ record }) => record.nodeId === nodeId);
+    if (found !== undefined) {
+      this.refsByNodeId.set(nodeId, found.record.ref);
+    }
+    return found;
   }
 
   log(machine: string, text: string): void {
@@ -327,6 +327,7 @@ function viewOf(machine: SimulatedMachine): MachineView {
     talosEndpoint: `127.0.0.1:${record.ports.talos}`,
     kubernetesEndpoint: `127.0.0.1:${record.ports.kubernetes}`,
     ...(machine.kube?.backend && { kubernetes: machine.kube.backend.choice }),
+    ...(bootsLinked(record) && { linked: true }),
     fault: machine.fault,
     simulated: true,
   };

@@ -16,7 +16,7 @@ const LONG = { timeout: 120_000 };
 /** Compressed, as they come over the network; what is heavy is a page of its own. */
 const FIRST_SCRIPTS = 250 * 1024;
 /** What a browser says of a server that is away. */
-const AWAY = /net::ERR_/;
+const NETWORK_ERROR = /net::ERR_/;
 
 describe('the console', () => {
   let installation: Installation;
@@ -77,9 +77,12 @@ describe('the console', () => {
   });
 
   const goTo = (page: Page, name: string): Promise<void> =>
-    page.getByRole('navigation', { name: 'Pages of' }).getByRole('link', { name }).click();
+    page
+      .getByRole('navigation', { name: /^Cluster / })
+      .getByRole('link', { name })
+      .click();
   const isReady = (page: Page): Promise<void> =>
-    page.getByText('The control plane is ready and nothing is to be done').waitFor(LONG);
+    page.getByText('The control plane is ready; no changes are pending').waitFor(LONG);
 
   test('makes a cluster with two clicks, and shows its steps until it is ready', async () => {
     const page = await enter();
@@ -89,15 +92,15 @@ describe('the console', () => {
     await page.getByRole('list', { name: 'Steps' }).getByText('etcd bootstrapped').waitFor(LONG);
     await isReady(page);
     await page.getByRole('img', { name: '3 of 3 ready' }).waitFor();
-    await page.getByRole('listitem').filter({ hasText: 'leads etcd' }).waitFor();
+    await page.getByRole('listitem').filter({ hasText: 'etcd leader' }).waitFor();
     await page.goto(`${installation.quickstart.url}/t/demo/new-cluster?template=managed-ha`);
     await page.getByRole('button', { name: 'Create demo-ha-2' }).waitFor();
     await page.getByRole('textbox', { name: 'Name' }).fill('demo-ha');
-    await page.getByText('There is a cluster demo-ha already.').first().waitFor();
+    await page.getByText('Cluster demo-ha already exists.').first().waitFor();
     // What that cluster would refuse is nobody's question here.
     await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13.8');
     await page.getByText('Talos 1.13.8').first().waitFor({ state: 'hidden' });
-    await page.getByText('There is a cluster demo-ha already.').first().waitFor();
+    await page.getByText('Cluster demo-ha already exists.').first().waitFor();
   });
 
   test('shows which days can be gone back to, goes back beside the cluster, and hands out what is its own', async () => {
@@ -110,11 +113,11 @@ describe('the console', () => {
     await goTo(page, 'Backups');
     await page.getByRole('cell', { name: /backed up$/ }).waitFor(LONG);
     await page.getByRole('button', { name: 'Restore…' }).first().click();
-    await page.getByRole('radio', { name: 'In place of kept' }).check();
+    await page.getByRole('radio', { name: 'This cluster (kept)' }).check();
     expect(await page.getByRole('button', { name: 'Wipe and restore' }).isDisabled()).toBe(true);
     expect(await barriers(page)).toEqual([]);
     await page.getByRole('radio', { name: 'A new cluster' }).check();
-    await page.getByRole('button', { name: 'Go on to its template' }).click();
+    await page.getByRole('button', { name: 'Review template' }).click();
     await page.getByText('snapshot:').waitFor();
 
     await installation.sql("UPDATE etcd_backups SET managed = false, kubernetes_version = '1.35.4'");
@@ -123,7 +126,7 @@ describe('the console', () => {
     await page.getByRole('button', { name: 'Download' }).first().click();
     expect((await coming).suggestedFilename()).toMatch(/^[a-z-]+-\d{8}T\d{6}Z\.db$/);
     // With the versions of the backup, and not those of the template.
-    await page.getByRole('link', { name: 'New cluster from it' }).first().click();
+    await page.getByRole('link', { name: 'Restore to new cluster' }).first().click();
     expect(await page.getByRole('textbox', { name: 'Kubernetes' }).inputValue()).toBe('v1.35.4');
   });
 
@@ -135,7 +138,7 @@ describe('the console', () => {
       const endpoint = `http://127.0.0.1:${(await store.run()).port}`;
       const page = await enter();
       await page.goto(`${installation.quickstart.url}/t/demo/backups`);
-      await page.getByRole('button', { name: 'Set…' }).click();
+      await page.getByRole('button', { name: 'Configure…' }).click();
       const given = {
         ...{ Endpoint: endpoint, Region: 'us-east-1', Bucket: 'own-etcd' },
         ...{ 'Access key': 'S3RVER', 'Secret key': 'S3RVER' },
@@ -143,15 +146,15 @@ describe('the console', () => {
       for (const [label, value] of Object.entries(given)) {
         await page.getByRole('dialog').getByLabel(label).fill(value);
       }
-      await page.getByRole('button', { name: 'Try and set' }).click();
+      await page.getByRole('button', { name: 'Test and save' }).click();
       await page.getByText(`own-etcd at ${endpoint}`).waitFor();
-      await page.getByRole('button', { name: 'Change…' }).click();
+      await page.getByRole('button', { name: 'Edit…' }).click();
       expect(await page.getByRole('dialog').getByLabel('Secret key').inputValue()).toBe('');
       expect(await barriers(page)).toEqual([]);
       await page.getByRole('button', { name: 'Cancel' }).click();
       await page.getByRole('button', { name: 'Remove…' }).click();
       await page.getByRole('button', { name: 'Remove', exact: true }).click();
-      await page.getByText('None: all backups are').waitFor();
+      await page.getByText('Not configured. All backups').waitFor();
     } finally {
       await store.close();
       rmSync(directory, { recursive: true, force: true });
@@ -164,18 +167,18 @@ describe('the console', () => {
     // `check()` wants it at once, and the choice goes through the address of the page.
     await page.getByRole('radio', { name: '1.14.0' }).click();
     await page.getByRole('radio', { name: '1.14.0', checked: true }).waitFor();
-    await page.getByRole('button', { name: 'Start the upgrade' }).click();
+    await page.getByRole('button', { name: 'Start upgrade' }).click();
     await page.getByRole('button', { name: 'Pause…' }).click(LONG);
     await page.getByLabel('Reason').fill('lunch');
     await page.getByRole('button', { name: /^Pause$/ }).click();
     await page.getByText('Paused', { exact: true }).waitFor();
     await page.getByText('lunch').first().waitFor();
     // Meanwhile its pages have the most to show.
-    expect(await barriersBehind(page, 'Pages of demo-ha')).toEqual([]);
+    expect(await barriersBehind(page, 'Cluster demo-ha')).toEqual([]);
     await goTo(page, 'Upgrades');
     await page.getByRole('button', { name: 'Resume' }).click();
     await page.getByRole('button', { name: 'Pause…' }).click(LONG);
-    await page.getByText('The upgrade has ended meanwhile').waitFor(LONG);
+    await page.getByText('The upgrade has already ended').waitFor(LONG);
     await page.getByRole('button', { name: 'Close' }).last().click();
     await goTo(page, 'Machines');
     await page.getByRole('cell', { name: '1.14.0' }).nth(2).waitFor(LONG);
@@ -187,7 +190,7 @@ describe('the console', () => {
     await order('planned');
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/planned/upgrades`);
-    const start = page.getByRole('button', { name: 'Start the upgrade', exact: true });
+    const start = page.getByRole('button', { name: 'Start upgrade', exact: true });
     await page.getByRole('radio', { name: '1.14.0' }).click();
     await start.waitFor(LONG);
     expect(await start.isDisabled()).toBe(false);
@@ -202,9 +205,9 @@ describe('the console', () => {
     const page = await enter(undefined, /status of 404/);
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/demo-ha/settings`);
     await page.getByRole('button', { name: 'Delete…' }).click();
-    await page.getByLabel('Type demo-ha to go on').fill('demo-ha');
-    await page.getByRole('button', { name: 'Delete the cluster' }).click();
-    await page.getByText('There is no cluster demo-ha').waitFor(LONG);
+    await page.getByLabel('Type demo-ha to confirm').fill('demo-ha');
+    await page.getByRole('button', { name: 'Delete cluster' }).click();
+    await page.getByText('Cluster demo-ha not found').waitFor(LONG);
     await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Clusters' }).click();
     await page.getByRole('row').filter({ hasText: 'live' }).waitFor();
     expect(await page.getByRole('row').filter({ hasText: 'demo-ha' }).count()).toBe(0);
@@ -233,7 +236,7 @@ describe('the console', () => {
     expect(new URL(page.url()).search).toBe('?search=listed');
     // A view can outlive the version that it is of.
     await page.goto(`${installation.quickstart.url}/t/demo/clusters?talosVersion=1.2.3`);
-    await page.getByText('No cluster is like that').waitFor();
+    await page.getByText('No clusters match the filters').waitFor();
     expect(await page.getByRole('combobox', { name: 'Talos version' }).inputValue()).toBe('1.2.3');
   });
 
@@ -243,7 +246,7 @@ describe('the console', () => {
     await order('watched');
     const page = await enter((made.body as { token: string }).token);
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/watched/settings`);
-    const remove = page.getByRole('button', { name: /^Delete.*not possible: / });
+    const remove = page.getByRole('button', { name: /^Delete.*unavailable: / });
     await remove.focus();
     await page.getByRole('tooltip').getByText('viewer').waitFor();
     await page.keyboard.press('Enter');
@@ -253,7 +256,7 @@ describe('the console', () => {
   test('goes anywhere by the keyboard, and takes nothing of one cluster to another', async () => {
     await Promise.all([order('first-one'), order('other-one')]);
     const page = await enter();
-    const palette = page.getByRole('combobox', { name: 'A page, or the name of a cluster' });
+    const palette = page.getByRole('combobox', { name: 'Search pages and clusters' });
     const goToCluster = async (name: string): Promise<void> => {
       await page.keyboard.press('Control+k');
       await palette.fill(name);
@@ -286,14 +289,14 @@ describe('the console', () => {
     await order('edited');
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/edited/config`);
-    const template = page.getByRole('textbox', { name: 'Template of edited' });
+    const template = page.getByRole('textbox', { name: 'Template for edited' });
     await template.press('Control+End');
     await template.pressSequentially('# by hand');
     const owner = '{ machine: { nodeAnnotations: { example.com/owner: somebody } } }';
     await order('edited', `patches: [{ name: owner, inline: ${owner} }]\n`);
-    await page.getByText('The cluster has been changed since you began').waitFor();
+    await page.getByText('The cluster changed while you were editing').waitFor();
     expect(await template.textContent()).toContain('# by hand');
-    await page.getByRole('button', { name: 'Undo' }).click();
+    await page.getByRole('button', { name: 'Discard changes' }).click();
     await template.getByText('somebody').waitFor();
   });
 
@@ -310,7 +313,7 @@ describe('the console', () => {
     await pause.click();
     await page.getByLabel('Reason').fill('lunch');
     await page.getByRole('dialog').getByRole('button', { name: 'Pause' }).click();
-    await page.getByText('Paused: nothing is done to this cluster').waitFor();
+    await page.getByText('Reconciliation is paused').waitFor();
   });
 
   test('shows a secret until somebody says that they have it', async () => {
@@ -321,7 +324,7 @@ describe('the console', () => {
     await page.getByRole('button', { name: 'Create' }).click();
     await page.getByText('Copy it now').waitFor();
     await page.keyboard.press('Escape');
-    await page.getByRole('button', { name: 'I have it' }).click();
+    await page.getByRole('button', { name: 'Done' }).click();
     await page.getByText('Copy it now').waitFor({ state: 'hidden' });
   });
 
@@ -386,7 +389,7 @@ describe('the console', () => {
   });
 
   test('says that it is cut off, and goes on where it was', async () => {
-    const page = await enter(undefined, AWAY);
+    const page = await enter(undefined, NETWORK_ERROR);
     await page.getByRole('link', { name: 'Clusters' }).click();
     await page.getByRole('heading', { name: 'Clusters' }).waitFor();
     await page.route('**/watch*', (route) => route.abort());
@@ -396,13 +399,13 @@ describe('the console', () => {
       (await order('meanwhile')).status < 300 ? true : undefined,
     );
     await page.unroute('**/watch*');
-    await page.getByRole('button', { name: 'Try now' }).click();
+    await page.getByRole('button', { name: 'Reconnect' }).click();
     await page.getByRole('row').filter({ hasText: 'meanwhile' }).waitFor();
     await page.getByText('Live updates paused').waitFor({ state: 'hidden' });
   });
 
   test('says that it is cut off where nothing refuses, and everything is silent', async () => {
-    const page = await enter(undefined, AWAY);
+    const page = await enter(undefined, NETWORK_ERROR);
     await page.clock.install();
     await page.route('**/watch*', () => undefined);
     const connecting = page.waitForRequest('**/watch*');
@@ -435,18 +438,18 @@ describe('the console', () => {
   });
 
   test('asks by itself for what the server did not answer', async () => {
-    const page = await enter(undefined, AWAY);
+    const page = await enter(undefined, NETWORK_ERROR);
     await page.route('**/backups?*', (route) => route.abort());
     await page.getByRole('link', { name: 'Backups' }).click();
-    await page.getByText('Quorate does not answer').first().waitFor();
+    await page.getByText('Cannot connect to Quorate').first().waitFor();
     await page.unroute('**/backups?*');
-    await page.getByText('Quorate does not answer').first().waitFor({ state: 'hidden', timeout: 60_000 });
+    await page.getByText('Cannot connect to Quorate').first().waitFor({ state: 'hidden', timeout: 60_000 });
   });
 
   test('asks once for more rows that are refused, and keeps those that it has', async () => {
     await order('many');
     const page = await enter(undefined, /status of 400|net::ERR_/);
-    // A list is read anew when something changes.
+    // A list is read again when something changes.
     await page.route('**/watch*', (route) => route.abort());
     await page.reload();
     const refusal = { title: 'No more', code: 'PAGE_TOKEN_INVALID', help: '', status: 400 };
@@ -469,10 +472,10 @@ describe('the console', () => {
   });
 
   test('shows a page that could not be loaded as soon as it can', async () => {
-    const page = await enter(undefined, AWAY);
+    const page = await enter(undefined, NETWORK_ERROR);
     await page.route('**/assets/audit-page*', (route) => route.abort());
     await page.getByRole('link', { name: 'Audit' }).click();
-    await page.getByRole('heading', { name: 'This page cannot be shown' }).waitFor();
+    await page.getByRole('heading', { name: 'Failed to load page' }).waitFor();
     await page.unroute('**/assets/audit-page*');
     await page.getByRole('heading', { name: 'Audit' }).waitFor();
   });
@@ -484,29 +487,29 @@ describe('the console', () => {
     await page.getByRole('link', { name: 'Tenants' }).click();
     await page.getByRole('link', { name: 'demo' }).click();
     // Its quota has a field for clusters, too.
-    const entrance = page.getByRole('region', { name: 'Look into clusters' });
+    const entrance = page.getByRole('region', { name: 'New support session' });
     await entrance.getByRole('textbox', { name: 'Reason' }).fill('etcd answers slowly');
     await entrance.getByRole('textbox', { name: 'Clusters' }).fill('visited');
-    await entrance.getByRole('button', { name: 'Open for an hour' }).click();
+    await entrance.getByRole('button', { name: 'Open for 1 hour' }).click();
     const banner = page.getByRole('complementary', { name: 'Support session' });
-    await banner.getByText('You are in the account of demo to read · etcd answers slowly').waitFor();
+    await banner.getByText('Support session in tenant demo (read-only) · etcd answers slowly').waitFor();
     expect(await page.title()).toMatch(/^Support: /);
     await page.getByRole('link', { name: 'Clusters', exact: true }).click();
     const row = page.getByRole('row').filter({ hasText: 'visited' });
     await row.waitFor();
     expect(await page.getByRole('row').filter({ hasText: 'private' }).count()).toBe(0);
-    await page.getByRole('button', { name: /^New cluster.*not possible: / }).waitFor();
+    await page.getByRole('button', { name: /^New cluster.*unavailable: / }).waitFor();
     expect(await barriers(page)).toEqual([]);
     await row.getByRole('link', { name: 'visited' }).click();
     await goTo(page, 'Backups');
-    await page.getByText('Backups are not shown to you').waitFor();
+    await page.getByText('You do not have permission to view backups').waitFor();
     expect(await barriersBehind(page, 'Pages')).toEqual([]);
     // The other side: the tenant reads who is there, and why, and shows them out.
     const { body } = await installation.api('/tenants/demo/support-sessions');
     const [session] = (body as { items: { id: string; reason: string }[] }).items;
     expect(session?.reason).toBe('etcd answers slowly');
     await installation.api(`/tenants/demo/support-sessions/${session?.id}`, { method: 'DELETE' });
-    await page.getByRole('heading', { name: 'The support session is over' }).waitFor({ timeout: 5000 });
+    await page.getByRole('heading', { name: 'Support session ended' }).waitFor({ timeout: 5000 });
   });
 
   test('tells staff whether the installation is well, and what each figure counts', async () => {
@@ -520,8 +523,8 @@ describe('the console', () => {
     await page.getByRole('link', { name: 'Fleet' }).first().click();
     await page.getByRole('link', { name: 'Kubernetes 1.36.3' }).click();
     await page.getByRole('row').filter({ hasText: 'counted' }).waitFor();
-    await page.getByRole('combobox', { name: 'Signal' }).selectOption('not quorate');
-    await page.getByText('No cluster is like that').waitFor();
+    await page.getByRole('combobox', { name: 'Signal' }).selectOption('Quorum lost');
+    await page.getByText('No clusters match the filters').waitFor();
     expect(page.url()).toContain('signal=inquorate');
     const search = page.getByRole('textbox', { name: 'Tenant or cluster' });
     await search.fill('nobody');
@@ -573,22 +576,22 @@ describe('the console', () => {
   test('lets nobody of the staff undo unseen what a colleague has just set', async () => {
     const page = await enter(installation.quickstart.operatorToken, /status of 412/);
     await page.getByRole('link', { name: 'Versions' }).click();
-    const change = page.getByRole('button', { name: 'Change…' });
-    const days = page.getByLabel('Days of grace');
+    const change = page.getByRole('button', { name: 'Edit…' });
+    const days = page.getByLabel('Grace period (days)');
     await change.click();
     await days.pressSequentially('6o0');
     expect(await days.inputValue()).toBe('60');
     const set = (word: string) =>
       installation.cli('release', 'policy', '--end-of-support', word, '--tenant', 'platform');
     expect(await set('refuse')).toMatchObject({ code: 0 });
-    await page.getByRole('button', { name: 'Change', exact: true }).click();
-    await page.getByText('Somebody else has changed the policy meanwhile').waitFor();
+    await page.getByRole('button', { name: 'Save', exact: true }).click();
+    await page.getByText('Another user changed the policy').waitFor();
     await page.getByRole('button', { name: 'Close' }).last().click();
     await change.click();
-    expect(await page.getByLabel('Out of support').inputValue()).toBe('refuse');
+    expect(await page.getByLabel('Unsupported versions').inputValue()).toBe('refuse');
     await days.fill('60');
-    await page.getByRole('button', { name: 'Change', exact: true }).click();
-    await page.getByText('refused, after 60 days of grace').waitFor();
+    await page.getByRole('button', { name: 'Save', exact: true }).click();
+    await page.getByText('Reject after a 60-day grace period').waitFor();
     expect(await set('')).toMatchObject({ code: 0 });
   });
 
@@ -637,13 +640,13 @@ describe('the console', () => {
     expect(await cutOff(staff)).toEqual([]);
     await staff.getByLabel('Reason').fill('the storage is moved');
     await staff.getByRole('button', { name: 'Freeze', exact: true }).click();
-    await staff.getByRole('button', { name: 'Let changes go on' }).waitFor();
+    await staff.getByRole('button', { name: 'Unfreeze changes' }).waitFor();
     expect((await order('too-late')).status).toBe(503);
     await tenant.reload();
     await tenant.getByText('the storage is moved').waitFor();
     expect(await barriers(tenant)).toEqual([]);
-    await staff.getByRole('button', { name: 'Let changes go on' }).click();
-    await staff.getByText('Going on').waitFor();
+    await staff.getByRole('button', { name: 'Unfreeze changes' }).click();
+    await staff.getByText('Not frozen').waitFor();
     expect((await order('in-time')).status).toBe(202);
   });
 
@@ -663,15 +666,15 @@ describe('the console', () => {
     await page.getByRole('link', { name: 'Upgrades' }).click();
     await page.getByRole('button', { name: 'New upgrade' }).click();
     await page.getByLabel('Talos').fill('1.13.9');
-    await page.getByText('at first 1 cluster: demo/older').waitFor();
+    await page.getByText('first 1 cluster: demo/older').waitFor();
     expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
     // What stands there is of what was typed, and of nothing before.
     await page.route('**/fleet/upgrades?dryRun=true', () => undefined);
-    await page.getByLabel('Only tenants').fill('globex');
-    await page.getByText('at first 1 cluster: demo/older').waitFor({ state: 'hidden' });
+    await page.getByLabel('Limit to tenants').fill('globex');
+    await page.getByText('first 1 cluster: demo/older').waitFor({ state: 'hidden' });
     await page.unroute('**/fleet/upgrades?dryRun=true');
-    await page.getByLabel('Only tenants').fill('');
-    await page.getByText('at first 1 cluster: demo/older').waitFor();
+    await page.getByLabel('Limit to tenants').fill('');
+    await page.getByText('first 1 cluster: demo/older').waitFor();
     await page.getByLabel('Reason').fill('a hole in the kernel');
     await page.getByRole('button', { name: 'Start' }).click();
     await page.getByRole('heading', { name: 'Talos 1.13.9' }).waitFor();
@@ -722,7 +725,7 @@ describe('the console', () => {
       found.push(...(await cutOff(page)));
     }
     await page.goto(`${installation.quickstart.url}/nowhere`);
-    await page.getByRole('link', { name: 'Go to the first page' }).click();
+    await page.getByRole('link', { name: 'Go to the home page' }).click();
     await page.getByRole('heading', { name: 'Home' }).waitFor();
     expect(found).toEqual([]);
   });
@@ -762,11 +765,14 @@ describe('the console', () => {
     // A cluster that goes has its name until it is gone.
     const page = await enter(undefined, /status of 40[49]/);
     const create = createIn(page);
-    const createClass = page.getByRole('button', { name: 'Create the class' });
-    const backup = page.getByRole('combobox', { name: 'Begins from the backup' });
+    const createClass = page.getByRole('button', { name: 'Create machine class' });
+    const backup = page.getByRole('combobox', { name: 'Backup to restore' });
     const begin = async (template: string): Promise<void> => {
       await openNewCluster(page);
-      await page.getByRole('group', { name: 'Begin with' }).getByRole('button', { name: template }).click();
+      await page
+        .getByRole('group', { name: 'Starter templates' })
+        .getByRole('button', { name: template })
+        .click();
       await create.or(createClass).or(backup).first().waitFor(LONG);
       if (await createClass.isVisible()) {
         await createClass.click();

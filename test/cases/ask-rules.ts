@@ -1,14 +1,14 @@
 /** Asks the rules that a sync obeys, and the planner, what they say to one case; the answer is a word and its reason. */
 import { isManaged, type ClusterSpec } from '../../src/domain/cluster/cluster-spec';
-import { judgeUnavailableFields } from '../../src/domain/cluster/judge-unavailable-fields';
+import { checkUnavailableFields } from '../../src/domain/cluster/check-unavailable-fields';
 import { refuseEtcdDowngrade } from '../../src/domain/cluster/refuse-etcd-downgrade';
 import { refuseUnavailableChange } from '../../src/domain/cluster/refuse-unavailable-change';
 import { planCluster } from '../../src/domain/planner/plan-cluster';
 import { SHIPPED_RELEASES } from '../../src/domain/releases/shipped-releases';
 import type { Violation } from '../../src/domain/shared/errors';
-import { judgeResults } from '../../src/domain/template/judge-results';
+import { checkResults } from '../../src/domain/template/check-results';
 import { parseTemplate } from '../../src/domain/template/parse-template';
-import { checkLivingChange, type LivingChange } from '../../src/domain/version/check-living-change';
+import { checkLivingChange, type LivingChange } from '../../src/domain/version/check-version-change';
 import { checkCreate } from '../../src/domain/version/check-versions';
 import { DEFAULT_VERSION_POLICY, type VersionPolicy } from '../../src/domain/version/version-policy';
 import type { VersionPair, VersionVerdict } from '../../src/domain/version/version-verdict';
@@ -64,7 +64,7 @@ export function change({ from, to, policy, was, is, ...more }: Change): Answer {
   const living = { observedTalos: [], allowDowngrade: true, ...more, from, to };
   const verdict = checkLivingChange(living, { ...context(policy), managed: isManaged(before) });
   const others = [
-    ...judgeUnavailableFields(after).violations,
+    ...checkUnavailableFields(after).violations,
     ...refuseEtcdDowngrade(before, after, { catalogue: SHIPPED_RELEASES, createdWithTalos }),
     ...refuseUnavailableChange({ before, after, allowUnprotected: true }),
   ];
@@ -87,7 +87,7 @@ export function written({ talos, kubernetes, more = '' }: Written): Answer {
     return answer({ violations, warnings });
   }
   const created = checkCreate(spec, { ...context(), locate });
-  const results = judgeResults(spec, { locate, contractVersion: '1.11.6' });
+  const results = checkResults(spec, { locate, contractVersion: '1.11.6' }).violations;
   return answer({ violations: [...created.violations, ...results], warnings });
 }
 

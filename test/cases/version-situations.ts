@@ -54,22 +54,22 @@ const pulled = { version: A_SPEC.kubernetesVersion, at: T0 };
 
 export const SITUATIONS: Readonly<Record<string, Situation>> = {
   V03: {
-    is: 'a minor is left out that the machine itself would not miss',
+    is: 'skipping a minor version that Talos itself would allow',
     expected: 'refuse',
     ask: () => change(talos('1.8.4', '1.10.9', '1.30.0')),
   },
   V14: {
-    is: 'a Talos that nobody knew when this was built',
+    is: 'a Talos version newer than this build',
     expected: 'refuse',
     ask: () => change(talos('1.14.0', '1.16.0', '1.36.0')),
   },
   V21: {
-    is: 'the running Talos has a fault that shows when it is upgraded',
+    is: 'the running Talos version has a known upgrade bug',
     expected: 'allow+warn',
     ask: () => change(talos('1.9.1', '1.9.6', '1.31.1')),
   },
   V22: {
-    is: 'a machine of its owner is ill with a fault that the new Talos does not have',
+    is: 'a tenant machine is unhealthy because of a bug that the new Talos version fixes',
     expected: 'allow',
     ask: () =>
       steps(
@@ -90,18 +90,18 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     ask: () => change(talos('1.13.0', '1.13.1', '1.35.0')),
   },
   V25: {
-    is: 'a newer patch of a minor that is below the minimum of the installation by now',
+    is: 'a newer patch of a minor version that is now below the installation minimum',
     expected: 'allow',
     ask: () => change({ ...talos('1.9.3', '1.9.6', '1.31.1'), policy: { generalMinimum: '1.12.0' } }),
   },
   V26: {
-    is: 'back onto a minor that is below the minimum of the installation',
+    is: 'a downgrade to a minor version below the installation minimum',
     expected: 'refuse',
     ask: () => change({ ...talos('1.10.9', '1.9.6', '1.31.1'), policy: { generalMinimum: '1.10.0' } }),
   },
   V27: { is: 'a new cluster on an old minor', expected: 'refuse', ask: () => create('1.8.4', '1.31.1') },
   V28: {
-    is: 'the minimum was raised above what a cluster runs: it is left alone, and may go up',
+    is: 'a cluster below a raised minimum is unaffected and can upgrade',
     expected: 'allow+warn',
     ask: () => {
       const policy = { generalMinimum: '1.12.0' };
@@ -120,7 +120,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     ask: () => written({ talos: 'v1.7', kubernetes: 'v1.30.0' }),
   },
   V32: {
-    is: 'machines run a build of somebody’s own: it is known for what it is, and nobody is put on it',
+    is: 'a custom build is recognized, but is never an upgrade target',
     expected: 'refuse',
     ask: () => {
       const build = '1.12.0-alpha.2-6-g64a46a7-dirty';
@@ -133,12 +133,12 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     },
   },
   V33: {
-    is: 'a machine with a newer Talos on its disk is to join',
+    is: 'a machine with a newer Talos version installed joins',
     expected: 'refuse',
     ask: () => joining({ talosVersion: '1.14.0', isInstalled: true }),
   },
   V34: {
-    is: 'a machine was started from a medium of an older minor, and has nothing on its disk',
+    is: 'a machine with an empty disk boots from media of an older minor version',
     expected: 'refuse',
     ask: () => joining({ talosVersion: '1.12.4', isInstalled: false }),
   },
@@ -164,7 +164,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
       ),
   },
   V38: {
-    is: 'an upgrade is given up half-way: no machine follows, and those that have it go back',
+    is: 'an upgrade is abandoned midway: it stops, and upgraded machines are reverted',
     expected: 'allow',
     ask: () => {
       const { talosVersion, kubernetesVersion } = A_SPEC;
@@ -183,17 +183,19 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
       ),
   },
   V40: {
-    is: 'a locked worker among others: the others go on, and it is said of the locked one',
+    is: 'a locked worker is reported while the others are upgraded',
     expected: 'allow',
     ask: () => {
       const given = workers(living('a', 'b', 'c'), 'w1', 'w2').marked('w1', { locked: true });
       ['a', 'b', 'c'].forEach((name) => given.seen(name, { talosVersion: A_SPEC.talosVersion }));
       const answer = steps(given, UPGRADE, 'UpgradeTalos w2');
-      return answer.note.includes('w1: it is locked') ? answer : { ...answer, got: 'silent' };
+      return answer.note.includes('w1: Talos upgrade skipped: the machine is locked')
+        ? answer
+        : { ...answer, got: 'silent' };
     },
   },
   V41: {
-    is: 'one machine is all there is: it goes when somebody accepted that; of two none goes',
+    is: 'a single control-plane machine is upgraded with consent; a pair is not',
     expected: 'allow',
     ask: () =>
       both(
@@ -223,7 +225,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
       }),
   },
   V45: {
-    is: 'disks of a living cluster are to be encrypted',
+    is: 'enabling disk encryption on an existing cluster',
     expected: 'refuse',
     ask: () => {
       const features = { ...A_SPEC.features, diskEncryption: true };
@@ -231,23 +233,27 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     },
   },
   V46: {
-    is: 'disks are to be encrypted by a Talos that cannot',
+    is: 'disk encryption on a Talos version that does not support it',
     expected: 'refuse',
     ask: () => written({ talos: 'v1.4.0', kubernetes: 'v1.27.0', more: 'features: {diskEncryption: true}' }),
   },
   V49: {
-    is: 'a minor of Kubernetes is left out, asked for past any list that people choose from',
+    is: 'a direct request that skips a Kubernetes minor version',
     expected: 'refuse',
     ask: () => change(kubernetes('1.13.9', '1.33.5', '1.35.4')),
   },
-  V61: { is: 'a bound of a table as version', expected: 'refuse', ask: () => create('1.13.9', '1.36.99') },
+  V61: {
+    is: 'a compatibility range bound used as a version',
+    expected: 'refuse',
+    ask: () => create('1.13.9', '1.36.99'),
+  },
   V62: {
     is: 'the next Talos does not run the Kubernetes that runs now',
     expected: 'refuse',
     ask: () => change(talos('1.12.11', '1.13.9', '1.30.14')),
   },
   V63: {
-    is: 'the kubelets are too old for the Talos that runs: Talos stays where it is, Kubernetes may go up',
+    is: 'kubelets are too old for the running Talos: only Kubernetes can be upgraded',
     expected: 'allow',
     ask: () =>
       both(
@@ -257,7 +263,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
       ),
   },
   V65: {
-    is: 'one part of Kubernetes on one machine is two minors behind: it is refused by name',
+    is: 'a component is two minor versions behind: the error names it',
     expected: 'refuse',
     ask: () => {
       const kubernetesSpan = spanOf([
@@ -269,7 +275,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     },
   },
   V68: {
-    is: 'a Kubernetes that the platform does not run: refused before anything changes, so that nothing has to go back',
+    is: 'an unsupported Kubernetes version is rejected before any change',
     expected: 'allow',
     ask: () =>
       both(
@@ -279,12 +285,12 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
       ),
   },
   V69: {
-    is: 'workers are to be newer than an API server, which is locked',
+    is: 'workers would be newer than a locked API server',
     expected: 'refuse',
     ask: () => steps(kubelets('1.35.4', { locked: true }), PART),
   },
   V70: {
-    is: 'the control plane is to leave its oldest kubelet further behind',
+    is: 'the control plane would exceed the version skew of its oldest kubelet',
     expected: 'refuse',
     ask: () => {
       const kubernetesSpan = { lowest: '1.31.14', highest: '1.35.4', lagging: 'kubelet of w1' };
@@ -318,7 +324,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     ask: () => written({ talos: 'v1.11.6', kubernetes: '1.30' }),
   },
   V76: {
-    is: 'the mirror does not have the images: nothing is touched, and the reason is told',
+    is: 'the mirror lacks the images: nothing changes, and the reason is reported',
     expected: 'refuse',
     ask: () => {
       const images = { ...pulled, failure: 'the mirror has no such tag' };
@@ -327,7 +333,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     },
   },
   V77: {
-    is: 'a cluster that somebody has locked as a whole',
+    is: 'a paused cluster',
     expected: 'refuse',
     ask: () => steps(living('a', 'b', 'c').with({ pause: hold }), UPGRADE),
   },

@@ -9,14 +9,16 @@ interface Rule {
 }
 
 const read = (file: string): string => readFileSync(path.resolve(__dirname, '../..', file), 'utf8');
-const { groups } = parse(read('monitoring/alerts.yaml')) as { groups: { rules: Rule[] }[] };
-const alerts = groups.flatMap(({ rules }) => rules.flatMap(({ alert }) => alert ?? []));
+describe.each(['alerts', 'control-plane-alerts'])('%s', (name) => {
+  const { groups } = parse(read(`monitoring/${name}.yaml`)) as { groups: { rules: Rule[] }[] };
+  const alerts = groups.flatMap(({ rules }) => rules.flatMap(({ alert }) => alert ?? []));
 
-test('each alert has its section, and each section its alert', () => {
-  const sections = [...read('docs/how-to/alerts.md').matchAll(/^## (.*)$/gm)].map(([, title]) => title);
-  expect(sections).toEqual(alerts);
-});
+  test('each alert has its section, and each section its alert', () => {
+    const sections = [...read(`docs/how-to/${name}.md`).matchAll(/^## (.*)$/gm)].map(([, title]) => title);
+    expect(sections).toEqual(alerts);
+  });
 
-test('each alert has a test', () => {
-  expect(alerts.filter((alert) => !read('monitoring/alerts.test.yaml').includes(alert))).toEqual([]);
+  test('each alert has a test', () => {
+    expect(alerts.filter((alert) => !read(`monitoring/${name}.test.yaml`).includes(alert))).toEqual([]);
+  });
 });

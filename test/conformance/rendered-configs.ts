@@ -7,6 +7,7 @@ import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secr
 import { managedPatches } from '../../src/domain/patch/managed-patches';
 import { generateSecretsBundle } from '../../src/infrastructure/pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
+import { KONNECTIVITY_PATCH } from '../../src/domain/konnectivity/server-patch';
 
 /** The last release of each minor, and a Kubernetes that it runs. */
 const RELEASES = [
@@ -60,6 +61,11 @@ export function describeRenderedConfigs(
       it.each(ROLES)('are valid for a managed %s', (role) => {
         const patches = managedPatches({ role, contractVersion: talosVersion });
         expectValid(input({ role, patches }));
+      });
+
+      it('are valid with konnectivity', () => {
+        const patches = managedPatches({ role: 'control-plane', contractVersion: talosVersion });
+        expectValid(input({ role: 'control-plane', patches: [...patches, KONNECTIVITY_PATCH] }));
       });
 
       it('are valid in every earlier layout, which a cluster keeps through its upgrades', () => {

@@ -6,15 +6,15 @@ import { stringify } from 'yaml';
 
 const cwd = path.resolve(__dirname, '../../monitoring');
 const promtool = (...args: string[]): string => execFileSync('promtool', args, { cwd, encoding: 'utf8' });
-const { panels } = JSON.parse(readFileSync(path.join(cwd, 'dashboard.json'), 'utf8')) as {
-  panels: { title: string; targets: { expr: string }[] }[];
-};
 
-test('alerts fire when they should, and only then', () => {
-  expect(promtool('test', 'rules', 'alerts.test.yaml')).toContain('SUCCESS');
+test.each(['alerts.test.yaml', 'control-plane-alerts.test.yaml'])('%s passes', (file) => {
+  expect(promtool('test', 'rules', file)).toContain('SUCCESS');
 });
 
-test('each panel asks what Prometheus understands', () => {
+test.each(['dashboard.json', 'control-plane-dashboard.json'])('the queries of %s are valid', (file) => {
+  const { panels } = JSON.parse(readFileSync(path.join(cwd, file), 'utf8')) as {
+    panels: { targets: { expr: string }[] }[];
+  };
   const rules = panels
     .flatMap(({ targets }) => targets)
     .map(({ expr }, index) => ({

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { BinaryResolver } from '../../src/simulator/binaries/binary-resolver';
 import { readBinarySettings, type BinarySettings } from '../../src/simulator/binaries/binary-settings';
-import { judgeConfig } from '../../src/simulator/config/validate-config';
+import { checkConfig } from '../../src/simulator/config/validate-config';
 import { ApiClient } from '../../src/simulator/control-plane/api-client';
 import type { KubeObject } from '../../src/simulator/kubernetes/kube-object';
 import type { DataCenterOptions, SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
@@ -50,7 +50,7 @@ async function start(site: string, options: Partial<DataCenterOptions> = {}): Pr
 async function add(name: string): Promise<{ machine: ControlPlaneMachine; api: ApiClient }> {
   const machine = await ControlPlaneMachine.add(cloud, name, await secrets);
   const port = Number(cloud.find(name)?.kubernetesEndpoint.split(':')[1]);
-  const api = await ApiClient.create(judgeConfig(machine.config(), 13).config, port);
+  const api = await ApiClient.create(checkConfig(machine.config(), 13).config, port);
   clients.push(machine, api);
   return { machine, api };
 }

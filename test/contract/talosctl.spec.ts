@@ -4,7 +4,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { describeRenderedConfigs, minorOf } from '../conformance/rendered-configs';
 import { temporaryDirectory } from '../support/simulated-cloud';
-import { TalosDoorWorld } from '../support/talos-door-world';
+import { TalosProxyWorld } from '../support/talos-proxy-world';
 
 const version = execFileSync('talosctl', ['version', '--client', '--short'], { encoding: 'utf8' });
 const { dir, remove } = temporaryDirectory();
@@ -34,10 +34,10 @@ describe(`talosctl validate, which knows layouts up to 1.${minorOf(version)}`, (
 });
 
 describe('talosctl through the Talos API proxy', () => {
-  let world: TalosDoorWorld;
+  let world: TalosProxyWorld;
   let talosconfig: string;
   beforeAll(async () => {
-    world = await TalosDoorWorld.start();
+    world = await TalosProxyWorld.start();
     talosconfig = save('talosconfig', await world.talosconfig('acme', 'operator'));
   });
   afterAll(() => world.stop());

@@ -134,7 +134,7 @@ test(
       const text = `SELECT message FROM events WHERE reason = 'Restored'`;
       return (await installation.sql<{ message: string }>(text))[0]?.message;
     });
-    expect(told).toContain('is lost');
+    expect(told).toContain('are lost');
     // Three have seen what is in it: etcd's own tool, the platform's drill, and the etcd that it was taken of.
     const { revision, totalKey } = await statusOfBackup(installation, backup);
     expect(await drilled(backup)).toMatchObject({ drilledKeys: before.keys, drilledRevision: revision });

@@ -27,7 +27,7 @@ test("the README's commands create a deployment, a service and a Helm release", 
   const blocks = [...read('README.md').matchAll(/```sh\n(.*?)```/gs)]
     .map((match) => match[1]!)
     .filter((block) => /^kubectl /m.test(block));
-  expect(await sh(blocks.join('').replaceAll('npx quorate', 'quorate'))).toContain('STATUS: deployed');
+  expect(await sh(blocks.join('').replaceAll('bin/quorate.mjs', 'quorate'))).toContain('STATUS: deployed');
   const { gitVersion } = JSON.parse(await sh('kubectl get --raw /version')) as { gitVersion: string };
   expect(read('templates/managed-xs.yaml')).toContain(`version: ${gitVersion}\n`);
   expect(installation.output).toContain(`real etcd and Kubernetes ${gitVersion.slice(1)}`);

@@ -92,7 +92,7 @@ describe('a start that cannot be', () => {
     taken.close();
     expect(ended.code).toBe(1);
     expect(ended.said).toMatch(
-      /^quorate: port \d+ \((HTTP|provider door|Kubernetes gateway)\) is in use; [^\n]+\n$/,
+      /^quorate: port \d+ \((HTTP|provider API|Kubernetes gateway)\) is in use; [^\n]+\n$/,
     );
   });
 
@@ -111,7 +111,7 @@ describe('a start that cannot be', () => {
     const ended = await start({ QUORATE_DATA_DIR: below });
     expect(ended).toEqual({
       code: 1,
-      said: `quorate: cannot write to ${below} (ENOTDIR); set QUORATE_DATA_DIR to a directory of yours\n`,
+      said: `quorate: cannot write to ${below} (ENOTDIR); set QUORATE_DATA_DIR to a writable directory\n`,
     });
   });
 
@@ -156,13 +156,13 @@ describe('a start that cannot be', () => {
     [
       'what to install',
       undefined,
-      'cannot ask libvirt for its network default: virsh is not installed; see docs/how-to/libvirt.md',
+      'cannot query libvirt network default: virsh is not installed; see docs/how-to/libvirt.md',
     ],
     [
       'what to start',
       // An address of documentation: no host has it.
       `echo "<network><ip address='192.0.2.1' netmask='255.255.255.0'></ip></network>"`,
-      "libvirt's network default is not started; run: virsh net-start default",
+      'libvirt network default is inactive; run: virsh net-start default',
     ],
   ])('says %s for real machines', async (_what, virsh, remedy) => {
     if (virsh !== undefined) {
@@ -179,7 +179,7 @@ describe('a start that cannot be', () => {
     const ended = await start({ QUORATE_DATA_DIR: dir, QUORATE_PORT: String(port) });
     expect(ended.code).toBe(1);
     expect(ended.said).toBe(
-      `quorate: ${path.join(dir, 'secrets.json')} is missing or damaged; restore it, or remove ${dir} to start anew\n`,
+      `quorate: ${path.join(dir, 'secrets.json')} is missing or corrupt; restore it, or delete ${dir} to start over without its data\n`,
     );
   });
 });

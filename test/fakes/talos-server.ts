@@ -82,6 +82,7 @@ export async function startFakeTalos({
   server.addService(MachineServiceService, {
     ...Object.fromEntries(methods.map((m) => [m, answer(m, m)])),
     etcdSnapshot: stream('etcdSnapshot'),
+    ...('read' in answers && { read: stream('read') }),
   });
   server.addService(ImageServiceService, { pull: stream('images.pull') });
   server.addService(LifecycleServiceService, { upgrade: stream('lifecycle.upgrade') });

@@ -33,8 +33,8 @@ export class FakeTerminal implements Terminal {
     this.stderr += printable(text);
   }
 
-  readStdin(): Promise<string> {
-    return Promise.resolve(this.stdin);
+  readStdin(): Promise<Buffer> {
+    return Promise.resolve(Buffer.from(this.stdin));
   }
 
   ask(question: string): Promise<string> {

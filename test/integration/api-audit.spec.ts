@@ -85,7 +85,7 @@ describe('the audit trail', () => {
     expect(await objects('action=audit.export')).toHaveLength(before);
   });
 
-  test('a cut-off end shows by the head beside the chain, and a trail that is made anew by an earlier export', async () => {
+  test('a cut-off end shows by the head beside the chain, and a trail that is recreated by an earlier export', async () => {
     await api.app.get(DenialLog).write(); // nothing is added by itself while the trail is tampered with
     const { end } = linesOf(await get('audit:export')).at(-1) as { end: { seq: number; hash: string } };
     const anchor = `audit:verify?seq=${end.seq}&hash=${end.hash}`;

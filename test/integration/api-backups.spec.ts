@@ -1,4 +1,4 @@
-/** Backups at the door: who sees them, what may be restored where, and why not. */
+/** Backups in the API: who sees them, what may be restored where, and why not. */
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 

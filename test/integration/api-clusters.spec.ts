@@ -157,9 +157,7 @@ describe('templates and clusters', () => {
     );
     const answer = await retry();
     expect(answer.body).toMatchObject({ kind: 'upgrade', state: 'Pending', cluster: 'halted' });
-    expect((await get(`operations/${first.body.id}`)).body.message).toBe(
-      'superseded by another try of the upgrade',
-    );
+    expect((await get(`operations/${first.body.id}`)).body.message).toBe('superseded by upgrade retry');
     const [row] = (await api.sql.query(`SELECT upgrade_retried_at AS at FROM clusters WHERE name = 'halted'`))
       .rows;
     expect(row).toEqual({ at: expect.any(Date) });
@@ -320,7 +318,7 @@ describe('templates and clusters', () => {
         name: 'cp',
         waitsFor: 'WaitingForProvider',
         since: '2026-01-01T00:00:00.000Z',
-        message: 'its provider is offline',
+        message: 'the provider is offline',
         action: 'Wait.',
       };
       await api.sql.query(
@@ -474,7 +472,7 @@ describe('templates and clusters', () => {
       await sync(own(ids));
       const { body } = await preview(own(ids.slice(0, 1)));
       expect(body.consequences).toEqual([
-        { what: `1 machine of set workers wiped and given back: ${ids[1]}`, destructive: true },
+        { what: `1 machine of set workers wiped and released: ${ids[1]}`, destructive: true },
       ]);
     });
   });
@@ -667,7 +665,7 @@ describe('templates and clusters', () => {
     });
     expect((await get('clusters/told/explain')).body).toMatchObject({
       cluster: 'told',
-      summary: 'not looked at yet',
+      summary: 'not reconciled yet',
       next: [],
       waiting: [],
       refused: [],
@@ -881,7 +879,7 @@ describe('an installation without managed control planes', () => {
   });
 });
 
-describe('an installation for strangers', () => {
+describe('an installation for untrusted tenants', () => {
   test('hides the nodes of managed control planes from the first, and for good', async () => {
     const api = await createTestApi({ CONTROL_PLANE_NODES: 'hidden' });
     const token = await api.token('acme', 'operator');

@@ -159,7 +159,7 @@ describe('hostile texts', () => {
           token: operator,
           body: { [field]: version, reason },
         });
-        expect(fleet.text).toContain('must be a version');
+        expect(fleet.text).toMatch(/must be a (?:major\.minor\.patch )?version/);
         expect(await faults('POST', `${upgrade}:plan`, { [field]: version })).toEqual([]);
         expect(await faults('GET', `tenants/acme/clusters?${field}=${version}`)).toEqual([]);
         expect(await faults('GET', `fleet/clusters?${field}=${version}`)).toEqual([]);

@@ -30,7 +30,7 @@ describe('the rate of requests', () => {
     const refused = answers.at(-1);
     expect(refused?.body).toMatchObject({
       code: 'RATE_LIMITED',
-      detail: 'this tenant sends more reads than it may',
+      detail: 'this tenant exceeded its rate limit for reads',
     });
     expect(Number(refused?.headers['retry-after'])).toBeGreaterThan(0);
     expect((await read(theirs, 'globex')).status).toBe(200);
@@ -51,7 +51,7 @@ describe('the rate of requests', () => {
     expect((await api.send('GET', 'session')).status).toBe(429);
   });
 
-  test('of strangers is that of their address, and holds up nobody who was let in', async () => {
+  test('of unauthenticated clients is that of their address, and holds up nobody who was let in', async () => {
     const [known, unknown] = [await api.token('globex', 'viewer'), await api.token('globex', 'viewer')];
     const ask = async (token?: string): Promise<string> => {
       const { status, body } = await api.send('GET', 'whoami', { token });
@@ -64,7 +64,7 @@ describe('the rate of requests', () => {
     expect([await ask(known), await ask(unknown)]).toEqual(['200', '429 RATE_LIMITED']);
   });
 
-  test('counts a network of IPv6 as one stranger', async () => {
+  test('counts a network of IPv6 as one client', async () => {
     const statuses: number[] = [];
     for (const remoteAddress of ['2001:db8:1:2::1', '2001:db8:1:2:9::1', '2001:db8:1:3::1']) {
       for (const url of ['/api/v1/whoami', '/api/v1/auth/issuers']) {

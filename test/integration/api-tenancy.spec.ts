@@ -85,7 +85,7 @@ describe('tenancy', () => {
     ]);
   });
 
-  test('permissions say beforehand what the door would say', async () => {
+  test('permissions say beforehand what the API would say', async () => {
     const viewer = await api.token('acme', 'viewer');
     const ask = (path: string, method: 'GET' | 'POST' = 'GET', body?: object): ReturnType<typeof api.send> =>
       api.send(method, `tenants/acme/${path}`, { token: viewer, ...(body && { body }) });

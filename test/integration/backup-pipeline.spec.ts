@@ -112,7 +112,7 @@ async function backUp(
   fate?: Fate,
   signal: AbortSignal = calm,
 ): Promise<string> {
-  const task = await world.book.claim(clusterId, world.now(), new Date(world.now().getTime() + MINUTE));
+  const task = await world.repository.claim(clusterId, world.now(), new Date(world.now().getTime() + MINUTE));
   if (task === undefined) {
     throw new Error('it is not its turn');
   }
@@ -129,12 +129,14 @@ test('backups continue after a failure in a store that denies deletes', async ()
   const [clusterId = ''] = await world.addClusters('write-once', 1);
   const denied = () => Promise.reject(new Error('AccessDenied'));
   const store = Object.assign(Object.create(world.store) as BackupStore, { delete: denied });
-  const book = Object.assign(Object.create(world.book) as BackupScheduleRepository, { succeed: denied });
-  expect(await backUp(clusterId, { ...world.tools(store), book })).toBe('failed');
+  const repository = Object.assign(Object.create(world.repository) as BackupScheduleRepository, {
+    succeed: denied,
+  });
+  expect(await backUp(clusterId, { ...world.tools(store), repository })).toBe('failed');
   world.pass(2 * HOUR);
   expect(await backUp(clusterId, world.tools(store))).toBe('taken');
   await sweep(store);
-  expect(await world.book.listKept(clusterId)).toHaveLength(1);
+  expect(await world.repository.listKept(clusterId)).toHaveLength(1);
   expect(await world.store.list(clusterId)).toHaveLength(2);
 
   world.pass(2 * HOUR);
@@ -151,7 +153,7 @@ test.each<Ending>(['the worker dies', 'it fails'])('%s at any point of a backup'
     const tools = world.tools(fate.rule(world.store));
     const outcome = await backUp(
       clusterId,
-      { ...tools, book: fate.rule(tools.book), snapshots: fate.rule(tools.snapshots) },
+      { ...tools, repository: fate.rule(tools.repository), snapshots: fate.rule(tools.snapshots) },
       fate,
     );
     if (!fate.reached) {
@@ -160,7 +162,7 @@ test.each<Ending>(['the worker dies', 'it fails'])('%s at any point of a backup'
     }
     points += 1;
     world.pass(2 * HOUR);
-    await world.book.keepSchedules(world.now());
+    await world.repository.keepSchedules(world.now());
     expect([points, await backUp(clusterId, world.tools())]).toEqual([points, 'taken']);
     await sweep();
     expect([points, await world.faults(clusterId)]).toEqual([points, []]);
@@ -230,6 +232,15 @@ test('the store hangs for one tenant: the clusters of all others are backed up o
   await worker.stop();
 });
 
+test('a backlog of backups is worked off without waiting for another poll', async () => {
+  const clusters = await world.addClusters('backlog', 12);
+  const worker = new BackupWorker({ ...world.tools(world.store), log, ended: () => undefined });
+  const taken = () => world.prisma.etcdBackup.count({ where: { clusterId: { in: clusters } } });
+  await worker.look();
+  await until('all are taken', async () => (await taken()) >= clusters.length).finally(() => worker.stop());
+  expect(await taken()).toBe(clusters.length);
+});
+
 describe('what is stored', () => {
   const inspect = async (drill?: RestoreDrill, store = world.store): Promise<InspectionOutcome[]> => {
     const seen: InspectionOutcome[] = [];
@@ -268,7 +279,7 @@ describe('what is stored', () => {
     await backUp(id, world.tools());
     const older = await newest(id);
     world.pass(2 * HOUR);
-    await world.book.keepSchedules(world.now());
+    await world.repository.keepSchedules(world.now());
     await backUp(id, world.tools());
     expect(await inspect()).toEqual([]);
     const spoiled = (await newest(id)) ?? '';
@@ -290,11 +301,11 @@ describe('what is stored', () => {
 
   test('starts only when Kubernetes is ready, and never with an empty etcd', async () => {
     const [id = ''] = await world.addClusters('starting', 1, false);
-    expect(await world.book.listDue(world.now())).toEqual([]);
+    expect(await world.repository.listDue(world.now())).toEqual([]);
     world.pass(2 * HOUR);
-    await world.book.keepSchedules(world.now());
+    await world.repository.keepSchedules(world.now());
     expect(await backUp(id, world.tools(world.store, snapshotWith('')))).toBe('failed');
-    expect([await world.book.listKept(id), await world.faults(id)]).toEqual([[], []]);
+    expect([await world.repository.listKept(id), await world.faults(id)]).toEqual([[], []]);
     world.pass(MINUTE);
     expect(await backUp(id, world.tools())).toBe('taken');
   });
@@ -353,7 +364,7 @@ describe('what is stored', () => {
     const ids = await world.addClusters('swept', 3);
     for (const id of ids) {
       await backUp(id, world.tools());
-      await world.book.retire([(await newest(id)) ?? ''], world.now());
+      await world.repository.retire([(await newest(id)) ?? ''], world.now());
     }
     const [sick = ''] = ids;
     const store = Object.assign(Object.create(world.store) as BackupStore, {
@@ -390,7 +401,7 @@ describe('what is stored', () => {
       heir,
       restore,
     ]);
-    await world.book.retire([backupId], world.now());
+    await world.repository.retire([backupId], world.now());
     await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
     await sweep();
     world.pass(31 * DAY);
@@ -413,18 +424,18 @@ describe('what is stored', () => {
     world.pass(2 * DAY);
     await sweep();
     expect(await world.store.list(id)).toEqual([]);
-    await expect(world.keys.load(id)).rejects.toThrow('the key of these backups was destroyed');
+    await expect(world.keys.load(id)).rejects.toThrow('the backup encryption key was destroyed');
     expect(await one('SELECT id AS it FROM etcd_backups WHERE cluster_id = $1', id)).toBeUndefined();
   });
 
   test('goes with its cluster also when it was never listed', async () => {
     const [id = ''] = await world.addClusters('unlisted', 1);
     const away = () => Promise.reject(new Error('the database is away'));
-    const book = Object.assign(Object.create(world.book) as BackupScheduleRepository, {
+    const repository = Object.assign(Object.create(world.repository) as BackupScheduleRepository, {
       succeed: away,
       fail: away,
     });
-    await expect(backUp(id, { ...world.tools(), book })).rejects.toThrow('the database is away');
+    await expect(backUp(id, { ...world.tools(), repository })).rejects.toThrow('the database is away');
     await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
     await sweep();
     expect(await world.store.list(id)).toHaveLength(1);

@@ -1,4 +1,4 @@
-/** Backups as they are lived with: taken by the worker, and what a cluster begins anew from when its machine is lost. */
+/** Backups as they are lived with: taken by the worker, and what a cluster is restored from when its machine is lost. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ClusterWorld } from '../support/cluster-world';
@@ -44,7 +44,7 @@ test('a control plane of one machine outlives its machine, with everything up to
   // Asked for by somebody: it is read before anything is wiped.
   await world.restore(id, newer[0] ?? '');
   expect(await until('its refusal', async () => (await world.events(id, 'RestoreRefused'))[0])).toMatch(
-    /cannot be restored: it was changed, or cut, since it was stored; nothing was changed$/,
+    /cannot be restored: the stored file was modified or truncated; nothing was changed$/,
   );
   expect(await world.machines(id)).toEqual([first]);
   expect(await world.cloud.memberOf(first).store.get('/lost')).toBeDefined();
@@ -63,9 +63,9 @@ test('a control plane of one machine outlives its machine, with everything up to
   expect((await world.backups(id)).filter(({ broken }) => broken !== null).map((b) => b.id)).toEqual(
     newer.reverse(),
   );
-  expect((await world.events(id, 'BackupBroken'))[0]).toMatch(/takes its place$/);
+  expect((await world.events(id, 'BackupBroken'))[0]).toMatch(/using the one from .* instead$/);
   expect((await world.backups(id)).some((b) => b.id === good)).toBe(true);
-  expect(told).toMatch(/^etcd is what it was at .*; what was written until .* is lost$/);
+  expect(told).toMatch(/^etcd was restored to the backup from .*; writes from then until .* are lost$/);
 });
 
 test('a store that is away for a while costs nothing: the newest backup is restored when it is back', async () => {
@@ -161,7 +161,9 @@ test('three machines are lost at once: nothing is done by itself, and a restore 
     await world.lose(id, hostname);
   }
 
-  await until('it is known to be lost', async () => (await world.explain(id)).includes('only a backup'));
+  await until('it is known to be lost', async () =>
+    (await world.explain(id)).includes('etcd members are lost'),
+  );
   await world.restore(id, backup);
   await until('other machines', async () => {
     const now = await world.machines(id);
@@ -179,7 +181,7 @@ test('the last backup of a deleted cluster begins a new one, which can read what
   await until('the first backup', async () => (await world.backups(id)).length > 0);
   await world.cloud.memberOf(old).store.put('/kept', 'right before the end');
   await world.delete(id);
-  await until('nothing of it is left', async () => (await world.state(id)) === undefined, 60_000);
+  await until('all cluster resources are removed', async () => (await world.state(id)) === undefined, 60_000);
   const [last] = await world.backups(id);
   expect(last).toMatchObject({ reason: 'deletion' });
 

@@ -2,7 +2,8 @@
 import { Metadata } from '@grpc/grpc-js';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
-import { splitEndpoint, TalosConnection } from '../../src/infrastructure/talos/talos-connection';
+import { splitEndpoint } from '../../src/platform/network/machine-dialer';
+import { TalosConnection } from '../../src/infrastructure/talos/talos-connection';
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
 
@@ -12,14 +13,14 @@ beforeAll(async () => {
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 
-interface Doors {
+interface Endpoints {
   readonly role: string;
   readonly talos: string;
   readonly kubernetes: string;
 }
 
-async function doorsOf(clusterId: string): Promise<Doors[]> {
-  const { rows } = await world.sql.query<Doors>(
+async function endpointsOf(clusterId: string): Promise<Endpoints[]> {
+  const { rows } = await world.sql.query<Endpoints>(
     `SELECT s.role, m.talos_endpoint AS talos, m.kubernetes_endpoint AS kubernetes
      FROM machines m JOIN machine_sets s ON s.id = m.machine_set_id WHERE m.cluster_id = $1 ORDER BY s.role`,
     [clusterId],
@@ -27,24 +28,24 @@ async function doorsOf(clusterId: string): Promise<Doors[]> {
   return rows;
 }
 
-/** Administrators' certificates that the cluster's authorities sign now; what each door says to them later. */
+/** Administrators' certificates that the cluster's authorities sign now; what each endpoint says to them later. */
 async function credentials(clusterId: string) {
   const bundle = await world.secrets(clusterId);
   const identities = new ClientIdentities(() => new Date());
   const [kubernetes, talos] = [await identities.kubernetesAdmin(bundle), await identities.talosAdmin(bundle)];
-  return async (door: Doors): Promise<{ talos: boolean; kubernetes?: number }> => {
+  return async (endpoint: Endpoints): Promise<{ talos: boolean; kubernetes?: number }> => {
     // Whoever shows an old certificate may well know the new authorities.
     const { os, k8s } = (await world.secrets(clusterId)).certs;
-    const connection = TalosConnection.authenticated(door.talos, { ...talos, ca: os.crt });
+    const connection = TalosConnection.authenticated(endpoint.talos, { ...talos, ca: os.crt });
     const answers = await new Promise<boolean>((resolve) => {
       const deadline = Date.now() + 3_000;
       connection.machine.version({}, new Metadata(), { deadline }, (error) => resolve(error === null));
     });
     connection.close();
-    if (door.role === 'worker') {
+    if (endpoint.role === 'worker') {
       return { talos: answers };
     }
-    const target = { ...splitEndpoint(door.kubernetes), identity: { ...kubernetes, ca: k8s.crt } };
+    const target = { ...splitEndpoint(endpoint.kubernetes), identity: { ...kubernetes, ca: k8s.crt } };
     const call = { method: 'GET', path: '/api/v1/nodes' } as const;
     const { status } = await callKubernetes(target, call, Date.now() + 5_000);
     return { talos: answers, kubernetes: status };
@@ -59,7 +60,7 @@ test(
     await eventually('made', async () => (await world.operation(id, 'create')) === 'Succeeded', LIMIT_MS);
     const leaked = await credentials(id);
     const opens = [{ talos: true, kubernetes: 200 }, { talos: true }];
-    expect(await Promise.all((await doorsOf(id)).map(leaked))).toEqual(opens);
+    expect(await Promise.all((await endpointsOf(id)).map(leaked))).toEqual(opens);
 
     const word = JSON.stringify({ by: 'test', at: new Date(), reason: 'leaked' });
     await world.sql.query('UPDATE clusters SET ca_rotation = $2 WHERE id = $1', [id, word]);
@@ -73,15 +74,15 @@ test(
     expect(await world.events(id, 'SystemWorkloadsRestarted')).toHaveLength(1);
     const coredns = await world.kubernetes(id, '/apis/apps/v1/namespaces/kube-system/deployments/coredns');
     expect(JSON.stringify(coredns)).toContain('kubectl.kubernetes.io/restartedAt');
-    const doors = await doorsOf(id);
-    expect(await Promise.all(doors.map(await credentials(id)))).toEqual(opens);
-    expect(await Promise.all(doors.map(leaked))).toEqual([
+    const endpoints = await endpointsOf(id);
+    expect(await Promise.all(endpoints.map(await credentials(id)))).toEqual(opens);
+    expect(await Promise.all(endpoints.map(leaked))).toEqual([
       { talos: false, kubernetes: 401 },
       { talos: false },
     ]);
     expect([await world.state(id), await world.events(id, 'AuthoritiesReplaced')]).toEqual([
       'Ready',
-      ['whatever the old certificate authorities signed is refused'],
+      ['certificates signed by the old CAs are now rejected'],
     ]);
   },
   4 * LIMIT_MS,

@@ -6,24 +6,18 @@ import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
 
 let world: ClusterWorld;
-/** Under which clusters' ids machines published themselves. */
-const discoveryIds = new Set<string>();
+const affiliates = async (): Promise<number | null> =>
+  (await world.sql.query('SELECT FROM discovery_affiliates')).rowCount;
 beforeAll(async () => {
   world = await ClusterWorld.start();
-  world.cloud.discovery.onChange((discoveryId) => discoveryIds.add(discoveryId));
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 
 /** Time passes by moving the marks of the looks back. */
 async function removesStaleAffiliates(id: string): Promise<void> {
-  const [discoveryId = ''] = discoveryIds;
-  world.cloud.discovery.update({
-    clusterId: discoveryId,
-    affiliateId: 'left-behind',
-    data: Buffer.of(1),
-    endpoints: [],
-    ttlMs: 30 * 60_000,
-  });
+  await world.sql.query(
+    `INSERT INTO discovery_affiliates SELECT cluster_key, 'left-behind', 'x', '{}', expires_at FROM discovery_affiliates LIMIT 1`,
+  );
   const age = async (): Promise<void> => {
     await world.sql.query(
       `UPDATE clusters SET discovery = jsonb_set(jsonb_set(discovery, '{lookedAt}', '"2026-01-01T00:20:00Z"'), '{stale}',
@@ -43,11 +37,9 @@ async function removesStaleAffiliates(id: string): Promise<void> {
   await eventually('the first look', async () => typeof (await stale()) === 'number');
   await age();
   await eventually('it is seen stale', async () => (await stale()) === 1);
-  expect(world.cloud.discovery.list(discoveryId)).toHaveLength(4);
+  expect(await affiliates()).toBe(4);
   await age();
-  await eventually('it is removed', () =>
-    Promise.resolve(world.cloud.discovery.list(discoveryId).length === 3),
-  );
+  await eventually('it is removed', async () => (await affiliates()) === 3);
 }
 
 /** The new process plans from the rows alone: a config that it renders otherwise would go to all machines. */
@@ -115,9 +107,7 @@ test(
       expect({ table, left: rows[0]?.left }).toEqual({ table, left: 0 });
     }
     expect(world.cloud.list('lab')).toEqual([]);
-    expect([...discoveryIds].map((discoveryId) => world.cloud.discovery.list(discoveryId).length)).toEqual([
-      0,
-    ]);
+    expect(await affiliates()).toBe(0);
     const deletion = await world.sql.query(
       `SELECT state FROM operations WHERE cluster_id = $1 AND kind = 'delete'`,
       [id],

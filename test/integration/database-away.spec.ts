@@ -104,7 +104,7 @@ test('a host that is gone without a word keeps no connection from the one in its
   fallSilent();
   const unanswered = [ask.requests(), ask.workers()];
   await expect(unanswered[0]).rejects.toMatchObject(UNAVAILABLE);
-  await expect(unanswered[1]).rejects.toThrow('the database is silent');
+  await expect(unanswered[1]).rejects.toThrow('the database is not responding');
   await Promise.all([ask.requests(), ask.workers()]);
   await Promise.all([requests.$disconnect(), workers.end()]);
   close();

@@ -78,7 +78,7 @@ test('a dry run says which clusters would go when, and does nothing', async () =
     200,
     {
       consequences: [
-        { what: `at first 1 cluster: ${order[0]}`, destructive: false },
+        { what: `first 1 cluster: ${order[0]}`, destructive: false },
         { what: `then 1 cluster: ${order[1]}`, destructive: false },
         { what: `then 2 clusters: ${order[2]}, ${order[3]}`, destructive: false },
       ],
@@ -177,5 +177,7 @@ test('one that the platform fails to ask holds up no other, and is named', async
   const { body: run } = await ask('', { ...WISH, stages: [] });
   await until('all others are asked', run.id, has('Upgrading', 3));
   const skipped = await api.send('GET', `fleet/upgrades/${run.id}/clusters?state=Skipped`, { token: staff });
-  expect(skipped.body.items).toMatchObject([{ name: order[1], message: expect.stringMatching(/its log/) }]);
+  expect(skipped.body.items).toMatchObject([
+    { name: order[1], message: expect.stringMatching(/the worker log/) },
+  ]);
 });

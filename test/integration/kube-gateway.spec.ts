@@ -1,4 +1,4 @@
-/** The door to the Kubernetes APIs as a process of its own: no other role runs. */
+/** The gateway to the Kubernetes APIs as a process of its own: no other role runs. */
 import { Test, type TestingModule } from '@nestjs/testing';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
@@ -128,7 +128,7 @@ test('a database that answers nothing holds up nobody whose way is known', async
   expect([...found].sort()).toEqual(before);
 });
 
-test('while the database is away the way is known still, and strangers’ names are not kept', async () => {
+test('while the database is away the way is known still, and unknown names are not kept', async () => {
   let now = 0;
   const directory = new PrismaEndpointRepository(gateway.get(SystemPrisma), () => now);
   const before = [...(await directory.resolve('shop.test'))].sort();

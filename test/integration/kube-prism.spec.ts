@@ -7,7 +7,7 @@ import { PlatformModule } from '../../src/app/platform.module';
 import { parseConfigDocuments, valueAt } from '../../src/domain/machine-config/config-document';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
-import { splitEndpoint } from '../../src/infrastructure/talos/talos-connection';
+import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { loadConfig } from '../../src/platform/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
@@ -17,7 +17,7 @@ import { startKubePrism } from '../support/kube-prism';
 import { eventually } from '../support/reconcile-world';
 
 const now = () => new Date();
-const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now), now });
+const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now) });
 let world: ClusterWorld;
 let gateway: TestingModule;
 let sharedPort: number;

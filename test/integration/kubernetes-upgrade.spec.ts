@@ -51,7 +51,7 @@ const running = async (id: string): Promise<Record<string, string>[]> =>
 const sent = async (id: string): Promise<string[]> =>
   (
     await world.sql.query<{ part: string }>(
-      `SELECT split_part(message, ' ', 2) AS part FROM events WHERE cluster_id = $1 AND reason = 'UpgradeStarted' ORDER BY first_at`,
+      `SELECT substring(message FROM '^[^ ]+ (?:upgrading )?([^ ]+)') AS part FROM events WHERE cluster_id = $1 AND reason = 'UpgradeStarted' ORDER BY first_at`,
       [id],
     )
   ).rows.map(({ part }) => part);

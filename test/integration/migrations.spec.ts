@@ -34,7 +34,7 @@ describe('deploy', () => {
     const refusal = (await deploy().catch((error: unknown) => error)) as { code: number; stderr: string };
     expect(refusal.code).toBe(1);
     expect(refusal.stderr).toMatch(
-      /^db: deploy failed: the database was made by another version of \d+_init; [^\n]+ start anew on an empty database\n$/,
+      /^db: deploy failed: applied migrations were modified: \d+_init; [^\n]+ use an empty database\n$/,
     );
   });
 });

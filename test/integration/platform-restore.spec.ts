@@ -34,7 +34,7 @@ const stepsSince = (cluster: string): string =>
 const lookedAt = (): Promise<string[]> =>
   until('all were looked at since', async () => {
     const found = await admin('clusters');
-    return found.some((line) => /not been looked at|does not answer/.test(line)) ? undefined : found;
+    return found.some((line) => /not been probed|does not respond/.test(line)) ? undefined : found;
   });
 
 /** Rows of every table, as somebody sees them who sees everything. */
@@ -68,8 +68,8 @@ test('a platform that wakes up yesterday harms nothing, and goes on cluster by c
   const [lost = ''] = await world.machines(alone);
   await world.lose(alone, lost);
   await until('another machine', async () => ![undefined, lost].includes((await world.machines(alone))[0]));
-  const stranger = 'stranger';
-  await world.cloud.put(stranger, { talosVersion: '1.13.9' });
+  const orphan = 'orphan';
+  await world.cloud.put(orphan, { talosVersion: '1.13.9' });
   await ready(alone);
   const [replacement = ''] = await world.machines(alone);
   await world.cloud.memberOf(replacement).store.put('/kept', 'since the backup');
@@ -82,14 +82,23 @@ test('a platform that wakes up yesterday harms nothing, and goes on cluster by c
     await admin('restore', id);
     const restored = await rowsOfAll(env['DATABASE_OWNER_URL'] ?? '');
     // Counted a moment before it was taken, and passes write their journal.
-    expect({ ...restored, step_journal: 0, events: 0 }).toEqual({ ...before, step_journal: 0, events: 0 });
+    expect({ ...restored, step_journal: 0, events: 0 }).toEqual({
+      ...before,
+      step_journal: 0,
+      events: 0,
+      // Metrics history is not backed up.
+      cluster_monitors: 0,
+      cluster_samples: 0,
+    });
   });
   await world.takeInventory();
   expect(await lookedAt()).toEqual([
-    expect.stringMatching(/^DIFFERS {2}acme\/alone: .*its provider has no machine/),
+    expect.stringMatching(/^DIFFERS {2}acme\/alone: .*the provider has no machine/),
     expect.stringMatching(/^agrees {3}acme\/calm: /),
-    ...[stranger, replacement].sort().map((name) => expect.stringContaining(`${name}: it was made since`)),
-    '2 clusters wait for their release.',
+    ...[orphan, replacement]
+      .sort()
+      .map((name) => expect.stringContaining(`${name}: created after the backup`)),
+    '2 clusters are on hold.',
   ]);
   const { rows } = await world.sql.query<{ key: string; fence: string }>(
     'SELECT key, fence FROM reconcile_keys',
@@ -98,14 +107,14 @@ test('a platform that wakes up yesterday harms nothing, and goes on cluster by c
   expect(rows.filter(({ key, fence }) => BigInt(fence) <= (grown.get(key) ?? 0n))).toEqual([]);
 
   expect(await admin('adopt')).toEqual(
-    [`${stranger}: of no cluster here`, `${replacement}: of acme/alone`].sort(),
+    [`${orphan}: no matching cluster`, `${replacement}: assigned to acme/alone`].sort(),
   );
   await admin('release', '--reason', 'their machines agree');
   await until(
     'a config is sent again',
     async () => (await count(`machines WHERE config_hash = 'unknown'`)) <= 2,
   );
-  expect(await admin('clusters')).toContain('1 cluster waits for its release.');
+  expect(await admin('clusters')).toContain('1 cluster is on hold.');
   expect(await count(stepsSince(alone))).toBe(0);
   await admin('release', 'acme/alone', '--reason', 'its machine was replaced that day');
   await until(
@@ -123,11 +132,11 @@ test('a platform that wakes up yesterday harms nothing, and goes on cluster by c
 });
 
 test.each([
-  ['a database with tenants', async () => undefined, /^the database has tenants|^processes of Quorate/],
+  ['a database with tenants', async () => undefined, /^the database already has tenants|^Quorate processes/],
   [
     'a store without it',
     async () => rmSync(path.join(world.env['BACKUP_DIR'] ?? '', 'platform'), { recursive: true }),
-    /there is no such backup/,
+    /platform backup not found/,
   ],
 ])('nothing is restored to %s', async (_, prepare, message) => {
   await prepare();

@@ -1,4 +1,4 @@
-/** The SDK against the real door: what an agent of the contract does from its join token to an empty fleet. */
+/** The SDK against the real gateway: what an agent of the contract does from its join token to an empty fleet. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -181,6 +181,7 @@ describe('leases', () => {
     expect(Math.abs((lease?.expiresAt?.getTime() ?? 0) - Date.now() - 60_000)).toBeLessThan(10_000);
     expect(request).toMatchObject({
       requestId: id,
+      clusterId: (await world.requestRow(id))?.['cluster_id'],
       action: 1,
       talosVersion: '1.13.9',
       machineRef: '',
@@ -369,9 +370,9 @@ describe('machines of others', () => {
   });
 
   it('of other tenants do not stand in the way, even with the same id', async () => {
-    const stranger = await world.provider(await world.tenant('tenant'));
+    const otherCaller = await world.provider(await world.tenant('tenant'));
     const machineId = newId();
-    for (const one of [provider, stranger]) {
+    for (const one of [provider, otherCaller]) {
       const id = await world.request(one);
       const member = await world.join(one);
       await member.call(

@@ -1,4 +1,4 @@
-/** The providers' door when several agents, or one that repeats itself, do the same thing at the same moment. */
+/** The provider gateway when several agents, or one that repeats itself, do the same thing at the same moment. */
 import { status, type ServiceError } from '@grpc/grpc-js';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { newId } from '../../src/platform/ids';
@@ -108,12 +108,12 @@ it('keeps no reference of a machine that something else uses: in the end it woul
 });
 
 it('knows one of several agents that register under one name', async () => {
-  const stranger = await world.connect();
+  const anonymous = await world.connect();
   const registered = await Promise.all(
     Array.from({ length: 6 }, async () => {
       const { keyPem, certificateRequestPem } = await createCertificateRequest('x');
       const { joinToken } = provider;
-      const answer = await stranger.call('register', {
+      const answer = await anonymous.call('register', {
         joinToken,
         certificateRequestPem,
         agentName: 'site-1',

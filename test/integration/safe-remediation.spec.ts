@@ -52,7 +52,7 @@ test('an inventory that omits the machine changes nothing while it answers', asy
 
 test('nor does a hung Talos API in addition', async () => {
   await hang();
-  await explains('its Kubernetes API still answers');
+  await explains('its Kubernetes API still responds');
   expect(await world.disruptions(id)).toEqual([]);
   await world.cloud.setFault(machine, { kind: 'none' });
   await settles();
@@ -63,7 +63,7 @@ test('a rebuild is cancelled when the machine returns before its provider remove
   world.reportsAbsent = true;
   world.destroys = false;
   await world.cloud.setFault(machine, { kind: 'unreachable' });
-  await explains('the rebuild waits for its provider');
+  await explains('to remove the machine before the rebuild');
   await eventually('the replacement exists', async () => world.cloud.list().length === 2);
 
   await world.cloud.setFault(machine, { kind: 'none' });

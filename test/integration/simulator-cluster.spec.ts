@@ -204,8 +204,10 @@ test('the client certificate decides: its CA, its only use, its roles', async ()
     keep(await TalosCaller.secure(view, secrets, ['os:admin'], 'both')).version(),
   ).rejects.toMatchObject({ code: 14 });
   await expect(keep(TalosCaller.insecure(view)).version()).rejects.toMatchObject({ code: 14 });
-  const strangers = { ...secrets, certs: { ...secrets.certs, os: (await newSecrets()).certs.os } };
-  await expect(keep(await TalosCaller.secure(view, strangers)).version()).rejects.toMatchObject({ code: 14 });
+  const foreignSecrets = { ...secrets, certs: { ...secrets.certs, os: (await newSecrets()).certs.os } };
+  await expect(keep(await TalosCaller.secure(view, foreignSecrets)).version()).rejects.toMatchObject({
+    code: 14,
+  });
 });
 
 test('talosctl finds the resources by their short names, and what it waits for after a reboot', async () => {
@@ -273,9 +275,7 @@ test('after a restart of the data centre every machine is where and what it was'
     .map(({ ref, talosEndpoint, kubernetesEndpoint }) => ({ ref, talosEndpoint, kubernetesEndpoint }));
   const members = (await nodes[0]!.members()).map((member) => member.id);
   await cloud.stop();
-  cloud = await startDataCenter(state.dir, {
-    discoveryPort: Number(new URL(cloud.discoveryEndpoint).port) || 0,
-  });
+  cloud = await startDataCenter(state.dir);
   expect(cloud.list()).toMatchObject(before);
   await Promise.all(nodes.map((node, i) => until(`cp-${i + 1} ready`, () => isReady(node))));
   expect((await nodes[0]!.members()).map((member) => member.id)).toEqual(members);

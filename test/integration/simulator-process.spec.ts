@@ -79,7 +79,7 @@ async function machineIn(ref: string, wanted: string): Promise<MachineView> {
   });
 }
 
-test('the control API: idempotent by ref, separate by site, closed to strangers', async () => {
+test('the control API: idempotent by ref, separate by site, closed to unauthenticated clients', async () => {
   const body = {
     requestId: 'r-1',
     machineId: 'u-1',

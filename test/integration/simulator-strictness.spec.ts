@@ -1,7 +1,7 @@
 import { isMap, parseAllDocuments, parseDocument } from 'yaml';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { ConfigRefused } from '../../src/simulator/config/parse-config';
-import { judgeConfig } from '../../src/simulator/config/validate-config';
+import { checkConfig } from '../../src/simulator/config/validate-config';
 import { newSecrets, renderConfig } from '../support/simulated-cloud';
 
 let secrets: SecretsBundle;
@@ -12,7 +12,7 @@ beforeAll(async () => {
 
 function refusal(text: string, minor = 13): string {
   try {
-    judgeConfig(text, minor);
+    checkConfig(text, minor);
   } catch (error) {
     if (error instanceof ConfigRefused) {
       return error.message;

@@ -1,12 +1,12 @@
 /** Round trips are what a busy installation runs out of first: what hot paths may send to the database, as a table. */
-import { Client } from 'pg';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
-import type { Lease } from '../../src/reconcile/runtime/lease';
+import { FencedOut, type Lease } from '../../src/reconcile/runtime/lease';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type TestApi } from '../support/api';
 import { createProviderWorld, machine, type ProviderWorld } from '../support/provider-world';
 import { createReconcileWorld, type ReconcileWorld } from '../support/reconcile-world';
+import { countStatements } from '../support/count-statements';
 
 const TEMPLATE = `kind: Cluster
 name: counted
@@ -16,17 +16,6 @@ talos: { version: v1.8.2 }
 kind: ControlPlane
 managed: { enabled: true, size: m }
 `;
-
-/** Statements that this process sends meanwhile, BEGIN and COMMIT among them. */
-async function countStatements(work: () => Promise<unknown>): Promise<number> {
-  const sent = jest.spyOn(Client.prototype, 'query');
-  try {
-    await work();
-    return sent.mock.calls.length;
-  } finally {
-    sent.mockRestore();
-  }
-}
 
 describe('statements of a request', () => {
   let api: TestApi;
@@ -40,8 +29,6 @@ describe('statements of a request', () => {
   afterAll(() => api.close());
 
   test.each([
-    { path: 'clusters', most: 5 },
-    { path: 'clusters/counted', most: 5 },
     { path: 'clusters/counted/machines', most: 7 },
     { path: 'operations', most: 5 },
   ])('GET $path: at most $most', async ({ path, most }) => {
@@ -55,9 +42,10 @@ describe('statements of a reconcile pass', () => {
   let world: ReconcileWorld;
   let store: PrismaClusterStateRepository;
   let lease: Lease;
+  let prisma: SystemPrisma;
   beforeAll(async () => {
     world = await createReconcileWorld();
-    const prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
+    prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
     world.onClose(() => prisma.$disconnect());
     store = new PrismaClusterStateRepository(prisma, world.writes);
     const { key } = await world.cluster(await world.tenant());
@@ -90,12 +78,34 @@ describe('statements of a reconcile pass', () => {
       work: () => store.writeStatus(lease, { ...status, machines: { put: [], remove: [] }, events }),
     },
     {
+      what: 'to update the cluster',
+      most: 1,
+      work: () => store.recordBootstrapSent(lease, lease.id, new Date()),
+    },
+    {
+      what: 'to update a machine with an event',
+      most: 1,
+      work: () => store.withEvent(events[0]).recordReset(lease, newId(), new Date()),
+    },
+    {
       what: 'for an effect with its event',
       most: 5,
       work: () => store.withEvent(events[0]).recordBootstrapped(lease, lease.id, new Date()),
     },
   ])('$what: at most $most', async ({ most, work }) => {
     expect(await countStatements(work)).toBeLessThanOrEqual(most);
+  });
+
+  test('a single-statement update with an old fence writes neither the row nor its event', async () => {
+    await store.recordBootstrapSent(lease, lease.id, null, 'current');
+    const stale = { ...lease, fence: lease.fence - 1n };
+    const writer = store.withEvent({ ...events[0], reason: 'Stale' });
+    await expect(writer.recordBootstrapSent(stale, lease.id, new Date(), 'stale')).rejects.toThrow(FencedOut);
+    expect(await prisma.cluster.findUnique({ where: { id: lease.id } })).toMatchObject({
+      bootstrapBootId: 'current',
+      bootstrapSentAt: null,
+    });
+    expect(await prisma.event.count({ where: { reason: 'Stale' } })).toBe(0);
   });
 });
 

@@ -90,7 +90,11 @@ test('the only API server is rolled back, with the cause, although its pod statu
 test('a machine that a bad config holds in booting gets the corrected one', async () => {
   const id = await world.create('held', 's', 1);
   await world.patch(id, 'machine: {time: {servers: [ntp.invalid]}}');
-  await eventually('it is held', async () => (await world.explain(id)).includes('it is booting'), LIMIT_MS);
+  await eventually(
+    'it is held',
+    async () => (await world.explain(id)).includes('the machine is booting'),
+    LIMIT_MS,
+  );
   expect(await update(id, 'machine: {time: {servers: [ntp.example.com]}}')).toBe('Succeeded');
 });
 

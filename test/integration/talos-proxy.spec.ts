@@ -1,13 +1,13 @@
 /** talosctl's side of the Talos API proxy, by a client that sends the same bytes. test/contract runs talosctl itself. */
 import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
-import type { ServiceError } from '@grpc/grpc-js';
+import { compressionAlgorithms, type ServiceError } from '@grpc/grpc-js';
 import { Data } from '../../src/generated/proto/talos/common/common';
 import { say } from '../fakes/foul-machine';
 import { ServiceListResponse, VersionResponse } from '../../src/generated/proto/talos/machine/machine';
 import { FUTURE, MACHINE } from '../support/raw-machine';
 import { eventually } from '../support/reconcile-world';
-import { TalosDoorWorld, type MachineName } from '../support/talos-door-world';
+import { TalosProxyWorld, type MachineName } from '../support/talos-proxy-world';
 import { contextOf, describe as words, TalosconfigClient, type Sent } from '../support/talosconfig-client';
 
 const fail = (): never => {
@@ -16,11 +16,11 @@ const fail = (): never => {
 const VERSION = `${MACHINE}Version`;
 
 describe('the Talos API proxy', () => {
-  let world: TalosDoorWorld;
+  let world: TalosProxyWorld;
   let talosconfig: string;
   let operator: TalosconfigClient;
   beforeAll(async () => {
-    world = await TalosDoorWorld.start();
+    world = await TalosProxyWorld.start();
     talosconfig = await world.talosconfig('acme', 'operator');
     operator = world.client(talosconfig);
   });
@@ -98,6 +98,28 @@ describe('the Talos API proxy', () => {
     );
   });
 
+  test('masks the tokens of a linked machine, and allows it no compression', async () => {
+    const link = (address: string | null) =>
+      world.api.sql.query('UPDATE machines SET link_address = $2 WHERE id = $1', [
+        world.ids['worker-1'],
+        address,
+      ]);
+    await link('fd00::1');
+    const client = world.client(await world.talosconfig('acme', 'operator'));
+    for (const key of ['node', 'nodes']) {
+      const dmesg = await client.call(`${MACHINE}Dmesg`, { [key]: 'worker-1' });
+      expect(String(Data.decode(dmesg).bytes)).toMatch(/jointoken=qm_[\w-]{36}\.x{22}$/);
+    }
+    const gzip = new TalosconfigClient(await world.talosconfig('acme', 'operator'), {}, undefined, {
+      'grpc.default_compression_algorithm': compressionAlgorithms.gzip,
+    });
+    // Only the machine without a link is told that the call is compressed.
+    expect(await gzip.chat(`${FUTURE}Chat`, { node: 'worker-1' }, ['a'])).not.toEqual(['re: a']);
+    expect(await gzip.chat(`${FUTURE}Chat`, { node: 'worker-2' }, ['a'])).toEqual(['re: a']);
+    gzip.close();
+    await link(null);
+  });
+
   test('passes what it knows nothing of: both ways at once, long uploads, statuses with their bytes', async () => {
     const node = { node: 'worker-1' };
     expect(await operator.chat(`${FUTURE}Chat`, node, ['a', 'b'])).toEqual(['re: a', 're: b']);
@@ -141,7 +163,7 @@ describe('the Talos API proxy', () => {
       ':method': 'POST',
       ':scheme': 'https',
       ':path': VERSION,
-      ':authority': 'door',
+      ':authority': 'proxy',
       node: 'worker-1',
     };
     const call = [
@@ -187,10 +209,10 @@ describe('the Talos API proxy', () => {
       for (const one of sent) {
         const refusal = await operator.refusal(VERSION, one);
         expect(refusal).toMatch(
-          /^PERMISSION_DENIED: \S+ belongs to the managed control plane of cluster shop.* Name machines of your own: --nodes /,
+          /^PERMISSION_DENIED: \S+ belongs to the managed control plane of cluster shop.* Target your own machines: --nodes /,
         );
       }
-      expect(await operator.refusal(VERSION)).toMatch(/^INVALID_ARGUMENT: the call names no machine/);
+      expect(await operator.refusal(VERSION)).toMatch(/^INVALID_ARGUMENT: the call has no target machine/);
       expect(closed()).toEqual([]);
       expect(world.machines['worker-1'].received).toHaveLength(reached);
       expect(await world.trail()).toContainEqual({
@@ -216,7 +238,7 @@ describe('the Talos API proxy', () => {
 
     test('and what would hand out their secrets is closed on every machine', async () => {
       expect(await operator.refusal(`${MACHINE}Read`, { node: 'worker-1' })).toMatch(
-        /^PERMISSION_DENIED: Read is not open to tenants/,
+        /^PERMISSION_DENIED: Read is not available to tenants/,
       );
     });
   });

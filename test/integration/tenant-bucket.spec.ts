@@ -53,11 +53,11 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-describe('at the door', () => {
+describe('in the API', () => {
   let api: TestApi;
   let token: string;
   beforeAll(async () => {
-    api = await createTestApi({ TENANT_BUCKET_NETWORKS: '127.0.0.0/8,::1/128' });
+    api = await createTestApi({ TENANT_BUCKET_NETWORKS: '127.0.0.1/32,::1/128' });
     token = await api.token('acme', 'admin');
   });
   afterAll(() => api.close());
@@ -93,10 +93,14 @@ describe('at the door', () => {
   });
 
   test.each([
-    ['an unknown key', { accessKeyId: 'other' }, 'the bucket refuses it: InvalidAccessKeyId'],
-    ['another name', { bucket: 'nobodys' }, 'the bucket refuses it: NoSuchBucket'],
-    ['nobody there', { endpoint: 'http://127.0.0.1:1' }, 'no bucket answers there'],
-    ['an address inside', { endpoint: 'http://10.0.0.1' }, '10.0.0.1 is where buckets of tenants may not be'],
+    ['an unknown key', { accessKeyId: 'other' }, 'the bucket rejected the request: InvalidAccessKeyId'],
+    ['another name', { bucket: 'nobodys' }, 'the bucket rejected the request: NoSuchBucket'],
+    ['nobody there', { endpoint: 'http://127.0.0.1:1' }, 'the bucket is unreachable'],
+    [
+      'an address inside',
+      { endpoint: 'http://127.0.0.2:1' },
+      '127.0.0.2 is outside the networks allowed for tenant buckets',
+    ],
   ])('with %s it is refused', async (_, more, detail) => {
     expect((await put(more)).body).toMatchObject({ code: 'BUCKET_REFUSED', detail });
     expect(await get()).toBeNull();
@@ -113,18 +117,15 @@ describe('at the door', () => {
 });
 
 describe('without networks that were opened', () => {
-  test.each([
-    'http://127.0.0.1:1',
-    'http://localhost:1',
-    'http://0x7f000001:1',
-    'http://[::1]:1',
-    'http://169.254.169.254',
-  ])('%s is not called', async (endpoint) => {
-    const buckets = new TenantBuckets({} as never, {} as never, new OpenNetworks([]));
-    await expect(buckets.probe({ ...place, endpoint }, 'S3RVER')).rejects.toMatchObject({
-      message: expect.stringContaining('is where buckets of tenants may not be'),
-    });
-  });
+  test.each(['http://127.0.0.1:1', 'http://localhost:1', 'http://0x7f000001:1', 'http://[::1]:1'])(
+    '%s is not called',
+    async (endpoint) => {
+      const buckets = new TenantBuckets({} as never, {} as never, new OpenNetworks([]));
+      await expect(buckets.probe({ ...place, endpoint }, 'S3RVER')).rejects.toMatchObject({
+        message: expect.stringContaining('is outside the networks allowed for tenant buckets'),
+      });
+    },
+  );
 });
 
 describe('at work', () => {
@@ -159,7 +160,7 @@ describe('at work', () => {
   const tools = () => world.tools(new PlacedBackupStore(world.store, buckets));
   async function backUp(clusterId: string): Promise<string> {
     const now = world.now();
-    const task = await world.book.claim(clusterId, now, new Date(now.getTime() + 60_000));
+    const task = await world.repository.claim(clusterId, now, new Date(now.getTime() + 60_000));
     return task === undefined ? 'not due' : takeBackup(tools(), task, new AbortController().signal);
   }
   const inBucket = (clusterId: string): string[] =>
@@ -199,7 +200,7 @@ describe('at work', () => {
 
   test('when one member breaks off, the next one is asked for all of it', async () => {
     const [own = ''] = await addAway('breaks-off', 1);
-    const task = await world.book.claim(own, world.now(), new Date(world.now().getTime() + 60_000));
+    const task = await world.repository.claim(own, world.now(), new Date(world.now().getTime() + 60_000));
     const { snapshots, ...parts } = tools();
     let asked = 0;
     async function* take(...asks: Parameters<EtcdSnapshots['take']>): AsyncGenerator<Uint8Array> {

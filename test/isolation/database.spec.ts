@@ -9,7 +9,9 @@ const OPEN_TO_CLUSTER_TOKENS = [
   'audit_heads',
   'backup_schedules',
   'cluster_machines',
+  'cluster_monitors',
   'cluster_revisions',
+  'cluster_samples',
   'clusters',
   'config_patches',
   'etcd_backups',
@@ -27,6 +29,8 @@ const OPEN_TO_SUPPORT = [
   'audit_events',
   'audit_heads',
   'cluster_machines',
+  'cluster_monitors',
+  'cluster_samples',
   'clusters',
   'events',
   'machine_marks',
@@ -149,7 +153,7 @@ describe('row-level security', () => {
     }
   });
 
-  test.each(['secrets', 'step_journal', 'reconcile_keys'])(
+  test.each(['secrets', 'step_journal', 'reconcile_keys', 'discovery_affiliates'])(
     'requests have no access to %s at all',
     async (table) => {
       await expect(as(acme, (client) => client.query(`SELECT 1 FROM ${table}`))).rejects.toThrow(

@@ -1,10 +1,10 @@
 /**
- * The guards behind the HTTP door and at the other two, taken away one at a time, as in guards.spec.ts; and the list of
+ * The guards behind the HTTP API and at the other two, taken away one at a time, as in guards.spec.ts; and the list of
  * all places that refuse somebody, so that a new one is not forgotten here.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { judgeTalosCall, TalosCall } from '../../src/domain/talos-access/judge-talos-call';
+import type { checkTalosCall, TalosCall } from '../../src/domain/talos-access/check-talos-call';
 import type { TalosNode } from '../../src/domain/talos-access/find-nodes';
 import type { authenticateAgent } from '../../src/gateways/provider/authenticate-agent';
 import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/providers/prisma-machine-request.repository';
@@ -12,7 +12,7 @@ import { TalosCallers, type TalosCaller } from '../../src/modules/talos-access/t
 import { newId } from '../../src/platform/ids';
 import { createTestApi } from '../support/api';
 import { createProviderWorld, type ProviderWorld } from '../support/provider-world';
-import { TalosDoorWorld } from '../support/talos-door-world';
+import { TalosProxyWorld } from '../support/talos-proxy-world';
 
 const VERSION = '/machine.MachineService/Version';
 
@@ -27,9 +27,9 @@ jest.mock('../../src/modules/clusters/admit-to-machine', () => {
       mockAway.has('admitToMachine') ? undefined : admitToMachine(...all),
   };
 });
-jest.mock('../../src/domain/talos-access/judge-talos-call', () => {
-  const actual = jest.requireActual<{ judgeTalosCall: typeof judgeTalosCall }>(
-    '../../src/domain/talos-access/judge-talos-call',
+jest.mock('../../src/domain/talos-access/check-talos-call', () => {
+  const actual = jest.requireActual<{ checkTalosCall: typeof checkTalosCall }>(
+    '../../src/domain/talos-access/check-talos-call',
   );
   const letThrough = (call: TalosCall<TalosNode>): object => ({
     kind: 'one',
@@ -37,8 +37,8 @@ jest.mock('../../src/domain/talos-access/judge-talos-call', () => {
     role: 'os:operator',
   });
   return {
-    judgeTalosCall: (call: TalosCall<TalosNode>): object =>
-      mockAway.has('judgeTalosCall') ? letThrough(call) : actual.judgeTalosCall(call),
+    checkTalosCall: (call: TalosCall<TalosNode>): object =>
+      mockAway.has('checkTalosCall') ? letThrough(call) : actual.checkTalosCall(call),
   };
 });
 jest.mock('../../src/gateways/provider/authenticate-agent', () => {
@@ -58,7 +58,7 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-describe('inside the HTTP door, without its guard', () => {
+describe('inside the HTTP API, without its guard', () => {
   test('a tenant keeps a machine of the platform from being replaced', async () => {
     const api = await createTestApi();
     const token = await api.token('acme', 'operator');
@@ -83,10 +83,10 @@ describe('inside the HTTP door, without its guard', () => {
   });
 });
 
-describe('at the door for talosctl, without its guard', () => {
-  let world: TalosDoorWorld;
+describe('at the Talos proxy, without its guard', () => {
+  let world: TalosProxyWorld;
   beforeAll(async () => {
-    world = await TalosDoorWorld.start();
+    world = await TalosProxyWorld.start();
   });
   afterAll(() => world.stop());
 
@@ -97,24 +97,24 @@ describe('at the door for talosctl, without its guard', () => {
       return world.machines['worker-1'].received.at(-1)?.metadata['talos-role'];
     };
     expect(await comesAs()).toBe('os:reader');
-    mockAway.add('judgeTalosCall');
+    mockAway.add('checkTalosCall');
     expect(await comesAs()).toBe('os:operator');
   });
 
   test('over callers, a tenant speaks with the machine of another', async () => {
     const node = { node: 'their-worker' };
-    const stranger = await world.talosconfig('acme', 'admin');
-    expect(await world.client(stranger).refusal(VERSION, node)).toMatch(/^NOT_FOUND/);
+    const otherCaller = await world.talosconfig('acme', 'admin');
+    expect(await world.client(otherCaller).refusal(VERSION, node)).toMatch(/^NOT_FOUND/);
     const owner = world.client(await world.talosconfig('globex', 'admin'));
     const find = jest.spyOn(TalosCallers.prototype, 'find');
     await owner.call(VERSION, node);
     const theirs = (await find.mock.results[0]?.value) as TalosCaller;
     find.mockResolvedValue(theirs);
-    expect(String(await world.client(stranger).call(VERSION, node))).toContain('v-of-their-worker');
+    expect(String(await world.client(otherCaller).call(VERSION, node))).toContain('v-of-their-worker');
   });
 });
 
-describe('at the door of the providers, without its guard', () => {
+describe('at the provider gateway, without its guard', () => {
   let world: ProviderWorld;
   beforeAll(async () => {
     world = await createProviderWorld();
@@ -140,8 +140,8 @@ describe('at the door of the providers, without its guard', () => {
     const tenantId = await world.tenant('tenant');
     const victim = await world.provider(tenantId);
     const requestId = await world.request(victim);
-    const stranger = await world.join(await world.provider(tenantId));
-    expect((await stranger.refusal('claimMachineRequest', { requestId })).status).toBe('NOT_FOUND');
+    const otherCaller = await world.join(await world.provider(tenantId));
+    expect((await otherCaller.refusal('claimMachineRequest', { requestId })).status).toBe('NOT_FOUND');
     const { claim } = PrismaMachineRequestRepository.prototype;
     jest.spyOn(PrismaMachineRequestRepository.prototype, 'claim').mockImplementation(function (
       this: PrismaMachineRequestRepository,
@@ -151,15 +151,17 @@ describe('at the door of the providers, without its guard', () => {
     ) {
       return claim.call(this, tx, { ...claimant, providerId: victim.id }, ...rest);
     });
-    expect((await stranger.claim(requestId)).lease).toBeDefined();
+    expect((await otherCaller.claim(requestId)).lease).toBeDefined();
   });
 });
 
 /** Each file of the server that turns somebody away, and the test that fails when it does not. Add yours. */
 const GUARDS: Readonly<Record<string, string>> = {
+  'modules/link/link-refusals.ts': 'isolation/link.spec.ts',
+  'gateways/discovery/known-clusters.ts': 'isolation/discovery.spec.ts',
   'domain/access/decide-access.ts': 'isolation/rest.spec.ts',
   'domain/talos-access/find-nodes.ts': 'integration/talos-proxy.spec.ts',
-  'domain/talos-access/judge-talos-call.ts': 'isolation/guards-inside.spec.ts',
+  'domain/talos-access/check-talos-call.ts': 'isolation/guards-inside.spec.ts',
   'gateways/provider/authenticate-agent.ts': 'isolation/guards-inside.spec.ts',
   'gateways/talos-proxy/talos-proxy.ts': 'isolation/talos-proxy.spec.ts',
   'infrastructure/oidc/oidc-identity-providers.ts': 'integration/api-login.spec.ts',
@@ -175,7 +177,10 @@ const GUARDS: Readonly<Record<string, string>> = {
   'modules/identity/create-login.handler.ts': 'integration/api-login.spec.ts',
   'modules/identity/sign-in.ts': 'integration/api-login.spec.ts',
   'modules/providers/agent-registration.ts': 'isolation/provider-rpc.spec.ts',
-  'modules/talos-access/talos-callers.ts': 'integration/talos-proxy.spec.ts',
+  'domain/support/check-kubernetes-read.ts': 'isolation/support-access.spec.ts',
+  'gateways/talos-proxy/kubernetes-reads.ts': 'isolation/support-access.spec.ts',
+  'modules/talos-access/issue-support-access.handler.ts': 'isolation/support-access.spec.ts',
+  'modules/talos-access/kubernetes-admission.ts': 'isolation/support-access.spec.ts',
   'modules/watch/watch-hub.ts': 'integration/api-watch.spec.ts',
   'modules/watch/watch-session.ts': 'integration/api-watch.spec.ts',
 };

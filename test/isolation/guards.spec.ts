@@ -32,7 +32,7 @@ describe('without its guard', () => {
   };
 
   /** Knows who asks and lets everybody do everything everywhere. */
-  function openTheDoor(): void {
+  function startListening(): void {
     const tenant = { id: api.tenantIds.globex, name: 'globex' };
     jest.spyOn(AccessGuard.prototype, 'canActivate').mockImplementation(async (context: ExecutionContext) => {
       const request = context.switchToHttp().getRequest<FastifyRequest>();
@@ -43,7 +43,7 @@ describe('without its guard', () => {
     });
   }
 
-  test('at the door, a tenant reads another, and a viewer changes a cluster', async () => {
+  test('in the API, a tenant reads another, and a viewer changes a cluster', async () => {
     const [foreign, viewer] = [await api.token('acme', 'admin'), await api.token('globex', 'viewer')];
     const pause = async (): Promise<number> =>
       (
@@ -53,7 +53,7 @@ describe('without its guard', () => {
         })
       ).status;
     expect([await clustersFor(foreign), await pause()]).toEqual([[], 403]);
-    openTheDoor();
+    startListening();
     expect([await clustersFor(foreign), await pause()]).toEqual([['hidden', 'shown'], 200]);
   });
 

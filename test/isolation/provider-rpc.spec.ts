@@ -25,7 +25,7 @@ const ABOUT_A_REQUEST = [
 ] as const satisfies readonly Rpc[];
 const WITH_CERTIFICATE = RPCS.filter((rpc) => rpc !== 'register');
 
-describe('isolation at the providers’ door', () => {
+describe('isolation at the provider gateway', () => {
   let world: ProviderWorld;
   let victim: TestProvider;
   let requestId: string;
@@ -98,11 +98,11 @@ describe('isolation at the providers’ door', () => {
     return { keyPem, certificatePem: await authority.signCsr(certificateRequestPem, leaf) };
   }
 
-  async function refusedEverywhere(stranger: TestAgent, status = 'UNAUTHENTICATED'): Promise<void> {
+  async function refusedEverywhere(otherCaller: TestAgent, status = 'UNAUTHENTICATED'): Promise<void> {
     const before = await everything();
     const answers: string[] = [];
     for (const rpc of WITH_CERTIFICATE) {
-      answers.push(`${rpc}: ${(await stranger.refusal(rpc, body(rpc))).status}`);
+      answers.push(`${rpc}: ${(await otherCaller.refusal(rpc, body(rpc))).status}`);
     }
     expect(answers).toEqual(WITH_CERTIFICATE.map((rpc) => `${rpc}: ${status}`));
     expect(await everything()).toEqual(before);
@@ -165,10 +165,10 @@ describe('isolation at the providers’ door', () => {
       await spoil(`expires_at = now() - interval '1 second'`),
       await spoil('revoked_at = now()'),
     ];
-    const stranger = await world.connect();
+    const otherCaller = await world.connect();
     const answers = await Promise.all(
       tokens.map((joinToken) =>
-        stranger.refusal('register', { ...(body('register') as object), joinToken } as never),
+        otherCaller.refusal('register', { ...(body('register') as object), joinToken } as never),
       ),
     );
     expect(new Set(answers.map((answer) => JSON.stringify(answer))).size).toBe(1);
@@ -179,21 +179,21 @@ describe('isolation at the providers’ door', () => {
     'shows nothing to an agent of another provider of %s',
     async (whose) => {
       const tenantId = whose === 'the same tenant' ? victim.tenantId : await world.tenant('tenant');
-      const stranger = await world.join(await world.provider(tenantId));
+      const otherCaller = await world.join(await world.provider(tenantId));
       const before = await everything();
       const answers: unknown[] = [];
       for (const rpc of ABOUT_A_REQUEST) {
-        const foreign = await stranger.refusal(rpc, body(rpc));
-        const absent = await stranger.refusal(rpc, { ...(body(rpc) as object), requestId: newId() });
+        const foreign = await otherCaller.refusal(rpc, body(rpc));
+        const absent = await otherCaller.refusal(rpc, { ...(body(rpc) as object), requestId: newId() });
         expect(foreign).toEqual(absent);
         answers.push(`${rpc}: ${foreign.status}`);
       }
       expect(answers).toEqual(ABOUT_A_REQUEST.map((rpc) => `${rpc}: NOT_FOUND`));
-      expect(await stranger.offered()).toEqual([]);
-      expect(await stranger.call('pollPowerOperations', body('pollPowerOperations'))).toEqual({
+      expect(await otherCaller.offered()).toEqual([]);
+      expect(await otherCaller.call('pollPowerOperations', body('pollPowerOperations'))).toEqual({
         operations: [],
       });
-      await stranger.call('reportInventory', { machines: [] });
+      await otherCaller.call('reportInventory', { machines: [] });
       expect(await everything()).toEqual(before);
     },
   );
@@ -211,8 +211,8 @@ describe('isolation at the providers’ door', () => {
   });
 
   it('answers faults of the request with the field’s name', async () => {
-    const stranger = await world.join(await world.provider(await world.tenant('tenant')));
-    const refusal = await stranger.refusal('claimMachineRequest', { requestId: 'not-a-uuid' });
+    const otherCaller = await world.join(await world.provider(await world.tenant('tenant')));
+    const refusal = await otherCaller.refusal('claimMachineRequest', { requestId: 'not-a-uuid' });
     expect(refusal.status).toBe('INVALID_ARGUMENT');
     expect(refusal.words).toContain('request_id');
     expect(world.faults).toEqual([]);

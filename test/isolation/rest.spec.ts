@@ -36,6 +36,8 @@ const BODIES: Readonly<Record<string, object>> = {
   },
   providers: { name: 'made-by-the-walk' },
   'join-tokens': {},
+  'machine-join-tokens': {},
+  '{machine}:label': { labels: {} },
   kubeconfig: {},
   token: { code: 'made-by-the-walk', verifier: 'made-by-the-walk'.repeat(3) },
   device: {},
@@ -326,6 +328,11 @@ describe('isolation over REST', () => {
     });
     expect(sync.status).toBe(202);
     await api.send('POST', 'tenants/acme/providers', { token, body: { name: 'own-metal' } });
+    const machine = newId();
+    await api.sql.query(
+      `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint) VALUES ($1, $2, '', '', '')`,
+      [machine, api.tenantIds.acme],
+    );
     const answers = [sync];
     const isForAdmins = (o: Operation): boolean =>
       o.isPublic || findAccessRow(o.access)?.reach.admin !== undefined;
@@ -338,13 +345,14 @@ describe('isolation over REST', () => {
           operation.path
             .replace('{tenant}', 'acme')
             .replace('{cluster}', 'own-cluster')
+            .replace('{machine}', machine)
             .replace('{name}', 'own-metal')
             .replace('{operation}', sync.body.id as string),
           { token },
         ),
       );
     }
-    expect(answers.map((answer) => answer.status).filter((status) => status >= 300)).toEqual([]);
+    expect(answers.filter(({ status }) => status >= 300).map(({ text }) => text)).toEqual([]);
     expect(answers.flatMap((answer) => leaks(answer, ''))).toEqual([]);
   });
 

@@ -1,22 +1,22 @@
-/** The door for talosctl: as nobody, with what is dead or forged, and as another tenant whose cluster has the same name. */
+/** The Talos proxy: as nobody, with what is dead or forged, and as another tenant whose cluster has the same name. */
 import { credentials } from '@grpc/grpc-js';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
-import { callerUri, TalosDoorCa, type TalosCallerId } from '../../src/modules/talos-access/talos-door-ca';
+import { callerUri, TalosProxyCa, type TalosCallerId } from '../../src/modules/talos-access/talos-proxy-ca';
 import { newId } from '../../src/platform/ids';
 import { MACHINE } from '../support/raw-machine';
-import { TalosDoorWorld } from '../support/talos-door-world';
+import { TalosProxyWorld } from '../support/talos-proxy-world';
 import { TalosconfigClient } from '../support/talosconfig-client';
 
 const VERSION = `${MACHINE}Version`;
 const UNKNOWN =
-  'UNAUTHENTICATED: this talosconfig is not valid, or no longer. Make a new one: quorate cluster talosconfig NAME.';
+  'UNAUTHENTICATED: this talosconfig is invalid, expired or revoked. Create a new one: quorate cluster talosconfig NAME.';
 
-describe('isolation at the door for talosctl', () => {
-  let world: TalosDoorWorld;
+describe('isolation at the Talos proxy', () => {
+  let world: TalosProxyWorld;
   let theirs: string;
   let victim: TalosCallerId;
   beforeAll(async () => {
-    world = await TalosDoorWorld.start();
+    world = await TalosProxyWorld.start();
     const token = await world.api.token('acme', 'admin');
     theirs = await world.talosconfig('globex', 'admin');
     const { rows } = await world.api.sql.query<{ id: string }>(
@@ -48,7 +48,7 @@ describe('isolation at the door for talosctl', () => {
       }),
     );
   const issue = (id: TalosCallerId, ttlSeconds = 600) =>
-    world.door.get(TalosDoorCa).issueCallerCertificate(id, ttlSeconds);
+    world.proxy.get(TalosProxyCa).issueCallerCertificate(id, ttlSeconds);
 
   test('nobody gets nothing', async () => {
     expect(await visitor().refusal(VERSION, { node: 'worker-1' })).toBe(UNKNOWN);
@@ -67,10 +67,10 @@ describe('isolation at the door for talosctl', () => {
     expect(await forged.refusal(VERSION, { node: 'worker-1' })).toBe(UNKNOWN);
   });
 
-  test('nor one whose time is over, nor the door’s own', async () => {
+  test('nor one whose time is over, nor the proxy’s own', async () => {
     for (const pair of [
       await issue(victim, -1),
-      await world.door.get(TalosDoorCa).issueServerCertificate(['worker-1']),
+      await world.proxy.get(TalosProxyCa).issueServerCertificate(['worker-1']),
     ]) {
       expect(await visitor(pair).refusal(VERSION, { node: 'worker-1' })).toBe(UNKNOWN);
     }
@@ -115,10 +115,10 @@ describe('isolation at the door for talosctl', () => {
   });
 
   test('a certificate for the cluster of somebody else opens nothing, even one of ours', async () => {
-    const stranger = await world.api.token('globex', 'admin');
+    const otherCaller = await world.api.token('globex', 'admin');
     const { rows } = await world.api.sql.query<{ id: string }>(
       `SELECT id FROM api_tokens WHERE hash = sha256($1)`,
-      [Buffer.from(stranger)],
+      [Buffer.from(otherCaller)],
     );
     const tokenId = rows[0]?.id ?? '';
     const tenantId = world.api.tenantIds.globex;

@@ -35,7 +35,7 @@ export class BackupWorld {
   readonly store: BackupStore;
   readonly keys: BackupKeys;
   readonly secrets: PrismaSecretRepository;
-  readonly book: PrismaBackupScheduleRepository;
+  readonly repository: PrismaBackupScheduleRepository;
   private time = Date.now();
 
   private constructor(
@@ -47,7 +47,7 @@ export class BackupWorld {
     this.store = new DirectoryBackupStore(dir);
     this.secrets = new PrismaSecretRepository(prisma, new WrappingKey(randomBytes(32)));
     this.keys = new BackupKeys(this.secrets);
-    this.book = new PrismaBackupScheduleRepository(prisma);
+    this.repository = new PrismaBackupScheduleRepository(prisma);
   }
 
   static async start(): Promise<BackupWorld> {
@@ -83,8 +83,8 @@ export class BackupWorld {
         yield snapshot.subarray(1000);
       },
     } as unknown as EtcdSnapshots;
-    const { book, keys, now } = this;
-    return { book, keys, now, secrets, snapshots, archive: new BackupArchive(store), newId };
+    const { repository, keys, now } = this;
+    return { repository, keys, now, secrets, snapshots, archive: new BackupArchive(store), newId };
   }
 
   /** Clusters with one machine each that are backed up every hour. */
@@ -112,7 +112,7 @@ export class BackupWorld {
        SELECT id, $2, $2, id, 'a:1', 'a:2', id, id, $3 FROM unnest($1::uuid[]) id`,
       [ids, PLATFORM, { contact: 'configured', etcd, kubernetesReady }],
     );
-    await this.book.keepSchedules(this.now());
+    await this.repository.keepSchedules(this.now());
     return ids;
   }
 

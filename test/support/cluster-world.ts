@@ -11,7 +11,7 @@ import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secr
 import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
-import { splitEndpoint } from '../../src/infrastructure/talos/talos-connection';
+import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { loadConfig } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
@@ -21,6 +21,8 @@ import { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import { A_SPEC } from './a-cluster';
 import { createTestDatabase, type TestDatabase } from './database';
 import { queueBackend } from './queue-backend';
+import { DiscoveryModule } from '../../src/app/discovery.module';
+import { freePort } from './free-port';
 
 /** Far longer than any change of a cluster takes by itself: other suites want the processors too. */
 export const LIMIT_MS = 180_000;
@@ -47,7 +49,7 @@ const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
 
 async function startWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
   const worker = await Test.createTestingModule({
-    imports: [PlatformModule.withConfig(loadConfig(env), new Metrics()), WorkerModule],
+    imports: [PlatformModule.withConfig(loadConfig(env), new Metrics()), WorkerModule, DiscoveryModule],
   }).compile();
   await worker.init();
   await worker.get(Lifecycle).start();
@@ -78,7 +80,10 @@ export class ClusterWorld {
     return this.connection;
   }
 
-  static async start(settings: Readonly<Record<string, string>> = {}): Promise<ClusterWorld> {
+  static async start(
+    settings: Readonly<Record<string, string>> = {},
+    etcd: 'modelled' | 'real' = 'modelled',
+  ): Promise<ClusterWorld> {
     const database = await createTestDatabase();
     const sql = new Client(database.adminUrl);
     await sql.connect();
@@ -94,15 +99,16 @@ export class ClusterWorld {
     const cloud = new SimulatedDataCenter({
       stateDir: dir,
       token: 't',
-      etcd: 'modelled',
+      etcd,
       latencyMs: 0,
-      rateLimit: false,
+      discoveryUrl: `http://127.0.0.1:${await freePort()}/`,
     });
     await cloud.start();
     const env = {
       ...loginsOf(database),
       SECRETS_KEY: randomBytes(32).toString('base64'),
       DISCOVERY_URL: cloud.info().discoveryEndpoint,
+      DISCOVERY_PORT: new URL(cloud.discoveryEndpoint).port,
       IMAGE_FACTORY_URL: cloud.info().imageFactory,
       LOG_LEVEL: 'silent',
       KEY_POOL_SIZE: '1',

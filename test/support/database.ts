@@ -10,7 +10,7 @@ export interface TestDatabase {
   drop(): Promise<void>;
 }
 
-export async function createTestDatabase(): Promise<TestDatabase> {
+export async function createTestDatabase(template = 'quorate_template'): Promise<TestDatabase> {
   const base = process.env['TEST_POSTGRES_URL'];
   if (base === undefined) {
     throw new Error('run this suite in the integration project: it needs the global setup');
@@ -18,7 +18,7 @@ export async function createTestDatabase(): Promise<TestDatabase> {
   const name = `t_${randomBytes(6).toString('hex')}`;
   const admin = new Client(base);
   await admin.connect();
-  await admin.query(`CREATE DATABASE ${name} TEMPLATE quorate_template`);
+  await admin.query(`CREATE DATABASE ${name} TEMPLATE ${template}`);
   await admin.end();
   const url = (user?: string, password?: string): string => {
     const u = new URL(base);

@@ -44,9 +44,8 @@ export async function expectMembershipChanges(variant: 'modelled' | 'real'): Pro
     await Promise.all(refs.map((_, i) => ready(i)));
     await expect(voters(1)).resolves.toEqual(refs);
 
-    const { port } = new URL(cloud.discoveryEndpoint);
     await cloud.stop();
-    cloud = await startDataCenter(state.dir, { etcd: variant, discoveryPort: Number(port) });
+    cloud = await startDataCenter(state.dir, { etcd: variant });
     await Promise.all(refs.map((_, i) => ready(i)));
 
     await cloud.setFault('cp-3', { kind: 'die' });

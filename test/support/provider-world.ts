@@ -149,7 +149,7 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
   /** The one authority; `now` is when it believes to be signing. */
   const caAt = (now: () => Date): StoredProviderCa => new StoredProviderCa(secrets, now);
   const ca = caAt(() => new Date());
-  const signal = new PgProviderWorkSignal(database.appUrl);
+  const signal = new PgProviderWorkSignal(database.appUrl, system);
   await signal.start();
   const faults: unknown[] = [];
   const gateway = new ProviderGateway({

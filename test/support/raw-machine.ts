@@ -20,6 +20,8 @@ export const MACHINE = '/machine.MachineService/';
 /** Of no Talos that there is. */
 export const FUTURE = '/future.Service/';
 
+const JOIN_TOKEN = 'qm_0190a0a0-0000-7000-8000-000000000001.signaturesignaturesign';
+
 export interface ReceivedCall {
   readonly method: string;
   readonly metadata: ReturnType<Metadata['getMap']>;
@@ -50,6 +52,7 @@ const SERVICE = {
   reboot: method(`${MACHINE}Reboot`, false, false),
   hostname: method(`${MACHINE}Hostname`, false, false),
   logs: method(`${MACHINE}Logs`, false, true),
+  dmesg: method(`${MACHINE}Dmesg`, false, true),
   events: method(`${MACHINE}Events`, false, true),
   upload: method(`${FUTURE}Upload`, true, false),
   chat: method(`${FUTURE}Chat`, true, true),
@@ -91,6 +94,12 @@ export async function startRawMachine(osCa: CertificateAndKey, hostname: string)
       for (const line of ['one', 'two', 'three']) {
         call.write(Buffer.from(Data.encode(Data.fromPartial({ bytes: Buffer.from(line) })).finish()));
       }
+      call.end();
+    },
+    dmesg(call: ServerWritableStream<Buffer, Buffer>) {
+      note(call);
+      const bytes = Buffer.from(`Command line: siderolink.api=https://link.test/?jointoken=${JOIN_TOKEN}`);
+      call.write(Buffer.from(Data.encode(Data.fromPartial({ bytes })).finish()));
       call.end();
     },
     events(call: ServerWritableStream<Buffer, Buffer>) {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { BinaryResolver } from '../../src/simulator/binaries/binary-resolver';
 import { readBinarySettings } from '../../src/simulator/binaries/binary-settings';
-import { judgeConfig } from '../../src/simulator/config/validate-config';
+import { checkConfig } from '../../src/simulator/config/validate-config';
 import { ApiClient } from '../../src/simulator/control-plane/api-client';
 import { renderComponent } from '../../src/simulator/control-plane/render-component';
 import { clientUrl, type RunningEtcdMember } from '../../src/simulator/etcd/etcd-engine';
@@ -38,7 +38,7 @@ export async function startRealApiServer(options: RealApiServerOptions = {}): Pr
   const binaries = new BinaryResolver(readBinarySettings({ ...process.env, ...NO_DOWNLOADS }));
   const program = path.join(await binaries.kubernetes(version), 'kube-apiserver');
   const engine = new RealEtcd(await binaries.etcd());
-  const { config } = judgeConfig(renderConfig(secrets, 'cp-1', { kubernetesVersion: version }), 13);
+  const { config } = checkConfig(renderConfig(secrets, 'cp-1', { kubernetesVersion: version }), 13);
   const { dir, remove } = temporaryDirectory();
   const seat = {
     name: 'cp-1',

@@ -54,7 +54,6 @@ export async function startDataCenter(
     token: 'test-token',
     etcd: 'modelled',
     latencyMs: 0,
-    rateLimit: false,
     ...options,
   });
   await dataCenter.start();

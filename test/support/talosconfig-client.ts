@@ -5,6 +5,7 @@ import {
   credentials,
   Metadata,
   status,
+  type ClientOptions,
   type ClientReadableStream,
   type ServiceError,
 } from '@grpc/grpc-js';
@@ -38,9 +39,10 @@ export class TalosconfigClient {
     private readonly always: Sent = {},
     channel: (context: Context) => ChannelCredentials = ({ ca, crt, key }) =>
       credentials.createSsl(pem(ca), pem(key), pem(crt)),
+    options: ClientOptions = {},
   ) {
     const context = contextOf(talosconfig);
-    this.client = new Client(context.endpoints[0] ?? '', channel(context));
+    this.client = new Client(context.endpoints[0] ?? '', channel(context), options);
   }
 
   /** With `auth.basic`, as talosctl sends it, and no certificate. */

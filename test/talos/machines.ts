@@ -1,7 +1,7 @@
 /** Identifies the machines under test, before anything is written to them. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { uuidAt } from '../../src/agent/check/talos-door';
+import { uuidAt } from '../../src/agent/check/talos-probe';
 
 const TALOS_PORT = 50_000;
 const TIMEOUT_MS = 20_000;

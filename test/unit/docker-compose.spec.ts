@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { readMainOptions } from '../../src/agent/read-main-options';
 import { CONFIG_KEYS, loadConfig } from '../../src/platform/config/config';
 import { loadSeed } from '../../src/platform/config/seed-input';
+import { OpenNetworks } from '../../src/platform/network/open-networks';
 import { readOptions } from '../../src/simulator/read-options';
 
 type Environment = Readonly<Record<string, string>>;
@@ -19,6 +20,9 @@ const read = (file: string): string => readFileSync(path.resolve(__dirname, '../
 const shown = new Map(
   [...read('.env.example').matchAll(/^([A-Z_]+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value]),
 );
+// The link and discovery profiles need these.
+shown.set('EMBEDDED_DISCOVERY_URL', 'http://discovery:8093/');
+shown.set('LINK_URL', 'https://link.example.com');
 
 /** As docker compose fills it in from a copy of .env.example. */
 const filledIn = (text: string): string =>
@@ -62,6 +66,13 @@ describe('docker-compose.yml', () => {
     expect(CONFIG_KEYS.filter((key) => !(key in environment))).toEqual([]);
   });
 
+  it('allows tenant machines at public addresses and in the simulator, but not in other containers', () => {
+    const { values } = loadConfig(environmentOf(services['providers'] as Service));
+    const networks = new OpenNetworks(values.TENANT_MACHINE_NETWORKS);
+    const addresses = ['203.0.113.7', '172.30.80.10', '172.30.80.2', '127.0.0.1'];
+    expect(addresses.filter((address) => networks.holds(address))).toEqual(['203.0.113.7', '172.30.80.10']);
+  });
+
   it.each(Object.entries(others))(
     'lets %s start, and tells it nothing that it does not read',
     (_name, service) => {
@@ -76,7 +87,7 @@ describe('docker-compose.yml', () => {
     const { command = [], ...service } = migrate ?? { image: '' };
     const environment = environmentOf(service);
     const keys = new Set([...keysReadBy(loadSeed, environment), ...keysReadBy(loadConfig, environment)]);
-    const script = `${command.join('\n')}\n${read('tools/db.mjs')}`;
+    const script = `${command.join('\n')}\n${read('src/embedded/database/db-command.ts')}`;
     const unread = Object.keys(environment).filter((key) => !keys.has(key) && !script.includes(key));
     expect([environment['SEED_JSON'] === undefined, unread]).toEqual([false, []]);
   });

@@ -1,7 +1,7 @@
 /** Some hundred histories of whole worlds, and the proof that they would notice: see main.cjs, which has more of both. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { KEPT } from './kept-courses';
+import { KEPT } from './regression-scenarios';
 
 const HISTORIES = 100;
 const LIMIT_MS = 600_000;

@@ -4,7 +4,7 @@ import type { Row } from './database/match-row';
 import type { Actor } from './universe/clock';
 import type { Etcd } from './universe/etcd';
 import type { Machine } from './universe/machine';
-import type { Deed } from './universe/talos-door';
+import type { Deed } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
 import { MOST_SKEW_MS, type World } from './universe/world';
 
@@ -131,10 +131,10 @@ export const INVARIANTS = {
   keepsKeys: (_world, { kind, machine }, { etcd }) =>
     etcd?.hasLostKeys === true ? `written keys are gone after ${kind} on ${nameOf(machine)}` : undefined,
 
-  /** Whoever begins anew gives up what was written since: only what is lost anyway, and no more of it than that. */
+  /** A restore gives up what was written since: only what is lost anyway, and no more of it than that. */
   restoresOnlyWhatIsLost: (world, { kind, machine }, { wasAvailable }) =>
     kind === 'Recover' && wasAvailable
-      ? `${nameOf(machine)} began etcd anew from a backup while the old one served`
+      ? `${nameOf(machine)} restored etcd from a backup while the old one served`
       : undefined,
 
   restoresTheNewest: (world, { kind, machine }) => {

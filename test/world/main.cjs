@@ -1,6 +1,6 @@
-// npm run test:world -- [--seed N] [--histories M] [--mutant NAME]: see run-histories.ts
+// npm run test:world -- [--seed N] [--histories M] [--mutant NAME]: see run-scenarios.ts
 require('./load.cjs');
-const { main } = require('./run-histories');
+const { main } = require('./run-scenarios');
 
 main(process.argv.slice(2)).then(
   (code) => process.exit(code),

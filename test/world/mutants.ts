@@ -21,7 +21,7 @@ import { observeKubernetes } from '../../src/domain/planner/observe/observe-kube
 import { observeRollout } from '../../src/domain/planner/observe/observe-talos-versions';
 import * as counting from '../../src/domain/quorum/etcd-membership';
 import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-membership';
-import * as lastWord from '../../src/domain/version/judge-upgrade-call';
+import * as lastWord from '../../src/domain/version/check-upgrade-call';
 import * as departure from '../../src/reconcile/cluster/membership/execute-departure';
 import * as presence from '../../src/domain/machine/machine-presence';
 import * as lastCopy from '../../src/domain/planner/remediation/last-copy';

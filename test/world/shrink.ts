@@ -1,15 +1,15 @@
 /** Makes a history that fails as short as it can be: what can be left out without changing what breaks is left out. */
-import { History, type Course } from './history';
+import { History, type Scenario } from './scenario';
 
 const MOST_ATTEMPTS = 200;
 
 /** Two failures are the same when the same invariant broke. */
 const breach = (sentence: string | undefined): string | undefined => sentence?.split(':')[0];
 
-export async function shrink(course: Course, broken: string): Promise<Course> {
+export async function shrink(course: Scenario, broken: string): Promise<Scenario> {
   let shortest = course;
   let attempts = 0;
-  const stillBreaks = async (shorter: Course): Promise<boolean> => {
+  const stillBreaks = async (shorter: Scenario): Promise<boolean> => {
     attempts += 1;
     const found = await History.live(shorter);
     return breach(found.broken) === breach(broken);
@@ -27,7 +27,7 @@ export async function shrink(course: Course, broken: string): Promise<Course> {
   return shortest;
 }
 
-function* shorterOnes(course: Course): Generator<Course> {
+function* shorterOnes(course: Scenario): Generator<Scenario> {
   const { clusters, incidents } = course;
   if (clusters.length > 1) {
     yield { ...course, clusters: clusters.slice(0, 1) };

@@ -9,9 +9,7 @@ export async function checkPackageLock(root) {
   const placed = Object.entries(packages).filter(([, { resolved }]) => resolved);
   const unlocked = Object.entries(packages).filter(([name, { integrity }]) => name !== '' && !integrity);
   const lines = [
-    ...placed.map(
-      ([name]) => `${name} names where it came from; reinstall it with the .npmrc of this folder`,
-    ),
+    ...placed.map(([name]) => `${name} has a registry URL; reinstall it with this repository's .npmrc`),
     ...unlocked.map(([name]) => `${name} has no integrity hash; reinstall it`),
   ];
   return { ok: lines.length === 0, output: lines.join('\n') };
@@ -19,15 +17,15 @@ export async function checkPackageLock(root) {
 
 /** Pieces, so that this file does not find itself. */
 const WORDS = [
-  [['FIX', 'ME'], 'mend it, or write it into docs/known-gaps.md'],
-  [['XX', 'X\\b'], 'mend it, or write it into docs/known-gaps.md'],
-  [['\\b(it|test|describe)\\.(on', 'ly|skip)\\b'], 'tests run, all of them'],
-  [['\\bx(it|describe)\\('], 'tests run, all of them'],
+  [['FIX', 'ME'], 'fix it, or record it in docs/known-gaps.md'],
+  [['XX', 'X\\b'], 'fix it, or record it in docs/known-gaps.md'],
+  [['\\b(it|test|describe)\\.(on', 'ly|skip)\\b'], 'do not skip or focus tests'],
+  [['\\bx(it|describe)\\('], 'do not skip or focus tests'],
   [['eslint-dis', 'able(?!-next-line [^\\n]+ -- )'], 'disable one rule on one line, and say why after --'],
   [['@ts-(ign', 'ore|nocheck)'], 'use @ts-expect-error with a reason'],
-  [['(?<![\\w.])/(work|ro', 'ot)/'], 'no path of one machine belongs in the repository'],
+  [['(?<![\\w.])/(work|ro', 'ot)/'], 'remove the machine-specific path'],
   // The cases may lie beside a checkout; .ci/run looks there by itself.
-  [['\\.\\./sha', 'red/(design|reference|hooks)\\b'], 'no path of one machine belongs in the repository'],
+  [['\\.\\./sha', 'red/(design|reference|hooks)\\b'], 'remove the machine-specific path'],
 ].map(([pieces, remedy]) => ({ pattern: new RegExp(pieces.join('')), remedy }));
 
 const TEXT = /\.(ts|tsx|mjs|cjs|js|json|ya?ml|md|sql|prisma|proto|sh)$|^(Dockerfile|\.ci\/run)$/;

@@ -1,14 +1,14 @@
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
-import { answer, api, type Schemas } from './client';
+import { unwrap, api, type Schemas } from './client';
 
 export type Backup = Schemas['Backup'];
 
-/** Under `OfCluster`: a cluster changes when it has a new one. */
+/** Keyed under `OfCluster`, because a new backup updates the cluster. */
 export const backupsQuery = (tenant: string, cluster?: string) =>
   infiniteQueryOptions({
     queryKey: [tenant, 'OfCluster', ...(cluster === undefined ? [] : [cluster]), 'backups'],
     queryFn: ({ pageParam: pageToken, signal }) =>
-      answer(
+      unwrap(
         api.GET('/api/v1/tenants/{tenant}/backups', {
           params: { path: { tenant }, query: { pageToken, pageSize: 100, ...(cluster && { cluster }) } },
           signal,
@@ -24,7 +24,7 @@ export const backupSummaryQuery = (tenant: string, cluster?: string) =>
   queryOptions({
     queryKey: [tenant, 'OfCluster', ...(cluster === undefined ? [] : [cluster]), 'backup-summary'],
     queryFn: ({ signal }) =>
-      answer(
+      unwrap(
         api.GET('/api/v1/tenants/{tenant}/backups:summary', {
           params: { path: { tenant }, query: { ...(cluster && { cluster }) } },
           signal,
@@ -36,13 +36,13 @@ export const bucketQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'BackupBucket'],
     queryFn: ({ signal }) =>
-      answer(api.GET('/api/v1/tenants/{tenant}/backup-bucket', { params: { path: { tenant } }, signal })),
+      unwrap(api.GET('/api/v1/tenants/{tenant}/backup-bucket', { params: { path: { tenant } }, signal })),
   });
 
-/** What a new cluster takes over from the backup that it begins from. */
+/** Backup fields that a restored cluster inherits. */
 export const ORIGIN = ['id', 'clusterId', 'talosVersion', 'kubernetesVersion'] as const;
 export type Origin = Pick<Backup, (typeof ORIGIN)[number]>;
 
-/** Where a new cluster begins from it. */
+/** URL of the page that restores the backup to a new cluster. */
 export const newClusterFrom = (tenant: string, backup: Backup): string =>
   `/t/${tenant}/new-cluster?${new URLSearchParams([['template', 'restore'], ...ORIGIN.map((name) => [name, backup[name]])]).toString()}`;

@@ -1,23 +1,23 @@
-/** The one way to the server: typed by its own OpenAPI document, and every refusal is thrown as a problem. */
+/** The API client, typed from OpenAPI. Error responses throw `ApiProblem`. */
 import createClient, { type Middleware } from 'openapi-fetch';
 import type { components, paths } from '../generated/api';
-import { SUPPORT_HEADER, supportSession } from './place';
+import { SUPPORT_HEADER, supportSession } from './support-context';
 import { problemOf, unreachable } from './problem';
 
 export type Schemas = components['schemas'];
 
 let csrfToken = '';
-/** Every request that changes something carries it: another site can make a browser send the cookie, but not this. */
+/** Sent with every write. Another site can make the browser send the cookie, but not this token. */
 export const setCsrfToken = (token: string): void => void (csrfToken = token);
 export const readCsrfToken = (): string => csrfToken;
 
 const listeners = new Set<() => void>();
-/** Calls back when the server no longer knows who asks. */
+/** Subscribes to session expiry. */
 export function onSignedOut(listener: () => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
-export const tellSignedOut = (): void => listeners.forEach((listener) => listener());
+export const notifySignedOut = (): void => listeners.forEach((listener) => listener());
 
 const conventions: Middleware = {
   onRequest({ request }) {
@@ -33,7 +33,7 @@ const conventions: Middleware = {
       return;
     }
     if (response.status === 401 && !schemaPath.endsWith('/session')) {
-      tellSignedOut();
+      notifySignedOut();
     }
     throw await problemOf(response);
   },
@@ -45,7 +45,7 @@ const conventions: Middleware = {
 export const api = createClient<paths>();
 api.use(conventions);
 
-/** What was answered: refusals have been thrown by then. */
-export async function answer<T>(call: Promise<{ data?: T }>): Promise<T> {
+/** Returns the response body. The middleware has already thrown on errors. */
+export async function unwrap<T>(call: Promise<{ data?: T }>): Promise<T> {
   return (await call).data as T;
 }

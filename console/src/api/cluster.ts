@@ -1,6 +1,6 @@
-/** One cluster and what hangs on it. Keys with `OfCluster` are read again whenever the cluster changes. */
+/** Queries for one cluster. `OfCluster` keys are refetched whenever the cluster changes. */
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
-import { answer, api, type Schemas } from './client';
+import { unwrap, api, type Schemas } from './client';
 
 export type Operation = Schemas['Operation'];
 export type ClusterMachine = Schemas['ClusterMachine'];
@@ -15,22 +15,22 @@ export interface ClusterRef {
 export const clusterQuery = ({ tenant, cluster }: ClusterRef) =>
   queryOptions({
     queryKey: [tenant, 'Cluster', 'one', cluster],
-    queryFn: ({ signal }) => answer(api.GET(PATH, { params: { path: { tenant, cluster } }, signal })),
+    queryFn: ({ signal }) => unwrap(api.GET(PATH, { params: { path: { tenant, cluster } }, signal })),
   });
 
 export const explainQuery = ({ tenant, cluster }: ClusterRef) =>
   queryOptions({
     queryKey: [tenant, 'OfCluster', cluster, 'explain'],
     queryFn: ({ signal }) =>
-      answer(api.GET(`${PATH}/explain`, { params: { path: { tenant, cluster } }, signal })),
+      unwrap(api.GET(`${PATH}/explain`, { params: { path: { tenant, cluster } }, signal })),
   });
 
-/** At most nine of a control plane, and as many workers as fit on a page that somebody reads. */
+/** Returns the first 500 machines. */
 export const machinesQuery = ({ tenant, cluster }: ClusterRef) =>
   queryOptions({
     queryKey: [tenant, 'ClusterMachine', cluster],
     queryFn: ({ signal }) =>
-      answer(
+      unwrap(
         api.GET(`${PATH}/machines`, {
           params: { path: { tenant, cluster }, query: { pageSize: 500 } },
           signal,
@@ -43,7 +43,7 @@ export const operationsQuery = (tenant: string, query: { cluster?: string; state
   queryOptions({
     queryKey: [tenant, 'Operation', query.state === undefined ? 'list' : 'some', query],
     queryFn: ({ signal }) =>
-      answer(
+      unwrap(
         api.GET('/api/v1/tenants/{tenant}/operations', {
           params: { path: { tenant }, query: { ...query, pageSize: 20 } },
           signal,
@@ -55,7 +55,7 @@ export const timelineQuery = ({ tenant, cluster }: ClusterRef) =>
   infiniteQueryOptions({
     queryKey: [tenant, 'Timeline', cluster],
     queryFn: ({ pageParam: pageToken, signal }) =>
-      answer(
+      unwrap(
         api.GET(`${PATH}/timeline`, {
           params: { path: { tenant, cluster }, query: { pageToken, pageSize: 100 } },
           signal,

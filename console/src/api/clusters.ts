@@ -1,32 +1,33 @@
 import { infiniteQueryOptions, keepPreviousData, queryOptions } from '@tanstack/react-query';
 import type { paths } from '../generated/api';
-import { answer, api, type Schemas } from './client';
+import { unwrap, api, type Schemas } from './client';
 
 export type Cluster = Schemas['Cluster'];
 
 const PATH = '/api/v1/tenants/{tenant}/clusters';
 type Query = NonNullable<paths[typeof PATH]['get']['parameters']['query']>;
-/** What a list is filtered and ordered by: the server does it. */
-export type ClusterWish = Omit<Query, 'pageSize' | 'pageToken'>;
+/** Server-side filters and sort order. */
+export type ClusterListParams = Omit<Query, 'pageSize' | 'pageToken'>;
 
 const PAGE = 50;
 
-/** What narrows a list stands in the address of its page. */
+/** Filters stored in the URL. */
 export const CLUSTER_FILTERS = ['search', 'state', 'talosVersion', 'kubernetesVersion'] as const;
-export const clusterWish = (url: Readonly<Partial<Record<keyof ClusterWish, string>>>): ClusterWish =>
-  ({ order: 'name', ...url }) as ClusterWish;
+export const clusterListParams = (
+  url: Readonly<Partial<Record<keyof ClusterListParams, string>>>,
+): ClusterListParams => ({ order: 'name', ...url }) as ClusterListParams;
 
-/** A cluster comes into such a list, and leaves it, when it changes. */
-const isOfSome = ({ state, talosVersion, kubernetesVersion }: ClusterWish): boolean =>
+/** With these filters, an update can move a cluster into or out of the list. */
+const hasMutableFilter = ({ state, talosVersion, kubernetesVersion }: ClusterListParams): boolean =>
   [state, talosVersion, kubernetesVersion].some((value) => value !== undefined);
 
-export const clustersQuery = (tenant: string, wish: ClusterWish) =>
+export const clustersQuery = (tenant: string, request: ClusterListParams) =>
   infiniteQueryOptions({
-    queryKey: [tenant, 'Cluster', isOfSome(wish) ? 'some' : 'list', wish],
+    queryKey: [tenant, 'Cluster', hasMutableFilter(request) ? 'some' : 'list', request],
     queryFn: ({ pageParam: pageToken, signal }) =>
-      answer(
+      unwrap(
         api.GET(PATH, {
-          params: { path: { tenant }, query: { ...wish, pageSize: PAGE, pageToken } },
+          params: { path: { tenant }, query: { ...request, pageSize: PAGE, pageToken } },
           signal,
         }),
       ),
@@ -38,13 +39,13 @@ export const clustersQuery = (tenant: string, wish: ClusterWish) =>
 export const clusterSummaryQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'ClusterSummary'],
-    queryFn: ({ signal }) => answer(api.GET(`${PATH}:summary`, { params: { path: { tenant } }, signal })),
+    queryFn: ({ signal }) => unwrap(api.GET(`${PATH}:summary`, { params: { path: { tenant } }, signal })),
   });
 
-/** The first few whose names hold the text. */
+/** Searches clusters by name. */
 export const findClusters = (tenant: string, search: string) =>
   queryOptions({
     queryKey: [tenant, 'Cluster', 'found', search],
     queryFn: ({ signal }) =>
-      answer(api.GET(PATH, { params: { path: { tenant }, query: { search, pageSize: 8 } }, signal })),
+      unwrap(api.GET(PATH, { params: { path: { tenant }, query: { search, pageSize: 8 } }, signal })),
   });

@@ -1,30 +1,31 @@
-/** Upgrades of many clusters in stages, by the staff of the platform. */
+/** Staged fleet upgrades, for platform operators. */
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { paths } from '../generated/api';
-import { answer, api, type Schemas } from './client';
+import { unwrap, api, type Schemas } from './client';
 import { pages } from './fleet';
 import { PLATFORM } from './platform';
 
 const UPGRADES = '/api/v1/fleet/upgrades';
 const UPGRADE = `${UPGRADES}/{upgrade}` as const;
-const OFTEN_MS = 5_000;
+const POLL_MS = 5_000;
 
 export type FleetUpgrade = Schemas['FleetUpgrade'];
-export type FleetUpgradeWish = paths[typeof UPGRADES]['post']['requestBody']['content']['application/json'];
-export type FleetUpgradeTurn = 'pause' | 'resume' | 'abort';
+export type FleetUpgradeRequest =
+  paths[typeof UPGRADES]['post']['requestBody']['content']['application/json'];
+export type FleetUpgradeAction = 'pause' | 'resume' | 'abort';
 
 export const fleetUpgradesQuery = infiniteQueryOptions({
   queryKey: [PLATFORM, 'FleetUpgrade'],
   queryFn: ({ pageParam: pageToken, signal }) =>
-    answer(api.GET(UPGRADES, { params: { query: { pageSize: 20, pageToken } }, signal })),
+    unwrap(api.GET(UPGRADES, { params: { query: { pageSize: 20, pageToken } }, signal })),
   ...pages,
 });
 
 export const fleetUpgradeQuery = (upgrade: string) =>
   queryOptions({
     queryKey: [PLATFORM, 'FleetUpgrade', upgrade],
-    queryFn: ({ signal }) => answer(api.GET(UPGRADE, { params: { path: { upgrade } }, signal })),
-    refetchInterval: OFTEN_MS,
+    queryFn: ({ signal }) => unwrap(api.GET(UPGRADE, { params: { path: { upgrade } }, signal })),
+    refetchInterval: POLL_MS,
   });
 
 export const fleetUpgradeClustersQuery = (
@@ -34,7 +35,7 @@ export const fleetUpgradeClustersQuery = (
   infiniteQueryOptions({
     queryKey: [PLATFORM, 'FleetUpgrade', upgrade, 'clusters', state],
     queryFn: ({ pageParam: pageToken, signal }) =>
-      answer(
+      unwrap(
         api.GET(`${UPGRADE}/clusters`, {
           params: { path: { upgrade }, query: { ...(state && { state }), pageSize: 100, pageToken } },
           signal,
@@ -43,33 +44,33 @@ export const fleetUpgradeClustersQuery = (
     ...pages,
   });
 
-/** Which clusters would be upgraded when; nothing begins. */
-export const foreseenUpgradeQuery = (wish: FleetUpgradeWish) =>
+/** Previews the stages with a dry run. */
+export const upgradePreviewQuery = (request: FleetUpgradeRequest) =>
   queryOptions({
-    queryKey: [PLATFORM, 'ForeseenFleetUpgrade', wish],
+    queryKey: [PLATFORM, 'ForeseenFleetUpgrade', request],
     queryFn: async ({ signal }) => {
-      const foreseen = await answer(
-        api.POST(UPGRADES, { params: { query: { dryRun: 'true' } }, body: wish, signal }),
+      const preview = await unwrap(
+        api.POST(UPGRADES, { params: { query: { dryRun: 'true' } }, body: request, signal }),
       );
-      return 'consequences' in foreseen ? foreseen.consequences : [];
+      return 'consequences' in preview ? preview.consequences : [];
     },
     retry: false,
   });
 
-/** @returns its id. */
-export async function startFleetUpgrade(wish: FleetUpgradeWish): Promise<string> {
-  const started = await answer(api.POST(UPGRADES, { body: wish }));
+/** Returns the ID of the new upgrade. */
+export async function startFleetUpgrade(request: FleetUpgradeRequest): Promise<string> {
+  const started = await unwrap(api.POST(UPGRADES, { body: request }));
   return 'id' in started ? started.id : '';
 }
 
-export function turnFleetUpgrade(upgrade: string, turn: FleetUpgradeTurn): Promise<FleetUpgrade> {
+export function controlFleetUpgrade(upgrade: string, turn: FleetUpgradeAction): Promise<FleetUpgrade> {
   const init = { params: { path: { upgrade } } };
   switch (turn) {
     case 'pause':
-      return answer(api.POST(`${UPGRADE}:pause`, init));
+      return unwrap(api.POST(`${UPGRADE}:pause`, init));
     case 'resume':
-      return answer(api.POST(`${UPGRADE}:resume`, init));
+      return unwrap(api.POST(`${UPGRADE}:resume`, init));
     case 'abort':
-      return answer(api.POST(`${UPGRADE}:abort`, init));
+      return unwrap(api.POST(`${UPGRADE}:abort`, init));
   }
 }

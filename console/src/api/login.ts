@@ -1,12 +1,12 @@
-/** People of an identity provider: the browser goes there and comes back with a code, which is worth a token to this page only. */
+/** OIDC sign-in: authorization code flow with PKCE. */
 import { ApiProblem } from './problem';
 
 const KEY = 'quorate.login';
 
-interface Begun {
+interface PendingLogin {
   readonly state: string;
   readonly verifier: string;
-  /** Where they wanted to go. */
+  /** The page to return to after sign-in. */
   readonly path: string;
 }
 
@@ -18,7 +18,11 @@ const base64url = (bytes: Uint8Array): string =>
 const random = (): string => base64url(crypto.getRandomValues(new Uint8Array(32)));
 
 export async function beginLogin(issuer: string): Promise<void> {
-  const begun: Begun = { state: random(), verifier: random(), path: location.pathname + location.search };
+  const begun: PendingLogin = {
+    state: random(),
+    verifier: random(),
+    path: location.pathname + location.search,
+  };
   sessionStorage.setItem(KEY, JSON.stringify(begun));
   const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(begun.verifier));
   const query = new URLSearchParams({
@@ -35,10 +39,10 @@ export interface FinishedLogin {
   readonly verifier: string;
 }
 
-/** What a session is given for, when this page is where a login came back to. */
+/** Returns the code and verifier if this page load is the OIDC redirect. */
 export function finishLogin(): FinishedLogin | undefined {
   const back = new URLSearchParams(location.search);
-  const begun = JSON.parse(sessionStorage.getItem(KEY) ?? 'null') as Begun | null;
+  const begun = JSON.parse(sessionStorage.getItem(KEY) ?? 'null') as PendingLogin | null;
   if (begun === null || back.get('state') !== begun.state) {
     return undefined;
   }
@@ -47,10 +51,10 @@ export function finishLogin(): FinishedLogin | undefined {
   const code = back.get('code');
   if (code === null) {
     throw new ApiProblem({
-      title: 'You were not signed in',
+      title: 'Sign-in failed',
       detail: back.get('error_description') ?? back.get('error') ?? 'the identity provider gave no reason',
       code: 'LOGIN_REFUSED',
-      help: 'Try again, or ask an admin of your tenant which group has a role here.',
+      help: 'Try again, or ask a tenant admin which groups have access.',
     });
   }
   return { code, verifier: begun.verifier };

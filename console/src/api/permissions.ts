@@ -1,12 +1,12 @@
-/** What the role may do in the tenant, and why not the rest, in the words of the server. */
+/** The caller's permissions in the tenant, with a reason for each denial. */
 import { queryOptions, useQuery, useSuspenseQuery } from '@tanstack/react-query';
-import { answer, api, type Schemas } from './client';
+import { unwrap, api, type Schemas } from './client';
 
 export const permissionsQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'Permissions'],
-    // Without a signal: the next page needs it, too, when somebody leaves before it is there.
-    queryFn: () => answer(api.GET('/api/v1/tenants/{tenant}/permissions', { params: { path: { tenant } } })),
+    // No abort signal: the next page needs the result too.
+    queryFn: () => unwrap(api.GET('/api/v1/tenants/{tenant}/permissions', { params: { path: { tenant } } })),
     staleTime: Infinity,
   });
 
@@ -19,16 +19,16 @@ const refusalsIn =
     return refused ? `${refused.reason}. ${refused.help}` : undefined;
   };
 
-/** Answers why something is refused; undefined when it is allowed. A page waits for it rather than guess. */
+/** Returns a lookup of denial reasons (undefined if allowed). Suspends until permissions load. */
 export const useRefusals = (tenant: string): Refusals =>
   refusalsIn(useSuspenseQuery(permissionsQuery(tenant)).data.items);
 
-/** Of something that is shown to those who may see it, and to others not at all: false until the server has answered. */
+/** Whether the action is allowed. False until permissions load. */
 export function useMay(tenant: string, resource: string, verb: string): boolean {
   const { data } = useQuery(permissionsQuery(tenant));
   return data !== undefined && refusalsIn(data.items)(resource, verb) === undefined;
 }
 
-/** The same for pages that show themselves first: nothing is refused until the server has said so. */
-export const useLaterRefusals = (tenant: string): Refusals =>
+/** Like `useRefusals`, but does not suspend: everything is allowed until permissions load. */
+export const useOptimisticRefusals = (tenant: string): Refusals =>
   refusalsIn(useQuery(permissionsQuery(tenant)).data?.items ?? []);

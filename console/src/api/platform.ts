@@ -1,10 +1,10 @@
-/** What the platform's staff read. There is no watch across tenants: what changes by itself is asked for again. */
+/** Queries for platform operators. They poll, because there is no cross-tenant watch. */
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
-import { answer, api } from './client';
+import { unwrap, api } from './client';
 
-/** The tenant that staff belong to, and the first part of the keys of these queries. */
+/** The operators' tenant, and the prefix of these query keys. */
 export const PLATFORM = 'platform';
-const OFTEN_MS = 10_000;
+const POLL_MS = 10_000;
 const PAGE = 100;
 
 const pages = {
@@ -16,64 +16,64 @@ const pageOf = (pageToken: string) => ({ pageSize: PAGE, pageToken });
 export const stuckQuery = infiniteQueryOptions({
   queryKey: [PLATFORM, 'Stuck'],
   queryFn: ({ pageParam, signal }) =>
-    answer(api.GET('/api/v1/stuck', { params: { query: pageOf(pageParam) }, signal })),
-  refetchInterval: OFTEN_MS,
+    unwrap(api.GET('/api/v1/stuck', { params: { query: pageOf(pageParam) }, signal })),
+  refetchInterval: POLL_MS,
   ...pages,
 });
 
 export const tenantsQuery = infiniteQueryOptions({
   queryKey: [PLATFORM, 'Tenant'],
   queryFn: ({ pageParam, signal }) =>
-    answer(api.GET('/api/v1/tenants', { params: { query: pageOf(pageParam) }, signal })),
+    unwrap(api.GET('/api/v1/tenants', { params: { query: pageOf(pageParam) }, signal })),
   ...pages,
 });
 
 export const providersQuery = infiniteQueryOptions({
   queryKey: [PLATFORM, 'Provider'],
   queryFn: ({ pageParam, signal }) =>
-    answer(
+    unwrap(
       api.GET('/api/v1/tenants/{tenant}/providers', {
         params: { path: { tenant: PLATFORM }, query: pageOf(pageParam) },
         signal,
       }),
     ),
-  refetchInterval: OFTEN_MS,
+  refetchInterval: POLL_MS,
   ...pages,
 });
 
 export const installationQuery = queryOptions({
   queryKey: [PLATFORM, 'Installation'],
-  queryFn: ({ signal }) => answer(api.GET('/api/v1/installation', { signal })),
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/installation', { signal })),
   refetchInterval: 60_000,
 });
 
 export const releasesQuery = queryOptions({
   queryKey: [PLATFORM, 'Release'],
-  queryFn: ({ signal }) => answer(api.GET('/api/v1/releases', { signal })),
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/releases', { signal })),
 });
 
 export const policyQuery = queryOptions({
   queryKey: [PLATFORM, 'VersionPolicy'],
-  queryFn: ({ signal }) => answer(api.GET('/api/v1/version-policies/installation', { signal })),
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/version-policies/installation', { signal })),
 });
 
 export const quotaQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'Quota'],
     queryFn: ({ signal }) =>
-      answer(api.GET('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, signal })),
+      unwrap(api.GET('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, signal })),
   });
 
 export const joinTokensQuery = (name: string) =>
   infiniteQueryOptions({
     queryKey: [PLATFORM, 'JoinToken', name],
     queryFn: ({ pageParam, signal }) =>
-      answer(
+      unwrap(
         api.GET('/api/v1/tenants/{tenant}/providers/{name}/join-tokens', {
           params: { path: { tenant: PLATFORM, name }, query: pageOf(pageParam) },
           signal,
         }),
       ),
-    refetchInterval: OFTEN_MS,
+    refetchInterval: POLL_MS,
     ...pages,
   });

@@ -3,21 +3,21 @@ import type { components } from '../generated/api';
 type Problem = components['schemas']['Problem'];
 export type Violation = components['schemas']['Violation'];
 
-/** What the server calls a template that was sent without a name. */
+/** The server's default file name for a template. */
 const TEMPLATE = 'template.yaml';
 
-/** The file beside the template that it is about; undefined: the template itself, or no file at all. */
+/** The referenced file that contains the violation. Undefined for the template itself. */
 export const fileOf = ({ file }: Violation): string | undefined => (file === TEMPLATE ? undefined : file);
 
-export const sentencesOf = ({ reason, remedy }: Violation): string =>
+export const formatViolation = ({ reason, remedy }: Violation): string =>
   `${reason}${/[.!?]$/.test(reason) ? '' : '.'} ${remedy}`.trim();
 
-/** Names of what is asked for and not there. */
+/** Names of the missing resources that violations with this code report. */
 export const missingOf = (violations: readonly Violation[], code: string): readonly string[] => [
   ...new Set(violations.flatMap((one) => (one.code === code ? (one.missing ?? []) : []))),
 ];
 
-/** A refusal as the server words it, or what happened instead of an answer. */
+/** An API error response, or a client-side failure in the same format. */
 export class ApiProblem extends Error {
   constructor(readonly problem: Partial<Problem> & Pick<Problem, 'title' | 'code' | 'help'>) {
     super(problem.detail ?? problem.title);
@@ -38,20 +38,20 @@ export async function problemOf(response: Response): Promise<ApiProblem> {
     return new ApiProblem((await response.json()) as Problem);
   }
   return new ApiProblem({
-    title: `Something between you and Quorate answered ${response.status}`,
+    title: `A proxy returned HTTP ${response.status}`,
     code: 'NOT_FROM_QUORATE',
     status: response.status,
-    // A proxy says so while the server starts again.
+    // Proxies return these while the server restarts.
     retryable: response.status >= 502 && response.status <= 504,
-    help: 'Try again; if it stays, whoever runs the proxy before Quorate finds more in its log.',
+    help: 'Try again. If the error persists, check the logs of the proxy in front of Quorate.',
   });
 }
 
 export const unreachable = (): ApiProblem =>
   new ApiProblem({
-    title: 'Quorate does not answer',
+    title: 'Cannot connect to Quorate',
     code: 'UNREACHABLE',
-    help: 'Your clusters go on without it. Look at your network, or wait: this page tries again.',
+    help: 'Your clusters keep running. Check your network connection. This page retries automatically.',
     retryable: true,
   });
 
@@ -60,9 +60,9 @@ export function asProblem(error: unknown): ApiProblem {
     return error;
   }
   return new ApiProblem({
-    title: 'This page made a mistake',
+    title: 'Unexpected console error',
     detail: error instanceof Error ? error.message : String(error),
     code: 'CONSOLE_FAULT',
-    help: 'Reload the page. If it comes back, tell whoever runs Quorate what you did.',
+    help: 'Reload the page. If the error persists, report it to your platform operator.',
   });
 }

@@ -1,29 +1,29 @@
-/** What was read from the server, for as long as the page is open. */
+/** The query cache. */
 import { QueryCache, QueryClient } from '@tanstack/react-query';
 import { ApiProblem } from './problem';
 
-const mayPass = (error: unknown): boolean =>
+const isTransient = (error: unknown): boolean =>
   error instanceof ApiProblem && (error.problem.retryable ?? false);
 
-const REST_MS = 5000;
+const RETRY_DELAY_MS = 5000;
 
-/** The server answers: what it did not answer a while ago is asked for again. */
-function askAgain(): void {
+/** After any successful request, retries queries that failed with a transient error. */
+function retryFailedQueries(): void {
   void queries.refetchQueries({
     type: 'active',
     predicate: ({ state: { error, errorUpdatedAt, fetchStatus } }) =>
-      mayPass(error) && fetchStatus === 'idle' && Date.now() - errorUpdatedAt > REST_MS,
+      isTransient(error) && fetchStatus === 'idle' && Date.now() - errorUpdatedAt > RETRY_DELAY_MS,
   });
 }
 
 export const queries = new QueryClient({
-  queryCache: new QueryCache({ onSuccess: askAgain }),
+  queryCache: new QueryCache({ onSuccess: retryFailedQueries }),
   defaultOptions: {
     queries: {
-      // The feed says when something is out of date.
+      // The watch invalidates stale queries.
       staleTime: 60_000,
       refetchOnWindowFocus: false,
-      retry: (failures, error) => failures < 2 && mayPass(error),
+      retry: (failures, error) => failures < 2 && isTransient(error),
     },
   },
 });

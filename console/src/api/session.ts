@@ -1,8 +1,8 @@
-/** Who is signed in. The cookie is the browser's, and no script reads it; what is here is what the server says of it. */
+/** The current session. The cookie is HttpOnly, so the details come from the server. */
 import { queryOptions } from '@tanstack/react-query';
 import { readCsrfToken, setCsrfToken, type Schemas } from './client';
 import { finishLogin, type FinishedLogin } from './login';
-import { placeHeaders } from './place';
+import { supportHeaders } from './support-context';
 import { problemOf, unreachable } from './problem';
 
 export interface Session {
@@ -16,7 +16,7 @@ type Proof = FinishedLogin | { readonly code: string } | { readonly token: strin
 async function send(method: 'GET' | 'POST' | 'DELETE', proof?: Proof): Promise<Session | null> {
   const response = await fetch('/api/v1/session', {
     method,
-    headers: { 'content-type': 'application/json', 'X-Quorate-CSRF': readCsrfToken(), ...placeHeaders },
+    headers: { 'content-type': 'application/json', 'X-Quorate-CSRF': readCsrfToken(), ...supportHeaders },
     ...(proof && { body: JSON.stringify(proof) }),
   }).catch(() => {
     throw unreachable();
@@ -35,7 +35,7 @@ async function send(method: 'GET' | 'POST' | 'DELETE', proof?: Proof): Promise<S
   return session;
 }
 
-/** The cookie is that of all tabs: whoever signs in in one of them is who the others ask as from then on. */
+/** Tabs share the cookie, so signing in changes the user in all of them. */
 const tabs = new BroadcastChannel('signed-in');
 export function onSignedInElsewhere(listener: (session: Session) => void): () => void {
   const look = (): void =>
@@ -47,23 +47,20 @@ export function onSignedInElsewhere(listener: (session: Session) => void): () =>
   return () => tabs.removeEventListener('message', look);
 }
 
-/** Else the cookie is all that this page comes with, and what it shows can be asked for at once. */
-export const bringsProof = location.pathname === '/' || location.hash.startsWith('#sign-in=');
-
 export const sessionQuery = queryOptions({
   queryKey: ['session'],
-  /** Null: nobody is signed in. */
+  /** Resolves to null when signed out. */
   queryFn: () => {
     const proof = takeSignInCode() ?? finishLogin();
     return proof === undefined ? send('GET') : send('POST', proof);
   },
   staleTime: Infinity,
   retry: false,
-  // A link is good for one time: what became of it is not asked again.
+  // Sign-in links are single-use, so a retry would fail.
   retryOnMount: false,
 });
 
-/** `#sign-in=<code>` of a link that is good for one time; it is gone from the address before anything is sent. */
+/** Reads `#sign-in=<code>` and removes it from the URL before any request is sent. */
 function takeSignInCode(): Proof | undefined {
   const code = /^#sign-in=(.+)$/.exec(location.hash)?.[1];
   if (code === undefined) {
@@ -73,10 +70,10 @@ function takeSignInCode(): Proof | undefined {
   return { code };
 }
 
-/** The server ends a session that no page asked by for an hour, and one that nobody looks at has no watch. */
-const SIGN_OF_LIFE_MS = 20 * 60_000;
+/** Sessions expire after an idle hour, and hidden tabs have no watch to keep them alive. */
+const KEEPALIVE_MS = 20 * 60_000;
 export function staySignedIn(): () => void {
-  const timer = setInterval(() => void send('GET').catch(() => undefined), SIGN_OF_LIFE_MS);
+  const timer = setInterval(() => void send('GET').catch(() => undefined), KEEPALIVE_MS);
   return () => clearInterval(timer);
 }
 

@@ -1,21 +1,21 @@
 import { queryOptions } from '@tanstack/react-query';
-import { answer, api, type Schemas } from './client';
+import { unwrap, api, type Schemas } from './client';
 
 export type Preview = Schemas['SyncPreview'];
 
-/** A template as it is being written. */
+/** A template being edited. */
 export interface Draft {
   readonly template: string;
-  /** What it names with `file:`, by relative path. */
+  /** Contents of `file:` references, by relative path. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** What a text would do depends on what the cluster is by then. */
+/** Keyed by generation, because the preview depends on the current cluster spec. */
 export const previewQuery = (tenant: string, draft: Draft, generation: number) =>
   queryOptions({
     queryKey: [tenant, 'Preview', generation, draft],
     queryFn: ({ signal }): Promise<Preview> =>
-      answer(
+      unwrap(
         api.POST('/api/v1/tenants/{tenant}/templates:preview', {
           params: { path: { tenant } },
           body: draft,
@@ -26,9 +26,9 @@ export const previewQuery = (tenant: string, draft: Draft, generation: number) =
     gcTime: 30_000,
   });
 
-/** What was previewed and nothing else: it is refused when the cluster is another one by then. */
+/** With a preview token, the server rejects the sync if the cluster changed since the preview. */
 export const syncTemplate = (tenant: string, draft: Draft, previewToken: string | null) =>
-  answer(
+  unwrap(
     api.POST('/api/v1/tenants/{tenant}/templates:sync', {
       params: { path: { tenant }, query: previewToken === null ? {} : { previewToken } },
       body: draft,
@@ -37,21 +37,21 @@ export const syncTemplate = (tenant: string, draft: Draft, previewToken: string 
 
 export const optionsQuery = queryOptions({
   queryKey: ['options'],
-  queryFn: () => answer(api.GET('/api/v1/options')),
+  queryFn: () => unwrap(api.GET('/api/v1/options')),
 });
 
 export const quotaQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'ClusterSummary', 'quota'],
     queryFn: ({ signal }) =>
-      answer(api.GET('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, signal })),
+      unwrap(api.GET('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, signal })),
   });
 
 export const classesQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'MachineClass'],
     queryFn: ({ signal }) =>
-      answer(
+      unwrap(
         api.GET('/api/v1/tenants/{tenant}/machine-classes', {
           params: { path: { tenant }, query: { pageSize: 500 } },
           signal,
@@ -63,12 +63,12 @@ export const providersQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'Provider'],
     queryFn: ({ signal }) =>
-      answer(api.GET('/api/v1/tenants/{tenant}/providers', { params: { path: { tenant } }, signal })),
+      unwrap(api.GET('/api/v1/tenants/{tenant}/providers', { params: { path: { tenant } }, signal })),
   });
 
-/** Of an earlier generation, or as it is. */
+/** Exports the given generation, or the current one. */
 export const exportTemplate = (tenant: string, cluster: string, generation?: number): Promise<Draft> =>
-  answer(
+  unwrap(
     api.GET('/api/v1/tenants/{tenant}/clusters/{cluster}/template', {
       params: { path: { tenant, cluster }, query: generation === undefined ? {} : { generation } },
     }),
@@ -78,7 +78,7 @@ export const revisionsQuery = (tenant: string, cluster: string, generation: numb
   queryOptions({
     queryKey: ['revisions', tenant, cluster, generation],
     queryFn: ({ signal }) =>
-      answer(
+      unwrap(
         api.GET('/api/v1/tenants/{tenant}/clusters/{cluster}/revisions', {
           params: { path: { tenant, cluster } },
           signal,

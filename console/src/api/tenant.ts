@@ -1,47 +1,47 @@
-/** What belongs to a tenant as a whole. */
+/** Tenant-level queries. */
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { paths } from '../generated/api';
-import { answer, api } from './client';
+import { unwrap, api } from './client';
 
 const PATH = '/api/v1/tenants/{tenant}';
 
 export const stuckQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'ClusterSummary', 'stuck'],
-    queryFn: ({ signal }) => answer(api.GET(`${PATH}/stuck`, { params: { path: { tenant } }, signal })),
+    queryFn: ({ signal }) => unwrap(api.GET(`${PATH}/stuck`, { params: { path: { tenant } }, signal })),
   });
 
 export const eventsQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'Event'],
     queryFn: ({ signal }) =>
-      answer(api.GET(`${PATH}/events`, { params: { path: { tenant }, query: { pageSize: 8 } }, signal })),
+      unwrap(api.GET(`${PATH}/events`, { params: { path: { tenant }, query: { pageSize: 8 } }, signal })),
   });
 
 export const tokensQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'Token'],
     queryFn: ({ signal }) =>
-      answer(api.GET(`${PATH}/tokens`, { params: { path: { tenant }, query: { pageSize: 500 } }, signal })),
+      unwrap(api.GET(`${PATH}/tokens`, { params: { path: { tenant }, query: { pageSize: 500 } }, signal })),
   });
 
 export const bindingsQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'RoleBinding'],
     queryFn: ({ signal }) =>
-      answer(api.GET(`${PATH}/role-bindings`, { params: { path: { tenant } }, signal })),
+      unwrap(api.GET(`${PATH}/role-bindings`, { params: { path: { tenant } }, signal })),
   });
 
 export const issuersQuery = queryOptions({
   queryKey: ['issuers'],
-  queryFn: () => answer(api.GET('/api/v1/auth/issuers')),
+  queryFn: () => unwrap(api.GET('/api/v1/auth/issuers')),
 });
 
 export const supportSessionsQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'SupportSession'],
     queryFn: ({ signal }) =>
-      answer(
+      unwrap(
         api.GET(`${PATH}/support-sessions`, {
           params: { path: { tenant }, query: { pageSize: 100 } },
           signal,
@@ -53,20 +53,20 @@ export const consentQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'SupportConsent'],
     queryFn: ({ signal }) =>
-      answer(api.GET(`${PATH}/support-consent`, { params: { path: { tenant } }, signal })),
+      unwrap(api.GET(`${PATH}/support-consent`, { params: { path: { tenant } }, signal })),
   });
 
 type MachineQuery = NonNullable<paths['/api/v1/tenants/{tenant}/machines']['get']['parameters']['query']>;
-export type MachineWish = Omit<MachineQuery, 'pageSize' | 'pageToken'>;
+export type MachineListParams = Omit<MachineQuery, 'pageSize' | 'pageToken'>;
 
-/** Asked for again: what a provider finds by itself, and when it was last seen, is not in the feed. */
-export const ownMachinesQuery = (tenant: string, wish: MachineWish = {}) =>
+/** Polled: the watch omits discovered machines and last-seen times. */
+export const ownMachinesQuery = (tenant: string, request: MachineListParams = {}) =>
   infiniteQueryOptions({
-    queryKey: [tenant, 'Machine', wish],
+    queryKey: [tenant, 'Machine', request],
     queryFn: ({ pageParam: pageToken, signal }) =>
-      answer(
+      unwrap(
         api.GET(`${PATH}/machines`, {
-          params: { path: { tenant }, query: { ...wish, pageToken, pageSize: 100 } },
+          params: { path: { tenant }, query: { ...request, pageToken, pageSize: 100 } },
           signal,
         }),
       ),
@@ -76,16 +76,16 @@ export const ownMachinesQuery = (tenant: string, wish: MachineWish = {}) =>
   });
 
 type AuditQuery = NonNullable<paths['/api/v1/tenants/{tenant}/audit']['get']['parameters']['query']>;
-export type AuditWish = Omit<AuditQuery, 'pageSize' | 'pageToken'>;
+export type AuditListParams = Omit<AuditQuery, 'pageSize' | 'pageToken'>;
 
-/** Read anew each time: the trail has no place in the feed. */
-export const auditQuery = (tenant: string, wish: AuditWish) =>
+/** Always refetched: the watch omits the audit log. */
+export const auditQuery = (tenant: string, request: AuditListParams) =>
   infiniteQueryOptions({
-    queryKey: [tenant, 'Audit', wish],
+    queryKey: [tenant, 'Audit', request],
     queryFn: ({ pageParam: pageToken, signal }) =>
-      answer(
+      unwrap(
         api.GET(`${PATH}/audit`, {
-          params: { path: { tenant }, query: { ...wish, pageToken, pageSize: 100 } },
+          params: { path: { tenant }, query: { ...request, pageToken, pageSize: 100 } },
           signal,
         }),
       ),

@@ -1,37 +1,37 @@
-/** One stream of all changes in a tenant. It comes back by itself, and says how old what is shown is meanwhile. */
+/** The tenant's watch stream. Reconnects automatically and tracks the age of the data. */
 import { createParser } from 'eventsource-parser';
-import { tellSignedOut } from '../api/client';
-import { placeHeaders } from '../api/place';
+import { notifySignedOut } from '../api/client';
+import { supportHeaders } from '../api/support-context';
 import { ApiProblem, problemOf, unreachable } from '../api/problem';
 import type { Frame } from './patch-caches';
 
 export interface FeedState {
   readonly phase: 'connecting' | 'live' | 'paused';
-  /** When the server was heard last: everything shown is at least as new. */
-  readonly heardAt: number;
+  /** Time of the last message from the server. */
+  readonly lastMessageAt: number;
 }
 
 export interface FeedEvents {
   readonly frames: (frames: readonly Frame[]) => void;
-  /** Changes may have been missed: what is shown has to be read again. */
+  /** Changes may have been missed, so queries must be refetched. */
   readonly gap: () => void;
-  /** The server does not let this page watch. */
+  /** The server denied the watch. */
   readonly refused: (problem: ApiProblem) => void;
 }
 
-/** The server says something every 15 s. */
-const SILENCE_MS = 40_000;
-/** Browsers open six connections to a server at most: tabs that nobody looks at must not use them up. */
+/** The server sends a heartbeat every 15 s. */
+const IDLE_TIMEOUT_MS = 40_000;
+/** Browsers allow six connections per host, so hidden tabs disconnect after this delay. */
 const HIDDEN_MS = 60_000;
 const GATHER_MS = 150;
 const LONGEST_WAIT_MS = 30_000;
-/** A page that is younger is told what changed since it was opened, an older one reads everything again. */
-const YOUNG_SECONDS = 60;
-/** More than a request is under way for, as a rule. */
-const UNDER_WAY_SECONDS = 5;
+/** Up to this page age, the watch replays changes since page load. Older pages refetch everything. */
+const MAX_REPLAY_SECONDS = 60;
+/** Allowance for request latency. */
+const LATENCY_SECONDS = 5;
 
 export class Feed {
-  private state: FeedState = { phase: 'connecting', heardAt: Date.now() };
+  private state: FeedState = { phase: 'connecting', lastMessageAt: Date.now() };
   private readonly listeners = new Set<() => void>();
   private readonly end = new AbortController();
   private connection = new AbortController();
@@ -55,9 +55,9 @@ export class Feed {
 
   start(): () => void {
     const { signal } = this.end;
-    document.addEventListener('visibilitychange', () => this.lookAtTab(), { signal });
+    document.addEventListener('visibilitychange', () => this.onVisibilityChange(), { signal });
     globalThis.addEventListener('online', () => this.retry(), { signal });
-    // A page that was left is kept for a while, with its connection; it is told that it is visible when it is back.
+    // The back/forward cache keeps connections open. `visibilitychange` reconnects on return.
     globalThis.addEventListener('pagehide', () => this.connection.abort(), { signal });
     void this.run();
     return () => {
@@ -69,13 +69,13 @@ export class Feed {
     };
   }
 
-  /** Does not wait for the next attempt, and not long for those after it. */
+  /** Reconnects now and resets the backoff. */
   retry(): void {
     this.failures = 0;
     this.wake();
   }
 
-  private lookAtTab(): void {
+  private onVisibilityChange(): void {
     clearTimeout(this.hiding);
     if (document.hidden) {
       this.hiding = setTimeout(() => this.connection.abort(), HIDDEN_MS);
@@ -91,12 +91,12 @@ export class Feed {
         this.failures = 0;
       } catch (error) {
         this.failures = this.state.phase === 'live' ? 1 : this.failures + 1;
-        if (!this.goesOnAfter(error)) {
+        if (!this.shouldReconnect(error)) {
           return;
         }
         this.set({ phase: 'paused' });
       }
-      // Spread, so that a server that was away is not met by all pages at once.
+      // Jitter keeps clients from reconnecting at the same time after an outage.
       const wait = Math.min(LONGEST_WAIT_MS, 500 * 2 ** this.failures) * (0.5 + Math.random() / 2);
       await this.pause(document.hidden ? undefined : wait);
     }
@@ -108,22 +108,22 @@ export class Feed {
     const { signal } = this.connection;
     const asked = performance.now();
     const age = Math.ceil(asked / 1000);
-    const back = this.lastId === undefined && age <= YOUNG_SECONDS ? age + UNDER_WAY_SECONDS : 0;
+    const back = this.lastId === undefined && age <= MAX_REPLAY_SECONDS ? age + LATENCY_SECONDS : 0;
     const answer = fetch(`${this.url}&sinceSeconds=${back}`, {
-      headers: { ...placeHeaders, ...(this.lastId !== undefined && { 'Last-Event-ID': this.lastId }) },
+      headers: { ...supportHeaders, ...(this.lastId !== undefined && { 'Last-Event-ID': this.lastId }) },
       signal,
     });
-    const response = await this.hear(answer).catch(() => {
+    const response = await this.withTimeout(answer).catch(() => {
       throw unreachable();
     });
     if (!response.ok || response.body === null) {
       throw await problemOf(response);
     }
-    this.set({ phase: 'live', heardAt: Date.now() });
+    this.set({ phase: 'live', lastMessageAt: Date.now() });
     const parser = createParser({
       onEvent: ({ id, data }) => {
-        // The server had counted back by the time that it says something.
-        const isLate = performance.now() - asked > UNDER_WAY_SECONDS * 1000;
+        // After a slow request, the replay window may start later than the page load.
+        const isLate = performance.now() - asked > LATENCY_SECONDS * 1000;
         if (this.lastId === undefined && (back === 0 || isLate)) {
           this.events.gap();
         }
@@ -133,18 +133,18 @@ export class Feed {
     });
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     for (;;) {
-      const { done, value } = await this.hear(reader.read());
+      const { done, value } = await this.withTimeout(reader.read());
       if (done) {
         return;
       }
-      this.set({ phase: 'live', heardAt: Date.now() });
+      this.set({ phase: 'live', lastMessageAt: Date.now() });
       parser.feed(value);
     }
   }
 
-  /** A network that is gone refuses nothing: it is silent. */
-  private hear<T>(coming: Promise<T>): Promise<T> {
-    const watchdog = setTimeout(() => this.connection.abort(), SILENCE_MS);
+  /** Aborts on timeout, because a dropped connection may raise no error. */
+  private withTimeout<T>(coming: Promise<T>): Promise<T> {
+    const watchdog = setTimeout(() => this.connection.abort(), IDLE_TIMEOUT_MS);
     return coming.finally(() => clearTimeout(watchdog));
   }
 
@@ -164,7 +164,7 @@ export class Feed {
     }, GATHER_MS);
   }
 
-  private goesOnAfter(error: unknown): boolean {
+  private shouldReconnect(error: unknown): boolean {
     if (this.end.signal.aborted) {
       return false;
     }
@@ -172,7 +172,7 @@ export class Feed {
       return true;
     }
     if (error.status === 401) {
-      tellSignedOut();
+      notifySignedOut();
       return false;
     }
     if (error.status === 403 || error.status === 404) {

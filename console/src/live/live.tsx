@@ -13,7 +13,7 @@ import { outdatedBy, patchCaches, type Key } from './patch-caches';
 
 const FeedContext = createContext<Feed | undefined>(undefined);
 
-/** Everything below shows the tenant as it is now, not as it was when it was read. */
+/** Keeps the tenant's cached queries up to date. */
 export function Live({ tenant, children }: { tenant: string; children: ReactNode }) {
   const queries = useQueryClient();
   const feed = useMemo(() => {
@@ -33,14 +33,14 @@ export function Live({ tenant, children }: { tenant: string; children: ReactNode
 
 const REFRESH_MS = 1000;
 
-/** However many changes there are, each thing is read once a second at most, and only while somebody looks at it. */
+/** Batches invalidations, so each active query refetches at most once a second. */
 function gatherRefreshes(queries: QueryClient): (keys: readonly Key[]) => void {
   const waiting = new Map<string, Key>();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const refresh = (): void => {
     timer = undefined;
     for (const queryKey of waiting.values()) {
-      void readAgain(queries, queryKey);
+      void refetch(queries, queryKey);
     }
     waiting.clear();
   };
@@ -50,8 +50,8 @@ function gatherRefreshes(queries: QueryClient): (keys: readonly Key[]) => void {
   };
 }
 
-async function readAgain(queries: QueryClient, queryKey: Key): Promise<void> {
-  // Read before the change, perhaps: once more when it is there.
+async function refetch(queries: QueryClient, queryKey: Key): Promise<void> {
+  // In-flight requests may predate the change, so refetch them when they finish.
   const early = queries.getQueryCache().findAll({ queryKey, fetchStatus: 'fetching' });
   await queries.invalidateQueries({ queryKey }, { cancelRefetch: false });
   if (early.length > 0) {
@@ -60,12 +60,12 @@ async function readAgain(queries: QueryClient, queryKey: Key): Promise<void> {
 }
 
 export interface Pause {
-  /** When the server was heard last. */
+  /** Time of the last message from the server. */
   readonly since: number;
   readonly retry: () => void;
 }
 
-/** Undefined while what is shown is live. A break that nobody would notice is none. */
+/** Undefined while connected, and during the first 2 seconds of a disconnect. */
 export function usePause(): Pause | undefined {
   const feed = useContext(FeedContext);
   const phase = useSyncExternalStore(
@@ -82,7 +82,7 @@ export function usePause(): Pause | undefined {
   }, [phase]);
   return feed === undefined || phase !== 'paused' || !isLong
     ? undefined
-    : { since: feed.read().heardAt, retry: () => feed.retry() };
+    : { since: feed.read().lastMessageAt, retry: () => feed.retry() };
 }
 
 const noSubscription = () => () => undefined;

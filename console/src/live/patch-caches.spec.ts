@@ -5,7 +5,7 @@ const old = { id: 'a', state: 'Provisioning' };
 const other = { id: 'b', state: 'Ready' };
 const now = { id: 'a', state: 'Ready' };
 
-describe('what was read, after a change', () => {
+describe('cached queries after a watch event', () => {
   test.each<[string, unknown, unknown]>([
     ['the object itself', old, now],
     ['a page', { items: [old, other], nextPageToken: 'x' }, { items: [now, other], nextPageToken: 'x' }],
@@ -50,14 +50,14 @@ describe('what was read, after a change', () => {
     ],
     [{ type: 'MODIFIED', kind: 'Token', id: 'a', object: {} }, []],
     [{ type: 'BOOKMARK' }, []],
-  ])('%j makes %j old', (frame, keys) => {
+  ])('%j invalidates %j', (frame, keys) => {
     expect(outdatedBy('t', frame)).toEqual(keys);
   });
 
   test.each([
     ['holds the object', [old], [now]],
     ['lacks it', [other], [other]],
-  ])('a list that was to be read again still is when it %s', async (_, items, wanted) => {
+  ])('an invalidated list stays invalidated when it %s', async (_, items, wanted) => {
     const queries = new QueryClient();
     queries.setQueryData(['t', 'Cluster'], { items });
     await queries.invalidateQueries({ queryKey: ['t', 'Cluster'] });

@@ -1,8 +1,4 @@
-/**
- * What a change that the server tells of means to what this page has read.
- * Keys of queries are [tenant, kind, ...]: a list or an object of a kind is patched in place; what is computed from it is
- * asked for again.
- */
+/** Applies watch events to queries keyed [tenant, kind, ...]: patches objects in place and refetches derived data. */
 import type { QueryClient } from '@tanstack/react-query';
 import type { Schemas } from '../api/client';
 
@@ -16,7 +12,7 @@ interface Known {
 }
 const isKnown = (value: unknown): value is Known => typeof value === 'object' && value !== null;
 
-/** The same value when the object is not in it, so that nobody renders for nothing. */
+/** Returns the same reference if the object is absent, to avoid a re-render. */
 export function putObject(data: unknown, id: string, object: object): unknown {
   if (!isKnown(data)) {
     return data;
@@ -34,7 +30,7 @@ export function putObject(data: unknown, id: string, object: object): unknown {
   return data;
 }
 
-/** What was to be read again still is: new data alone would make a list look whole that lacks a newer object. */
+/** Invalidated queries stay invalidated, because a patched list may still lack new objects. */
 export function patchCaches(queries: QueryClient, tenant: string, frames: readonly Frame[]): void {
   for (const { kind, id, object } of frames) {
     if (kind === undefined || id === undefined || !isKnown(object)) {
@@ -58,14 +54,14 @@ const textOf = (object: unknown, field: string): string | undefined => {
   return typeof value === 'string' ? value : undefined;
 };
 
-/** What has to be read again after a frame. */
+/** Query keys that a watch event invalidates. */
 export function outdatedBy(tenant: string, { type, kind, object }: Frame): readonly Key[] {
   if (kind === undefined) {
     return [];
   }
   const cluster = kind === 'Cluster' ? textOf(object, 'name') : textOf(object, 'cluster');
   const lists = type === 'MODIFIED' ? [] : [[tenant, kind]];
-  // Of a list of some, a change decides who is in it.
+  // An update can change which objects match a filtered list.
   const some = type === 'MODIFIED' ? [[tenant, kind, 'some']] : lists;
   switch (kind) {
     case 'Cluster':

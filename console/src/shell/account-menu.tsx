@@ -1,13 +1,9 @@
 import { UnstyledButton } from '@mantine/core';
 import { IconSelector } from '@tabler/icons-react';
-import { lazy, Suspense, useId, useState } from 'react';
+import { useId, useState } from 'react';
 import { usePrincipal } from './session-gate';
 import classes from './account-menu.module.css';
-import { loadPart } from '../ui/load-part';
-
-const Settings = lazy(() =>
-  loadPart(import('./account-settings').then(({ AccountSettings }) => ({ default: AccountSettings }))),
-);
+import { AccountSettings } from './account-settings';
 
 export function AccountMenu() {
   const { name, role } = usePrincipal();
@@ -28,11 +24,7 @@ export function AccountMenu() {
         className={classes.settings}
         onToggle={({ newState }) => setOpen(newState === 'open')}
       >
-        {isOpen && (
-          <Suspense>
-            <Settings />
-          </Suspense>
-        )}
+        {isOpen && <AccountSettings />}
       </div>
     </>
   );

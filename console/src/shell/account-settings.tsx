@@ -1,4 +1,4 @@
-/** What people set for themselves, and the way out. */
+/** User preferences and sign-out. */
 import { Button, SegmentedControl, useMantineColorScheme, type MantineColorScheme } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { IconLogout } from '@tabler/icons-react';
@@ -20,19 +20,19 @@ export function AccountSettings() {
   return (
     <>
       <Choice
-        label="Colours"
+        label="Theme"
         value={colorScheme}
         values={{ auto: 'System', light: 'Light', dark: 'Dark' }}
         choose={(value) => setColorScheme(value as MantineColorScheme)}
       />
       <Choice
-        label="Rows"
+        label="Density"
         value={density}
         values={{ comfortable: 'Comfortable', compact: 'Compact' }}
         choose={(value) => setPreference({ density: value === 'compact' ? 'compact' : 'comfortable' })}
       />
       <Choice
-        label="Times"
+        label="Time zone"
         value={clock}
         values={{ local: 'Local', utc: 'UTC' }}
         choose={(value) => setPreference({ clock: value === 'utc' ? 'utc' : 'local' })}

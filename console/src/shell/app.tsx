@@ -1,7 +1,7 @@
 import { MantineProvider } from '@mantine/core';
 import { QueryClientProvider } from '@tanstack/react-query';
 import { createBrowserRouter, RouterProvider } from 'react-router';
-import { basename } from '../api/place';
+import { basename } from '../api/support-context';
 import { queries } from '../api/queries';
 import { nonce } from '../theme/nonce';
 import { theme } from '../theme/theme';
@@ -12,14 +12,7 @@ const router = createBrowserRouter(routes, { basename });
 
 export function App() {
   return (
-    <MantineProvider
-      theme={theme}
-      defaultColorScheme="auto"
-      getStyleNonce={() => nonce}
-      // Both are in the sheets already, or not used.
-      withCssVariables={false}
-      withGlobalClasses={false}
-    >
+    <MantineProvider theme={theme} defaultColorScheme="auto" getStyleNonce={() => nonce}>
       <QueryClientProvider client={queries}>
         <SessionGate>
           <RouterProvider router={router} />

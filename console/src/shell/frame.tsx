@@ -1,7 +1,7 @@
 import { ActionIcon, Kbd, UnstyledButton } from '@mantine/core';
 import { useHotkeys } from '@mantine/hooks';
 import { IconMenu2, IconSearch, IconX } from '@tabler/icons-react';
-import { lazy, Suspense, useEffect, useRef, useState, type ReactNode } from 'react';
+import { Suspense, useEffect, useRef, useState, type ReactNode } from 'react';
 import { NavLink, Outlet, useLocation } from 'react-router';
 import { Loading } from '../ui/page';
 import { AccountMenu } from './account-menu';
@@ -10,15 +10,13 @@ import { LiveNotice } from './live-notice';
 import { Mark } from './mark';
 import type { Destinations } from './navigation';
 import classes from './frame.module.css';
-import { loadPart } from '../ui/load-part';
-
-const Palette = lazy(() => loadPart(import('./palette').then(({ Palette }) => ({ default: Palette }))));
+import { Palette } from './palette';
 
 interface FrameProps {
-  /** In whose account the page is. */
+  /** The tenant name. */
   readonly account: string;
   readonly destinations: Destinations;
-  /** Above everything, and not to be missed. */
+  /** Shown above the page content. */
   readonly banner?: ReactNode;
 }
 
@@ -30,7 +28,7 @@ export function Frame({ account, destinations, banner }: FrameProps) {
   const shown = useRef(pathname);
   useHotkeys([['mod+K', () => setSearching(true)]], []);
   useEffect(() => {
-    // A page that went away took the focus with it: the keyboard goes on at the top of the new one.
+    // If navigation removed the focused element, focus the new page.
     if (shown.current !== pathname && document.activeElement === document.body) {
       main.current?.focus({ preventScroll: true });
     }
@@ -40,7 +38,7 @@ export function Frame({ account, destinations, banner }: FrameProps) {
   return (
     <div className={classes.frame}>
       <a href="#main" className={classes.skip}>
-        Skip to the page
+        Skip to content
       </a>
       <header className={classes.side} data-open={isOpen || undefined}>
         <div className={classes.brand}>
@@ -94,11 +92,7 @@ export function Frame({ account, destinations, banner }: FrameProps) {
           <Outlet />
         </Suspense>
       </main>
-      {isSearching && (
-        <Suspense>
-          <Palette destinations={destinations} close={() => setSearching(false)} />
-        </Suspense>
-      )}
+      {isSearching && <Palette destinations={destinations} close={() => setSearching(false)} />}
     </div>
   );
 }

@@ -4,7 +4,7 @@ import { Notice } from '../ui/notice';
 import { Moment } from '../ui/time';
 import classes from './live-notice.module.css';
 
-/** On every page, before somebody writes half a template for nothing. */
+/** Shown on every page, so users see the freeze before they start editing. */
 export function FreezeNotice() {
   const { data } = useQuery(freezeQuery);
   return (
@@ -12,8 +12,8 @@ export function FreezeNotice() {
       {data?.frozen === true && data.since !== null && (
         <Notice tone="warn">
           <span>
-            <strong>Changes are frozen</strong> by the staff of the platform since <Moment at={data.since} />:{' '}
-            {data.reason}. Clusters go on as they are.
+            <strong>Changes are frozen</strong> by a platform operator since <Moment at={data.since} />:{' '}
+            {data.reason}. Clusters keep running.
           </span>
         </Notice>
       )}

@@ -8,7 +8,7 @@ import classes from './inside-support.module.css';
 
 type Grant = NonNullable<Schemas['Caller']['support']>;
 
-/** On every page while staff are in an account that is not theirs: whose, what for, how long, and the way out. */
+/** Banner shown to the operator on every page of a support session. */
 export function InsideSupport({ tenant, grant }: { tenant: string; grant: Grant }) {
   const left = useTimeUntil(grant.expiresAt);
   const leave = useMutation({
@@ -20,29 +20,28 @@ export function InsideSupport({ tenant, grant }: { tenant: string; grant: Grant 
     <aside className={classes.banner} aria-label="Support session">
       <IconLifebuoy size={18} aria-hidden />
       <p>
-        <strong>You are in the account of {tenant}</strong>
+        <strong>Support session in tenant {tenant}</strong>
         <span>
           {' '}
-          {acting.length === 0 ? 'to read' : `and may act on ${acting.join(', ')}`} · {grant.reason}
+          {acting.length === 0 ? '(read-only)' : `(elevated for ${acting.join(', ')})`} · {grant.reason}
         </span>
       </p>
       <span className={classes.left} role="timer">
         {left} left
       </span>
       <Button size="xs" color="dark" loading={leave.isPending} onClick={() => leave.mutate()}>
-        End the session
+        End session
       </Button>
     </aside>
   );
 }
 
-/** The session was ended by its tenant, by a colleague, or by the clock. */
 export function SupportOver() {
   return (
     <main className={classes.over}>
-      <title>Support session over · Quorate</title>
-      <h1>The support session is over</h1>
-      <p>It expired, or its tenant or a colleague ended it. Nothing of the tenant is shown any more.</p>
+      <title>Support session ended · Quorate</title>
+      <h1>Support session ended</h1>
+      <p>The session expired, or the tenant or another operator ended it.</p>
       <Button component="a" href="/platform">
         Back to the platform
       </Button>

@@ -20,11 +20,11 @@ function Paused({ pause: { since, retry } }: { pause: Pause }) {
       tone="warn"
       action={
         <Button variant="default" size="xs" onClick={retry}>
-          Try now
+          Reconnect
         </Button>
       }
     >
-      {/* Read out once, not each second. */}
+      {/* Keeps screen readers from announcing the age every second. */}
       <span>
         Live updates paused<span aria-hidden>, data from {span} ago</span>
       </span>

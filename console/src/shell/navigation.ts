@@ -1,9 +1,11 @@
-/** What can be gone to: the side bar and the palette read the same list. */
+/** Navigation entries, shared by the sidebar and the command palette. */
 import {
   IconAlertTriangle,
   IconArchive,
   IconStairsUp,
   IconBuilding,
+  IconChartLine,
+  IconClock,
   IconHeartbeat,
   IconHome,
   IconKey,
@@ -22,11 +24,11 @@ export interface Destination {
   readonly label: string;
   readonly to: string;
   readonly icon: Icon;
-  /** All other addresses begin with it. */
+  /** Matches exactly, because its path is a prefix of the others. */
   readonly isHome?: boolean;
-  /** Other words that people look for it by. */
+  /** Extra search keywords. */
   readonly also?: string;
-  /** In the palette alone. */
+  /** Shown only in the command palette. */
   readonly isHidden?: boolean;
 }
 export type Destinations = readonly (readonly Destination[])[];
@@ -46,10 +48,11 @@ export const tenantDestinations = (tenant: string): Destinations => {
       },
       { label: 'Machines', to: to('/machines'), icon: IconServer, also: 'workers classes providers' },
       { label: 'Backups', to: to('/backups'), icon: IconArchive, also: 'etcd restore' },
+      { label: 'Usage', to: to('/usage'), icon: IconClock, also: 'hours billing csv' },
     ],
     [
       { label: 'Access', to: to('/access'), icon: IconKey, also: 'members roles tokens' },
-      { label: 'Audit', to: to('/audit'), icon: IconListDetails, also: 'trail who did what' },
+      { label: 'Audit', to: to('/audit'), icon: IconListDetails, also: 'log trail history' },
       { label: 'Support access', to: to('/support'), icon: IconLifebuoy, also: 'consent staff' },
     ],
   ];
@@ -59,12 +62,14 @@ export const platformDestinations: Destinations = [
   [
     { label: 'Fleet', to: '/platform', icon: IconHeartbeat, isHome: true, also: 'health queue agents lag' },
     { label: 'Clusters', to: '/platform/clusters', icon: IconTopologyStar3, also: 'all tenants' },
+    { label: 'Monitoring', to: '/platform/monitoring', icon: IconChartLine, also: 'metrics availability' },
     { label: 'Stuck', to: '/platform/stuck', icon: IconAlertTriangle, also: 'orphans waiting' },
     { label: 'Tenants', to: '/platform/tenants', icon: IconBuilding, also: 'support sessions quota' },
+    { label: 'Usage', to: '/platform/usage', icon: IconClock, also: 'hours billing csv' },
     { label: 'Providers', to: '/platform/providers', icon: IconServer2, also: 'agents machines' },
     { label: 'Upgrades', to: '/platform/upgrades', icon: IconStairsUp, also: 'stages canary rollout' },
     { label: 'Versions', to: '/platform/versions', icon: IconVersions, also: 'releases policy talos' },
     { label: 'Platform', to: '/platform/installation', icon: IconSettings, also: 'freeze read-only' },
-    { label: 'Audit', to: '/platform/audit', icon: IconListDetails, also: 'trail who did what' },
+    { label: 'Audit', to: '/platform/audit', icon: IconListDetails, also: 'log trail history' },
   ],
 ];

@@ -1,4 +1,4 @@
-/** Ctrl-K: go anywhere without the mouse. */
+/** The Ctrl-K command palette. */
 import { Modal, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
@@ -24,7 +24,7 @@ export function Palette({ destinations, close }: { destinations: Destinations; c
   const navigate = useNavigate();
   const entries = [...pagesFor(destinations, text), ...useClusters(text)];
   const at = Math.min(chosen, entries.length - 1);
-  // Scrolling answers a promise in newer browsers, which React would take for the end of the effect, and call.
+  // Keep the braces: newer browsers return a promise from scrollIntoView, which React would call as cleanup.
   useEffect(() => {
     list.current?.children[at]?.scrollIntoView({ block: 'nearest' });
   }, [at]);
@@ -62,8 +62,8 @@ export function Palette({ destinations, close }: { destinations: Destinations; c
         size="md"
         className={classes.input}
         leftSection={<IconSearch size={17} aria-hidden />}
-        placeholder="A page, or the name of a cluster"
-        aria-label="A page, or the name of a cluster"
+        placeholder="Search pages and clusters"
+        aria-label="Search pages and clusters"
         role="combobox"
         aria-expanded={entries.length > 0}
         aria-controls={id}
@@ -75,7 +75,7 @@ export function Palette({ destinations, close }: { destinations: Destinations; c
         }}
         onKeyDown={onKeyDown}
       />
-      <ul ref={list} id={id} role="listbox" aria-label="Found" className={classes.list}>
+      <ul ref={list} id={id} role="listbox" aria-label="Results" className={classes.list}>
         {entries.map((entry, index) => (
           <li
             key={entry.to}
@@ -91,7 +91,7 @@ export function Palette({ destinations, close }: { destinations: Destinations; c
           </li>
         ))}
       </ul>
-      {entries.length === 0 && <p className={classes.none}>Nothing is called “{text}”.</p>}
+      {entries.length === 0 && <p className={classes.none}>No results for “{text}”</p>}
     </Modal>
   );
 }

@@ -1,4 +1,4 @@
-/** Pages are loaded when they are gone to. The list of clusters is small, and what most people come for: it is there. */
+/** The route table. Pages load lazily, except for the cluster list. */
 import { useEffect, type ComponentType } from 'react';
 import { usePrefetchQuery } from '@tanstack/react-query';
 import { Link, Navigate, useParams, useRouteError, type RouteObject } from 'react-router';
@@ -7,7 +7,7 @@ import { PLATFORM } from '../api/platform';
 import { asProblem } from '../api/problem';
 import { Live } from '../live/live';
 import { ClustersPage } from '../pages/clusters/clusters-page';
-import { loadPart, PartUnavailable } from '../ui/load-part';
+import { loadChunk, ChunkLoadError } from '../ui/load-chunk';
 import { Empty, Loading, Page } from '../ui/page';
 import { ProblemNotice } from '../ui/problem-notice';
 import { Frame } from './frame';
@@ -15,24 +15,24 @@ import { platformDestinations, tenantDestinations } from './navigation';
 import { usePrincipal } from './session-gate';
 import { SupportBanner } from './support-banner';
 
-/** `needs`: without that, the page could show nothing but refusals. */
+/** `needs` is the permission required to view the page. */
 const page =
   (load: () => Promise<ComponentType>, needs?: Needs) => async (): Promise<{ Component: ComponentType }> => {
-    const Shown = await loadPart(load());
+    const Shown = await loadChunk(load());
     return { Component: needs === undefined ? Shown : () => <Allowed needs={needs} page={Shown} /> };
   };
 
 type Needs = readonly [resource: string, verb: string];
 
-/** Nobody is sent to ask for what they are refused: the audit trail would keep it as an attempt of theirs. */
+/** Checks the permission first, so that opening a page adds no denied requests to the audit log. */
 function Allowed({ needs: [resource, verb], page: Shown }: { needs: Needs; page: ComponentType }) {
   const { tenant = PLATFORM } = useParams();
   const refused = useRefusals(tenant)(resource, verb);
   return refused === undefined ? (
     <Shown />
   ) : (
-    <Page title="Not shown to you">
-      <Empty title="Your role does not read what is here">{refused}</Empty>
+    <Page title="Access denied">
+      <Empty title="You do not have permission to view this page">{refused}</Empty>
     </Page>
   );
 }
@@ -43,6 +43,11 @@ const ofCluster: RouteObject[] = [
     path: 'machines',
     lazy: page(() => import('../pages/cluster/machines-page').then((m) => m.MachinesPage)),
   },
+  {
+    path: 'monitoring',
+    lazy: page(() => import('../pages/monitoring/monitoring-page').then((m) => m.MonitoringPage)),
+  },
+  { path: 'logs', lazy: page(() => import('../pages/logs/logs-page').then((m) => m.LogsPage)) },
   { path: 'config', lazy: page(() => import('../pages/cluster/config-page').then((m) => m.ConfigPage)) },
   {
     path: 'upgrades',
@@ -79,11 +84,22 @@ const ofTenant: RouteObject[] = [
     ),
   },
   {
+    path: 'machines/add',
+    lazy: page(
+      () => import('../pages/machines/add-machines-page').then((m) => m.AddMachinesPage),
+      ['machine-join-token', 'list'],
+    ),
+  },
+  {
     path: 'backups',
     lazy: page(
       () => import('../pages/backups/all-backups-page').then((m) => m.AllBackupsPage),
       ['backup', 'list'],
     ),
+  },
+  {
+    path: 'usage',
+    lazy: page(() => import('../pages/usage/usage-page').then((m) => m.UsagePage), ['usage', 'get']),
   },
   { path: 'access', lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage)) },
   { path: 'audit', lazy: page(() => import('../pages/audit/audit-page').then((m) => m.AuditPage)) },
@@ -94,7 +110,7 @@ const ofTenant: RouteObject[] = [
       ['support-session', 'list'],
     ),
   },
-  { path: '*', element: <Nowhere /> },
+  { path: '*', element: <NotFound /> },
 ];
 
 const ofPlatform: RouteObject[] = [
@@ -137,6 +153,17 @@ const ofPlatform: RouteObject[] = [
       ['stuck-object', 'list-all'],
     ),
   },
+  {
+    path: 'monitoring',
+    lazy: page(
+      () => import('../pages/monitoring/fleet-monitoring-page').then((m) => m.FleetMonitoringPage),
+      ['fleet', 'get'],
+    ),
+  },
+  {
+    path: 'usage',
+    lazy: page(() => import('../pages/usage/usage-page').then((m) => m.UsagePage), ['fleet', 'get']),
+  },
   { path: 'tenants', lazy: page(() => import('../pages/platform/tenants-page').then((m) => m.TenantsPage)) },
   {
     path: 'tenants/:account',
@@ -167,40 +194,40 @@ const ofPlatform: RouteObject[] = [
     path: 'audit/:account?',
     lazy: page(() => import('../pages/audit/audit-page').then((m) => m.AuditPage)),
   },
-  { path: '*', element: <Nowhere /> },
+  { path: '*', element: <NotFound /> },
 ];
 
 export const routes: RouteObject[] = [
   {
-    errorElement: <Fault />,
+    errorElement: <RouteError />,
     hydrateFallbackElement: <Loading />,
     children: [
       { path: '/', element: <Start /> },
       {
         path: '/t/:tenant',
         element: <TenantFrame />,
-        children: [{ errorElement: <Fault />, children: ofTenant }],
+        children: [{ errorElement: <RouteError />, children: ofTenant }],
       },
       {
         path: '/platform',
         element: <Frame account="platform" destinations={platformDestinations} />,
-        children: [{ errorElement: <Fault />, children: ofPlatform }],
+        children: [{ errorElement: <RouteError />, children: ofPlatform }],
       },
-      { path: '*', element: <Nowhere /> },
+      { path: '*', element: <NotFound /> },
     ],
   },
 ];
 
 function Start() {
   const { tenant, role } = usePrincipal();
-  // Auditors read who did what, and not how the installation is.
+  // Auditors cannot view the fleet page.
   const home = role === 'platform-auditor' ? '/platform/audit' : '/platform';
   return <Navigate to={role.startsWith('platform-') ? home : `/t/${tenant}`} replace />;
 }
 
 function TenantFrame() {
   const { tenant = '' } = useParams();
-  // Nearly every page asks for them.
+  // Almost every page needs the permissions.
   usePrefetchQuery(permissionsQuery(tenant));
   return (
     <Live key={tenant} tenant={tenant}>
@@ -213,31 +240,31 @@ function TenantFrame() {
   );
 }
 
-function Nowhere() {
+function NotFound() {
   return (
-    <Page title="There is no such page">
-      <Empty title="The address leads nowhere" action={<Link to="/">Go to the first page</Link>} />
+    <Page title="Page not found">
+      <Empty title="Check the URL" action={<Link to="/">Go to the home page</Link>} />
     </Page>
   );
 }
 
-function Fault() {
+function RouteError() {
   const error = useRouteError();
-  useReloadOnceServed(error instanceof PartUnavailable || asProblem(error).problem.retryable === true);
+  useReloadOnceServed(error instanceof ChunkLoadError || asProblem(error).problem.retryable === true);
   return (
-    <Page title="This page cannot be shown">
+    <Page title="Failed to load page">
       <ProblemNotice error={error} retry={() => location.reload()} />
     </Page>
   );
 }
 
-const LOOK_MS = 2000;
+const HEALTH_POLL_MS = 2000;
 const RELOADED_AT = 'reloaded-at';
 
-/** Scripts that could not be loaded once are not asked for again by the browser before the page is loaded anew. */
+/** Browsers cache failed imports, so reload the page once the server is reachable. */
 function useReloadOnceServed(isWanted: boolean): void {
   useEffect(() => {
-    // A page that is missing for good is not loaded again and again.
+    // Reload at most once a minute, in case the chunk is permanently missing.
     const isNew = Date.now() - Number(sessionStorage.getItem(RELOADED_AT)) > 60_000;
     if (!isWanted || !isNew) {
       return;
@@ -249,7 +276,7 @@ function useReloadOnceServed(isWanted: boolean): void {
         location.reload();
       }
     };
-    const timer = setInterval(() => void look(), LOOK_MS);
+    const timer = setInterval(() => void look(), HEALTH_POLL_MS);
     return () => clearInterval(timer);
   }, [isWanted]);
 }

@@ -1,23 +1,21 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
-import { createContext, lazy, Suspense, useContext, useEffect, useState, type ReactNode } from 'react';
+import { createContext, useContext, useEffect, useState, type ReactNode } from 'react';
 import { onSignedOut, type Schemas } from '../api/client';
-import { supportSession } from '../api/place';
+import { supportSession } from '../api/support-context';
 import { asProblem } from '../api/problem';
 import { onSignedInElsewhere, sessionQuery, staySignedIn } from '../api/session';
 import { Loading } from '../ui/page';
 import { SupportOver } from './inside-support';
-import { loadPart } from '../ui/load-part';
-
-const SignIn = lazy(() => loadPart(import('./sign-in').then(({ SignIn }) => ({ default: SignIn }))));
+import { SignIn } from './sign-in';
 
 type Principal = Schemas['Caller'];
 const PrincipalContext = createContext<Principal | undefined>(undefined);
 
-/** Who looks at the page. What they may do is never read from it: the server says that of each thing. */
+/** The signed-in user. Do not derive permissions from it: the server reports them. */
 export function usePrincipal(): Principal {
   const principal = useContext(PrincipalContext);
   if (principal === undefined) {
-    throw new Error('nobody is signed in here');
+    throw new Error('usePrincipal must be used inside SessionGate');
   }
   return principal;
 }
@@ -29,7 +27,7 @@ export function SessionGate({ children }: { children: ReactNode }) {
   useEffect(
     () =>
       onSignedOut(() => {
-        // Nobody who has to sign in first is told that their session ended.
+        // Report an ended session only if there was one.
         if (queries.getQueryData(sessionQuery.queryKey)) {
           setEnded(true);
           queries.clear();
@@ -44,7 +42,7 @@ export function SessionGate({ children }: { children: ReactNode }) {
       onSignedInElsewhere((session) => {
         const before = queries.getQueryData(sessionQuery.queryKey);
         if (before && JSON.stringify(before.principal) !== JSON.stringify(session.principal)) {
-          // What is shown was read as somebody else.
+          // The cached data belongs to the previous user.
           location.reload();
         } else {
           queries.setQueryData(sessionQuery.queryKey, session);
@@ -61,8 +59,6 @@ export function SessionGate({ children }: { children: ReactNode }) {
   return data ? (
     <PrincipalContext value={data.principal}>{children}</PrincipalContext>
   ) : (
-    <Suspense fallback={<Loading />}>
-      <SignIn error={error} hasEnded={hasEnded} />
-    </Suspense>
+    <SignIn error={error} hasEnded={hasEnded} />
   );
 }

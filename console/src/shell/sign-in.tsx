@@ -1,7 +1,7 @@
 import { Button, PasswordInput } from '@mantine/core';
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState, type SyntheticEvent } from 'react';
-import { answer, api } from '../api/client';
+import { unwrap, api } from '../api/client';
 import { sessionQuery, signIn } from '../api/session';
 import { beginLogin } from '../api/login';
 import { Notice } from '../ui/notice';
@@ -14,7 +14,7 @@ export function SignIn({ error, hasEnded }: { error: unknown; hasEnded: boolean 
   const [token, setToken] = useState('');
   const issuers = useQuery({
     queryKey: ['issuers'],
-    queryFn: () => answer(api.GET('/api/v1/auth/issuers')),
+    queryFn: () => unwrap(api.GET('/api/v1/auth/issuers')),
   });
   const enter = useMutation({
     mutationFn: signIn,
@@ -32,9 +32,7 @@ export function SignIn({ error, hasEnded }: { error: unknown; hasEnded: boolean 
         <h1>
           <Mark size={26} /> Quorate
         </h1>
-        {hasEnded && !refused && (
-          <Notice tone="idle">Your session has ended. Sign in to go on where you were.</Notice>
-        )}
+        {hasEnded && !refused && <Notice tone="idle">Your session has ended. Sign in to continue.</Notice>}
         {refused ? <ProblemNotice error={refused} /> : null}
         {issuers.data?.items.map(({ name }) => (
           <Button key={name} variant="default" onClick={() => void beginLogin(name)}>
@@ -43,7 +41,7 @@ export function SignIn({ error, hasEnded }: { error: unknown; hasEnded: boolean 
         ))}
         <PasswordInput
           label="API token"
-          description="It is exchanged for a session, and not kept here."
+          description="The token is exchanged for a session and is not stored in the browser."
           autoComplete="off"
           value={token}
           onChange={(event) => setToken(event.currentTarget.value)}

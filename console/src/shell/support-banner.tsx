@@ -1,4 +1,4 @@
-/** Both sides see a support session on every page: whoever is in, and whose account it is. */
+/** Shows active support sessions to both the operator and the tenant. */
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { useMay } from '../api/permissions';
@@ -21,9 +21,9 @@ export function SupportBanner({ tenant }: { tenant: string }) {
   return (
     <div role="status" className={classes.guests}>
       {data?.items.filter(isOpen).map(({ id, staff, reason }) => (
-        <Notice key={id} tone="busy" action={<Link to={`/t/${tenant}/support`}>Look, or end it</Link>}>
+        <Notice key={id} tone="busy" action={<Link to={`/t/${tenant}/support`}>Manage session</Link>}>
           <span>
-            <strong>Support is in your account:</strong> {staff}, {reason}
+            <strong>Active support session:</strong> {staff}, {reason}
           </span>
         </Notice>
       ))}

@@ -1,2 +1,2 @@
-/** What lets a style tag in: the server writes it into each page anew. */
+/** The CSP nonce for style tags. The server generates one per page load. */
 export const nonce = document.querySelector<HTMLMetaElement>('meta[name=csp-nonce]')?.content ?? '';

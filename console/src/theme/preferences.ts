@@ -1,8 +1,8 @@
-/** What people set for themselves. It stays in this browser; the colour scheme is kept by Mantine. */
+/** User preferences in localStorage. Mantine stores the color scheme itself. */
 import { useSyncExternalStore } from 'react';
 
 const DEFAULTS = { density: 'comfortable', clock: 'local', views: [] } as const;
-/** A list with its filters and order, under a name. */
+/** A saved set of filters and sort order. */
 interface View {
   readonly name: string;
   readonly address: string;

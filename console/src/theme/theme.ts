@@ -1,4 +1,4 @@
-/** Colour is for state. Everything else is ink on paper, so that what needs somebody stands out by itself. */
+/** Color only indicates state. Everything else is neutral, so problems stand out. */
 import { createTheme, defaultVariantColorsResolver, type MantineColorsTuple } from '@mantine/core';
 
 const gray: MantineColorsTuple = [
@@ -25,7 +25,7 @@ const dark: MantineColorsTuple = [
   '#101216',
   '#0b0d10',
 ];
-/** Light to dark: filled buttons are nearly black on paper, and nearly white at night. */
+/** Filled buttons are near black in light mode and near white in dark mode. */
 const ink: MantineColorsTuple = [
   '#f4f5f7',
   '#e6e9ed',
@@ -64,7 +64,7 @@ export const theme = createTheme({
   respectReducedMotion: true,
   variantColorResolver: (input) => {
     const colors = defaultVariantColorsResolver(input);
-    // At night the shade of everything that is filled is nearly white: danger keeps the red that states have.
+    // Filled shades are near white in dark mode, so destructive buttons use the error color.
     if (input.color === 'red') {
       return input.variant === 'filled'
         ? { ...colors, hover: DANGER_HOVER, background: 'var(--q-bad)', color: 'var(--mantine-color-body)' }
@@ -74,14 +74,14 @@ export const theme = createTheme({
             border: `1px solid ${input.variant === 'outline' ? 'var(--q-bad)' : 'transparent'}`,
           };
     }
-    // The default asks for the contrast to the light scheme's shade, also at night.
+    // Mantine computes contrast against the light shade, even in dark mode.
     return input.variant === 'filled' && (input.color ?? 'ink') === 'ink'
       ? { ...colors, color: 'var(--mantine-primary-color-contrast)' }
       : colors;
   },
   components: {
     Button: { defaultProps: { size: 'sm' } },
-    // Its dot is white by default, on what is nearly white at night.
+    // The default white dot is invisible in dark mode.
     Radio: { defaultProps: { iconColor: 'var(--mantine-primary-color-contrast)' } },
     Tooltip: { defaultProps: { withArrow: true, multiline: true, maw: 360, openDelay: 150 } },
     Modal: {
@@ -89,7 +89,7 @@ export const theme = createTheme({
         centered: true,
         overlayProps: { backgroundOpacity: 0.45 },
         closeButtonProps: { 'aria-label': 'Close' },
-        // Its header is not that of the page.
+        // Keeps the dialog header from becoming a second banner landmark.
         attributes: { header: { role: 'none' } },
       },
     },

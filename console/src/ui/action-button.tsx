@@ -1,30 +1,33 @@
-/** A button that knows from the server whether it may be pressed, and says why not. */
+/** Buttons and menu items that explain why they are disabled. */
 import { Button, Menu, Tooltip, type ButtonProps } from '@mantine/core';
 import type { MouseEventHandler, ReactNode } from 'react';
 
-/** As objects carry it. */
-export interface Judged {
+/** The action permissions included in API objects. */
+export interface ActionPermissions {
   readonly allowedActions: readonly string[];
   readonly refusedActions: readonly { readonly action: string; readonly reason: string }[];
 }
 
-/** Undefined when it may be done. */
-export function refusalOf({ allowedActions, refusedActions }: Judged, action: string): string | undefined {
+/** Returns the denial reason, or undefined if the action is allowed. */
+export function refusalOf(
+  { allowedActions, refusedActions }: ActionPermissions,
+  action: string,
+): string | undefined {
   return allowedActions.includes(action)
     ? undefined
-    : (refusedActions.find((refused) => refused.action === action)?.reason ?? 'not possible here');
+    : (refusedActions.find((refused) => refused.action === action)?.reason ?? 'This action is not available');
 }
 
 interface ActionButtonProps extends Omit<ButtonProps, 'disabled'> {
-  /** Why it cannot be done; undefined when it can. */
+  /** The reason the button is disabled, if any. */
   readonly refused: string | undefined;
-  /** Not needed by one that submits its form. */
+  /** Optional for submit buttons. */
   readonly onClick?: () => void;
   readonly type?: 'submit';
   readonly children: ReactNode;
 }
 
-/** Stays in reach of the keyboard when it is refused: else nobody could read the reason there. */
+/** Stays focusable when disabled, so keyboard users can read the reason. */
 export function ActionButton({ refused, onClick, children, ...button }: ActionButtonProps) {
   const isRefused = refused !== undefined;
   const press: MouseEventHandler = (event) => {
@@ -38,7 +41,7 @@ export function ActionButton({ refused, onClick, children, ...button }: ActionBu
     <Tooltip label={refused} disabled={!isRefused} events={{ hover: true, focus: true, touch: true }}>
       <Button {...button} data-disabled={isRefused || undefined} aria-disabled={isRefused} onClick={press}>
         {children}
-        {isRefused && <span className="q-hidden">, not possible: {refused}</span>}
+        {isRefused && <span className="q-hidden">, unavailable: {refused}</span>}
       </Button>
     </Tooltip>
   );

@@ -1,4 +1,4 @@
-/** Which of the last days can be gone back to, and whether that was tried. The calendar is a table: it reads as it looks. */
+/** Backup coverage by day, and the last restore drill. */
 import { useQuery } from '@tanstack/react-query';
 import { backupSummaryQuery, type Backup, type BackupDay } from '../api/backups';
 import { Loading, Section } from './page';
@@ -8,8 +8,8 @@ import { Age, Moment } from './time';
 import classes from './backup-summary.module.css';
 
 const WEEKDAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
-/** Their names are told; of more the calendar tells. */
-const TOLD = 4;
+/** Maximum gaps listed beside the calendar. */
+const MAX_GAPS = 4;
 
 export function BackupSummary({ tenant, cluster }: { tenant: string; cluster?: string }) {
   const { data, error, refetch } = useQuery(backupSummaryQuery(tenant, cluster));
@@ -20,12 +20,12 @@ export function BackupSummary({ tenant, cluster }: { tenant: string; cluster?: s
       {data !== undefined && (
         <div className={classes.summary}>
           <Calendar days={data.days} />
-          <dl className={classes.said}>
-            <dt>Days without a good backup</dt>
+          <dl className={classes.description}>
+            <dt>Days without a valid backup</dt>
             <dd>
               <Gaps days={data.days} isOfOne={cluster !== undefined} />
             </dd>
-            <dt>Last restore drill that went well</dt>
+            <dt>Last successful restore drill</dt>
             <dd>
               <Drill backup={data.lastDrilled} />
             </dd>
@@ -36,7 +36,7 @@ export function BackupSummary({ tenant, cluster }: { tenant: string; cluster?: s
   );
 }
 
-function judge({ good, broken, missing }: BackupDay): { readonly tone: Tone; readonly word: string } {
+function dayStatus({ good, broken, missing }: BackupDay): { readonly tone: Tone; readonly word: string } {
   const lacking = broken + missing;
   if (good + lacking === 0) {
     return { tone: 'idle', word: 'nothing to back up yet' };
@@ -46,10 +46,10 @@ function judge({ good, broken, missing }: BackupDay): { readonly tone: Tone; rea
   }
   return good === 0
     ? { tone: 'bad', word: missing === 0 ? 'broken' : 'no backup' }
-    : { tone: 'warn', word: `${lacking} of ${good + lacking} clusters without a good backup` };
+    : { tone: 'warn', word: `${lacking} of ${good + lacking} clusters without a valid backup` };
 }
 
-/** The days of the server are those of UTC. */
+/** The server groups backups by UTC day. */
 const weekdayOf = (day: string): number => (new Date(day).getUTCDay() + 6) % 7;
 
 function Calendar({ days }: { days: readonly BackupDay[] }) {
@@ -84,7 +84,7 @@ function Calendar({ days }: { days: readonly BackupDay[] }) {
 }
 
 function Day({ day }: { day: BackupDay }) {
-  const { tone, word } = judge(day);
+  const { tone, word } = dayStatus(day);
   return (
     <td data-tone={tone} title={`${day.day}: ${word}`}>
       <time dateTime={day.day}>{Number(day.day.slice(-2))}</time>
@@ -100,12 +100,12 @@ function Gaps({ days, isOfOne }: { days: readonly BackupDay[]; isOfOne: boolean 
     <State state="None" tone="ok" />
   ) : (
     <ul className={classes.gaps}>
-      {gaps.slice(0, TOLD).map((day) => (
+      {gaps.slice(0, MAX_GAPS).map((day) => (
         <li key={day.day}>
-          <time dateTime={day.day}>{day.day}</time>: {isOfOne ? judge(day).word : namesOf(day)}
+          <time dateTime={day.day}>{day.day}</time>: {isOfOne ? dayStatus(day).word : namesOf(day)}
         </li>
       ))}
-      {gaps.length > TOLD && <li className="q-dim">and {gaps.length - TOLD} earlier ones</li>}
+      {gaps.length > MAX_GAPS && <li className="q-dim">and {gaps.length - MAX_GAPS} more</li>}
     </ul>
   );
 }
@@ -118,14 +118,14 @@ function namesOf({ without, broken, missing }: BackupDay): string {
 function Drill({ backup }: { backup: Backup | null }) {
   return backup?.drilledAt ? (
     <>
-      <Age at={backup.drilledAt} ago />: an etcd started from the backup of {backup.cluster} of{' '}
+      <Age at={backup.drilledAt} ago />: restored the {backup.cluster} backup taken at{' '}
       <Moment at={backup.takenAt} />
-      {backup.drilledKeys !== null && `, and had ${backup.drilledKeys.toLocaleString()} keys`}.
+      {backup.drilledKeys !== null && ` (${backup.drilledKeys.toLocaleString()} keys)`}.
     </>
   ) : (
     <span className="q-dim">
-      None yet. Where the platform has the tools for it, an etcd is started from a backup of each cluster once
-      a week.
+      None yet. If the platform has the etcd tools installed, it test-restores one backup per cluster each
+      week.
     </span>
   );
 }

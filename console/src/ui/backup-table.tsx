@@ -3,7 +3,7 @@ import type { Backup } from '../api/backups';
 import { Note, PlainTable } from './plain-table';
 import { State, Tag } from './state';
 import { Age, Moment } from './time';
-import { bytes } from './words';
+import { bytes } from './format';
 
 export function BackupTable({
   backups,
@@ -21,7 +21,7 @@ export function BackupTable({
       idOf={({ id }) => id}
       cells={{
         ...(first && { [first.title]: first.cell }),
-        Taken: ({ takenAt }) => (
+        Created: ({ takenAt }) => (
           <>
             <Moment at={takenAt} />
             <span className="q-dim">
@@ -30,8 +30,8 @@ export function BackupTable({
             </span>
           </>
         ),
-        'Read back': (backup) => <Proof backup={backup} />,
-        Why: ({ reason }) => <Tag>{reason}</Tag>,
+        Verification: (backup) => <Proof backup={backup} />,
+        Trigger: ({ reason }) => <Tag>{reason}</Tag>,
         Size: ({ storedBytes }) => <span className="q-number">{bytes(storedBytes)}</span>,
         Versions: ({ talosVersion, kubernetesVersion }) => (
           <span className="q-dim">
@@ -44,7 +44,6 @@ export function BackupTable({
   );
 }
 
-/** A backup that nobody has read back is a hope. */
 function Proof({ backup: { broken, verifiedAt, drilledAt } }: { backup: Backup }) {
   if (broken !== null) {
     return (
@@ -55,7 +54,7 @@ function Proof({ backup: { broken, verifiedAt, drilledAt } }: { backup: Backup }
     );
   }
   if (drilledAt !== null) {
-    return <State state="Restored to try it" tone="ok" />;
+    return <State state="Restore tested" tone="ok" />;
   }
-  return verifiedAt === null ? <State state="Not yet" /> : <State state="Verified" tone="ok" />;
+  return verifiedAt === null ? <State state="Pending" /> : <State state="Verified" tone="ok" />;
 }

@@ -3,7 +3,7 @@ import type { Schemas } from '../api/client';
 import { Glyph } from './state';
 import classes from './consequences.module.css';
 
-/** What a change would do, in its order; what destroys is marked. */
+/** Lists a change's effects in order and marks the destructive ones. */
 export function Consequences({
   consequences,
   children,

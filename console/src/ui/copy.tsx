@@ -14,7 +14,7 @@ export function CopyText({ text, shown = text }: { text: string; shown?: string 
       title="Copy"
       data-copied={copied || undefined}
     >
-      {/* Names of hosts break where they have a dot. */}
+      {/* Lets hostnames wrap at dots. */}
       {shown.split(/(?<=\.)/).map((part, index) => (
         <Fragment key={index}>
           {part}
@@ -25,7 +25,7 @@ export function CopyText({ text, shown = text }: { text: string; shown?: string 
   );
 }
 
-/** A command as it is typed. */
+/** A shell command with a copy button. */
 export function Command({ children }: { children: string }) {
   const { copy, copied } = useClipboard({ timeout: 1500 });
   return (
@@ -37,7 +37,7 @@ export function Command({ children }: { children: string }) {
         variant="subtle"
         color="gray"
         onClick={() => copy(children)}
-        aria-label={copied ? 'Copied' : 'Copy the command'}
+        aria-label={copied ? 'Copied' : 'Copy command'}
       >
         {copied ? <IconCheck size={15} /> : <IconCopy size={15} />}
       </ActionIcon>

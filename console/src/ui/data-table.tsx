@@ -1,4 +1,4 @@
-/** A real table that draws only the rows in view. The page scrolls, not a box in it. */
+/** A virtualized table that scrolls with the page. */
 import { UnstyledButton } from '@mantine/core';
 import { useEffect, useRef, type KeyboardEvent, type ReactNode } from 'react';
 import { usePreferences } from '../theme/preferences';
@@ -7,12 +7,12 @@ import classes from './data-table.module.css';
 
 export interface Column<T> {
   readonly title: string;
-  /** As CSS writes it; one without a width takes what is left. */
+  /** CSS width. Defaults to the remaining space. */
   readonly width?: string;
   readonly cell: (row: T) => ReactNode;
-  /** What `order` calls it. */
+  /** The column's sort key. */
   readonly order?: string;
-  /** Left out where the window has less: `some` is that of a tablet, `much` that of a laptop. */
+  /** Minimum viewport that shows the column: `some` is a tablet, `much` a laptop. */
   readonly room?: 'some' | 'much';
 }
 
@@ -21,10 +21,10 @@ interface DataTableProps<T> {
   readonly columns: readonly Column<T>[];
   readonly rows: readonly T[];
   readonly idOf: (row: T) => string;
-  /** Of all, those that are not read yet included. */
+  /** Total row count, including rows not loaded yet. */
   readonly total?: number | undefined;
   readonly order?: { readonly by: string; readonly set: (by: string) => void };
-  /** No column can be spared: on a phone the table scrolls sideways. */
+  /** Scrolls horizontally on narrow screens. */
   readonly isWide?: boolean;
   /** Called when the last rows come into view. */
   readonly readMore?: (() => void) | undefined;
@@ -37,7 +37,7 @@ interface Pages {
   readonly fetchNextPage: () => unknown;
 }
 
-/** For `readMore`. What was refused is not asked for again and again: the notice above the table has a button for that. */
+/** Builds `readMore`. Stops after an error; the error notice has a retry button. */
 export const moreOf = ({
   hasNextPage,
   isFetching,
@@ -82,7 +82,7 @@ export function DataTable<T>(props: DataTableProps<T>) {
             {columns.map(({ title, cell, room }) => {
               const content = cell(row);
               return (
-                // What is cut short is read by pointing at it.
+                // Shows truncated text on hover.
                 <td key={title} data-room={room} title={typeof content === 'string' ? content : undefined}>
                   {content}
                 </td>
@@ -128,7 +128,7 @@ function Heading<T>({
   );
 }
 
-/** j and k, or the arrows, go from row to row once one of them has the focus. */
+/** Moves focus between rows with j, k and the arrow keys. */
 function stepThroughRows(event: KeyboardEvent<HTMLTableElement>): void {
   const step = { j: 1, ArrowDown: 1, k: -1, ArrowUp: -1 }[event.key];
   const link = document.activeElement?.closest('tbody tr')?.querySelector<HTMLElement>('a');

@@ -1,4 +1,4 @@
-/** A window over the page that is there for as long as it is drawn. */
+/** A modal that is open while mounted. */
 import { Modal, type ModalProps } from '@mantine/core';
 import { useLayoutEffect } from 'react';
 
@@ -7,7 +7,7 @@ export function Dialog(props: Omit<ModalProps, 'opened'>) {
   return <Modal opened {...props} />;
 }
 
-/** Whoever closes it goes on where they were. A Modal does so only when it is closed, and this one is gone instead. */
+/** Restores focus on unmount. Mantine's Modal does so only when `opened` becomes false. */
 function useReturnedFocus(): void {
   useLayoutEffect(() => {
     const before = document.activeElement;

@@ -1,17 +1,17 @@
-import { useAct } from '../api/act';
+import { useTenantMutation } from '../api/mutation';
 import type { Backup } from '../api/backups';
-import { answer, api } from '../api/client';
+import { unwrap, api } from '../api/client';
 import { useRefusals } from '../api/permissions';
 import { ActionButton } from './action-button';
 import { ProblemNotice } from './problem-notice';
 
-/** The snapshot as a file, by a link that works once. Those of the platform's control planes are handed to nobody. */
+/** Downloads a snapshot through a single-use link. Not available for managed control planes. */
 export function DownloadBackup({ tenant, backup }: { tenant: string; backup: Backup }) {
   const refused = useRefusals(tenant);
-  const download = useAct(tenant, async () => {
+  const download = useTenantMutation(tenant, async () => {
     const params = { path: { tenant, backup: backup.id } };
-    const { url } = await answer(api.POST('/api/v1/tenants/{tenant}/backups/{backup}:download', { params }));
-    // It is sent as an attachment: this page stays.
+    const { url } = await unwrap(api.POST('/api/v1/tenants/{tenant}/backups/{backup}:download', { params }));
+    // The response is an attachment, so the browser stays on this page.
     location.assign(url);
   });
   return backup.managed ? null : (

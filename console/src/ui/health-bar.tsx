@@ -1,10 +1,10 @@
 import { Link } from 'react-router';
 import type { Schemas } from '../api/client';
 import { Glyph, toneOf } from './state';
-import { grouped } from './words';
+import { grouped } from './format';
 import classes from './health-bar.module.css';
 
-/** However many clusters there are, the part that is not well is seen: no share is thinner than a finger. */
+/** Clusters by state. Segments have a minimum width, so small counts stay visible. */
 export function HealthBar({ to, summary }: { to: string; summary: Schemas['ClusterSummary'] }) {
   const toStates = (state: string): string => `${to}?state=${encodeURIComponent(state)}`;
   return (

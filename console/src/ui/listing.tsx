@@ -7,7 +7,7 @@ interface Items<T> {
   readonly items: readonly T[];
 }
 
-/** As `useQuery` and `useInfiniteQuery` answer. */
+/** The common result type of `useQuery` and `useInfiniteQuery`. */
 interface ListQuery<T> {
   readonly data: Items<T> | { readonly pages: readonly Items<T>[] } | undefined;
   readonly error: Error | null;
@@ -19,15 +19,15 @@ interface ListQuery<T> {
 
 interface ListingProps<T> {
   readonly query: ListQuery<T>;
-  /** Instead of no rows. */
+  /** Shown when there are no rows. */
   readonly empty: ReactNode;
-  /** Of the button for the next page. */
+  /** Label of the next-page button. */
   readonly more?: string;
   readonly children: (rows: readonly T[]) => ReactNode;
 }
 
-/** A list that is on its way, refused, empty, or there with more behind it. */
-export function Listing<T>({ query, empty, more = 'More', children }: ListingProps<T>) {
+/** Renders a list's loading, error, empty and paginated states. */
+export function Listing<T>({ query, empty, more = 'Load more', children }: ListingProps<T>) {
   const { data, error, refetch, hasNextPage, isFetchingNextPage = false, fetchNextPage } = query;
   const rows = data && ('pages' in data ? data.pages.flatMap(({ items }) => items) : data.items);
   return (

@@ -1,13 +1,13 @@
 import type { ReactNode } from 'react';
-import { supportSession } from '../api/place';
+import { supportSession } from '../api/support-context';
 import { Command } from './copy';
 import classes from './page.module.css';
 
 interface PageProps {
   readonly title: string;
-  /** Before the name of the product in the title of the tab. */
+  /** The browser tab title. */
   readonly tab?: string;
-  /** Where it belongs to. */
+  /** Link to the parent page. */
   readonly back?: ReactNode;
   readonly lead?: ReactNode;
   readonly actions?: ReactNode;
@@ -50,7 +50,7 @@ export function Section({ title, aside, children, framed = true }: SectionProps)
   );
 }
 
-/** Nothing is there: says what would be, and how it gets there. */
+/** An empty state with an optional next step. */
 export function Empty({
   title,
   children,
@@ -72,7 +72,7 @@ export function Empty({
   );
 }
 
-/** Holds the place of what is on its way. */
+/** A loading skeleton. */
 export function Loading({ rows = 4 }: { rows?: number }) {
   return (
     <div className={classes.loading} aria-busy="true">

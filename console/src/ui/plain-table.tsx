@@ -4,13 +4,13 @@ import classes from './plain-table.module.css';
 interface PlainTableProps<T> {
   readonly rows: readonly T[];
   readonly idOf: (row: T) => string;
-  /** By the title of their column. The first names its row. */
+  /** Cell renderers by column title. The first is the row header. */
   readonly cells: Readonly<Record<string, (row: T) => ReactNode>>;
-  /** What can be done with a row, at its end. */
+  /** Row actions, shown in the last column. */
   readonly actions?: ((row: T) => ReactNode) | undefined;
 }
 
-/** For as many rows as somebody reads; thousands are for `DataTable`. */
+/** A table for short lists. Use `DataTable` for long ones. */
 export function PlainTable<T>({ rows, idOf, cells, actions }: PlainTableProps<T>) {
   const columns = Object.entries(cells);
   return (
@@ -49,7 +49,7 @@ export function PlainTable<T>({ rows, idOf, cells, actions }: PlainTableProps<T>
   );
 }
 
-/** Below what a cell says, what there is to say about it. */
+/** Secondary text in a cell. */
 export const Note = ({ children }: { children: ReactNode }) => (
   <span className={classes.note}>{children}</span>
 );

@@ -1,4 +1,4 @@
-/** A refusal where it happened: what, why, what to do, and the id that support asks for. */
+/** An inline API error with its cause, fix and request ID. */
 import { Button } from '@mantine/core';
 import { asProblem, fileOf, type Violation } from '../api/problem';
 import { CopyText } from './copy';
@@ -21,7 +21,7 @@ export function ProblemNotice({ error, retry }: { error: unknown; retry?: (() =>
           </p>
         )}
       </div>
-      {/* A role does not change by asking again. */}
+      {/* Retrying cannot fix a permission error. */}
       {retry !== undefined && status !== 403 && (
         <Button variant="default" size="xs" onClick={() => void retry()}>
           Try again

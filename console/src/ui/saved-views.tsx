@@ -1,27 +1,26 @@
-/** The menu of saved views. It is loaded when its button is pressed for the first time, and is open then. */
-import { Menu, TextInput } from '@mantine/core';
+/** Saved views: named list URLs, stored in this browser. */
+import { Button, Menu, TextInput } from '@mantine/core';
+import { IconBookmark } from '@tabler/icons-react';
 import { useRef, useState } from 'react';
-import { Link } from 'react-router';
+import { Link, useLocation } from 'react-router';
 import { setPreference, usePreferences } from '../theme/preferences';
-import { Ask } from './ask';
-import { useViews, ViewsButton } from './views-button';
+import { ConfirmDialog } from './confirm-dialog';
 
 export function SavedViews() {
   const { views } = usePreferences();
-  const { address, search, here, shown } = useViews();
+  const { pathname, search } = useLocation();
+  const address = pathname + search;
+  const here = views.filter((view) => view.address.split('?')[0] === pathname);
+  const shown = here.find((view) => view.address === address);
   const [name, setName] = useState<string>();
   const button = useRef<HTMLButtonElement>(null);
   return (
     <>
-      <Menu
-        position="bottom-end"
-        width={240}
-        shadow="md"
-        defaultOpened
-        onClose={() => button.current?.focus()}
-      >
+      <Menu position="bottom-end" width={240} shadow="md" onClose={() => button.current?.focus()}>
         <Menu.Target>
-          <ViewsButton ref={button} />
+          <Button ref={button} variant="default" leftSection={<IconBookmark size={16} aria-hidden />}>
+            {shown?.name ?? 'Views'}
+          </Button>
         </Menu.Target>
         <Menu.Dropdown>
           {here.map((view) => (
@@ -36,13 +35,13 @@ export function SavedViews() {
             </Menu.Item>
           ) : (
             <Menu.Item onClick={() => setPreference({ views: views.filter((view) => view !== shown) })}>
-              Forget {shown.name}
+              Delete view {shown.name}
             </Menu.Item>
           )}
         </Menu.Dropdown>
       </Menu>
       {name !== undefined && (
-        <Ask
+        <ConfirmDialog
           title="Save this view"
           label="Save"
           act={async () => {
@@ -54,14 +53,14 @@ export function SavedViews() {
           <TextInput
             data-autofocus
             label="Name"
-            description="It stays in this browser. To show it to others, send them the address of this page."
+            description="Saved in this browser only. To share the view, copy the page URL."
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
             maxLength={40}
             pattern=".*\S.*"
             required
           />
-        </Ask>
+        </ConfirmDialog>
       )}
     </>
   );

@@ -1,4 +1,4 @@
-/** The text that narrows a list. */
+/** A debounced search field. */
 import { CloseButton, TextInput } from '@mantine/core';
 import { useDebouncedCallback, useHotkeys } from '@mantine/hooks';
 import { IconSearch } from '@tabler/icons-react';
@@ -7,7 +7,7 @@ import { useEffect, useRef, useState } from 'react';
 interface SearchProps {
   readonly label: string;
   readonly placeholder: string;
-  /** As the list is narrowed by it. */
+  /** The applied search text. */
   readonly text: string;
   readonly set: (text: string) => void;
   readonly className?: string | undefined;
@@ -21,7 +21,7 @@ export function Search({ label, placeholder, text, set, className }: SearchProps
     sent.current = value;
     set(value);
   }, 150);
-  // A saved view, or the way back, brings another text than the last one that was typed.
+  // Follow external changes, such as a saved view or back navigation.
   useEffect(() => {
     if (text !== sent.current) {
       sent.current = text;

@@ -3,17 +3,17 @@ import type { ReactNode } from 'react';
 import { Command } from './copy';
 import { Dialog } from './dialog';
 import { Notice } from './notice';
-import classes from './ask.module.css';
+import classes from './confirm-dialog.module.css';
 
 interface ShownOnceProps {
   readonly title: string;
   readonly secret: string;
-  /** What it is for. */
+  /** Usage instructions. */
   readonly children?: ReactNode;
   readonly close: () => void;
 }
 
-/** A secret that was just made: only its own button closes it. */
+/** Shows a new secret. Only the Done button closes the dialog. */
 export function ShownOnce({ title, secret, children, close }: ShownOnceProps) {
   return (
     <Dialog
@@ -26,10 +26,10 @@ export function ShownOnce({ title, secret, children, close }: ShownOnceProps) {
     >
       <div className={classes.form}>
         {children}
-        <Notice tone="warn">Copy it now. It is shown this one time, and kept nowhere.</Notice>
+        <Notice tone="warn">Copy it now. It will not be shown again.</Notice>
         <Command>{secret}</Command>
         <div className={classes.buttons}>
-          <Button onClick={close}>I have it</Button>
+          <Button onClick={close}>Done</Button>
         </div>
       </div>
     </Dialog>

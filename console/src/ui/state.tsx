@@ -1,4 +1,4 @@
-/** A state is a word, a shape and a colour: no one of them alone. */
+/** States use text, shape and color together, for accessibility. */
 import type { ReactNode } from 'react';
 import classes from './state.module.css';
 
@@ -27,7 +27,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   Aborted: 'warn',
 };
 
-/** Words that are new to this page look like nothing in particular. */
+/** Unknown states are neutral. */
 export const toneOf = (state: string): Tone => TONES[state] ?? 'idle';
 
 const SHAPES: Readonly<Record<Tone, ReactNode>> = {

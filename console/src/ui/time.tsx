@@ -30,24 +30,24 @@ const UNITS = [
   ['s', 1],
 ] as const;
 
-/** `42 s`, `5 min`, `3 h`, `12 d`: one unit, since nobody counts the rest. */
-export function spanOf(ms: number): string {
+/** Formats a duration in its largest unit: `42 s`, `5 min`, `3 h`, `12 d`. */
+export function formatDuration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   const [unit, size] = UNITS.find(([, size]) => seconds >= size) ?? ['s', 1];
   return `${Math.floor(seconds / size)} ${unit}`;
 }
 
-/** The text alone changes, and only when it reads differently: a list of a thousand ages does not render each second. */
+/** Re-renders only when the formatted text changes. */
 export function useSpanSince(at: number): string {
-  return useSyncExternalStore(subscribe, () => spanOf(now - at));
+  return useSyncExternalStore(subscribe, () => formatDuration(now - at));
 }
 
-/** Draws what uses it anew each minute: of what ends by its time, nobody tells. */
+/** Re-renders every minute, because expiry produces no watch event. */
 export const useEachMinute = (): unknown => useSyncExternalStore(subscribe, () => Math.floor(now / 60_000));
 
-/** `42 min`, until it is over. */
+/** The remaining time, such as `42 min`. */
 export function useTimeUntil(at: string): string {
-  return useSyncExternalStore(subscribe, () => spanOf(Date.parse(at) - now));
+  return useSyncExternalStore(subscribe, () => formatDuration(Date.parse(at) - now));
 }
 
 const momentOf = (at: string, clock: Preferences['clock']): string =>
@@ -68,7 +68,7 @@ export function Age({ at, ago = false }: { at: string; ago?: boolean }) {
     <time
       dateTime={at}
       className="q-number"
-      // Not before it is pointed at: a browser needs longer for its first date than for a page of rows.
+      // Formats on hover, to keep long lists cheap to render.
       onPointerEnter={({ currentTarget }) => (currentTarget.title = momentOf(at, clock))}
     >
       {ago ? `${span} ago` : span}

@@ -1,13 +1,23 @@
 import { useCallback, useMemo } from 'react';
 import { useSearchParams } from 'react-router';
-import { urlState, type UrlState } from './url-state';
+
+/** Page state stored in the query string, so links can be shared. */
+export type UrlState<K extends string> = Readonly<Partial<Record<K, string>>>;
+
+const urlState = <K extends string>(given: URLSearchParams, names: readonly K[]): UrlState<K> =>
+  Object.fromEntries(
+    names.flatMap((name) => {
+      const value = given.get(name);
+      return value === null || value === '' ? [] : [[name, value]];
+    }),
+  ) as UrlState<K>;
 
 export function useUrlState<K extends string>(
   names: readonly K[],
 ): [UrlState<K>, (change: Partial<Record<K, string | undefined>>) => void] {
   const [params, setParams] = useSearchParams();
   const text = params.toString();
-  // eslint-disable-next-line react-hooks/exhaustive-deps -- the names are written down once, in the page
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- callers pass a constant list of names
   const state = useMemo(() => urlState(new URLSearchParams(text), names), [text]);
   const change = useCallback(
     (wanted: Partial<Record<K, string | undefined>>) =>

@@ -1,4 +1,4 @@
-/** Loaded when it is needed: it weighs more than a page. */
+/** CodeMirror is large, so import this module lazily. */
 import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { defaultHighlightStyle, HighlightStyle, indentUnit, syntaxHighlighting } from '@codemirror/language';
@@ -7,7 +7,7 @@ import { MergeView } from '@codemirror/merge';
 import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { useEffect, useEffectEvent, useId, useRef } from 'react';
-import { sentencesOf, type Violation } from '../api/problem';
+import { formatViolation, type Violation } from '../api/problem';
 import { nonce } from '../theme/nonce';
 import classes from './yaml-editor.module.css';
 
@@ -26,7 +26,7 @@ const look = EditorView.theme({
     border: '1px solid var(--q-line-strong)',
     borderRadius: '6px',
   },
-  // Their own marks are images inside of the style sheet, which the content security policy forbids.
+  // The default markers are data: images, which the content security policy blocks.
   '.cm-lintRange': {
     backgroundImage: 'none !important',
     paddingBottom: 0,
@@ -42,7 +42,7 @@ const look = EditorView.theme({
   },
   '.cm-changedLine': { backgroundColor: 'var(--q-idle-wash) !important' },
 });
-/** The parts that the default style tells apart, in colours that can be read at night, too. */
+/** Maps the default syntax colors to ones that also work in dark mode. */
 const COLOURS: Readonly<Record<string, string>> = {
   '#00c': 'var(--mantine-color-bright)',
   '#940': 'var(--mantine-color-dimmed)',
@@ -64,7 +64,7 @@ const base: Extension = [
   yaml(),
   syntaxHighlighting(colours),
   lineNumbers(),
-  // Scrolled sideways, the text would lie under its line numbers.
+  // Without wrapping, text would scroll under the line numbers.
   EditorView.lineWrapping,
 ];
 
@@ -80,7 +80,7 @@ interface YamlEditorProps {
 export function YamlEditor({ label, value, onChange, violations, warnings }: YamlEditorProps) {
   const place = useRef<HTMLDivElement>(null);
   const editor = useRef<EditorView>(undefined);
-  const wayOut = useId();
+  const exitHint = useId();
   const tell = useEffectEvent(onChange);
   useEffect(() => {
     const view = new EditorView({
@@ -92,7 +92,7 @@ export function YamlEditor({ label, value, onChange, violations, warnings }: Yam
         indentUnit.of('  '),
         lintGutter(),
         keymap.of([...defaultKeymap, ...historyKeymap, indentWithTab]),
-        EditorView.contentAttributes.of({ 'aria-label': label, 'aria-describedby': wayOut, tabindex: '0' }),
+        EditorView.contentAttributes.of({ 'aria-label': label, 'aria-describedby': exitHint, tabindex: '0' }),
         EditorView.updateListener.of(({ docChanged, state }) => {
           if (docChanged) {
             tell(state.doc.toString());
@@ -102,7 +102,7 @@ export function YamlEditor({ label, value, onChange, violations, warnings }: Yam
     });
     editor.current = view;
     return () => view.destroy();
-  }, [label, wayOut]);
+  }, [label, exitHint]);
 
   useEffect(() => {
     const view = editor.current;
@@ -124,7 +124,7 @@ export function YamlEditor({ label, value, onChange, violations, warnings }: Yam
   return (
     <>
       <div ref={place} className={classes.editor} />
-      <p id={wayOut} className={classes.wayOut}>
+      <p id={exitHint} className={classes.exitHint}>
         Tab indents. Escape, then Tab, leaves the editor.
       </p>
     </>
@@ -141,10 +141,10 @@ function diagnosticOf(
     return [];
   }
   const { from, to } = doc.line(line);
-  return [{ from: Math.min(from + column - 1, to), to, severity, message: sentencesOf(violation) }];
+  return [{ from: Math.min(from + column - 1, to), to, severity, message: formatViolation(violation) }];
 }
 
-/** Two texts, side by side; nothing can be changed in them. */
+/** A read-only side-by-side diff. */
 export function SideBySide({ before, after }: { before: string; after: string }) {
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {

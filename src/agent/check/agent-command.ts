@@ -38,7 +38,7 @@ export class AgentProcess implements RunningAgent {
       };
       this.child.once('error', (error) => end(`the command could not be started: ${error.message}`)());
       this.child.once('exit', (code, signal) =>
-        end(`the command ended by itself (${code ?? signal ?? ''})`)(),
+        end(`the command exited unexpectedly (${code ?? signal ?? ''})`)(),
       );
     });
   }

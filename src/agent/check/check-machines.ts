@@ -3,7 +3,7 @@ import { FailureCode, type Machine } from '../../generated/proto/quorate/provide
 import type { CheckStage } from './check-stage';
 import { machineFaults, talosEndpointOf } from './machine-faults';
 import { BrokenPromise } from './promises';
-import { isSameMachine, uuidAt } from './talos-door';
+import { isSameMachine, uuidAt } from './talos-probe';
 
 const TALOS_MS = 10_000;
 /** Of the real server. */
@@ -35,10 +35,10 @@ export function describe(machine: Machine): string {
 export async function findReady(machine: Machine): Promise<string> {
   const endpoint = talosEndpointOf(machine);
   const uuid = await uuidAt(endpoint, TALOS_MS).catch((error: unknown) => {
-    throw new BrokenPromise(`no Talos answers at ${endpoint}: ${String(error)}`);
+    throw new BrokenPromise(`Talos API unreachable at ${endpoint}: ${String(error)}`);
   });
   if (!isSameMachine(machine.machineId, uuid)) {
-    throw new BrokenPromise(`${endpoint} answers as ${uuid}, and machine_id is ${machine.machineId}`);
+    throw new BrokenPromise(`${endpoint} reports UUID ${uuid}, but machine_id is ${machine.machineId}`);
   }
   return `${endpoint} answered`;
 }
@@ -47,14 +47,16 @@ export function compareProgress({ service }: CheckStage, requestId: string, { ma
   const steps = service.progress.filter((one) => one.requestId === requestId);
   const other = steps.find((one) => one.machineRef !== '' && one.machineRef !== machineRef);
   if (other !== undefined) {
-    throw new BrokenPromise(`${other.machineRef} in step ${other.step}, and ${machineRef} in the end`);
+    throw new BrokenPromise(
+      `machine_ref changed from ${other.machineRef} in step ${other.step} to ${machineRef}`,
+    );
   }
-  return steps.length === 0 ? 'told no progress' : `in ${steps.length} reports`;
+  return steps.length === 0 ? 'no progress reported' : `in ${steps.length} reports`;
 }
 
 export function countRenewals({ service, limits }: CheckStage): string {
   if (service.lapsed.length > 0) {
-    throw new BrokenPromise(`no RenewLease while a lease of ${limits.leaseSeconds} s ran out`);
+    throw new BrokenPromise(`no RenewLease call before the ${limits.leaseSeconds} s lease expired`);
   }
   return service.leaseRenewals > 0
     ? `${service.leaseRenewals} times`
@@ -77,7 +79,7 @@ export async function loseLease(stage: CheckStage, requestId: string): Promise<s
   // One report and one renewal may have been on their way together; a second of either came after a refusal.
   const calls = service.stale.map(({ fencingToken, isRenewal }) => `${fencingToken} ${isRenewal}`);
   if (new Set(calls).size < calls.length) {
-    throw new BrokenPromise('went on with a fencing token that was refused');
+    throw new BrokenPromise('kept using a rejected fencing token');
   }
   return 'no further call with the old fencing token';
 }
@@ -89,7 +91,7 @@ export async function killHalfWay(stage: CheckStage, requestId: string): Promise
   service.beforeReport = (reported) => {
     if (reported === requestId) {
       killed ??= stage.kill();
-      throw new Error('lost on its way');
+      throw new Error('simulated message loss');
     }
   };
   stage.order(requestId);
@@ -109,7 +111,7 @@ export async function askForTheImpossible(stage: CheckStage, requestId: string):
   const { service } = stage;
   stage.order(requestId, { talosVersion: NO_TALOS });
   if ((await stage.outcome(requestId, 'ReportFailure')) !== 'failed') {
-    throw new BrokenPromise(`made a machine with Talos ${NO_TALOS}, which does not exist`);
+    throw new BrokenPromise(`created a machine with nonexistent Talos version ${NO_TALOS}`);
   }
   const code = service.failures.at(-1)?.code ?? FailureCode.FAILURE_CODE_UNSPECIFIED;
   const name = Object.entries(FailureCode).find(([, value]) => value === code)?.[0];
@@ -121,7 +123,7 @@ export async function askForTheImpossible(stage: CheckStage, requestId: string):
 
 export function countRegistrations({ service }: CheckStage, before: number): string {
   if (service.registrations > before) {
-    throw new BrokenPromise('registered again: its join token may have expired by then');
+    throw new BrokenPromise('registered again, which fails once the join token expires');
   }
   return 'did not register again';
 }

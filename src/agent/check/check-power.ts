@@ -9,7 +9,7 @@ import {
 import type { CheckStage } from './check-stage';
 import { talosEndpointOf } from './machine-faults';
 import { BrokenPromise } from './promises';
-import { isSameMachine, uuidAt } from './talos-door';
+import { isSameMachine, uuidAt } from './talos-probe';
 
 const PROBE_MS = 3_000;
 const RETRY_MS = 250;

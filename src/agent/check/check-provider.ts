@@ -27,7 +27,7 @@ export class ProviderCheck {
       await this.stage.stop();
     }
     return PROMISE_NAMES.map(
-      (promise) => this.verdicts.get(promise) ?? { promise, is: 'untried', seen: 'an earlier one is broken' },
+      (promise) => this.verdicts.get(promise) ?? { promise, is: 'untried', seen: 'an earlier check failed' },
     );
   }
 
@@ -38,7 +38,7 @@ export class ProviderCheck {
     }
     await this.judge('heartbeat', () => beatTwice(stage));
     if (!(await this.judge('certificate', () => renewCertificate(stage)))) {
-      await stage.restartAnew();
+      await stage.restartWithoutState();
     }
     await stage.rememberForeign();
     const first = randomUUID();
@@ -63,16 +63,16 @@ export class ProviderCheck {
     await this.judge('identity', async () => machines.countRegistrations(stage, registrations));
     await this.judge('inventory', () => machines.findMissing(stage));
     await this.judge('one-machine', async () => machines.findSurplus(stage, first, machine));
-    await this.judgePower('power-state', () => power.reportsRunning(stage, first));
-    await this.judgePower('power-cycle', () => power.survivesCycle(stage, first));
-    await this.judgePower('only-if-stopped', () => power.keepsRunningMachine(stage, first));
+    await this.evaluatePower('power-state', () => power.reportsRunning(stage, first));
+    await this.evaluatePower('power-cycle', () => power.survivesCycle(stage, first));
+    await this.evaluatePower('only-if-stopped', () => power.keepsRunningMachine(stage, first));
     await this.judge('outage', () => goAwayMeanwhile(stage));
     await this.judge('deprovision', () => removeAll(stage));
     await this.judge('absent', () => removeAbsent(stage, [first, randomUUID()]));
-    await this.judgePower('power-absent', () => power.reportsAbsent(stage, first));
+    await this.evaluatePower('power-absent', () => power.reportsAbsent(stage, first));
   }
 
-  private async judgePower(promise: PromiseName, look: () => Promise<string>): Promise<boolean> {
+  private async evaluatePower(promise: PromiseName, look: () => Promise<string>): Promise<boolean> {
     return this.stage.service.power.isSupported
       ? this.judge(promise, look)
       : this.record({ promise, is: 'skipped', seen: 'its heartbeat does not set supports_power' });

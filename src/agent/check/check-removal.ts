@@ -4,7 +4,7 @@ import type { Machine } from '../../generated/proto/quorate/provider/v1/provider
 import type { CheckStage } from './check-stage';
 import { talosEndpointOf } from './machine-faults';
 import { BrokenPromise } from './promises';
-import { isSameMachine, uuidAt } from './talos-door';
+import { isSameMachine, uuidAt } from './talos-probe';
 
 const KNOCK_MS = 3_000;
 
@@ -21,11 +21,7 @@ export async function goAwayMeanwhile(stage: CheckStage): Promise<string> {
   await pause(limits.awayMs);
   await service.arrive();
   const { polls } = service;
-  await stage.until(
-    'PollMachineRequests after the server was away',
-    () => service.polls > polls,
-    limits.callMs,
-  );
+  await stage.until('PollMachineRequests after a server outage', () => service.polls > polls, limits.callMs);
   return `after ${limits.awayMs / 1000} s`;
 }
 

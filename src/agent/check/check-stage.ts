@@ -62,7 +62,7 @@ export class CheckStage {
     this.start();
   }
 
-  async restartAnew(): Promise<void> {
+  async restartWithoutState(): Promise<void> {
     this.state = 'another-state';
     await this.restart();
   }
@@ -93,7 +93,7 @@ export class CheckStage {
         throw new BrokenPromise(ended);
       }
       if (performance.now() > end) {
-        throw new BrokenPromise(`${what}: not within ${Math.ceil(ms / 1000)} s`);
+        throw new BrokenPromise(`${what}: timed out after ${Math.ceil(ms / 1000)} s`);
       }
       await pause(LOOK_EVERY_MS);
     }
@@ -114,7 +114,7 @@ export class CheckStage {
       const waitMs = Math.max(limits.retryMs, (failure?.retryAfterSeconds ?? 0) * 1000);
       const isOver = failure?.retryable !== true || performance.now() + waitMs > end;
       if (isOver) {
-        throw new BrokenPromise(`${what}: not said, but ReportFailure: ${failure?.message ?? ''}`);
+        throw new BrokenPromise(`expected ${what}, got ReportFailure: ${failure?.message ?? ''}`);
       }
       await pause(waitMs);
       service.offerAgain(requestId);
@@ -134,7 +134,7 @@ export class CheckStage {
   machineFor(requestId: string): Machine {
     const machine = this.machines.get(requestId);
     if (machine === undefined) {
-      throw new BrokenPromise('there is no machine to try it on');
+      throw new BrokenPromise('no machine is available for this check');
     }
     return machine;
   }
@@ -151,7 +151,7 @@ export class CheckStage {
   order(requestId: string, changes: Partial<MachineRequest> = {}): void {
     this.ordered.push(requestId);
     const name = `check-${requestId.slice(0, 8)}`;
-    this.service.ask(requestId, Action.ACTION_PROVISION, { name, ...changes });
+    this.service.ask(requestId, Action.ACTION_PROVISION, { name, clusterId: requestId, ...changes });
   }
 
   /** Asks for the end of the machine, if there is one. */

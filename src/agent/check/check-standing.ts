@@ -36,7 +36,7 @@ export async function speakNewer(stage: CheckStage, requestId: string): Promise<
   service.isNewer = true;
   try {
     stage.remove(requestId);
-    await stage.outcome(requestId, 'a report, after answers with a field that is new');
+    await stage.outcome(requestId, 'a report after responses with an unknown field');
   } finally {
     service.isNewer = false;
   }

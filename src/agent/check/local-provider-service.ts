@@ -181,7 +181,7 @@ export class LocalProviderService {
   private find(requestId: string): Asked {
     const one = this.asked.get(requestId);
     if (one === undefined) {
-      throw new Refusal(status.NOT_FOUND, 'there is no such machine request');
+      throw new Refusal(status.NOT_FOUND, 'machine request not found');
     }
     return one;
   }
@@ -196,7 +196,7 @@ export class LocalProviderService {
     const one = this.find(requestId);
     if (one.token !== fencingToken || (isRenewal && this.refusesLeaseRenewals)) {
       this.stale.push({ requestId, fencingToken, isRenewal });
-      throw new Refusal(status.FAILED_PRECONDITION, 'the lease is not held any more');
+      throw new Refusal(status.FAILED_PRECONDITION, 'the lease is no longer held');
     }
     this.noteLapse(one);
     return one;
@@ -251,7 +251,7 @@ export class LocalProviderService {
     const serial = call.getAuthContext().sslPeerCertificate?.serialNumber.toLowerCase();
     const expiresAt = serial === undefined ? undefined : this.known.get(serial);
     if (expiresAt === undefined || expiresAt.getTime() < Date.now()) {
-      throw new Refusal(status.UNAUTHENTICATED, 'this certificate is not known, or has expired');
+      throw new Refusal(status.UNAUTHENTICATED, 'the certificate is unknown or expired');
     }
   }
 
@@ -321,7 +321,7 @@ export class LocalProviderService {
         if (contractVersions.length > 0 && !contractVersions.includes(CONTRACT_VERSION)) {
           throw new Refusal(
             status.FAILED_PRECONDITION,
-            `this server speaks ${CONTRACT_VERSION} of the contract`,
+            `this server supports contract version ${CONTRACT_VERSION}`,
           );
         }
         const signed = await this.sign(certificateRequestPem);
@@ -357,7 +357,7 @@ export class LocalProviderService {
       }),
       reportProvisioned: this.answer(({ requestId, fencingToken, machine }) => {
         if (machine === undefined) {
-          throw new Refusal(status.INVALID_ARGUMENT, 'machine: it is missing');
+          throw new Refusal(status.INVALID_ARGUMENT, 'machine: required');
         }
         const { request } = this.finish(requestId, fencingToken, 'provisioned');
         request.machineRef = machine.machineRef;

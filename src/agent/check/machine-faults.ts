@@ -15,11 +15,11 @@ export function machineFaults(machine: Machine): string[] {
     endpoint === '' ? addresses.length > 0 : ENDPOINT.test(endpoint);
   const rules: readonly (readonly [boolean, string])[] = [
     [isText(machineRef, LONGEST_REF) && machineRef !== '', 'machine_ref is empty or too long'],
-    [UUID.test(machineId), 'machine_id is no UUID'],
-    [addresses.length <= MOST_ADDRESSES, `addresses are more than ${MOST_ADDRESSES}`],
-    [addresses.every((address) => isIP(address) > 0), 'addresses are not all IP addresses without port'],
-    [isPlace(talosEndpoint), 'talos_endpoint is no host:port'],
-    [isPlace(kubernetesEndpoint), 'kubernetes_endpoint is no host:port'],
+    [UUID.test(machineId), 'machine_id must be a UUID'],
+    [addresses.length <= MOST_ADDRESSES, `addresses must have at most ${MOST_ADDRESSES} entries`],
+    [addresses.every((address) => isIP(address) > 0), 'addresses must be IP addresses without ports'],
+    [isPlace(talosEndpoint), 'talos_endpoint must be host:port'],
+    [isPlace(kubernetesEndpoint), 'kubernetes_endpoint must be host:port'],
     [isText(failureDomain, LONGEST_DOMAIN), 'failure_domain is too long'],
   ];
   return rules.flatMap(([isKept, fault]) => (isKept ? [] : [fault]));

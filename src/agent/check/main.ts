@@ -26,7 +26,7 @@ async function main(): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       process.stderr.write(
-        `interrupted; remove what the provider has made: ${stage.refs.join(', ') || 'nothing known'}\n`,
+        `interrupted; delete the machines that the provider created: ${stage.refs.join(', ') || 'none reported'}\n`,
       );
       void stage.stop().then(() => process.exit(130));
     });
@@ -41,7 +41,7 @@ async function main(): Promise<void> {
   if (verdicts.every(({ is }) => is === 'kept' || is === 'skipped')) {
     rmSync(dir, { recursive: true });
   } else {
-    process.stdout.write(`\nWhat the agent printed is in ${path.join(dir, 'agent.log')}\n`);
+    process.stdout.write(`\nAgent log: ${path.join(dir, 'agent.log')}\n`);
     process.exitCode = 1;
   }
 }

@@ -3,16 +3,16 @@ import { parseArgs } from 'node:util';
 
 export const USAGE = `quorate-provider-check [options] -- COMMAND [ARGUMENT...]
 
-Starts COMMAND as the agent of an infrastructure provider, plays Quorate's side of the provider contract,
-and says which promises of the contract it keeps. It orders two machines, and has them removed.
+Runs COMMAND as a provider agent against a local test server and checks that it conforms to the
+provider contract. The check creates and deletes two machines.
 
   --site NAME              AGENT_SITE of the agent (default provider-check)
-  --machine-seconds N      for making or removing a machine (default 600)
-  --call-seconds N         for a call that is due (default 150; inventories come each minute)
-  --certificate-seconds N  lifetime of the certificate that it has to renew (default 60)
-  --lease-seconds N        of the lease that making a machine should outlast (default 3)
+  --machine-seconds N      timeout to create or delete a machine (default 600)
+  --call-seconds N         timeout for an expected call (default 150; inventory is sent every minute)
+  --certificate-seconds N  lifetime of the certificate that the agent must renew (default 60)
+  --lease-seconds N        lease duration; keep it shorter than machine creation (default 3)
 
-Ends with 0 when all promises are kept, with 1 when one is not, and with 2 when it was called wrongly.
+Exit codes: 0 if all checks pass, 1 if a check fails, 2 for a usage error.
 `;
 
 export interface CheckOptions {
@@ -37,7 +37,7 @@ export function readCheckOptions(argv: readonly string[]): CheckOptions | undefi
   }
   const [command, ...args] = positionals;
   if (command === undefined) {
-    throw new UsageError('there is no command: write it after --');
+    throw new UsageError('missing agent command: pass it after --');
   }
   return {
     command,

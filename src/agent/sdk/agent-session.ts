@@ -72,7 +72,7 @@ export class AgentSession {
         backOff.reset();
       } catch (error) {
         if (!isAborted(signal)) {
-          log.warn('the certificate could not be renewed yet', { reason: wordsOf(error) });
+          log.warn('certificate renewal failed, will retry', { reason: wordsOf(error) });
           await pause(backOff.nextMs(), signal);
         }
       }
@@ -153,7 +153,7 @@ export class AgentSession {
     if (problem === undefined) {
       return this.connect(stored);
     }
-    log.info('the stored identity is of no use, registering again', { reason: problem });
+    log.info('the stored identity is invalid, registering again', { reason: problem });
     return this.connect(await this.register());
   }
 
@@ -208,7 +208,7 @@ export class AgentSession {
       case status.FAILED_PRECONDITION:
       case status.NOT_FOUND:
       case status.UNIMPLEMENTED:
-        log.error('the server refuses the registration', { reason: wordsOf(error) });
+        log.error('the server rejected the registration', { reason: wordsOf(error) });
         return this.refusal.nextMs();
       case undefined: // no answer of the server: the CA file or the state directory
         log.error('cannot register', { reason: wordsOf(error) });
@@ -263,7 +263,7 @@ export class AgentSession {
     this.mustWaitMs = 0;
     if (this.isAway) {
       this.isAway = false;
-      this.options.log.info('the server answers again');
+      this.options.log.info('reconnected to the server');
     }
   }
 
@@ -271,7 +271,7 @@ export class AgentSession {
   private missed(error: unknown): void {
     if (!this.isAway) {
       this.isAway = true;
-      this.options.log.warn('the server cannot be reached, trying on', { reason: wordsOf(error) });
+      this.options.log.warn('the server is unreachable, retrying', { reason: wordsOf(error) });
     }
   }
 

@@ -127,7 +127,7 @@ describe('registration', () => {
 
   it('says that the join token is refused, and does not hammer', async () => {
     startAgent({ joinToken: 'wrong-secret' });
-    await until(() => lines.some((line) => line.includes('refuses the registration')));
+    await until(() => lines.some((line) => line.includes('rejected the registration')));
     await pause(1_500, AbortSignal.timeout(900));
     expect(service.registrations).toBeLessThanOrEqual(2);
     expect(lines.join('')).not.toContain('wrong-secret');
@@ -332,7 +332,7 @@ describe('a server that is away', () => {
     service.goAway();
     startAgent();
     await pause(2_500, AbortSignal.timeout(5_000));
-    expect(lines.filter((line) => line.includes('cannot be reached'))).toHaveLength(1);
+    expect(lines.filter((line) => line.includes('is unreachable'))).toHaveLength(1);
     expect(lines.length).toBeLessThan(4);
     await service.arrive();
     service.ask('a');

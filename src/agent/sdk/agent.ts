@@ -109,9 +109,9 @@ export class Agent {
   }
 
   private async drain(): Promise<void> {
-    this.stopping.abort(new Error('the agent stops'));
+    this.stopping.abort(new Error('the agent is shutting down'));
     await this.settleWithin(this.options.drainMs ?? DRAIN_MS);
-    this.ending.abort(new Error('the agent stops'));
+    this.ending.abort(new Error('the agent is shutting down'));
     await this.settleWithin(LAST_BREATH_MS);
     await Promise.all(this.loops);
     await this.session.close();
@@ -220,7 +220,7 @@ export class Agent {
   private async sendInventory(): Promise<number | 'back-off'> {
     const signal = this.stopping.signal;
     const { provider, listLimitMs = LIST_LIMIT_MS } = this.options;
-    const limit = limitTime(listLimitMs, [signal], new Error('it did not answer in time'));
+    const limit = limitTime(listLimitMs, [signal], new Error('timed out'));
     const listedAtMs = performance.now();
     let machines;
     try {

@@ -42,7 +42,7 @@ export class HeldLease {
   /** Also without its timer: the process may have slept. */
   get isHeld(): boolean {
     if (performance.now() >= this.endsAtMs) {
-      this.lose('the lease ran out');
+      this.lose('the lease expired');
     }
     return !this.lost.signal.aborted;
   }
@@ -81,7 +81,7 @@ export class HeldLease {
   private watch(): void {
     clearTimeout(this.lapse);
     this.lapse = setTimeout(() => {
-      this.lose('the lease ran out');
+      this.lose('the lease expired');
     }, this.endsAtMs - performance.now());
   }
 
@@ -97,7 +97,7 @@ export class HeldLease {
         await pause(this.durationMs / 3, over);
       } catch (error) {
         if (!isAborted(over) && !isPassing(error)) {
-          this.lose('the server gave the request to somebody else');
+          this.lose('the server reassigned the request');
         }
         await pause(backOff.nextMs(), over);
       }

@@ -19,6 +19,8 @@ export interface WorkRequest {
   /** Of the other machines of its set; `leastUsedDomain` says where to make this one. */
   readonly peerFailureDomains: readonly string[];
   readonly ordinal: number;
+  /** Shared by the machines of one cluster, for anti-affinity and network isolation. Older servers omit it. */
+  readonly clusterId?: string;
   /**
    * Deprovision: never stop the machine. The SDK has just checked that it is stopped or absent; if your infrastructure has a
    * conditional delete, use it too.
@@ -26,6 +28,14 @@ export interface WorkRequest {
   readonly onlyIfStopped?: boolean;
   /** Deprovision: keep the disk for this long if you can. The machine itself must never run again. */
   readonly keepDiskSeconds?: number;
+  /** Provision: if Quorate cannot reach your machines, boot this one with it and report it as `linked`. */
+  readonly join?: JoinConfiguration;
+}
+
+/** Makes Talos connect to Quorate by SideroLink. Use either field. Both contain a secret for this one machine. */
+export interface JoinConfiguration {
+  readonly kernelArgs: readonly string[];
+  readonly configDocuments: string;
 }
 
 export interface Work {
@@ -60,6 +70,8 @@ export interface InventoryMachine {
   readonly failureDomain?: string;
   /** Request that the machine was made for; absent when nobody asked for it. */
   readonly requestId?: string;
+  /** It was booted with `WorkRequest.join`, and needs no address. */
+  readonly linked?: boolean;
 }
 
 /** A Talos config patch that the provider wants on the machine. */

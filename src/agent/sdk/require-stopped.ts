@@ -8,7 +8,7 @@ const LOOKUP_LIMIT_MS = 2 * 60_000;
 export const notStopped = (state: PowerState): ProviderError =>
   new ProviderError(
     'DEPENDENCY',
-    `the machine is only destroyed when stopped, and its power state is ${state}`,
+    `cannot destroy the machine: it must be stopped, but its power state is ${state}`,
   );
 
 /** @throws unless the machine is stopped or absent. */

@@ -61,13 +61,15 @@ export interface WorkContext {
 /** Never rejects. A lost lease ends it without a word to the server. */
 export async function runWork(context: WorkContext, request: MachineRequest): Promise<void> {
   const { lease, log, stop, limitMs } = context;
-  const late = new ProviderError('DEPENDENCY', 'the infrastructure did not answer in time');
+  const late = new ProviderError('DEPENDENCY', 'the infrastructure request timed out');
   const limit = limitTime(limitMs, [lease.signal, stop], late);
   try {
     await perform(context, request, limit.signal);
   } catch (error) {
     if (lease.signal.aborted || stop.aborted) {
-      log.info('gave the work up', { reason: stop.aborted ? 'the agent stops' : 'the lease is lost' });
+      log.info('abandoned the request', {
+        reason: stop.aborted ? 'the agent is shutting down' : 'the lease is lost',
+      });
       return;
     }
     await fail(context, error);
@@ -108,7 +110,7 @@ async function perform(context: WorkContext, request: MachineRequest, signal: Ab
       return;
     case Action.ACTION_UNSPECIFIED:
     case Action.UNRECOGNIZED:
-      throw new ProviderError('INTERNAL', 'the agent does not know this action; update it');
+      throw new ProviderError('INTERNAL', 'unsupported action; update the agent');
   }
 }
 
@@ -128,7 +130,7 @@ function workOf(context: WorkContext, request: MachineRequest, signal: AbortSign
           throw error;
         }
         // Progress is for people: a text that the server does not take must not cost the machine.
-        log.warn('the server does not take this progress', { step, reason: wordsOf(error) });
+        log.warn('the server rejected the progress report', { step, reason: wordsOf(error) });
       }
     },
   };
@@ -180,12 +182,9 @@ function toProviderError(error: unknown): ProviderError {
     return error;
   }
   if (error instanceof ReportRefusedError) {
-    return new ProviderError(
-      'INTERNAL',
-      'the server refused the report of this machine; see the log of the agent',
-    );
+    return new ProviderError('INTERNAL', 'the server rejected the machine report; see the agent log');
   }
-  return new ProviderError('INTERNAL', 'the provider failed unexpectedly; see the log of the agent');
+  return new ProviderError('INTERNAL', 'the provider failed unexpectedly; see the agent log');
 }
 
 function isRefusedLease(error: unknown): boolean {
@@ -206,10 +205,12 @@ function toWorkRequest(request: MachineRequest): WorkRequest {
     },
     talosVersion,
     schematicId,
+    ...(request.join && { join: request.join }),
     ...(machineRef === '' ? {} : { machineRef }),
     attempt,
     peerFailureDomains,
     ordinal,
+    clusterId: request.clusterId,
     ...(onlyIfStopped === true && { onlyIfStopped }),
     ...(keepDiskSeconds > 0 && { keepDiskSeconds }),
   };
@@ -226,5 +227,6 @@ export function toMachine(machine: InventoryMachine): Machine {
     kubernetesEndpoint: kubernetesEndpoint ?? '',
     requestId: requestId ?? '',
     failureDomain: failureDomain ?? '',
+    ...(machine.linked === true && { linked: true }),
   };
 }

@@ -3,6 +3,7 @@ import 'reflect-metadata';
 import { Command } from 'commander';
 import { declarePlatform } from './platform-commands';
 import { declareToken } from './token-commands';
+import { declareDoctor } from './doctor-command';
 
 async function main(): Promise<void> {
   const program = new Command('quorate-admin').description(
@@ -10,6 +11,7 @@ async function main(): Promise<void> {
   );
   const say = (line: string): void => void process.stdout.write(`${line}\n`);
   declarePlatform(program, process.env, say);
+  declareDoctor(program, process.env, say);
   declareToken(program, process.env, say);
   await program.parseAsync();
 }

@@ -10,17 +10,18 @@ import { StoredClusterSecrets } from '../../infrastructure/secrets/stored-cluste
 import { ClientIdentities } from '../../infrastructure/talos/client-identities';
 import { GrpcTalosMachines } from '../../infrastructure/talos/grpc-talos-machines';
 import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
-import { ConfigError, loadConfig } from '../../platform/config/config';
+import { ConfigError, loadConfig, sessionUrls } from '../../platform/config/config';
 import { loadOwnerUrl } from '../../platform/config/owner-login';
 import { newId } from '../../platform/ids';
 import type { PlatformBackupParts } from '../../reconcile/backup/platform-backups';
 import { makePlatformArchive } from '../backup-parts';
 import { secretKeys } from '../secret-keys';
-import type { AdoptionTools } from './adopt-strangers';
+import type { AdoptionTools } from './adopt-machines';
+import { useLinkDialer } from '../../platform/network/machine-dialer';
 
 const now = (): Date => new Date();
 /** Only a new cluster is given one, and none is made here. */
-const serviceAccountKeys = { take: () => Promise.reject(new Error('no cluster is made here')) };
+const serviceAccountKeys = { take: () => Promise.reject(new Error('quorate-admin cannot create clusters')) };
 
 export interface OpenPlatform {
   /** @throws ConfigError where the installation has no store. */
@@ -34,16 +35,17 @@ export interface OpenPlatform {
 
 export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
   const { values } = loadConfig(env);
+  useLinkDialer(values);
   const system = new SystemPrisma({ url: values.DATABASE_SYSTEM_URL, poolSize: 1 });
   const app = new AppPrisma({ url: values.DATABASE_URL, poolSize: 1 });
-  const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now), now });
+  const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now) });
   return {
     backups: () => {
       const archive = makePlatformArchive(values);
       if (archive === undefined) {
-        throw new ConfigError('set BACKUP_DIR or BACKUP_BUCKET as the workers have it');
+        throw new ConfigError('set BACKUP_DIR or BACKUP_BUCKET to the value that the workers use');
       }
-      const records = new PgPlatformRecords(values.DATABASE_SYSTEM_URL);
+      const records = new PgPlatformRecords(sessionUrls(values).system);
       return { records, archive, now, newId };
     },
     ownerUrl: () => loadOwnerUrl(env),

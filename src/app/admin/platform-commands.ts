@@ -5,7 +5,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { importPlatformRecords } from '../../infrastructure/prisma/platform-backups/import-platform-records';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
 import type { PlatformArchive, PlatformBackup } from '../../reconcile/backup/platform-archive';
-import { findItsCluster } from './adopt-strangers';
+import { findItsCluster } from './adopt-machines';
 import { openPlatform, type OpenPlatform } from './open-platform';
 
 type Say = (line: string) => void;
@@ -63,8 +63,8 @@ async function restore(open: OpenPlatform, id: string | undefined, say: Say): Pr
     { ownerUrl: open.ownerUrl() },
     archive.read(backup.id),
   );
-  say(`${rows} rows are what they were at ${backupAt.toISOString()}.`);
-  say('Start Quorate: it looks at all clusters, and does nothing to them. Then:');
+  say(`Restored ${rows} rows from the backup taken at ${backupAt.toISOString()}.`);
+  say('Start Quorate. Clusters are probed but stay on hold until released. Then run:');
   say('  quorate-admin platform clusters');
   say('  quorate-admin platform release --reason "..."');
 }
@@ -73,7 +73,7 @@ async function choose(archive: PlatformArchive, id: string | undefined): Promise
   const found = await archive.list();
   const chosen = id === undefined ? found[0] : found.find((backup) => backup.id === id);
   if (chosen === undefined) {
-    throw new DomainError('not-found', 'BACKUP_MISSING', 'there is no such backup of the platform');
+    throw new DomainError('not-found', 'BACKUP_MISSING', 'platform backup not found');
   }
   return chosen;
 }
@@ -81,21 +81,21 @@ async function choose(archive: PlatformArchive, id: string | undefined): Promise
 async function listHeld({ recovered }: OpenPlatform, say: Say): Promise<void> {
   const held = await recovered.list();
   held.forEach(({ name, agrees, message }) => say(`${agrees ? 'agrees ' : 'DIFFERS'}  ${name}: ${message}`));
-  for (const { reference } of await recovered.listStrangers()) {
-    say(`machine  ${reference}: it was made since the backup, and no cluster here owns it`);
+  for (const { reference } of await recovered.listUnknownMachines()) {
+    say(`machine  ${reference}: created after the backup and not assigned to a cluster`);
   }
-  say(`${counted(held.length, 'cluster waits for its', 'clusters wait for their')} release.`);
+  say(`${counted(held.length, 'cluster is', 'clusters are')} on hold.`);
 }
 
 async function adopt({ recovered, adoption }: OpenPlatform, say: Say): Promise<void> {
   const clusters = (await recovered.list()).filter(({ agrees }) => !agrees);
   const tools = adoption();
-  for (const machine of await recovered.listStrangers()) {
+  for (const machine of await recovered.listUnknownMachines()) {
     const cluster = await findItsCluster(tools, machine, clusters);
     say(
       cluster === undefined
-        ? `${machine.reference}: of no cluster here`
-        : `${machine.reference}: of ${cluster}`,
+        ? `${machine.reference}: no matching cluster`
+        : `${machine.reference}: assigned to ${cluster}`,
     );
   }
 }
@@ -109,12 +109,12 @@ async function release(
   const held = await recovered.list();
   const unknown = names.find((name) => !held.some((cluster) => cluster.name === name));
   if (unknown !== undefined) {
-    throw new DomainError('not-found', 'CLUSTER_NOT_HELD', `${unknown} does not wait for its release`);
+    throw new DomainError('not-found', 'CLUSTER_NOT_HELD', `${unknown} is not on hold`);
   }
   for (const cluster of held.filter(({ name, agrees }) =>
     names.length === 0 ? agrees : names.includes(name),
   )) {
     await recovered.release(cluster, reason);
-    say(`${cluster.name} goes on`);
+    say(`${cluster.name} released`);
   }
 }

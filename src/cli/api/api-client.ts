@@ -7,6 +7,8 @@ import { toApiError, type ApiError } from './read-problem';
 import { isOk, sendRequest, textOf } from './send-request';
 
 const REQUEST_TIMEOUT_MS = 30_000;
+/** The largest templates take a while to upload and check. */
+const TEMPLATE_TIMEOUT_MS = 120_000;
 const PAGE_SIZE = '500';
 
 type Query = Readonly<Record<string, string | undefined>>;
@@ -27,7 +29,7 @@ export class UnreachableError extends CliError {
     super(`${endpoint} cannot be reached`, {
       exitCode: EXIT.unreachable,
       why: [reasonOf(error)],
-      next: 'check the endpoint, and that the server runs',
+      next: 'check the endpoint and that the server is running',
     });
   }
 }
@@ -52,7 +54,7 @@ export class ApiClient {
   /** `clusters` -> `tenants/acme/clusters`. */
   inTenant(path: string): string {
     if (this.target.tenant === '') {
-      throw usageError('no tenant is named', 'add --tenant NAME, or set QUORATE_TENANT');
+      throw usageError('no tenant specified', 'add --tenant NAME, or set QUORATE_TENANT');
     }
     return `tenants/${encodeURIComponent(this.target.tenant)}/${path}`;
   }
@@ -148,7 +150,9 @@ export class ApiClient {
       ...(version === undefined ? {} : { 'if-match': `"${version}"` }),
       ...(method === 'POST' ? { 'idempotency-key': randomUUID() } : {}),
     };
-    const timeout = AbortSignal.timeout(timeoutMs ?? REQUEST_TIMEOUT_MS);
+    const timeout = AbortSignal.timeout(
+      timeoutMs ?? (url.pathname.includes('/templates:') ? TEMPLATE_TIMEOUT_MS : REQUEST_TIMEOUT_MS),
+    );
     const signal = stop === undefined ? timeout : AbortSignal.any([stop, timeout]);
     try {
       const text = body === undefined ? undefined : JSON.stringify(body);

@@ -27,20 +27,27 @@ function violationLines(errors: readonly Violation[]): string[] {
   const rest = errors.length - SHOWN;
   return [
     ...errors.slice(0, rest > 1 ? SHOWN : undefined).map(violationLine),
-    ...(rest > 1 ? [`and ${rest} more; -o json tells them all`] : []),
+    ...(rest > 1 ? [`and ${rest} more; use -o json to list all`] : []),
   ];
 }
 
 /** The help of some problems speaks to programs, of `errors[]`; people have just read those lines. */
 const nextOf = (help: string): string =>
-  help.startsWith('errors[]') ? 'correct what is named above; nothing was changed' : help;
+  help.startsWith('errors[]') ? 'fix the errors above; nothing was changed' : help;
 
 export class ApiError extends CliError {
   constructor(
     readonly status: number,
     readonly problem: Problem,
   ) {
-    const { title = `the server answered ${status}`, detail, code, errors = [], help, requestId } = problem;
+    const {
+      title = `the server returned HTTP ${status}`,
+      detail,
+      code,
+      errors = [],
+      help,
+      requestId,
+    } = problem;
     super(`${title}${code === undefined ? '' : ` [${code}]`}`, {
       exitCode: exitCodeOfStatus(status),
       why:
@@ -63,7 +70,7 @@ export function toApiError(status: number, body: string, requestId: string | und
   } catch {
     // Something before the server answered: a proxy, or another program on that port.
     const problem: Problem = {
-      detail: 'the answer is not from a Quorate server',
+      detail: 'the response is not from a Quorate server',
       help: 'check the endpoint',
     };
     return new ApiError(status, requestId === undefined ? problem : { ...problem, requestId });

@@ -182,8 +182,8 @@ Operation op-1: create Running, 0s ago
   });
 
   test.each([
-    ['without a confirmation off a terminal', [], 2, 'repeat the command with --confirm shop'],
-    ['with another name', ['--confirm', 'web'], 2, 'does not name the cluster shop'],
+    ['without a confirmation off a terminal', [], 2, 'rerun the command with --confirm shop'],
+    ['with another name', ['--confirm', 'web'], 2, 'does not match the cluster name shop'],
     ['with the name', ['--confirm', 'shop'], 0, 'operation watch op-1'],
     ['with --yes', ['--yes'], 0, 'operation watch op-1'],
   ])('delete %s', async (_, flags, code, told) => {
@@ -276,7 +276,7 @@ test('upgrades say where to go, and why not elsewhere; a halted one is tried aga
     'Talos 1.13.8\n' +
       '  1.15.0     no  It skips 1.14. Upgrade to v1.14.0 first.\n' +
       '  1.14.0     yes It is new.\n' +
-      'Kubernetes 1.36.0\n  nothing newer is known\n',
+      'Kubernetes 1.36.0\n  no newer versions\n',
   );
   expect(terminal.stderr).toContain('Next: quorate cluster start-upgrade shop --talos 1.14.0\n');
   expect(await terminal.run('cluster', 'retry-upgrade', 'shop')).toBe(0);
@@ -296,7 +296,7 @@ test('versions that a cluster is on already are nothing to do', async () => {
     expect(await terminal.run('cluster', verb, 'shop', '--kubernetes', '1.36.0')).toBe(0);
     return terminal.stdout;
   };
-  expect(await told('plan-upgrade')).toBe('shop: nothing to do, it is on these versions already\n');
+  expect(await told('plan-upgrade')).toBe('shop: already on these versions\n');
   expect(await told('start-upgrade')).toBe('shop: unchanged, Ready\n');
 });
 
@@ -324,7 +324,7 @@ test('what an operator holds is said with who, since when and why', async () => 
     await terminal.run('cluster', ...args);
     return terminal.stdout;
   };
-  const aim = 'To Talos 1.13.9, Kubernetes 1.36.0\n';
+  const aim = 'Target: Talos 1.13.9, Kubernetes 1.36.0\n';
   expect([
     await told('upgrade-status', 'shop'),
     await told('abort-upgrade', 'shop', '--reason', 'wrong'),
@@ -497,7 +497,7 @@ describe('template', () => {
       server.on('GET tenants/acme/operations/op-1', { body: fakeOperation({ state: 'Succeeded' }) });
       expect(await sync('--wait')).toBe(0);
       expect(terminal.stdout).toBe('create shop: Succeeded (operation op-1)\n');
-      expect(terminal.stderr).toContain('Unchanged: shop is being made what the template says\n');
+      expect(terminal.stderr).toContain('Unchanged: the template is already being applied to shop\n');
     });
   });
 
@@ -546,6 +546,7 @@ describe('template', () => {
         '--allow-unprotected',
       );
       expect(server.asked.map(({ path: asked }) => asked)).toEqual([
+        'tenants/acme/templates:preview?allowUnprotected=true',
         'tenants/acme/templates:sync?allowUnprotected=true&previewToken=own',
       ]);
     });
@@ -575,9 +576,9 @@ describe('template', () => {
       expect(await terminal.run('template', 'diff', '-f', 'shop.yaml')).toBe(0);
       expect(terminal.stdout).toBe(
         'would update managed cluster shop\n  + labels.a: b\n\n' +
-          'config of 2 machines of set gpu, with a reboot, for machine.env\n' +
+          'config of 2 machines of set gpu, reboot required for machine.env\n' +
           '  @@ -1,1 +1,2 @@\n   machine:\n  +  sysctls: {}\n\n' +
-          'what happens:\n  1. first\n  2. second\n',
+          'impact:\n  1. first\n  2. second\n',
       );
     });
 
@@ -714,26 +715,26 @@ describe('template', () => {
   });
 
   test('what is too large is told before it is read, or sent', async () => {
-    const large = 'x'.repeat(1_200_000);
+    const large = 'x'.repeat(2 ** 24);
     writeFileSync(path.join(terminal.cwd, 'large.yaml'), large + large);
     expect(await terminal.run('template', 'validate', '-f', 'large.yaml')).toBe(2);
-    expect(terminal.stderr).toContain('large.yaml has more than 2 MiB\nNext: ');
+    expect(terminal.stderr).toContain('large.yaml is 32 MiB; the limit is 16 MiB\nNext: ');
 
     terminal.stdin = large + large;
     expect(await terminal.run('template', 'validate', '-f', '-')).toBe(2);
-    expect(terminal.stderr).toContain('standard input has more than 2 MiB');
+    expect(terminal.stderr).toContain('standard input is at least 32 MiB');
 
     const patches = ['a', 'b'].map((name) => `  - file: ${name}.yaml\n`).join('');
     ['a', 'b'].forEach((name) => writeFileSync(path.join(terminal.cwd, `${name}.yaml`), large));
     writeFileSync(path.join(terminal.cwd, 'sum.yaml'), `kind: Cluster\npatches:\n${patches}`);
     expect(await terminal.run('template', 'validate', '-f', 'sum.yaml')).toBe(2);
-    expect(terminal.stderr).toContain('sum.yaml and the files that it names have more than 2 MiB');
+    expect(terminal.stderr).toContain('sum.yaml and its referenced files are 32.1 MiB; the limit is 32 MiB');
     expect(server.asked).toEqual([]);
   });
 
   test('a file that is not there is told before any server is asked for', async () => {
     expect(await terminal.run('template', 'sync', '-f', 'none.yaml')).toBe(1);
-    expect(terminal.stderr).toContain('there is no such file');
+    expect(terminal.stderr).toContain('file not found');
     expect(server.asked).toEqual([]);
   });
 });
@@ -816,13 +817,13 @@ describe('exit codes', () => {
     });
     expect(await terminal.run('template', 'validate', '-f', 'shop.yaml')).toBe(1);
     expect(terminal.stderr.match(/is wrong/g)).toHaveLength(10);
-    expect(terminal.stderr).toContain('\n  and 20 more; -o json tells them all\n');
+    expect(terminal.stderr).toContain('\n  and 20 more; use -o json to list all\n');
   });
 
   test('a server that is not there is 9; an answer that is not ours is told so', async () => {
     server.on('GET tenants/acme/clusters', { status: 502, body: '<html>bad gateway</html>' });
     expect(await terminal.run('cluster', 'list')).toBe(9);
-    expect(terminal.stderr).toContain('the answer is not from a Quorate server');
+    expect(terminal.stderr).toContain('the response is not from a Quorate server');
     await server.stop();
     expect(await terminal.run('cluster', 'list')).toBe(9);
     expect(terminal.stderr).toContain('cannot be reached\n  connect ECONNREFUSED');
@@ -832,17 +833,17 @@ describe('exit codes', () => {
   test.each([
     [['clutser', 'list'], 'Did you mean cluster?'],
     [['cluster', 'get'], 'Next: quorate cluster get --help'],
-    [['cluster', 'pause-upgrade', 'shop'], 'Next: repeat the command with --reason <text>\n'],
+    [['cluster', 'pause-upgrade', 'shop'], 'Next: rerun the command with --reason <text>\n'],
     [['get', 'clusters'], 'Next: quorate cluster list\n'],
     [['describe', 'cluster', 'shop'], 'Next: quorate cluster status shop\n'],
     [['backup', 'list', 'shop'], 'Next: quorate backup list --cluster shop\n'],
     [['tenant', 'quota', 'acme'], 'Next: quorate tenant quota --tenant acme\n'],
-    [['cluster', 'scale', 'shop', 'l'], 'a managed control plane has sizes: quorate cluster resize\n'],
+    [['cluster', 'scale', 'shop', 'l'], 'for a managed control plane, use quorate cluster resize\n'],
     [['get', 'weather'], 'Next: quorate --help'],
     [['cluster', 'kubeconfig', 'shop', '--ttl', '2d'], 'Next: --ttl 24h at most'],
     [['cluster', 'list', '-o', 'xml'], 'use -o table|wide|json|yaml|name'],
     [['template', 'sync', '-f', 'shop.yaml', '--timeout', 'soon'], 'is not a duration'],
-    [['operation', 'list', '--limit', '0'], 'is not a number of rows'],
+    [['operation', 'list', '--limit', '0'], 'is not a valid row count'],
   ])('%p is wrong usage', async (args, told) => {
     expect(await terminal.run(...args)).toBe(2);
     expect(terminal.stderr).toContain(told);
@@ -984,13 +985,13 @@ describe('the smaller commands', () => {
     expect(terminal.stdout).toContain('  xs: 1 x 1 CPU, 2Gi memory, 10Gi disk\n');
     expect(terminal.stdout).toContain(
       '  1.14.0  (Kubernetes 1.33 to 1.37)\n' +
-        '  1.8.2  (Kubernetes 1.26 to 1.31, and 1 older of 1.8)\n' +
-        '  1.8.0  (for machines of your own only)\n',
+        '  1.8.2  (Kubernetes 1.26 to 1.31, and 1 older in 1.8)\n' +
+        '  1.8.0  (own machines only)\n',
     );
     const off = talosVersions.map((one) => ({ ...one, managed: null }));
     server.on('GET options', { body: { ...offer, managedControlPlanes: false, talosVersions: off } });
     await terminal.run('options');
     expect(terminal.stdout).toContain('  1.14.0  (Kubernetes 1.32 to 1.37)\n');
-    expect(terminal.stdout).toContain('and 2 older of 1.8)\n');
+    expect(terminal.stdout).toContain('and 2 older in 1.8)\n');
   });
 });

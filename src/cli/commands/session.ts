@@ -27,7 +27,7 @@ export async function openSession(terminal: Terminal, flags: SessionFlags): Prom
 export function durationFlag(flag: string, text: string): number {
   const ms = parseDuration(text);
   if (ms === undefined) {
-    throw usageError(`${flag} ${text} is not a duration`, 'write it as 90s, 15m, 1h30m or 7d');
+    throw usageError(`${flag} ${text} is not a duration`, 'use a value such as 90s, 15m, 1h30m or 7d');
   }
   return ms;
 }

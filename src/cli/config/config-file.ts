@@ -50,7 +50,7 @@ export async function readConfigFile(terminal: Pick<Terminal, 'env'>): Promise<C
     const why = [error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error)];
     throw new CliError(`${file} cannot be read`, {
       why,
-      next: 'correct the file, or move it away and log in again',
+      next: 'fix the file, or remove it and log in again',
     });
   }
 }

@@ -116,7 +116,7 @@ test('the token of a context is never sent to another server', async () => {
   await logIn();
   const before = server.asked.length;
   expect(await terminal.run('whoami', '--endpoint', 'http://127.0.0.1:9')).toBe(3);
-  expect(terminal.stderr).toContain('there is no token for http://127.0.0.1:9');
+  expect(terminal.stderr).toContain('no token for http://127.0.0.1:9');
   expect(server.asked).toHaveLength(before);
 });
 
@@ -124,11 +124,22 @@ describe('quickstart.json', () => {
   test.each([
     ['./.data', (t: FakeTerminal) => path.join(t.cwd, '.data')],
     ['QUORATE_DATA_DIR', (t: FakeTerminal) => (t.env['QUORATE_DATA_DIR'] = path.join(t.cwd, 'elsewhere'))],
-  ])('in %s is used when nothing else is known, and said so once', async (_, folderOf) => {
+  ])('in %s is used silently when no server is configured', async (_, folderOf) => {
     writeQuickstart(folderOf(terminal));
     expect(await terminal.run('whoami')).toBe(0);
     expect(lastAsked()).toMatchObject({ path: 'tenants/demo', token: 'demo-token' });
-    expect(terminal.stderr.match(/Using the local installation/g)).toHaveLength(1);
+    expect(terminal.stderr).toBe('');
+  });
+
+  test.each([
+    ['acme', '', ['operator']],
+    ['demo', 'ignored-token', ['demo']],
+    ['platform', '', []],
+  ])('reports only an unexpected identity: tenant %s, QUORATE_TOKEN=%s', async (tenant, token, reported) => {
+    writeQuickstart(path.join(terminal.cwd, '.data'));
+    terminal.env['QUORATE_TOKEN'] = token;
+    await terminal.run('whoami', '--tenant', tenant);
+    expect(terminal.stderr.match(/(?<=local installation at \S+ with its )\w+/g) ?? []).toEqual(reported);
   });
 
   test('gives the operator token for tenants other than the demo', async () => {
@@ -158,8 +169,8 @@ describe('quickstart.json', () => {
     expect(await terminal.run('cluster', 'list')).toBe(3);
     expect(terminal.stderr).toBe(
       'Error: you are not logged in to any server\n' +
-        `  and no local installation has left ${path.join(terminal.cwd, '.data', 'quickstart.json')}\n` +
-        'Next: set QUORATE_DATA_DIR as for npm start, or: quorate login <url> --token-stdin\n',
+        `  no local installation found at ${path.join(terminal.cwd, '.data', 'quickstart.json')}\n` +
+        'Next: set QUORATE_DATA_DIR to the data directory of quorate start, or: quorate login <url> --token-stdin\n',
     );
   });
 });

@@ -30,7 +30,7 @@ const filled = (text: string | undefined): string | undefined => (text === '' ? 
 export function endpointOf(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol)) {
-    throw usageError(`"${text}" is not a URL of a server`, 'write it as https://quorate.example.com');
+    throw usageError(`"${text}" is not a valid server URL`, 'use a URL such as https://quorate.example.com');
   }
   return url.href.replace(/\/+$/, '');
 }
@@ -41,7 +41,7 @@ async function chosenContext(terminal: Terminal, name: string | undefined): Prom
   const found = contexts.find((context) => context.name === wanted);
   if (name !== undefined && found === undefined) {
     const known = contexts.map((context) => context.name).join(', ') || 'none';
-    throw new CliError(`there is no context "${name}"`, {
+    throw new CliError(`context "${name}" not found`, {
       exitCode: EXIT.usage,
       why: [`known contexts: ${known}`],
       next: LOG_IN,
@@ -67,7 +67,7 @@ function tokenFor(
   if (quickstart !== undefined && endpointOf(quickstart.url) === endpoint) {
     return quickstartToken(quickstart, tenant, asStaff).token;
   }
-  throw new CliError(`there is no token for ${endpoint}`, {
+  throw new CliError(`no token for ${endpoint}`, {
     exitCode: EXIT.denied,
     next: `set QUORATE_TOKEN, or: ${LOG_IN}`,
   });
@@ -92,14 +92,17 @@ function fromQuickstart(
   if (quickstart === undefined) {
     throw new CliError('you are not logged in to any server', {
       exitCode: EXIT.denied,
-      why: [`and no local installation has left ${quickstartPath(terminal)}`],
-      next: `set QUORATE_DATA_DIR as for npm start, or: ${LOG_IN}`,
+      why: [`no local installation found at ${quickstartPath(terminal)}`],
+      next: `set QUORATE_DATA_DIR to the data directory of quorate start, or: ${LOG_IN}`,
     });
   }
   const tenant = tenantWanted ?? quickstart.tenant;
   const { token, isOperator } = quickstartToken(quickstart, tenant, asStaff);
-  const who = isOperator ? `tenant ${tenant}, as the operator` : `tenant ${tenant}`;
-  terminal.err(`Using the local installation of ${quickstart.file} (${quickstart.url}, ${who})\n`);
+  // Report only a surprising identity: the operator acting in a tenant, or an ignored QUORATE_TOKEN.
+  if ((isOperator && tenant !== 'platform') || filled(terminal.env['QUORATE_TOKEN']) !== undefined) {
+    const who = isOperator ? 'operator' : tenant;
+    terminal.err(`Using the local installation at ${quickstart.url} with its ${who} token\n`);
+  }
   return { endpoint: endpointOf(quickstart.url), tenant, token, source: quickstart.file };
 }
 

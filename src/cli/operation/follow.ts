@@ -1,6 +1,6 @@
 /** Looks again and again until it is over. A server that restarts meanwhile is waited for; Ctrl-C only stops the looking. */
 import type { CallOptions } from '../api/api-client';
-import { mayPass } from '../api/may-pass';
+import { isTransient } from '../api/is-transient';
 import { CliError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import type { Terminal } from '../terminal/terminal';
@@ -48,10 +48,10 @@ async function look<T>(
       if (detached()) {
         break; // the call was cut off by Ctrl-C
       }
-      if (!mayPass(error)) {
+      if (!isTransient(error)) {
         throw error;
       }
-      const note = `${error.message}; trying again until the timeout`;
+      const note = `${error.message}; retrying until the timeout`;
       if (note !== noted) {
         noted = note;
         followed.note(note);
@@ -76,7 +76,7 @@ export async function follow<T>(
     }
     const next = followed.resume;
     if (interrupted.signal.aborted) {
-      throw new CliError('Stopped watching; the work goes on', { exitCode: EXIT.interrupted, next });
+      throw new CliError('Stopped watching; the operation continues', { exitCode: EXIT.interrupted, next });
     }
     const { message, why } = followed.late(seen);
     throw new CliError(message, { exitCode: EXIT.timedOut, why: [why], next });

@@ -100,7 +100,7 @@ test('a server that is restarted meanwhile is waited for, and said so once', asy
   const unavailable = { status: 503, body: problem(503, 'UNAVAILABLE', 'The service is not available') };
   replies(running, { hangUp: true }, { hangUp: true }, unavailable, succeeded);
   expect(await terminal.run('operation', 'watch', 'op-1')).toBe(0);
-  expect(terminal.stderr.match(/cannot be reached; trying again/g)).toHaveLength(1);
+  expect(terminal.stderr.match(/cannot be reached; retrying/g)).toHaveLength(1);
 });
 
 test('a failed operation is 8, with its error and where to look', async () => {
@@ -122,7 +122,7 @@ test('out of time is 7, and says how to go on', async () => {
   replies(running);
   expect(await terminal.run('operation', 'watch', 'op-1', '--timeout', '10s')).toBe(7);
   expect(terminal.stderr).toContain(
-    'did not end within 10s\n  it is still running\nNext: quorate operation watch op-1\n',
+    'did not finish within 10s\n  it is still running\nNext: quorate operation watch op-1\n',
   );
 });
 

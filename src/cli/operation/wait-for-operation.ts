@@ -6,7 +6,7 @@ import { EXIT } from '../exit-codes';
 import { duration } from '../output/relative-age';
 import type { Terminal } from '../terminal/terminal';
 import { follow, type FollowOptions } from './follow';
-import { OperationLadder } from './operation-ladder';
+import { OperationProgress } from './operation-progress';
 
 const resume = (operation: Pick<Operation, 'id'>): string => `quorate operation watch ${operation.id}`;
 
@@ -40,7 +40,7 @@ export async function waitForOperation(
   first: Operation,
   options: FollowOptions,
 ): Promise<Operation> {
-  const ladder = new OperationLadder(terminal);
+  const ladder = new OperationProgress(terminal);
   const path = api.inTenant(`operations/${encodeURIComponent(first.id)}`);
   const followed = {
     first,
@@ -49,7 +49,7 @@ export async function waitForOperation(
     show: (operation: Operation) => ladder.show(operation),
     note: (text: string) => ladder.note(text),
     late: ({ state, message }: Operation) => ({
-      message: `the operation did not end within ${duration(options.timeoutMs)}`,
+      message: `the operation did not finish within ${duration(options.timeoutMs)}`,
       why: `it is still ${state.toLowerCase()}${message === '' ? '' : `: ${message}`}`,
     }),
     resume: resume(first),

@@ -11,7 +11,7 @@ export type Format = (typeof FORMATS)[number];
 export function formatOf(text: string | undefined): Format {
   const format = FORMATS.find((known) => known === (text ?? 'table'));
   if (format === undefined) {
-    throw usageError(`"${text ?? ''}" is no output format`, `use -o ${FORMATS.join('|')}`);
+    throw usageError(`unknown output format "${text ?? ''}"`, `use -o ${FORMATS.join('|')}`);
   }
   return format;
 }

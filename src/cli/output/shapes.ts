@@ -2,13 +2,14 @@
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
 import { bytes, relativeAge } from './relative-age';
+import { labelsText } from './labels';
 
 const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 
 export const clusterShape = (now: number): ListShape<api.Cluster> => ({
   noun: 'cluster',
   name: (c) => c.name,
-  none: 'No clusters. Make one: quorate template sync -f FILE --wait',
+  none: 'No clusters. Create one: quorate template sync -f FILE --wait',
   columns: [
     { title: 'NAME', cell: (c) => c.name },
     { title: 'STATE', cell: (c) => c.state },
@@ -17,7 +18,7 @@ export const clusterShape = (now: number): ListShape<api.Cluster> => ({
     { title: 'KUBERNETES', cell: (c) => c.kubernetesVersion },
     { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
     { title: 'ENDPOINT', cell: (c) => c.endpoint, wide: true },
-    { title: 'NOT TRUE', cell: (c) => notTrue(c.conditions), wide: true },
+    { title: 'UNMET CONDITIONS', cell: (c) => notTrue(c.conditions), wide: true },
   ],
 });
 
@@ -77,7 +78,7 @@ export const eventShape = (now: number): ListShape<api.Event> => ({
 export const timelineShape = (now: number): ListShape<api.TimelineEntry> => ({
   noun: 'entry',
   name: (e) => e.id,
-  none: 'Nothing has happened yet.',
+  none: 'No events.',
   columns: [
     { title: 'AGE', cell: (e) => relativeAge(e.at, now) },
     { title: 'KIND', cell: (e) => e.kind },
@@ -97,17 +98,17 @@ export const backupShape = (now: number): ListShape<api.Backup> => ({
     { title: 'CLUSTER', cell: (b) => b.cluster },
     { title: 'TAKEN', cell: (b) => relativeAge(b.takenAt, now) },
     { title: 'REASON', cell: (b) => b.reason },
-    { title: 'RESTORES', cell: (b) => yesNo(b.verifiedAt !== null && b.broken === null) },
+    { title: 'RESTORABLE', cell: (b) => yesNo(b.verifiedAt !== null && b.broken === null) },
     { title: 'SIZE', cell: (b) => bytes(b.snapshotBytes), wide: true },
     { title: 'TALOS', cell: (b) => b.talosVersion, wide: true },
-    { title: 'READ BACK', cell: (b) => relativeAge(b.verifiedAt, now), wide: true },
+    { title: 'VERIFIED', cell: (b) => relativeAge(b.verifiedAt, now), wide: true },
   ],
 });
 
 export const stuckShape = (now: number): ListShape<api.StuckObject> => ({
   noun: 'stuck',
   name: (s) => s.name,
-  none: 'Nothing is stuck.',
+  none: 'No stuck resources.',
   columns: [
     { title: 'SINCE', cell: (s) => relativeAge(s.since, now) },
     {
@@ -116,7 +117,7 @@ export const stuckShape = (now: number): ListShape<api.StuckObject> => ({
     },
     { title: 'KIND', cell: (s) => s.kind },
     { title: 'NAME', cell: (s) => s.name },
-    { title: 'WAITS FOR', cell: (s) => s.waitsFor },
+    { title: 'WAITING FOR', cell: (s) => s.waitsFor },
     { title: 'MESSAGE', cell: (s) => s.message },
     { title: 'ACTION', cell: (s) => s.action },
   ],
@@ -125,7 +126,7 @@ export const stuckShape = (now: number): ListShape<api.StuckObject> => ({
 export const machineShape = (now: number): ListShape<api.Machine> => ({
   noun: 'machine',
   name: (m) => m.id,
-  none: 'No machines of your own. Machines of managed control planes: quorate cluster machines NAME',
+  none: 'No machines registered. Add one: quorate machine join\nFor managed control planes, run: quorate cluster machines NAME',
   columns: [
     { title: 'ID', cell: (m) => m.id },
     { title: 'HOSTNAME', cell: (m) => m.hostname },
@@ -135,27 +136,40 @@ export const machineShape = (now: number): ListShape<api.Machine> => ({
     { title: 'STAGE', cell: (m) => m.stage },
     { title: 'TALOS', cell: (m) => m.talosVersion },
     { title: 'AGE', cell: (m) => relativeAge(m.firstSeenAt, now) },
+    {
+      title: 'LINK',
+      cell: (m) => [m.link?.state, m.conflictAt && 'UUID conflict'].filter(Boolean).join(', '),
+    },
+    { title: 'CPUS', cell: (m) => m.hardware?.cpus },
+    { title: 'MEMORY', cell: (m) => m.hardware && bytes(m.hardware.memoryBytes) },
+    { title: 'LABELS', cell: (m) => labelsText(m.labels) },
+    {
+      title: 'DISKS',
+      wide: true,
+      cell: (m) => m.hardware?.disks.map((d) => `${d.path} ${bytes(d.sizeBytes)}`).join(', '),
+    },
   ],
 });
 
 export const machineClassShape = (now: number): ListShape<api.MachineClass> => ({
   noun: 'machine-class',
   name: (c) => c.name,
-  none: 'No machine classes. Make one: quorate machine-class create NAME --provider NAME',
+  none: 'No machine classes. Create one: quorate machine-class create NAME --provider NAME',
   columns: [
     { title: 'NAME', cell: (c) => c.name },
     { title: 'PROVIDER', cell: (c) => c.provider },
-    { title: 'CPUS', cell: (c) => c.cpus },
-    { title: 'MEMORY', cell: (c) => bytes(c.memoryBytes) },
-    { title: 'DISK', cell: (c) => bytes(c.diskBytes) },
+    { title: 'CPUS', cell: (c) => (c.selector ? null : c.cpus) },
+    { title: 'MEMORY', cell: (c) => (c.selector ? null : bytes(c.memoryBytes)) },
+    { title: 'DISK', cell: (c) => (c.selector ? null : bytes(c.diskBytes)) },
     { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
+    { title: 'SELECTOR', cell: (c) => labelsText(c.selector) },
   ],
 });
 
 export const providerShape = (now: number): ListShape<api.Provider> => ({
   noun: 'provider',
   name: (p) => p.name,
-  none: 'No providers of your own. Make one: quorate provider create NAME',
+  none: 'No providers. Create one: quorate provider create NAME',
   columns: [
     { title: 'NAME', cell: (p) => p.name },
     { title: 'HEALTH', cell: (p) => p.health },
@@ -193,7 +207,7 @@ export const tokenShape = (now: number): ListShape<api.Token> => ({
 export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
   noun: 'member',
   name: (b) => `${b.issuer}:${b.group}`,
-  none: 'Nobody logs in here by an identity provider. quorate member add ISSUER:GROUP --role ROLE',
+  none: 'No members. Add a group: quorate member add ISSUER:GROUP --role ROLE',
   columns: [
     { title: 'GROUP', cell: (b) => `${b.issuer}:${b.group}` },
     { title: 'ROLE', cell: (b) => b.role },
@@ -209,13 +223,13 @@ const sessionState = (s: api.SupportSession, now: number): string =>
 export const supportSessionShape = (now: number): ListShape<api.SupportSession> => ({
   noun: 'support-session',
   name: (s) => s.id,
-  none: 'Nobody of the platform was here.',
+  none: 'No support sessions.',
   columns: [
     { title: 'ID', cell: (s) => s.id },
-    { title: 'STAFF', cell: (s) => s.staff },
+    { title: 'OPERATOR', cell: (s) => s.staff },
     { title: 'STATE', cell: (s) => sessionState(s, now) },
-    { title: 'SEES', cell: (s) => s.clusters.join(', ') },
-    { title: 'ACTS ON', cell: (s) => s.elevation?.clusters.join(', ') ?? '' },
+    { title: 'READ ACCESS', cell: (s) => s.clusters.join(', ') },
+    { title: 'WRITE ACCESS', cell: (s) => s.elevation?.clusters.join(', ') ?? '' },
     { title: 'EXPIRES', cell: (s) => s.expiresAt },
     { title: 'REASON', cell: (s) => s.reason },
   ],
@@ -225,7 +239,7 @@ export const supportConsentShape: Shape<api.SupportConsent> = {
   noun: 'support-consent',
   name: (c) => (c.given ? 'given' : 'withdrawn'),
   columns: [
-    { title: 'GIVEN', cell: (c) => yesNo(c.given) },
+    { title: 'GRANTED', cell: (c) => yesNo(c.given) },
     { title: 'UNTIL', cell: (c) => c.until ?? (c.given ? 'withdrawn' : '') },
     { title: 'BY', cell: (c) => c.by ?? '' },
   ],
@@ -234,7 +248,7 @@ export const supportConsentShape: Shape<api.SupportConsent> = {
 export const providerAgentShape = (now: number): ListShape<api.ProviderAgent> => ({
   noun: 'agent',
   name: (a) => a.name,
-  none: 'No agents. Let one join: quorate provider token NAME',
+  none: 'No agents. Create a join token: quorate provider token NAME',
   columns: [
     { title: 'NAME', cell: (a) => a.name },
     { title: 'STATE', cell: (a) => (a.revokedAt === null ? 'active' : 'revoked') },

@@ -12,12 +12,15 @@ import { declareMemberCommands } from './member-commands';
 import { declareOperationCommands, declareOptionsCommand } from './operation-commands';
 import { declarePlatformCommands } from './platform-commands';
 import { declareReleaseCommands } from './release-commands';
+import { declareStartCommand } from './start-command';
 import { declareSupportCommands } from './support-commands';
 import { declareTemplateCommands } from './template-commands';
 import { declareTenantCommands, declareTokenCommands } from './tenant-commands';
+import { declareUsageCommand } from './monitoring-commands';
 
 const EXAMPLES = [
-  'quorate template sync -f templates/managed-xs.yaml --wait',
+  'quorate template init > cluster.yaml',
+  'quorate template sync -f cluster.yaml --wait',
   'quorate cluster list --watch',
   'quorate cluster kubeconfig demo-xs --file kubeconfig',
   'quorate cluster explain demo-xs',
@@ -26,15 +29,15 @@ const EXAMPLES = [
 const EXIT_CODES = `
 Exit codes:
   0 ok                    5 conflict or precondition   9 server unreachable
-  1 failed or refused     6 quota or rate limit        20 template diff found some
-  2 wrong usage           7 wait timed out             130 interrupted
-  3 no login, or denied   8 the operation failed
+  1 failed or refused     6 quota or rate limit        20 template differs
+  2 invalid usage         7 wait timed out             130 interrupted
+  3 access denied         8 the operation failed
   4 not found
 
 Environment:
   QUORATE_ENDPOINT, QUORATE_TOKEN, QUORATE_TENANT, QUORATE_CONTEXT, NO_COLOR
-  QUORATE_DATA_DIR  of npm start, when it is not ./.data: used when nothing else
-                    names a server
+  QUORATE_DATA_DIR  data directory of quorate start (default ./.data); used
+                    when no server is configured
 `;
 
 const OWN = 'This command:';
@@ -80,8 +83,11 @@ export function buildProgram(context: ProgramContext): Command {
   declareClusterCommands(program, context);
   declareBackupCommands(program, context);
   declareOptionsCommand(program, context);
+  program.commandsGroup('Local installation:');
+  declareStartCommand(program, context);
   program.commandsGroup('Activity:');
   declareOperationCommands(program, context);
+  declareUsageCommand(program, context, 'tenant');
   program.commandsGroup('Your machines:');
   declareMachineCommands(program, context);
   program.commandsGroup('Authentication:');

@@ -10,6 +10,7 @@ import { declareTimelineCommand } from './operation-commands';
 import { declareScaleCommands } from './scale-commands';
 import { CONFIRM, WAIT } from './template-commands';
 import { declareUpgradeCommands } from './upgrade-commands';
+import { declareMonitoringCommands } from './monitoring-commands';
 
 type FlagsOf<K extends 'remove' | 'retryUpgrade'> = Parameters<(typeof actions)[K]>[2];
 
@@ -54,6 +55,7 @@ export function declareClusterCommands(program: Command, context: ProgramContext
     run: ([name = ''], flags: WatchFlags) => load().machines(terminal, name, flags),
   });
   declareTimelineCommand(cluster, context);
+  declareMonitoringCommands(cluster, context);
   cluster.commandsGroup('Access:');
   declareCredentialCommands(cluster, context);
   cluster.commandsGroup('Modify:');

@@ -35,6 +35,27 @@ export function declareCredentialCommands(cluster: Command, { terminal }: Progra
   });
 }
 
+export function declareSupportCredentialCommands(
+  support: Command,
+  terminal: ProgramContext['terminal'],
+): void {
+  const load = (): typeof actions => require('../commands/credentials/credential-actions') as typeof actions;
+  const kinds = [
+    ['talosconfig', 'In a session: issue a read-only talosconfig for managed machines'],
+    ['kubeconfig', 'In an elevated session: issue a read-only kubeconfig without Secrets'],
+  ] as const;
+  for (const [kind, about] of kinds) {
+    leaf(support, {
+      usage: `${kind} <cluster>`,
+      about,
+      examples: [`quorate support ${kind} shop --context support-acme --file shop.${kind}`],
+      options: [FILE()],
+      run: ([name = ''], flags: Omit<actions.CredentialFlags, 'ttl'>) =>
+        load().forSupport(terminal, kind, name, flags),
+    });
+  }
+}
+
 /** What other programs run. */
 export function declareCredentialPlugins(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof plugin => require('../commands/credentials/kubernetes-credential') as typeof plugin;

@@ -3,6 +3,7 @@ import type * as actions from '../commands/fleet/fleet-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, type ProgramContext } from './declare-leaf';
 import { declareFleetUpgradeCommands } from './fleet-upgrade-commands';
+import { declareFleetMetricsCommand, declareUsageCommand } from './monitoring-commands';
 
 export function declareFleetCommands(program: Command, context: ProgramContext): void {
   const { terminal } = context;
@@ -47,5 +48,7 @@ export function declareFleetCommands(program: Command, context: ProgramContext):
     examples: ['quorate fleet agents --tenant platform'],
     run: (_, flags: SessionFlags) => load().agents(terminal, flags),
   });
+  declareFleetMetricsCommand(fleet, context);
+  declareUsageCommand(fleet, context, 'fleet');
   declareFleetUpgradeCommands(fleet, context);
 }

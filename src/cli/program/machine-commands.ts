@@ -2,14 +2,17 @@ import type { Command } from 'commander';
 import type * as actions from '../commands/machines/machine-actions';
 import type { SessionFlags } from '../commands/session';
 import type { WatchFlags } from '../watch/show';
-import { group, leaf, option, required, WATCH, type ProgramContext } from './declare-leaf';
+import { group, leaf, option, WATCH, type ProgramContext } from './declare-leaf';
+import { declareJoinCommands } from './join-commands';
 
 type FlagsOf<K extends 'createProvider' | 'createJoinToken'> = Parameters<(typeof actions)[K]>[2];
 
 const load = (): typeof actions => require('../commands/machines/machine-actions') as typeof actions;
 
-function declareMachines(program: Command, { terminal }: ProgramContext): void {
-  leaf(group(program, 'machine', "Machines of the tenant's own providers"), {
+function declareMachines(program: Command, context: ProgramContext): void {
+  const { terminal } = context;
+  const machine = group(program, 'machine', 'Add and manage your own machines');
+  leaf(machine, {
     usage: 'list',
     about: 'List the machines',
     examples: ['quorate machine list', 'quorate machine list --free --provider rack-1'],
@@ -22,6 +25,7 @@ function declareMachines(program: Command, { terminal }: ProgramContext): void {
     ],
     run: (_, flags: actions.MachineFlags) => load().listMachines(terminal, flags),
   }).alias('ls');
+  declareJoinCommands(machine, context);
   const machineClass = group(program, 'machine-class', 'Manage the machine classes that templates refer to');
   leaf(machineClass, {
     usage: 'list',
@@ -34,9 +38,15 @@ function declareMachines(program: Command, { terminal }: ProgramContext): void {
     about: 'Create a machine class',
     examples: [
       'quorate machine-class create large --provider rack-1 --cpus 8 --memory-gib 32 --disk-gib 200',
+      'quorate machine-class create home --selector site=home,gpu=true',
     ],
     options: [
-      required('--provider <name>', 'provider that creates the machines'),
+      option('--selector <labels>', 'select existing machines that have all these labels').conflicts([
+        'cpus',
+        'memoryGib',
+        'diskGib',
+      ]),
+      option('--provider <name>', 'provider that creates the machines'),
       option('--cpus <count>', 'processors', '2'),
       option('--memory-gib <count>', 'memory in GiB', '4'),
       option('--disk-gib <count>', 'disk in GiB', '20'),

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type * as actions from '../commands/access/support-actions';
 import type { SessionFlags } from '../commands/session';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
+import { declareSupportCredentialCommands } from './credential-commands';
 
 type OpenFlags = Parameters<typeof actions.open>[1];
 type ElevateFlags = Parameters<typeof actions.elevate>[2];
@@ -36,6 +37,7 @@ export function declareSupportCommands(program: Command, { terminal }: ProgramCo
     run: (_, flags: SessionFlags) => load().disallow(terminal, flags),
   });
   declareStaffCommands(support, terminal, load);
+  declareSupportCredentialCommands(support, terminal);
 }
 
 function declareStaffCommands(

@@ -3,6 +3,8 @@ import type * as actions from '../commands/templates/template-actions';
 import type { SessionFlags } from '../commands/session';
 import type * as looks from '../commands/templates/template-views';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
+import type * as conversion from '../commands/templates/convert-action';
+import type * as starters from '../commands/templates/init-action';
 
 type FlagsOf<K extends 'validate' | 'sync' | 'status' | 'remove'> = Parameters<(typeof actions)[K]>[1];
 type LookFlagsOf<K extends 'diff' | 'render'> = Parameters<(typeof looks)[K]>[1];
@@ -21,6 +23,7 @@ export const CHANGE = (): Option[] => [
   option('--dry-run', 'show the changes without applying them'),
   option('--preview-token <token>', 'apply only if the changes still match this preview'),
   option('--yes', 'do not ask before machines are wiped'),
+  option('--no-destroy', 'fail if the change would wipe machines'),
   ...WAIT(),
 ];
 export const CONFIRM = (): Option[] => [
@@ -31,11 +34,27 @@ export const CONFIRM = (): Option[] => [
 export function declareTemplateCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/templates/template-actions') as typeof actions;
   const loadLooks = (): typeof looks => require('../commands/templates/template-views') as typeof looks;
-  const template = group(program, 'template', 'Cluster templates: validate, diff, sync, export, delete');
+  const template = group(
+    program,
+    'template',
+    'Cluster templates: init, validate, diff, sync, export, delete',
+  );
+  leaf(template, {
+    usage: 'init [starter]',
+    about: 'Print a starter template (default: managed-xs); needs no server',
+    examples: [
+      'quorate template init > cluster.yaml',
+      'quorate template init managed-ha --name shop > shop.yaml',
+    ],
+    options: [option('--name <name>', 'the cluster name'), option('--list', 'list the starter templates')],
+    local: 'no-output',
+    run: async ([starter = 'managed-xs'], flags: starters.InitFlags) =>
+      (require('../commands/templates/init-action') as typeof starters).init(terminal, starter, flags),
+  });
   leaf(template, {
     usage: 'validate',
     about: 'Validate a template as a sync would, without applying it',
-    examples: ['quorate template validate -f templates/managed-xs.yaml'],
+    examples: ['quorate template validate -f cluster.yaml'],
     options: [FILE()],
     run: (_, flags: FlagsOf<'validate'>) => load().validate(terminal, flags),
   });
@@ -45,6 +64,19 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
     examples: ['quorate template render -f cluster.yaml'],
     options: [FILE()],
     run: (_, flags: LookFlagsOf<'render'>) => loadLooks().render(terminal, flags),
+  });
+  leaf(template, {
+    usage: 'convert',
+    about: 'Rewrite a template for a managed control plane, and list what was moved or dropped',
+    examples: ['quorate template convert --managed -f cluster.yaml > managed.yaml'],
+    options: [
+      FILE(),
+      required('--managed', 'convert to a managed control plane'),
+      option('--size <size>', 'control-plane size; by default one with as many machines'),
+      option('--provider <name>', 'provider of the control plane'),
+    ],
+    run: (_, flags: conversion.ConvertFlags) =>
+      (require('../commands/templates/convert-action') as typeof conversion).convert(terminal, flags),
   });
   leaf(template, {
     usage: 'diff',
@@ -78,7 +110,7 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
     usage: 'sync',
     about: 'Create or update a cluster from a template',
     examples: [
-      'quorate template sync -f templates/managed-xs.yaml --wait',
+      'quorate template sync -f cluster.yaml --wait',
       'quorate template sync -f cluster.yaml --dry-run',
     ],
     options: [FILE(), ...CHANGE(), ...TERMS()],

@@ -4,74 +4,69 @@ import path from 'node:path';
 import { CliError, usageError } from '../cli-error';
 import type { Terminal } from '../terminal/terminal';
 import { referencedFiles } from './referenced-files';
+import { decodeText } from './decode-text';
+import { TemplateFolder } from './template-folder';
 
 export interface TemplateBody {
   readonly template: string;
   readonly fileName: string;
   readonly files: Readonly<Record<string, string>>;
+  readonly depth?: number;
 }
 
-/** The server takes no larger body. */
-const MAX_BYTES = 2 * 1024 * 1024;
+/** The server's limits. It cuts off a larger body before it can explain. */
+const MIB = 1024 * 1024;
+const MAX_FILE_BYTES = 16 * MIB;
+const MAX_TOTAL_BYTES = 32 * MIB;
 
-/** Undefined when it is not there, too large, no plain file, or really elsewhere (a link): then the server says so. */
-function readInside(folder: string, relative: string): string | undefined {
-  try {
-    const real = realpathSync(path.join(folder, relative));
-    const { size } = statSync(real);
-    const inside = real.startsWith(folder.endsWith(path.sep) ? folder : folder + path.sep);
-    return inside && statSync(real).isFile() && size <= MAX_BYTES ? readFileSync(real, 'utf8') : undefined;
-  } catch {
-    return undefined;
+function checkSize(what: string, bytes: number, limit: number): void {
+  if (bytes > limit) {
+    throw usageError(
+      `${what} ${Math.ceil((bytes / MIB) * 10) / 10} MiB; the limit is ${limit / MIB} MiB`,
+      'split large files, or install large manifests with another tool',
+    );
   }
 }
 
-/** Said before anything is sent: a server that cuts off the body cannot be heard. */
-function tooLarge(what: string): CliError {
-  return usageError(
-    `${what} more than ${MAX_BYTES / 1024 / 1024} MiB`,
-    'make several clusters of it, or let large manifests be fetched by the cluster instead',
-  );
-}
-
-function readText(terminal: Terminal, file: string): string {
+function readText(where: string, file: string): string {
   try {
-    const where = path.resolve(terminal.cwd, file);
-    if (statSync(where).size > MAX_BYTES) {
-      throw tooLarge(`${file} has`);
-    }
-    return readFileSync(where, 'utf8');
+    checkSize(`${file} is`, statSync(where).size, MAX_FILE_BYTES);
+    return decodeText(readFileSync(where), file);
   } catch (error) {
     if (error instanceof CliError) {
       throw error;
     }
     const { code = String(error) } = error as NodeJS.ErrnoException;
-    const why = code === 'ENOENT' ? 'there is no such file' : code === 'EISDIR' ? 'it is a folder' : code;
+    const why = code === 'ENOENT' ? 'file not found' : code === 'EISDIR' ? 'it is a directory' : code;
     throw new CliError(`${file} cannot be read`, {
       why: [why],
-      next: 'name a template with -f FILE, or - for standard input',
+      next: 'specify a template with -f FILE, or -f - for standard input',
     });
   }
 }
 
+async function readStdin(terminal: Terminal): Promise<string> {
+  const bytes = await terminal.readStdin(MAX_FILE_BYTES);
+  checkSize('standard input is at least', bytes.length, MAX_FILE_BYTES);
+  return decodeText(bytes, '<stdin>');
+}
+
 export async function readTemplate(terminal: Terminal, file: string): Promise<TemplateBody> {
   const fromStdin = file === '-';
-  const template = fromStdin ? await terminal.readStdin(MAX_BYTES) : readText(terminal, file);
-  if (Buffer.byteLength(template) > MAX_BYTES) {
-    throw tooLarge('standard input has');
-  }
+  const where = path.resolve(terminal.cwd, file);
+  const template = fromStdin ? await readStdin(terminal) : readText(where, file);
   if (template.trim() === '') {
     throw usageError(`${fromStdin ? 'standard input' : file} is empty`, 'see templates/ for examples');
   }
-  const folder = realpathSync(fromStdin ? terminal.cwd : path.dirname(path.resolve(terminal.cwd, file)));
-  const found = referencedFiles(template).map((name) => [name, readInside(folder, name)] as const);
-  const files = found.filter((pair): pair is [string, string] => pair[1] !== undefined);
-  const bytes = [template, ...files.map(([, text]) => text)].reduce(
-    (sum, text) => sum + Buffer.byteLength(text),
-    0,
-  );
-  if (bytes > MAX_BYTES) {
-    throw tooLarge(`${fromStdin ? 'the template' : file} and the files that it names have`);
-  }
-  return { template, fileName: fromStdin ? '<stdin>' : file, files: Object.fromEntries(files) };
+  const folder = new TemplateFolder(realpathSync(path.dirname(where)), realpathSync(terminal.cwd));
+  const names = referencedFiles(template, folder.depth);
+  const files = names.flatMap((name) => {
+    const found = folder.find(name);
+    return found === undefined ? [] : [[name, readText(found, name)] as const];
+  });
+  const fileName = fromStdin ? '<stdin>' : file;
+  const bytes = files.reduce((sum, [, text]) => sum + Buffer.byteLength(text), Buffer.byteLength(template));
+  checkSize(`${fileName} and its referenced files are`, bytes, MAX_TOTAL_BYTES);
+  const goesUp = names.some((name) => name.startsWith('../'));
+  return { template, fileName, files: Object.fromEntries(files), ...(goesUp && { depth: folder.depth }) };
 }

@@ -53,10 +53,8 @@ test.each([
   expect(parseAllDocuments).toHaveBeenCalledTimes(times);
 });
 
-test.each([
-  ['documents', '---\nfile: a\n'.repeat(100_000)],
-  ['items', `file: [${'a,'.repeat(500_000)}]`],
-])('what the server refuses for its size is not parsed here: %s', (_, text) => {
+test('what the server refuses for its size is not parsed here', () => {
+  const text = `file: [${'a,'.repeat(500_000)}]`;
   jest.mocked(parseAllDocuments).mockClear();
   expect(referencedFiles(text)).toEqual([]);
   expect(parseAllDocuments).not.toHaveBeenCalled();

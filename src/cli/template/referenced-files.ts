@@ -6,21 +6,20 @@ import { isAlias, isCollection, isMap, isScalar, isSeq, Lexer, parseAllDocuments
 
 const PLACES = [['patches'], ['kubernetes', 'manifests'], ['kubernetes', 'healthchecks']] as const;
 
-/** `./patches//a.yaml` -> `patches/a.yaml`; undefined for what is absolute or leaves the folder. */
-export function insidePath(written: string): string | undefined {
+/** `./patches//a.yaml` -> `patches/a.yaml`; undefined for what is absolute or goes up more than `depth` folders. */
+export function insidePath(written: string, depth = 0): string | undefined {
   if (/^(?:[/\\~]|[A-Za-z]:|[a-z][a-z0-9+.-]*:)/.test(written) || /[\\\0]/.test(written)) {
     return undefined;
   }
   const steps: string[] = [];
+  let up = 0;
   for (const step of written.split('/')) {
-    if (step === '..' && steps.pop() === undefined) {
-      return undefined;
-    }
+    up += step === '..' && steps.pop() === undefined ? 1 : 0;
     if (step !== '' && step !== '.' && step !== '..') {
       steps.push(step);
     }
   }
-  return steps.length === 0 ? undefined : steps.join('/');
+  return steps.length === 0 || up > depth ? undefined : '../'.repeat(up) + steps.join('/');
 }
 
 function resolved(node: unknown, document: Document): unknown {
@@ -43,33 +42,28 @@ function filesAt(document: Document, path: readonly string[]): string[] {
 }
 
 /** As the server has them: what it refuses for its size is not worth the minutes and the memory of a parser here. */
-const MAX_LINES = 20_000;
-const MAX_LEXEMES = 150_000;
+const MAX_LEXEMES = 1_000_000;
 
 function isRefusedForSize(text: string): boolean {
-  let lines = 0;
-  for (let at = text.indexOf('\n'); at >= 0 && lines <= MAX_LINES; at = text.indexOf('\n', at + 1)) {
-    lines += 1;
-  }
   let lexemes = 0;
-  for (const _ of lines > MAX_LINES ? [] : new Lexer().lex(text)) {
+  for (const _ of new Lexer().lex(text)) {
     lexemes += 1;
     if (lexemes > MAX_LEXEMES) {
       break;
     }
   }
-  return lines > MAX_LINES || lexemes > MAX_LEXEMES;
+  return lexemes > MAX_LEXEMES;
 }
 
 /** In order of appearance, normalized, without those outside the folder; nothing when the text is no YAML. */
-export function referencedFiles(text: string): string[] {
+export function referencedFiles(text: string, depth = 0): string[] {
   // Most templates name none, and parsing is most of what a large one costs here. Escapes could spell the word otherwise.
   if (!/file|\\[xuU]/.test(text) || isRefusedForSize(text)) {
     return [];
   }
   const documents = parseAllDocuments(text.replace(/^\uFEFF/, ''), { uniqueKeys: false, logLevel: 'silent' });
   const written = [...documents].flatMap((document) => PLACES.flatMap((path) => filesAt(document, path)));
-  return [...new Set(written.map(insidePath).filter((path) => path !== undefined))];
+  return [...new Set(written.map((name) => insidePath(name, depth)).filter((path) => path !== undefined))];
 }
 
 /** The cluster that a template is about, for the question before a deletion. */

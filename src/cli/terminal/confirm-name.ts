@@ -26,7 +26,10 @@ export async function confirmName(
 ): Promise<void> {
   if (given.confirm !== undefined) {
     if (given.confirm !== name) {
-      throw usageError(`--confirm ${given.confirm} does not name the cluster ${name}`, `--confirm ${name}`);
+      throw usageError(
+        `--confirm ${given.confirm} does not match the cluster name ${name}`,
+        `--confirm ${name}`,
+      );
     }
     return;
   }
@@ -34,10 +37,10 @@ export async function confirmName(
     return;
   }
   if (!terminal.stdinIsTty || !terminal.stderrIsTty) {
-    throw usageError(`${doing} ${name} needs a confirmation`, `repeat the command with --confirm ${name}`);
+    throw usageError(`${doing} ${name} requires confirmation`, `rerun the command with --confirm ${name}`);
   }
   terminal.err(`${danger}\n`);
-  const typed = await terminal.ask('Type the name of the cluster to go on: ');
+  const typed = await terminal.ask('Type the cluster name to continue: ');
   if (typed !== name) {
     throw new CliError('nothing was changed: the name does not match', { exitCode: EXIT.failed });
   }

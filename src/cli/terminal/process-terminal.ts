@@ -4,7 +4,7 @@ import { printable } from '../output/plain-text';
 
 const INTERRUPTED = 130;
 
-async function readStdin(limit = Number.POSITIVE_INFINITY): Promise<string> {
+async function readStdin(limit = Number.POSITIVE_INFINITY): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
@@ -14,7 +14,7 @@ async function readStdin(limit = Number.POSITIVE_INFINITY): Promise<string> {
       break;
     }
   }
-  return Buffer.concat(chunks).toString('utf8');
+  return Buffer.concat(chunks);
 }
 
 async function ask(question: string, hidden = false): Promise<string> {

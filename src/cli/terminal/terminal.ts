@@ -17,7 +17,7 @@ export interface Terminal {
   /** Everything for people: progress, warnings, errors, hints. */
   err(text: string | Verbatim): void;
   /** All of it, or a little more than `limit` bytes. */
-  readStdin(limit?: number): Promise<string>;
+  readStdin(limit?: number): Promise<Buffer>;
   /** Asks on stderr, so that stdout stays data. `hidden` does not show what is typed. */
   ask(question: string, hidden?: boolean): Promise<string>;
   now(): number;

@@ -59,7 +59,7 @@ export class ChangeLines<T> {
       if (format === 'json' || format === 'yaml') {
         terminal.out(await documentOf(format, { ...item, deleted: true }, this.view.shape(0)));
       } else {
-        terminal.err(`${noun}/${name} is gone\n`);
+        terminal.err(`${noun}/${name} deleted\n`);
       }
     }
   }

@@ -46,7 +46,7 @@ test('into a pipe go all rows, then those that change; to have grown older is no
   expect(terminal.stdout.replace(/ +\d+[smh]/g, '')).toBe(
     'NAME   HEALTH    LAST HEARTBEAT   AGE\na      Healthy\nb      Healthy\nb      Offline\n',
   );
-  expect(terminal.stderr).toMatch(/^provider\/b is gone\nError: The token is not valid/);
+  expect(terminal.stderr).toMatch(/^provider\/b deleted\nError: The token is not valid/);
 });
 
 test.each([
@@ -83,7 +83,7 @@ test('a server that goes away is waited for, and said so once; one that is not t
   lists([a], 'away', 'away', [broken]);
   expect(await terminal.run('provider', 'list', '--watch', '-o', 'name')).toBe(3);
   expect(terminal.stdout).toBe('provider/a\nprovider/b\n');
-  expect(terminal.stderr.match(/cannot be reached; trying again/g)).toHaveLength(1);
+  expect(terminal.stderr.match(/cannot be reached; retrying/g)).toHaveLength(1);
   lists('away');
   expect(await terminal.run('provider', 'list', '--watch')).toBe(9);
 });

@@ -1,5 +1,5 @@
 /** A list that is shown until somebody ends it: on a screen drawn over itself, elsewhere a line for each change. */
-import { mayPass } from '../api/may-pass';
+import { isTransient } from '../api/is-transient';
 import type { Session } from '../commands/session';
 import { isTable, tableText } from '../output/print-result';
 import { fit } from '../output/render-table';
@@ -32,10 +32,10 @@ export async function followView<T>(session: Session, view: View<T>): Promise<ne
           items = await view.read();
           lost = undefined;
         } catch (error) {
-          if (!mayPass(error)) {
+          if (!isTransient(error)) {
             throw error;
           }
-          lost = `${error.message}; trying again`;
+          lost = `${error.message}; retrying`;
         }
       }
     }

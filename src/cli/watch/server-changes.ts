@@ -1,6 +1,6 @@
 /** Whether something has changed on the server, told by its watch: nobody has to ask again and again. */
 import type { ApiClient } from '../api/api-client';
-import { mayPass } from '../api/may-pass';
+import { isTransient } from '../api/is-transient';
 import { toApiError } from '../api/read-problem';
 import type { Terminal } from '../terminal/terminal';
 
@@ -46,7 +46,7 @@ export class ServerChanges {
       try {
         await this.hear();
       } catch (error) {
-        if (!mayPass(error)) {
+        if (!isTransient(error)) {
           this.refusal = error as Error;
           return;
         }

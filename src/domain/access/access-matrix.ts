@@ -24,6 +24,7 @@ const clusterOperators = { ...operators, 'cluster-operator': 'own' } as const;
 const readers = { ...clusterReaders, 'support-viewer': 'own', 'support-operator': 'own' } as const;
 /** What an elevated support session does too. */
 const handlers = { ...clusterOperators, 'support-operator': 'own' } as const;
+const support = { 'support-viewer': 'own', 'support-operator': 'own' } as const;
 const admins = { admin: 'own' } as const;
 const staff = { 'platform-support': 'any', 'platform-admin': 'any' } as const;
 /** What is the platform's inside a tenant's cluster, its staff may handle there. */
@@ -109,9 +110,18 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster-machine', verb: 'remediate', reach: handlers, managed: caretakers },
   { resource: 'kubeconfig', verb: 'create', reach: clusterOperators },
   { resource: 'talosconfig', verb: 'create', reach: clusterReaders },
-  // At the door for talosctl; nobody reaches a machine of the platform there, its staff included.
-  { resource: 'talos-api', verb: 'read', reach: clusterReaders, managed: {} },
+  { resource: 'support-talosconfig', verb: 'create', reach: support },
+  { resource: 'support-kubeconfig', verb: 'create', reach: { 'support-operator': 'own' } },
+  // At the Talos API proxy. Only a support session reaches managed machines, and it only reads.
+  { resource: 'kubernetes-api', verb: 'read', reach: { 'support-operator': 'own' } },
+  { resource: 'talos-api', verb: 'read', reach: clusterReaders, managed: support },
   { resource: 'talos-api', verb: 'operate', reach: clusterOperators, managed: {} },
+
+  { resource: 'metrics', verb: 'get', reach: readers, managed: { ...readers, ...staff } },
+  { resource: 'metrics', verb: 'discover', reach: clusterReaders },
+  // Logs name objects inside the cluster, which viewers cannot otherwise see.
+  { resource: 'logs', verb: 'get', reach: { ...clusterOperators, ...support } },
+  { resource: 'usage', verb: 'get', reach: { ...everyone, ...staff } },
 
   { resource: 'backup', verb: 'list', reach: clusterReaders },
   { resource: 'backup', verb: 'create', reach: clusterOperators },
@@ -124,6 +134,12 @@ export const ACCESS_MATRIX = [
   { resource: 'backup-bucket', verb: 'remove', reach: admins },
 
   { resource: 'machine', verb: 'list', reach: everyone },
+  { resource: 'machine', verb: 'label', reach: operators },
+  { resource: 'machine', verb: 'delete', reach: operators },
+  { resource: 'machine', verb: 'read-log', reach: operators },
+  { resource: 'machine-join-token', verb: 'list', reach: admins },
+  { resource: 'machine-join-token', verb: 'create', reach: admins },
+  { resource: 'machine-join-token', verb: 'revoke', reach: admins },
   { resource: 'machine-class', verb: 'list', reach: everyone },
   { resource: 'machine-class', verb: 'create', reach: operators },
   { resource: 'machine-class', verb: 'delete', reach: operators },
@@ -177,5 +193,9 @@ export function findAccessRow(key: {
   readonly resource: string;
   readonly verb: string;
 }): AccessRow | undefined {
-  return ACCESS_MATRIX.find((row) => row.resource === key.resource && row.verb === key.verb);
+  return ROWS_BY_RESOURCE.get(key.resource)?.find((row) => row.verb === key.verb);
 }
+
+const ROWS_BY_RESOURCE = new Map<string, readonly AccessRow[]>(
+  ACCESS_MATRIX.map(({ resource }) => [resource, ACCESS_MATRIX.filter((row) => row.resource === resource)]),
+);

@@ -22,7 +22,7 @@ export function admitTokenRole({ maker, role, forClusters }: Omit<TokenWish, 're
     throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', `the role ${role} does not exist in this tenant`);
   }
   if (forClusters && role !== 'viewer' && role !== 'operator') {
-    const message = `whoever is for single clusters is viewer or operator there, and not ${role}`;
+    const message = `a cluster-scoped role must be viewer or operator, not ${role}`;
     throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', message);
   }
 }
@@ -39,7 +39,7 @@ export function admitTokenMaker(
     return undefined;
   }
   if (role !== 'admin' || recovery === undefined) {
-    const message = 'the platform makes the first admin of a tenant, and no other token there';
+    const message = "the platform can create only a tenant's first admin token";
     throw new DomainError('refused', 'TENANT_HAS_ADMIN', message);
   }
   return new Date(now.getTime() + OBJECTION_MS);

@@ -9,7 +9,7 @@ export interface AccessQuestion {
   /** The object lives in the tenant that the caller's token belongs to (or in no tenant at all). */
   readonly ownTenant: boolean;
   readonly access: AccessKey;
-  /** Whether the object is the platform's; unknown at the door, which lets in whoever may reach either. */
+  /** Whether the object is the platform's; unknown to the route guard, which admits callers with access to either. */
   readonly managed?: boolean;
 }
 

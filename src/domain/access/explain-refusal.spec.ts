@@ -24,7 +24,9 @@ describe('explainRefusal', () => {
       const words = / role ([-\w]+(?:(?:, | or )[-\w]+)*)/.exec(help)?.[1];
       const named = (words?.split(/, | or /) ?? []) as AccessRole[];
       expect([help, named.filter((one) => row.reach[one] === undefined)]).toEqual([help, []]);
-      expect(help.includes('--tenant')).toBe(isPlatformRole(role) && !named.some(isPlatformRole));
+      expect(help.includes('--tenant')).toBe(
+        isPlatformRole(role) && named.length > 0 && !named.some(isPlatformRole),
+      );
     }
   });
 
@@ -32,7 +34,7 @@ describe('explainRefusal', () => {
     {
       name: 'staff inside a tenant',
       refusal: { role: 'platform-admin', ownTenant: false, access: { resource: 'cluster', verb: 'list' } },
-      help: 'It takes a token of tenant acme with the role viewer, operator or admin: --tenant acme or QUORATE_TENANT, with that token in QUORATE_TOKEN; over HTTP in Authorization: Bearer.',
+      help: 'Use a token of tenant acme with the role viewer, operator or admin: pass --tenant acme or set QUORATE_TENANT, and put the token in QUORATE_TOKEN (over HTTP, in Authorization: Bearer).',
     },
     {
       name: 'a role that is too low',
@@ -42,7 +44,7 @@ describe('explainRefusal', () => {
     {
       name: 'a support session that may act after it is elevated',
       refusal: { role: 'support-viewer', ownTenant: true, access: { resource: 'cluster', verb: 'pause' } },
-      help: 'Have the session elevated on this cluster: quorate support elevate SESSION --cluster NAME --reason WHY.',
+      help: 'Elevate the session on this cluster: quorate support elevate SESSION --cluster NAME --reason WHY.',
     },
     {
       name: 'a support session that asks for a secret',
@@ -51,12 +53,12 @@ describe('explainRefusal', () => {
         ownTenant: true,
         access: { resource: 'kubeconfig', verb: 'create' },
       },
-      help: 'No support session does this; the tenant has to do it.',
+      help: 'Support sessions cannot do this; ask the tenant.',
     },
     {
       name: "what is the platform's alone",
       refusal: { role: 'admin', ownTenant: true, access: { resource: 'tenant', verb: 'create' } },
-      help: 'It takes a token of the platform with the role platform-admin.',
+      help: 'Use a platform token with the role platform-admin.',
     },
   ] as const)('tells $name what it takes', ({ refusal, help }) => {
     expect(explainRefusal({ ...refusal, tenantName: 'acme' }).help).toBe(help);

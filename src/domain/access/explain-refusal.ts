@@ -36,24 +36,26 @@ function helpFor({ role, access, tenantName, ownTenant }: AccessRefusal): string
   const reach = findAccessRow(access)?.reach ?? {};
   if (isSupportRole(role)) {
     return reach['support-operator'] === undefined
-      ? 'No support session does this; the tenant has to do it.'
-      : 'Have the session elevated on this cluster: quorate support elevate SESSION --cluster NAME --reason WHY.';
+      ? 'Support sessions cannot do this; ask the tenant.'
+      : 'Elevate the session on this cluster: quorate support elevate SESSION --cluster NAME --reason WHY.';
   }
   const tenantRoles = TENANT_ROLES.filter((one) => reach[one] !== undefined);
   if (tenantRoles.length === 0) {
     const staff = PLATFORM_ROLES.filter((one) => reach[one] !== undefined);
-    return `It takes a token of the platform with the role ${listed(staff)}.`;
+    return staff.length === 0
+      ? 'Only a support session can do this: run quorate support open as a platform operator, then pass its --context.'
+      : `Use a platform token with the role ${listed(staff)}.`;
   }
   if (!isPlatformRole(role)) {
     const isForAll = isClusterRole(role) && reach['cluster-operator'] === undefined;
     const token = isForAll ? 'a token for the whole tenant' : 'a token';
     return `Ask an admin of tenant ${tenantName} for ${token} with the role ${listed(tenantRoles)}.`;
   }
-  const whose = ownTenant ? 'a tenant that is not the platform' : `tenant ${tenantName}`;
+  const whose = ownTenant ? 'a tenant other than the platform' : `tenant ${tenantName}`;
   const named = ownTenant ? 'NAME' : tenantName;
   return (
-    `It takes a token of ${whose} with the role ${listed(tenantRoles)}: ` +
-    `--tenant ${named} or QUORATE_TENANT, with that token in QUORATE_TOKEN; over HTTP in Authorization: Bearer.`
+    `Use a token of ${whose} with the role ${listed(tenantRoles)}: ` +
+    `pass --tenant ${named} or set QUORATE_TENANT, and put the token in QUORATE_TOKEN (over HTTP, in Authorization: Bearer).`
   );
 }
 

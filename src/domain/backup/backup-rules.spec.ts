@@ -1,6 +1,6 @@
 import { chooseBackups } from './choose-backups';
-import { coversLoss, judgeBackupAge } from './judge-backup-age';
-import { refuseRestore } from './judge-restore';
+import { coversLoss, evaluateBackupAge } from './evaluate-backup-age';
+import { refuseRestore } from './check-restore';
 import { expiredBackups, type KeptBackup } from './retain-backups';
 import { nextBackupAt } from './schedule-backup';
 
@@ -31,7 +31,7 @@ test.each([
   { age: 9999, intervalMs: 0, standing: 'Off' },
 ])('a backup of $age minutes is $standing', ({ age, intervalMs, standing }) => {
   const asked = { now, intervalMs, newestAt: ago(age * MINUTE), since: ago(99 * HOUR) };
-  expect(judgeBackupAge(asked)).toBe(standing);
+  expect(evaluateBackupAge(asked)).toBe(standing);
   expect(coversLoss(asked)).toBe(standing === 'Fresh');
 });
 
@@ -40,7 +40,7 @@ test.each([
   [133, 'Missed'],
 ])('a cluster of %i minutes without any backup: %s', (minutes, standing) => {
   const asked = { now, intervalMs: HOUR, since: ago(minutes * MINUTE) };
-  expect(judgeBackupAge(asked)).toBe(standing);
+  expect(evaluateBackupAge(asked)).toBe(standing);
   expect(coversLoss(asked)).toBe(false);
 });
 

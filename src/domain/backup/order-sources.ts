@@ -6,13 +6,15 @@ export interface BackupSource {
   readonly facts?: MachineFacts;
 }
 
-/** Without members that do not answer, still learn, or raise an alarm; the others are asked one after another. */
+/** Skips unreachable members, learners, and members with an alarm other than NOSPACE, which leaves the data intact. */
 export function orderSources<T extends BackupSource>(machines: readonly T[]): T[] {
   const isLeader = ({ facts }: BackupSource): boolean => facts?.etcd?.leaderId === facts?.etcd?.memberId;
   return machines
     .filter(({ facts }) => {
       const etcd = facts?.etcd;
-      return etcd?.leaderId !== undefined && !etcd.isLearner && etcd.alarms.length === 0;
+      return (
+        etcd?.leaderId !== undefined && !etcd.isLearner && etcd.alarms.every((alarm) => alarm === 'NOSPACE')
+      );
     })
     .sort((a, b) => Number(isLeader(a)) - Number(isLeader(b)) || (a.hostname < b.hostname ? -1 : 1));
 }

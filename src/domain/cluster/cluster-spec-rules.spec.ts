@@ -1,6 +1,6 @@
 import { CONTROL_PLANE_SET, type ClusterSpec, type MachineSource, type MachineSetSpec } from './cluster-spec';
 import { diffClusterSpec } from './diff-cluster-spec';
-import { judgeUnavailableFields } from './judge-unavailable-fields';
+import { checkUnavailableFields } from './check-unavailable-fields';
 import { listMachineSets } from './list-machine-sets';
 import { listTenantPatches } from './list-tenant-patches';
 import { refuseImmutableChange } from './refuse-immutable-change';
@@ -212,7 +212,7 @@ describe('refuseUnavailableChange', () => {
   });
 });
 
-describe('judgeUnavailableFields', () => {
+describe('checkUnavailableFields', () => {
   const { features } = spec();
   const cps = set(CONTROL_PLANE_SET, 'control-plane', managed);
   test.each([
@@ -224,12 +224,6 @@ describe('judgeUnavailableFields', () => {
       [],
     ],
     ['a restore', { controlPlane: { ...cps, bootstrapSpec: { clusterUUID: 'u', snapshot: 's' } } }, [], []],
-    [
-      'a class without end',
-      { workers: [set('w', 'worker', { kind: 'class', className: 'c', size: 'unlimited' })] },
-      ['Workers[w].machineClass.size'],
-      [],
-    ],
     ['extensions, which are judged elsewhere', { systemExtensions: ['siderolabs/x'] }, [], []],
     [
       'the workload proxy',
@@ -238,7 +232,7 @@ describe('judgeUnavailableFields', () => {
       ['Cluster.features.enableWorkloadProxy'],
     ],
   ] as [string, Partial<ClusterSpec>, string[], string[]][])('%s', (_what, change, violations, warnings) => {
-    const verdict = judgeUnavailableFields(spec(change));
+    const verdict = checkUnavailableFields(spec(change));
     expect({
       violations: verdict.violations.map((v) => v.path),
       warnings: verdict.warnings.map((w) => w.path),

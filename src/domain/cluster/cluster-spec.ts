@@ -66,6 +66,8 @@ export interface ClusterFeatures {
   readonly enableWorkloadProxy: boolean;
   readonly useEmbeddedDiscoveryService: boolean;
   readonly disablePublicDiscoveryService?: boolean;
+  /** Absent: the default that the cluster got at creation. */
+  readonly konnectivity?: boolean;
   readonly enableNodeAuditSkip: boolean;
   /** Seconds; 0 = no backups. */
   readonly backupIntervalSeconds: number;

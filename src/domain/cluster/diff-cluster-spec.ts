@@ -22,7 +22,7 @@ function diff(path: string, before: unknown, after: unknown, isHidden: boolean):
       diff(path === '' ? key : `${path}.${key}`, before[key], after[key], HIDDEN.has(key)),
     );
   }
-  if (before === undefined && after === undefined) {
+  if (before === after) {
     return [];
   }
   if (before === undefined || after === undefined) {
@@ -33,9 +33,7 @@ function diff(path: string, before: unknown, after: unknown, isHidden: boolean):
   if (isRecord(left) && isRecord(right)) {
     return [...diff(path, left, right, isHidden), ...reordered(path, left, right)];
   }
-  return JSON.stringify(before) === JSON.stringify(after)
-    ? []
-    : [{ path, change: 'changed', ...shown(before, after, isHidden) }];
+  return [{ path, change: 'changed', ...shown(before, after, isHidden) }];
 }
 
 /** Lists of named things are compared by name, so that a new first one does not change all others. */

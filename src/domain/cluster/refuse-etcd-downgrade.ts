@@ -42,8 +42,8 @@ export function refuseEtcdDowngrade(
         {
           path: older.path,
           code: 'ETCD_DOWNGRADE',
-          reason: `etcd ${older.version} cannot read what etcd ${newest} has written`,
-          remedy: `Name an image of etcd ${minorOf(newest)} or newer under cluster.etcd.image, or none where Talos brings one.`,
+          reason: `etcd ${older.version} cannot read data written by etcd ${newest}`,
+          remedy: `Set cluster.etcd.image to etcd ${minorOf(newest)} or newer, or omit it to use the Talos default.`,
         },
       ];
 }

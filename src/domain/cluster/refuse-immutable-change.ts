@@ -24,16 +24,27 @@ export function refuseImmutableChange({ before, after, occupiedSets }: Immutable
   const sources = [after.controlPlane, ...after.workers].flatMap((set) =>
     refuseSourceChange(occupied.has(set.name) ? sets.get(set.name) : undefined, set),
   );
-  const all = [...(moved ? [providerChange(was.provider)] : []), ...sources];
+  const all = [
+    ...(moved ? [providerChange(was.provider)] : []),
+    ...(before.features.diskEncryption === after.features.diskEncryption ? [] : [ENCRYPTION]),
+    ...sources,
+  ];
   return occupied.has(before.controlPlane.name) && wantsNone(after) ? [...all, LAST_MACHINE] : all;
 }
 
 const wantsNone = (spec: ClusterSpec): boolean => listMachineSets(spec)[0]?.replicas === 0;
 
+const ENCRYPTION: Violation = {
+  path: 'Cluster.features.diskEncryption',
+  code: 'ENCRYPTION_IMMUTABLE',
+  reason: 'Talos encrypts a partition only when it creates it.',
+  remedy: 'Keep the previous value, or create a new cluster.',
+};
+
 const LAST_MACHINE: Violation = {
   path: 'ControlPlane',
   code: 'CONTROL_PLANE_EMPTY',
-  reason: 'The last machine of a living control plane holds all of the cluster.',
+  reason: 'Removing the last control-plane machine would destroy the cluster state.',
   remedy: 'Keep one machine, or delete the cluster.',
 };
 
@@ -43,14 +54,14 @@ const managedFlag = (wasManaged: boolean): Violation => ({
   reason: wasManaged
     ? 'This cluster has a managed control plane.'
     : 'This cluster does not have a managed control plane.',
-  remedy: 'Keep it as it is, or make a new cluster under another name.',
+  remedy: 'Revert the change, or create a new cluster with another name.',
 });
 
 const providerChange = (provider: string): Violation => ({
   path: 'ControlPlane.managed.provider',
   code: 'PROVIDER_IMMUTABLE',
-  reason: `The control plane runs at ${provider} and cannot move.`,
-  remedy: `Set it back to ${provider}, or make a new cluster under another name.`,
+  reason: `The control plane runs on provider ${provider} and cannot be moved.`,
+  remedy: `Set it back to ${provider}, or create a new cluster with another name.`,
 });
 
 /** `was`: of the set with its machines; undefined when it holds none. */
@@ -62,10 +73,10 @@ function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec)
     {
       path: setPath(set),
       code: 'SOURCE_IMMUTABLE',
-      reason: `Machine set ${set.name} holds machines and cannot change from ${wordsFor(was)} to ${wordsFor(set.source)}.`,
+      reason: `Machine set ${set.name} has machines and cannot change from ${wordsFor(was)} to ${wordsFor(set.source)}.`,
       remedy:
         set.role === 'control-plane'
-          ? `Set it back to ${wordsFor(was)}, or make a new cluster under another name.`
+          ? `Set it back to ${wordsFor(was)}, or create a new cluster with another name.`
           : 'Add a second set with the new source, then remove this one.',
     },
   ];

@@ -1,5 +1,5 @@
 /**
- * Changes that are legal and that this release cannot carry out: better refused at the door than accepted and never done.
+ * Changes that are legal and that this release cannot carry out: better refused by the API than accepted and never done.
  * Listed in docs/known-gaps.md.
  */
 import type { Violation } from '../shared/errors';
@@ -20,8 +20,8 @@ const TALOS_PATH = 'Cluster.talos.version';
 export function refuseUnavailableChange({ before, after, allowUnprotected }: WantedChange): Violation[] {
   const order = compareVersions(after.talosVersion, before.talosVersion);
   if (order < 0) {
-    const remedy = `Set it back to v${before.talosVersion}, or make a new cluster.`;
-    const reason = 'going back to an older Talos is not available yet';
+    const remedy = `Set it back to v${before.talosVersion}, or create a new cluster.`;
+    const reason = 'downgrading Talos is not supported yet';
     return [{ path: TALOS_PATH, code: 'DOWNGRADE_UNAVAILABLE', reason, remedy }];
   }
   const [controlPlane] = listMachineSets(before);
@@ -32,9 +32,9 @@ export function refuseUnavailableChange({ before, after, allowUnprotected }: Wan
         {
           path: order === 0 ? 'ControlPlane' : TALOS_PATH,
           code: 'BACKUP_REQUIRED',
-          reason: 'one machine holds all of etcd, and there is no verified backup of it',
+          reason: 'etcd has a single member and no verified backup',
           remedy:
-            'Ask for it with allowUnprotected (--allow-unprotected) when losing its data is acceptable.',
+            'Take a backup, or set allowUnprotected (--allow-unprotected) to accept the risk of data loss.',
         },
       ];
 }

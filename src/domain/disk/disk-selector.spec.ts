@@ -30,7 +30,7 @@ test.each([
 test.each([
   ['disk.transport = "nvme"', 'expecting'],
   ['disk.speed > 1', 'speed'],
-  ['disk.dev_path', 'not true or false'],
+  ['disk.dev_path', 'not a boolean'],
   ['largest(disk)', 'largest'],
   ['', 'expecting'],
   ['[1, 2].all(a, [1, 2].exists(b, a == b))', 'more than one loop'],

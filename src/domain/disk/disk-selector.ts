@@ -42,7 +42,7 @@ const LOOPS = /\.\s*(?:all|exists|exists_one|filter|map)\s*\(/g;
 export async function findSelectorFault(expression: string): Promise<string | undefined> {
   try {
     const answer = (await evaluator(expression))(SAMPLE);
-    return typeof answer === 'boolean' ? undefined : `it gives ${typeof answer}, not true or false`;
+    return typeof answer === 'boolean' ? undefined : `it returns ${typeof answer}, not a boolean`;
   } catch (error) {
     return error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error);
   }

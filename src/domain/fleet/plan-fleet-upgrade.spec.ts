@@ -132,7 +132,7 @@ describe('how a cluster comes out', () => {
     { name: 'a reboot is no illness', before: 'Done', cluster: degraded(SICK_MS - 1), after: 'Done' },
     { name: 'it is ill since', before: 'Done', cluster: degraded(SICK_MS), after: 'Failed' },
     { name: 'it was asked, and the process died', before: 'Waiting', cluster: asked, after: 'Done' },
-    { name: 'it is deleted', before: 'Waiting', after: 'Skipped' },
+    { name: 'the cluster was deleted', before: 'Waiting', after: 'Skipped' },
     { name: 'it was deleted later', before: 'Done', after: 'Done' },
   ])('$name: $before, then $after', ({ before, cluster, after }) => {
     const { cluster: _, ...gone } = member('a', before);
@@ -193,7 +193,7 @@ describe('how the run comes out', () => {
       ...{
         state: 'Halted',
         isOver: false,
-        says: '0 of 2 clusters upgraded; acme/a: it is not well since: QuorumLost in words',
+        says: '0 of 2 clusters upgraded; acme/a: unhealthy since the upgrade: QuorumLost in words',
       },
     },
     {
@@ -212,7 +212,7 @@ describe('how the run comes out', () => {
       ...{
         state: 'Running',
         isOver: false,
-        says: 'stage 1 of 3: 1 of 4 clusters upgraded; the next ones begin at 2026-06-01T13:00:00Z',
+        says: 'stage 1 of 3: 1 of 4 clusters upgraded; the next stage starts at 2026-06-01T13:00:00Z',
       },
     },
     {

@@ -95,7 +95,7 @@ export const SICK_MS = 5 * 60_000;
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const members = run.members.map((member): FleetMember => {
-    const judged = judgeMember(run, member, now);
+    const judged = evaluateMember(run, member, now);
     // One that ends with this look ends now.
     return { ...member, ...judged, ...(judged.state !== member.state && { endedAt: now }) };
   });
@@ -128,7 +128,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   const { number, limit, until } = stageOf(run, members, now);
   const begun = members.length - of('Skipped').length - waiting.length;
   const room = Math.max(0, Math.min(run.atOnce - upgrading.length, limit - begun));
-  const pause = until === undefined ? '' : `; the next ones begin at ${saidAt(until)}`;
+  const pause = until === undefined ? '' : `; the next stage starts at ${saidAt(until)}`;
   return {
     ...stands,
     message: `stage ${number} of ${run.stages.length + 1}: ${progress}${pause}`,
@@ -174,7 +174,7 @@ export function limitOf(share: string, total: number): number {
   return Math.max(1, share.endsWith('%') ? Math.ceil((total * number) / 100) : number);
 }
 
-function judgeMember(run: FleetUpgradeView, member: FleetMember, now: Date): Judged {
+function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): Judged {
   const { state, message, cluster } = member;
   const isGone = cluster === undefined || cluster.isDeleting;
   const stays = { state, message };
@@ -187,24 +187,24 @@ function judgeMember(run: FleetUpgradeView, member: FleetMember, now: Date): Jud
     default:
   }
   if (isGone) {
-    return { state: 'Skipped', message: 'it is deleted' };
+    return { state: 'Skipped', message: 'the cluster was deleted' };
   }
   if (hasVersions(run, cluster)) {
     // Nobody but its tenant has asked for them: what ails it is no fault of theirs.
     return state === 'Waiting' && message === ILL
-      ? { state: 'Skipped', message: 'it was not well before, and its tenant upgrades it' }
-      : judgeUpgrade(cluster, now);
+      ? { state: 'Skipped', message: 'the cluster was already degraded, and its tenant is upgrading it' }
+      : checkUpgrade(cluster, now);
   }
   if (state === 'Upgrading') {
-    return { state: 'Skipped', message: 'its tenant has asked for other versions since' };
+    return { state: 'Skipped', message: 'the tenant has since requested other versions' };
   }
   return run.state === 'Aborted'
-    ? { state: 'Skipped', message: 'it had not begun' }
+    ? { state: 'Skipped', message: 'the upgrade had not started' }
     : { state, message: whyNotNow(cluster) ?? '' };
 }
 
 /** Of one that is asked for the versions, whoever asked. */
-function judgeUpgrade(cluster: MemberCluster, now: Date): Judged {
+function checkUpgrade(cluster: MemberCluster, now: Date): Judged {
   const { isObserved, held, conditions } = cluster;
   const missing = conditions.filter(({ type, status }) => UPGRADED.includes(type) && status !== 'True');
   const failure = missing.find(({ reason }) => HALTS.includes(reason));
@@ -235,7 +235,7 @@ const isSick = (cluster: MemberCluster, now: Date): boolean =>
 
 const sick = (cluster: MemberCluster): Judged => ({
   state: 'Failed',
-  message: `it is not well since: ${readyOf(cluster)?.message ?? ''}`,
+  message: `unhealthy since the upgrade: ${readyOf(cluster)?.message ?? ''}`,
 });
 
 const UPGRADED: readonly string[] = ['TalosUpToDate', 'KubernetesUpToDate'];
@@ -245,7 +245,7 @@ const hasVersions = ({ talosVersion, kubernetesVersion }: AskedVersions, cluster
   (kubernetesVersion ?? cluster.kubernetesVersion) === cluster.kubernetesVersion;
 
 const wordsFor = (state = 'gone'): string => `it is ${state}`;
-const ILL = wordsFor('Degraded');
+const ILL = wordsFor('Degraded'); // Compared with stored messages: do not reword.
 
 /** Nothing is added to what a cluster has to bear already. */
 function whyNotNow(cluster: MemberCluster | undefined): string | undefined {

@@ -9,6 +9,6 @@ test.each([
   ['nothing older than its workers', [controlPlane('1.35.0'), worker('1.37.0')], '1.37.0'],
   ['what is asked for, where nobody knows what it ran', [worker('1.35.0')], '1.36.0'],
   ['what is asked for, on new machines', [], '1.36.0'],
-])('a control plane that begins anew runs %s', (_what, former, version) => {
+])('a control plane that is restored runs %s', (_what, former, version) => {
   expect(restartingVersion(former, '1.36.0')).toBe(version);
 });

@@ -67,7 +67,7 @@ export const joiningVersion = (controlPlane: readonly ComponentVersions[], asked
   lowestOf(controlPlane.flatMap(({ apiServer }) => apiServer ?? [])) ?? asked;
 
 /**
- * What a control plane runs that begins anew from a backup: the newest that its machines ran, workers among them, which are
+ * What a control plane runs that is restored from a backup: the newest that its machines ran, workers among them, which are
  * still there. Not yet what is `asked` for, where it had an API server: upgrades have an order, and may be held.
  */
 export const restartingVersion = (former: readonly ComponentVersions[], asked: string): string => {

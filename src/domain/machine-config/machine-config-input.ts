@@ -44,5 +44,7 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly kubePrismEndpoint?: string;
   /** The service-account issuer, where it differs from `endpoint`. */
   readonly issuer?: string;
+  /** The machine already runs with `hostname`, so `auto: off` alone does not rename it. */
+  readonly keepsHostname?: boolean;
   readonly patches: readonly WeightedPatch[];
 }

@@ -17,7 +17,7 @@ export function isKnownContract(talosVersion: string): boolean {
 /** @throws DomainError `invalid` TALOS_VERSION_UNKNOWN outside of 1.8 .. 1.14. */
 export function talosContract(talosVersion: string): TalosContract {
   if (!isKnownContract(talosVersion)) {
-    const message = `no machine config layout is known for Talos ${talosVersion}`;
+    const message = `the machine config format of Talos ${talosVersion} is not supported`;
     throw new DomainError('invalid', 'TALOS_VERSION_UNKNOWN', message, {
       help: `Use a Talos version from 1.${OLDEST} to 1.${NEWEST}.`,
     });

@@ -4,7 +4,7 @@
  * component whose spec changed runs as a new process, and every check that passed before the change passes again.
  */
 import type { ConditionDraft } from '../shared/condition';
-import { judgeMachineConditions, type MachineRole } from './judge-machine-health';
+import { evaluateMachineConditions, type MachineRole } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 
 /** Time for Talos to derive the component specs from a new config. */
@@ -149,7 +149,7 @@ function checksOf(
 ): readonly Omit<ConditionDraft, 'reason'>[] {
   const status = facts?.kubernetesReady === true ? 'True' : 'False';
   return [
-    ...judgeMachineConditions(facts, role),
+    ...evaluateMachineConditions(facts, role),
     { type: API_CHECK, status, message: 'the API server does not pass /readyz' },
   ];
 }

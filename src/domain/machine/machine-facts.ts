@@ -1,5 +1,6 @@
 /** What was seen of a machine at its Talos API, and when. Stored as `machines.facts`; only probes write it. */
 import type { ComponentVersions } from '../kubernetes/components';
+import type { ObservedLink } from '../link/link-state';
 
 export const MACHINE_STAGES = [
   'unknown',
@@ -32,6 +33,12 @@ export interface EtcdFacts {
   readonly isLearner: boolean;
   /** For instance NOSPACE, CORRUPT, or etcd's own error texts. */
   readonly alarms: readonly string[];
+  /** The size of the database file, which counts against the quota. */
+  readonly sizeBytes?: number;
+  /** The part of the file that defragmentation cannot free. */
+  readonly usedBytes?: number;
+  /** The port of the member's TLS client URL. */
+  readonly clientPort?: number;
 }
 
 export interface ServiceFact {
@@ -76,6 +83,8 @@ export interface MachineFacts {
   readonly uuid?: string;
   /** Unreachable, since the machine of this uuid has its address now. */
   readonly answeredBy?: string;
+  /** The tunnel of a linked machine that is unreachable. */
+  readonly link?: ObservedLink;
   /** Discovery identity; equals the affiliate id. */
   readonly nodeId?: string;
   readonly services?: Readonly<Record<string, ServiceFact>>;
@@ -91,6 +100,8 @@ export interface MachineFacts {
   readonly kubeletSpec?: string;
   /** The Kubernetes API on this machine answers /readyz with ok; control planes only. */
   readonly kubernetesReady?: boolean;
+  /** How many workers have a connected konnectivity agent, as this machine's API server reports it. */
+  readonly konnectivityAgents?: number;
   /** The API server is not ready, and its log shows that it exited on a bad flag. */
   readonly apiServerRejectsFlags?: true;
   /** Its Talos API does not answer, but its API server does, ready or not. */

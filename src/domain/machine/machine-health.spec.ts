@@ -1,4 +1,4 @@
-import { judgeMachineConditions, judgeMachineHealth } from './judge-machine-health';
+import { evaluateMachineConditions, evaluateMachineHealth } from './evaluate-machine-health';
 import type { EtcdFacts, MachineFacts } from './machine-facts';
 import { remember } from './machine-history';
 
@@ -50,7 +50,7 @@ test.each<{ name: string; facts: MachineFacts; says: string }>([
   },
   { name: 'Talos itself is not ready', facts: { ...healthy, ready: false }, says: 'False NotReady' },
 ])('a control-plane machine: $name', ({ facts, says }) => {
-  const { status, reason } = judgeMachineHealth(facts, 'control-plane');
+  const { status, reason } = evaluateMachineHealth(facts, 'control-plane');
   expect(`${status} ${reason}`).toBe(says);
 });
 
@@ -67,13 +67,13 @@ test.each<{ name: string; facts?: MachineFacts; says: string }>([
   { name: 'has a service down', facts: { ...healthy, ready: false, services: kubelet }, says: 'TTFT??F' },
   { name: 'is healthy', facts: healthy, says: 'TTTTTTT' },
 ])('the conditions of a machine that $name', ({ facts, says }) => {
-  const conditions = judgeMachineConditions(facts, 'control-plane');
+  const conditions = evaluateMachineConditions(facts, 'control-plane');
   expect(conditions.map((c) => c.status.charAt(0).replace('U', '?')).join('')).toBe(says);
 });
 
 test('a worker needs no member', () => {
   const facts: MachineFacts = { contact: 'configured', stage: 'running', ready: true };
-  expect(judgeMachineHealth(facts, 'worker').status).toBe('True');
+  expect(evaluateMachineHealth(facts, 'worker').status).toBe('True');
 });
 
 describe('what is remembered', () => {

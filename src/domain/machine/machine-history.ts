@@ -1,6 +1,6 @@
 /** What must be remembered of a machine between two looks at it. Stored as `machines.history`; only probes write it. */
 import type { MachineFacts } from './machine-facts';
-import { judgeMachineHealth } from './judge-machine-health';
+import { evaluateMachineHealth } from './evaluate-machine-health';
 
 export interface MachineHistory {
   /** Its own etcd member id, as it said last: how its member is known when it does not answer. 16 hex digits. */
@@ -20,6 +20,8 @@ export interface MachineHistory {
   readonly silentSince?: Date;
   /** Since when it is not as it should be; absent while it is, and while nobody can tell. */
   readonly unhealthySince?: Date;
+  /** When a probe last failed because of the link role. No earlier time counts against the machine. */
+  readonly linkOutageAt?: Date;
 }
 
 /** Whoever is ill is looked at each minute. What is longer nobody has seen, and an hour may be a clock that was set. */
@@ -39,9 +41,13 @@ export function remember(
   role: 'control-plane' | 'worker',
   at: Date,
 ): MachineHistory {
+  if (facts.link === 'Unknown') {
+    const { silentSince: _, ...rest } = history;
+    return { ...rest, unhealthySince: at, linkOutageAt: at };
+  }
   const memberId = facts.etcd?.memberId ?? history.memberId;
   const schematicId = facts.schematicId ?? history.schematicId;
-  const { status } = judgeMachineHealth(facts, role);
+  const { status } = evaluateMachineHealth(facts, role);
   const healthyAt = history.healthyAt ?? (status === 'True' ? at : undefined);
   const began = status === 'False' ? at : undefined;
   const known = history.unhealthySince && leaveOutUnseen(history.unhealthySince, factsAt, at);
@@ -50,6 +56,7 @@ export function remember(
   const returnedAt = hasReturned ? at : history.returnedAt;
   return {
     ...(isSilent(facts) && { silentSince: history.silentSince ?? at }),
+    ...(history.linkOutageAt && { linkOutageAt: history.linkOutageAt }),
     ...(returnedAt && { returnedAt }),
     ...(memberId !== undefined && { memberId }),
     ...(schematicId !== undefined && { schematicId }),

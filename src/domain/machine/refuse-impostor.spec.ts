@@ -19,6 +19,6 @@ test('nothing that another machine tells is taken for its own', () => {
   expect(refuseImpostor(ID, facts)).toEqual({
     contact: 'unreachable',
     answeredBy: 'other',
-    error: 'machine other answers at its address',
+    error: 'machine other has this address',
   });
 });

@@ -9,7 +9,7 @@ export function refuseImpostor(id: string, facts: MachineFacts): MachineFacts {
   const { uuid } = facts;
   return uuid === undefined || isSameMachine(id, uuid)
     ? facts
-    : { contact: 'unreachable', answeredBy: uuid, error: `machine ${uuid} answers at its address` };
+    : { contact: 'unreachable', answeredBy: uuid, error: `machine ${uuid} has this address` };
 }
 
 /** Firmware before SMBIOS 2.6 writes the first three fields the other way round, and not everybody who reads them minds. */

@@ -3,6 +3,9 @@ import type { Violation } from '../shared/errors';
 import { readYaml } from '../yaml/read-yaml';
 import { Report } from '../yaml/report';
 import { toManifestJson, type YamlVersion } from './manifest-json';
+import { splitDocuments } from '../yaml/split-documents';
+import { checkTextSize } from '../yaml/yaml-limits';
+import type { YamlNode } from '../yaml/yaml-tree';
 
 /** Enough to find an object again. */
 export interface ObjectRef {
@@ -25,18 +28,47 @@ export interface ReadManifest {
 
 export function readManifest(text: string, version: YamlVersion = '1.1'): ReadManifest {
   const report = new Report();
-  const objects = readYaml({ text, file: '' }, report).flatMap((node, index) => {
+  const objects = [...readManifestInParts(text, version, report)].flat();
+  return { objects, faults: report.violations };
+}
+
+/** Yields after each batch of documents, which bounds the parser's memory and lets the caller pause. */
+export function* readManifestInParts(
+  text: string,
+  version: YamlVersion,
+  report: Report,
+): Generator<KubernetesObject[]> {
+  const size = checkTextSize(text);
+  if (size !== undefined) {
+    report.refuse(undefined, { path: '', ...size });
+    return;
+  }
+  let [lines, documents] = [0, 0];
+  for (const part of splitDocuments(text)) {
+    const nodes = readYaml({ text: part, file: '', shift: { lines, columns: 0 } }, report);
+    yield objectsOf(nodes, documents, version, report);
+    lines += part.split('\n').length - 1;
+    documents += nodes.length;
+  }
+}
+
+function objectsOf(
+  nodes: readonly YamlNode[],
+  firstIndex: number,
+  version: YamlVersion,
+  report: Report,
+): KubernetesObject[] {
+  return nodes.flatMap((node, index) => {
     const body = toManifestJson(node, version);
     // A document of comments, as renderers leave them.
     const found = body === null ? [] : toObjects(body);
     if (found === undefined) {
       const reason = 'A manifest is a Kubernetes object with apiVersion, kind and metadata.name.';
-      const remedy = 'Write these three; a chart or a kustomization has to be rendered first.';
-      report.refuse(node.at, { path: `[${index}]`, code: 'MANIFEST_OBJECT', reason, remedy });
+      const remedy = 'Set all three fields. Render Helm charts and kustomizations first.';
+      report.refuse(node.at, { path: `[${firstIndex + index}]`, code: 'MANIFEST_OBJECT', reason, remedy });
     }
     return found ?? [];
   });
-  return { objects, faults: report.violations };
 }
 
 export const refOf = ({ apiVersion, kind, name, namespace }: ObjectRef): ObjectRef => ({

@@ -37,8 +37,8 @@ export function checkPatch(documents: readonly YamlNode[], context: PatchContext
   if (written.length === 0) {
     checker.refuse(context.at, '', {
       code: 'PATCH_EMPTY',
-      reason: 'The patch holds no configuration document.',
-      remedy: 'Write a patch into it, or take it off the list.',
+      reason: 'The patch is empty.',
+      remedy: 'Add a config document, or remove the patch.',
     });
   }
   const [first, ...others] = written;
@@ -75,7 +75,7 @@ class PatchChecker {
     }
     const { operations, faults } = readJsonPatch(items);
     for (const { below, reason, ...fault } of faults) {
-      const remedy = 'Write op, path and what the op needs, as RFC 6902 says.';
+      const remedy = 'Specify op, path and the other fields that RFC 6902 requires.';
       this.refuse(fault.at, below, { code: 'PATCH_JSON6902', reason, remedy });
     }
     for (const operation of operations) {
@@ -105,7 +105,7 @@ class PatchChecker {
       return this.refuse(document.at, '', {
         code: 'PATCH_NOT_A_MAPPING',
         reason: `A patch document must be a mapping, not ${describeNode(document)}.`,
-        remedy: 'Write machine: or cluster:, or a document with apiVersion and kind.',
+        remedy: 'Start it with machine: or cluster:, or with apiVersion and kind.',
       });
     }
     const kind = this.kindOf(document);
@@ -137,7 +137,7 @@ class PatchChecker {
       this.refuse((kind ?? apiVersion)?.key.at ?? document.at, named, {
         code: 'PATCH_API_VERSION',
         reason: 'A Talos document needs both apiVersion: v1alpha1 and a kind.',
-        remedy: 'Add what is missing; Kubernetes manifests belong under kubernetes.manifests.',
+        remedy: 'Add the missing field. Kubernetes manifests belong under kubernetes.manifests.',
       });
       return 'unreadable';
     }
@@ -150,23 +150,23 @@ class PatchChecker {
     const { talosVersion } = this.context;
     const minor = talosVersion === undefined ? FIRST_MINOR_WITH_GAPS : minorOf(talosVersion);
     if (since === undefined) {
-      return this.judgeUnlistedKind(kind, at, minor);
+      return this.checkUnlistedKind(kind, at, minor);
     }
     if (compareVersions(since, minor) > 0) {
       this.refuse(at, kind, {
         code: 'PATCH_KIND_TOO_NEW',
-        reason: `Talos ${talosVersion ?? minor} does not know ${kind}; it came with Talos ${since}.`,
-        remedy: `Raise talos.version to ${since}, or use the older spelling under machine: or cluster:.`,
+        reason: `Talos ${talosVersion ?? minor} does not support ${kind}, which was added in Talos ${since}.`,
+        remedy: `Raise talos.version to ${since}, or use the equivalent field under machine: or cluster:.`,
       });
     }
     return true;
   }
 
-  private judgeUnlistedKind(kind: string, at: Place, minor: string): boolean {
+  private checkUnlistedKind(kind: string, at: Place, minor: string): boolean {
     const near = suggestKey(kind, DOCUMENT_KINDS);
     if (near === undefined && kind.endsWith('Config') && compareVersions(minor, FIRST_MINOR_WITH_GAPS) >= 0) {
-      const reason = `Quorate does not know the document kind ${kind}.`;
-      const remedy = 'Check its spelling; the machine judges it when the config is applied.';
+      const reason = `Unknown document kind ${kind}.`;
+      const remedy = 'Check its spelling. Talos validates it when the config is applied.';
       this.report.warn(at, { path: this.pathOf(kind), code: 'PATCH_KIND_UNKNOWN', reason, remedy });
       return true;
     }
@@ -180,7 +180,7 @@ class PatchChecker {
 
   private checkRepeated(document: YamlMap, kind: string | undefined, seen: Map<string, Place>): void {
     if (onlyDeletes(document)) {
-      // What is deleted may be given anew.
+      // What is deleted may be given again.
       return;
     }
     const name = entryOf(document, 'name')?.value;
@@ -192,8 +192,8 @@ class PatchChecker {
     }
     this.refuse(document.at, kind ?? '', {
       code: 'PATCH_REPEATED_DOCUMENT',
-      reason: `The patch holds the same document twice; the first is on line ${first.line}.`,
-      remedy: 'Merge the two into one document, or make two patches.',
+      reason: `Duplicate document in the patch; the first is on line ${first.line}.`,
+      remedy: 'Merge the documents, or use two patches.',
     });
   }
 
@@ -237,8 +237,8 @@ class PatchChecker {
       if (key.text === '$patch' && (value.kind !== 'scalar' || value.text !== 'delete')) {
         this.refuse(value.at, '$patch', {
           code: 'PATCH_DIRECTIVE',
-          reason: `Talos knows $patch: delete and nothing else, not ${describeNode(value)}.`,
-          remedy: 'Write $patch: delete, or the value as it shall be.',
+          reason: `$patch must be "delete", not ${describeNode(value)}.`,
+          remedy: 'Use $patch: delete, or set the value directly.',
         });
       }
       this.checkDirectives(value);
@@ -257,14 +257,15 @@ class PatchChecker {
     for (const touched of touchedBy(reservedFor(this.context))) {
       const { field, at, why, byValue } = touched;
       const scope = managed ? ' in a managed cluster' : '';
-      const what = byValue ? `${field} is open to some values only` : `${field} is set by Quorate`;
+      const what = byValue ? 'This value is not allowed' : 'This field is reserved';
       const onlyThere = managed && role === 'any' && !forWorkers.has(placeOf(touched));
+      const remedy = onlyThere
+        ? 'Cluster patches also apply to the control plane. Move it to the Workers patches.'
+        : (REMEDIES[field] ?? 'Remove it from the patch.');
       this.refuse(at, `${prefix}${field}`, {
         code: 'PATCH_RESERVED_FIELD',
         reason: `${what}${scope}: ${why}.`,
-        remedy: onlyThere
-          ? 'It would reach the control plane too: move it to the patches of Workers.'
-          : (REMEDIES[field] ?? 'Remove it from the patch.'),
+        remedy: managed && this.context.author !== 'provider' ? `${remedy} ${CONVERT_HINT}` : remedy,
       });
     }
   }
@@ -276,10 +277,11 @@ const onlyDeletes = (node: YamlNode): boolean =>
 
 const placeOf = ({ at: { file, line, column } }: Touched): string => `${file}:${line}:${column}`;
 
+export const CONVERT_HINT = 'To adapt the whole template, run quorate template convert --managed.';
+
 const REMEDIES: Readonly<Record<string, string>> = {
-  'machine.install.disk': 'Write install.disk in the Machine document instead.',
   'machine.install.extensions': 'Use systemExtensions instead.',
-  'machine.install': 'The platform chooses image and disk of its control planes; remove it.',
+  'machine.install': 'Remove it; the platform selects the image and disk of managed control planes.',
 };
 
 function unknownField(key: string, path: string, known: readonly string[]): Fault {
@@ -288,7 +290,7 @@ function unknownField(key: string, path: string, known: readonly string[]): Faul
     path === 'machine' && key === 'interfaces' ? 'It belongs under machine.network.' : undefined;
   return {
     code: 'PATCH_UNKNOWN_FIELD',
-    reason: `Talos has no field "${key}" ${path === '' ? 'at the top of a patch' : `in ${path}`}.`,
+    reason: `Unknown field "${key}" ${path === '' ? 'at the top level of the patch' : `in ${path}`}.`,
     remedy:
       wrongLevel ?? (near === undefined ? `Known fields: ${known.join(', ')}.` : `Did you mean "${near}"?`),
   };
@@ -297,17 +299,17 @@ function unknownField(key: string, path: string, known: readonly string[]): Faul
 const JSON_PATCH_OF_DOCUMENTS: Fault = {
   code: 'PATCH_JSON6902',
   reason: 'JSON6902 patches are not supported for multi-document machine configuration.',
-  remedy: 'Write a strategic merge patch: the mapping as it shall be, for instance machine: {...}.',
+  remedy: 'Use a strategic merge patch, such as machine: {...}.',
 };
 
 const JSON_PATCH_NOT_ALONE: Fault = {
   code: 'PATCH_JSON6902',
-  reason: 'A JSON6902 patch is the only document of its patch.',
-  remedy: 'Make two patches of it.',
+  reason: 'A JSON6902 patch cannot be combined with other documents.',
+  remedy: 'Split it into two patches.',
 };
 
 const A_LIST: Fault = {
   code: 'PATCH_NOT_A_MAPPING',
   reason: 'A patch document must be a mapping, not a list.',
-  remedy: 'Separate documents by --- instead of list items.',
+  remedy: 'Separate documents with --- instead of list items.',
 };

@@ -1,6 +1,7 @@
 /** Every reserved field that a patch document touches, with its place: setting, emptying and deleting all count. */
 import { entryOf, isNull, type Place, type YamlNode } from '../yaml/yaml-tree';
 import { listReserved, stepInto, type FieldPolicy, type Verdict } from './field-policy';
+import { repeatsPlatform } from './platform-values';
 
 export interface Touched {
   /** Dotted, without positions in lists; documents begin with their kind. */
@@ -9,18 +10,33 @@ export interface Touched {
   readonly why: string;
   /** The field itself is open; what the patch puts there is not. */
   readonly byValue: boolean;
+  /** The patch gives it the value that the platform sets anyway. */
+  readonly isRepeat?: true;
 }
 
 /** Keys that say which document is meant. */
 const IDENTITY_KEYS = new Set(['apiVersion', 'kind', 'name']);
 
-export function findReserved(document: YamlNode, kind: string | undefined, policy: FieldPolicy): Touched[] {
+const isChange = ({ isRepeat }: Touched): boolean => isRepeat !== true;
+
+export const findReserved = (document: YamlNode, kind: string | undefined, policy: FieldPolicy): Touched[] =>
+  findReservedOrRepeated(document, kind, policy).filter(isChange);
+
+export function findReservedOrRepeated(
+  document: YamlNode,
+  kind: string | undefined,
+  policy: FieldPolicy,
+): Touched[] {
   if (kind === undefined) {
     return walk(document, policy, '', document.at);
   }
   const own = stepInto(policy, kind);
   return walk(own.below.size === 0 ? document : withoutIdentity(document), own, kind, document.at);
 }
+
+/** For a part of a document, with the policy of its `field`. */
+export const findReservedBelow = (node: YamlNode, policy: FieldPolicy, field: string): Touched[] =>
+  walk(node, policy, field, node.at).filter(isChange);
 
 const withoutIdentity = (document: YamlNode): YamlNode =>
   document.kind === 'map'
@@ -29,7 +45,9 @@ const withoutIdentity = (document: YamlNode): YamlNode =>
 
 function walk(node: YamlNode, policy: FieldPolicy, field: string, at: Place): Touched[] {
   if (policy.below.size === 0) {
-    return judgeWhole(node, policy.verdict, field, at);
+    return checkWhole(node, policy.verdict, field, at).map((touched) =>
+      repeatsPlatform(node, field) ? { ...touched, isRepeat: true } : touched,
+    );
   }
   if (node.kind === 'list') {
     return node.items.flatMap((item) => walk(item, policy, field, item.at));
@@ -47,7 +65,7 @@ function walk(node: YamlNode, policy: FieldPolicy, field: string, at: Place): To
   );
 }
 
-function judgeWhole(node: YamlNode, verdict: Verdict, field: string, at: Place): Touched[] {
+function checkWhole(node: YamlNode, verdict: Verdict, field: string, at: Place): Touched[] {
   switch (verdict.kind) {
     case 'open':
       return [];
@@ -70,7 +88,7 @@ function holding(policy: FieldPolicy, field: string, at: Place): Touched {
   const names = listReserved(policy, field);
   const more = names.length > MAX_NAMES ? ' and more' : '';
   const why =
-    verdict.kind === 'reserved' ? verdict.why : `it holds ${names.slice(0, MAX_NAMES).join(', ')}${more}`;
+    verdict.kind === 'reserved' ? verdict.why : `it contains ${names.slice(0, MAX_NAMES).join(', ')}${more}`;
   return { field: field === '' ? 'the whole config' : field, at, why, byValue: false };
 }
 
@@ -99,7 +117,7 @@ export function findReservedAt(
   if (verdict.kind === 'limited' && (value === undefined || depth < steps.length)) {
     return [{ field, at, why: verdict.why, byValue: true }];
   }
-  return judgeWhole(value ?? NOTHING, verdict, field, at);
+  return checkWhole(value ?? NOTHING, verdict, field, at);
 }
 
 const NOTHING: YamlNode = { kind: 'list', items: [], at: { file: '', line: 1, column: 1 } };

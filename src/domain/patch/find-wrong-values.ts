@@ -42,8 +42,8 @@ const notASubnet = (node: YamlNode, key: string): WrongValue => ({
   at: node.at,
   below: `ingress.${key}`,
   code: 'PATCH_SUBNET',
-  reason: `A subnet is wanted, not ${describeNode(node)}.`,
-  remedy: 'Write an address and a prefix length, such as 192.0.2.0/24.',
+  reason: `Expected a subnet, not ${describeNode(node)}.`,
+  remedy: 'Use CIDR notation, such as 192.0.2.0/24.',
 });
 
 /** An image of another version would be installed first and upgraded away afterwards, for ever. */
@@ -59,13 +59,13 @@ function wrongInstallerTag(document: YamlMap, talosVersion: string): WrongValue[
   }
   const wrong = { at: image.at, below: 'machine.install.image', code: 'PATCH_INSTALLER_TAG' };
   if (tag === undefined) {
-    const reason = 'The digest of the installer image does not say which Talos it is.';
-    return [{ ...wrong, reason, remedy: `Write its tag as well: ${name}:v${talosVersion}@${digest}` }];
+    const reason = 'The Talos version cannot be determined from the installer image digest.';
+    return [{ ...wrong, reason, remedy: `Add the tag: ${name}:v${talosVersion}@${digest}` }];
   }
-  const reason = `The installer image has the tag ${tag}, the cluster runs Talos ${talosVersion}.`;
+  const reason = `The installer image has the tag ${tag}, but the cluster runs Talos ${talosVersion}.`;
   const remedy =
     digest === undefined
-      ? 'Leave the tag out; Quorate adds the version of the cluster.'
-      : `Write the tag v${talosVersion} and its digest, or neither.`;
+      ? "Omit the tag; Quorate adds the cluster's version."
+      : `Use the tag v${talosVersion} with its digest, or omit both.`;
   return [{ ...wrong, reason, remedy }];
 }

@@ -6,47 +6,50 @@
 import { entryOf, type YamlNode } from '../yaml/yaml-tree';
 import { limited, OPEN, reserved, rows, type PolicyRow, type Verdict } from './field-policy';
 
-export const HOSTED_OTHERWISE = reserved('nothing is known that it would do for the tenant’s cluster alone');
+export const HOSTED_OTHERWISE = reserved('it is not on the allowlist for managed control planes');
 
-const CODE = reserved('it would run code on the platform’s machine');
-const FILES = reserved('it would read or write files of the platform’s machine');
-const IMAGES = reserved('the platform decides where its machines get their images, and whom they trust');
-const IMAGE = reserved('the platform decides which images run on its machines');
-const KERNEL = reserved('the kernel is that of the platform’s machine');
-const NETWORK = reserved('the platform would lose its machine when the network of it changes');
-const NAME = reserved('etcd knows its members by hostname');
-const ADDRESS = reserved('the platform decides the addresses of its machines');
-const FETCH = reserved('the platform’s machine would fetch it; write it inline, or apply it with kubectl');
-const LOGS = reserved('the logs of the platform’s machines tell of its network');
-const PODS_HERE = reserved('pods of tenants do not run on the platform’s machines');
-const KUBESPAN = reserved('hosted control plane and workers reach one another by it');
+const CODE = reserved('it would run code on platform machines');
+const FILES = reserved('it would access files on platform machines');
+const IMAGES = reserved('the platform manages image registries and trusted CAs');
+const IMAGE = reserved('the platform selects the images that run on its machines');
+const KERNEL = reserved('the platform manages kernel settings');
+const NETWORK = reserved('network changes could make platform machines unreachable');
+const NAME = reserved('etcd identifies members by hostname');
+const ADDRESS = reserved('the platform assigns machine addresses');
+const FETCH = reserved('platform machines would fetch the URL; use an inline manifest or kubectl');
+const LOGS = reserved('machine logs expose the platform network');
+const PODS_HERE = reserved('tenant pods cannot run on platform machines');
+const KUBESPAN = reserved('it connects the managed control plane to the workers');
 const ETCD = reserved('the platform runs etcd');
 const INSTALL = reserved('the platform installs its machines');
-const DISKS = reserved('the disks are those of the platform’s machine');
-const NAMES = reserved('the certificates of the API server carry the names of the endpoint');
-const AUDIT = reserved('the platform keeps the audit log');
-const RESOURCES = reserved('the size of the control plane decides it');
-const REGISTRATION = reserved('the platform decides how its machines join the cluster');
-const TALOS_API = reserved('the Talos API of the platform’s machines is not for pods');
+const DISKS = reserved('the platform manages control-plane disks');
+const NAMES = reserved('API server certificates are issued for the cluster endpoint');
+const AUDIT = reserved('the platform manages the audit log');
+const RESOURCES = reserved('it is determined by the control-plane size');
+const REGISTRATION = reserved('the platform manages how its machines join the cluster');
+const TALOS_API = reserved('pods cannot access the Talos API of platform machines');
 const KUBECONFIGS = reserved('kubeconfigs are issued by Quorate');
-const FLAG = reserved('only flags that neither name files nor change who is trusted are open');
-const KEYS = reserved('the keys of the cluster are made and kept by the platform');
-const CLOUD = reserved('the platform’s machines are in no cloud of the tenant');
+const FLAG = reserved('flags that reference files or change trust settings are not allowed');
+const KEYS = reserved('the platform generates and stores the cluster keys');
+const CLOUD = reserved('platform machines do not run in the tenant’s cloud');
 
 const hasText = (node: YamlNode | undefined, texts: readonly string[]): boolean =>
   node?.kind === 'scalar' && texts.includes(node.text);
 
-const SWITCHED_ON = limited((value) => hasText(value, ['true']), 'it protects the machine, and stays on');
+const SWITCHED_ON = limited((value) => hasText(value, ['true']), 'this security setting must stay enabled');
 const PLUGIN_POD_SECURITY = limited(
   (item) => hasText(entryOf(item, 'name')?.value, ['PodSecurity']),
-  'the configuration of other plugins than PodSecurity can name files',
+  'plugins other than PodSecurity can reference files',
 );
-const CNI = limited((value) => hasText(value, ['none', 'flannel']), 'custom fetches manifests; use none');
+const CNI = limited(
+  (value) => hasText(value, ['none', 'flannel']),
+  'the custom CNI option fetches manifests; use none',
+);
 /** Talos writes to whatever is named there. */
 const WATCHDOG = limited((document) => {
   const device = entryOf(document, 'device')?.value;
   return device?.kind === 'scalar' && /^\/dev\/watchdog\d*$/.test(device.text);
-}, 'only /dev/watchdog devices may be named');
+}, 'only /dev/watchdog devices are allowed');
 /** The rest of it is what flannel may do on the machine. */
 const FLANNEL = limited(
   (document) =>
@@ -54,7 +57,7 @@ const FLANNEL = limited(
     document.entries.every(({ key }) =>
       ['apiVersion', 'kind', '$patch', 'kubeNetworkPoliciesEnabled'].includes(key.text),
     ),
-  'it may be deleted, or its network policies switched',
+  'you can only delete it or toggle its network policies',
 );
 
 const API_SERVER_FLAGS =
@@ -91,7 +94,7 @@ function component(
     [at, reserved('the platform runs the control plane')] as const,
     [`${at}.extraArgs`, FLAG] as const,
     ...rows(`${at}.extraArgs`, flags, OPEN),
-    [`${at}.env`, reserved('it changes how the platform’s process reaches others')] as const,
+    [`${at}.env`, reserved('it affects outbound connections of control-plane components')] as const,
     [`${at}.image`, IMAGE] as const,
     [`${at}.resources`, RESOURCES] as const,
     [`${at}.extraVolumes`, FILES] as const,
@@ -105,12 +108,12 @@ const COMPONENTS: readonly PolicyRow[] = [
     ['certExtraSANs', NAMES],
     ['apiPort', NAMES],
     ['auditPolicy', AUDIT],
-    ['authorizationConfig', reserved('its webhooks name files of the platform’s machine')],
+    ['authorizationConfig', reserved('its webhooks reference files on platform machines')],
     ['admissionControl', PLUGIN_POD_SECURITY],
   ]),
   ...component('cluster.controllerManager', 'KubeControllerManagerConfig', CONTROLLER_MANAGER_FLAGS, []),
   ...component('cluster.scheduler', 'KubeSchedulerConfig', SCHEDULER_FLAGS, [
-    ['config', reserved('only what names neither files nor servers is open')],
+    ['config', reserved('settings that reference files or servers are not allowed')],
     ...SCHEDULER_CONFIG.split(' ').map((key): [string, Verdict] => [`config.${key}`, OPEN]),
   ]),
   // kube-proxy and CoreDNS run on every node, those of the platform among them.
@@ -125,7 +128,7 @@ const COMPONENTS: readonly PolicyRow[] = [
   ['KubeCoreDNSConfig.image', IMAGE],
   ['KubeAdmissionControlConfig', PLUGIN_POD_SECURITY],
   ['KubeAuditPolicyConfig', AUDIT],
-  ['KubeAuthorizerConfig', reserved('it decides who may do what beside the platform')],
+  ['KubeAuthorizerConfig', reserved('the platform manages access control')],
   ['KubeStaticPodConfig', CODE],
   ['KubeCredentialProviderConfig', CODE],
   ['KubeServiceAccountConfig', KEYS],
@@ -135,7 +138,7 @@ const CLUSTER: readonly PolicyRow[] = [
   ['cluster.etcd', ETCD],
   ['cluster.network.cni.name', CNI],
   ['cluster.network.cni.urls', FETCH],
-  ['cluster.network.cni.flannel.extraArgs', reserved('flannel runs on the platform’s machines too')],
+  ['cluster.network.cni.flannel.extraArgs', reserved('flannel also runs on platform machines')],
   ['cluster.network.cni.flannel.kubeNetworkPoliciesEnabled', OPEN],
   ['KubeFlannelCNIConfig', FLANNEL],
   ...rows('cluster.network', 'dnsDomain podSubnets serviceSubnets', OPEN),
@@ -167,7 +170,7 @@ const NODE: readonly PolicyRow[] = [
   ['machine.kubelet.clusterDNS', OPEN],
   ['machine.kubelet.extraArgs', FLAG],
   ...rows('machine.kubelet.extraArgs', KUBELET_FLAGS, OPEN),
-  ['machine.kubelet.extraConfig', reserved('only images, logs and pods of the kubelet may be tuned')],
+  ['machine.kubelet.extraConfig', reserved('only the kubelet’s image, log and pod settings can be changed')],
   ...rows('machine.kubelet.extraConfig', KUBELET_CONFIG, OPEN),
   ['KubeletConfig', REGISTRATION],
   ['KubeletConfig.image', IMAGE],
@@ -183,8 +186,8 @@ const MACHINE: readonly PolicyRow[] = [
   // Names in the certificate of the Talos API: they open nothing, and answer nobody who is not let in.
   ['machine.certSANs', OPEN],
   ['machine.features.hostDNS', OPEN],
-  ['machine.features.kubePrism', reserved('the components of the control plane reach the API server by it')],
-  ['KubePrismConfig', reserved('the components of the control plane reach the API server by it')],
+  ['machine.features.kubePrism', reserved('control-plane components use it to reach the API server')],
+  ['KubePrismConfig', reserved('control-plane components use it to reach the API server')],
   ['machine.features.kubernetesTalosAPIAccess', TALOS_API],
   ['KubeTalosAPIAccessConfig', TALOS_API],
   ['machine.files', CODE],
@@ -197,14 +200,14 @@ const MACHINE: readonly PolicyRow[] = [
     (kind): PolicyRow => [kind, CODE],
   ),
   // Extensions are part of the image, and so the platform's.
-  ['ExtensionServiceConfig', reserved('the extensions on the platform’s machines are its own')],
+  ['ExtensionServiceConfig', reserved('the platform manages extensions on its machines')],
   ...rows('machine', 'sysctls sysfs kernel', KERNEL),
   ...['SysctlConfig', 'SysfsConfig', 'KernelModuleConfig', 'PCIDriverRebindConfig', 'OOMConfig'].map(
     (kind): PolicyRow => [kind, KERNEL],
   ),
   ['WatchdogTimerConfig', WATCHDOG],
-  ['machine.env', reserved('a proxy in it would see and decide what the platform’s machine fetches')],
-  ['EnvironmentConfig', reserved('a proxy in it would see and decide what the platform’s machine fetches')],
+  ['machine.env', reserved('a proxy could intercept traffic from platform machines')],
+  ['EnvironmentConfig', reserved('a proxy could intercept traffic from platform machines')],
   ['machine.registries', IMAGES],
   ...['RegistryMirrorConfig', 'RegistryAuthConfig', 'RegistryTLSConfig', 'ImageVerificationConfig'].map(
     (kind): PolicyRow => [kind, IMAGES],
@@ -212,8 +215,8 @@ const MACHINE: readonly PolicyRow[] = [
   ['TrustedRootsConfig', IMAGES],
   ['ImageCacheConfig', IMAGES],
   ['machine.features.imageCache', IMAGES],
-  ['machine.time', reserved('certificates are judged by the clock of the platform’s machine')],
-  ['TimeSyncConfig', reserved('certificates are judged by the clock of the platform’s machine')],
+  ['machine.time', reserved('certificate validation depends on the machine clock')],
+  ['TimeSyncConfig', reserved('certificate validation depends on the machine clock')],
   ['machine.logging', LOGS],
   ['KmsgLogConfig', LOGS],
 ];

@@ -21,3 +21,12 @@ test('metrics are opened on control planes only: workers have no section for the
   expect(names('control-plane')).toEqual(['managed-kubespan', 'managed-metrics']);
   expect(names('worker')).toEqual(['managed-kubespan']);
 });
+
+test('opens no unauthenticated metrics port, and sets the etcd quota only where it is not the default', () => {
+  const text = (etcdQuotaBytes: number): string =>
+    managedPatches({ role: 'control-plane', contractVersion: '1.13.9', etcdQuotaBytes })
+      .map(({ content }) => content)
+      .join('');
+  expect(text(2 ** 31)).not.toMatch(/2381|10249|quota/);
+  expect(text(2 ** 32)).toContain('quota-backend-bytes: "4294967296"');
+});

@@ -1,26 +1,44 @@
 /**
- * The platform's own patches of a managed cluster: KubeSpan between hosted control plane and the tenant's workers, and
- * metrics that the platform can reach. They win over everything a tenant writes. Source: Talos configuration reference.
+ * The platform's own patches of a managed cluster: KubeSpan between hosted control plane and the tenant's workers, the
+ * etcd quota and authenticated metrics. They win over everything a tenant writes. Source: Talos configuration reference.
  */
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { minorsUp } from '../version/parse-version';
+import { DEFAULT_ETCD_QUOTA_BYTES } from '../tiers/size-tiers';
 
 export interface ManagedPatchesInput {
   readonly role: 'control-plane' | 'worker';
   /** Without v: what the cluster was created with, whose layout its configs keep. */
   readonly contractVersion: string;
+  readonly etcdQuotaBytes?: number | undefined;
 }
 
 export const MANAGED_PATCH_WEIGHT = 900;
-export const ETCD_METRICS_PORT = 2381;
 
 /** The first Talos minor in which KubeSpan is a document of its own. */
 const KUBESPAN_DOCUMENT_SINCE = '1.13';
 
-export function managedPatches({ role, contractVersion }: ManagedPatchesInput): WeightedPatch[] {
+export function managedPatches({
+  role,
+  contractVersion,
+  etcdQuotaBytes,
+}: ManagedPatchesInput): WeightedPatch[] {
   const kubeSpan = patch('managed-kubespan', kubeSpanContent(contractVersion));
-  return role === 'worker' ? [kubeSpan] : [kubeSpan, patch('managed-metrics', METRICS)];
+  return role === 'worker'
+    ? [kubeSpan]
+    : [kubeSpan, patch('managed-metrics', METRICS), ...quotaPatches(etcdQuotaBytes)];
 }
+
+/** Talos accepts etcd arguments without a reboot, but etcd reads them only at the next boot. */
+const quotaPatches = (bytes: number = DEFAULT_ETCD_QUOTA_BYTES): WeightedPatch[] =>
+  bytes === DEFAULT_ETCD_QUOTA_BYTES
+    ? []
+    : [
+        patch(
+          'managed-etcd-quota',
+          `cluster:\n  etcd:\n    extraArgs:\n      quota-backend-bytes: "${bytes}"\n`,
+        ),
+      ];
 
 const patch = (name: string, content: string): WeightedPatch => ({
   name,
@@ -45,18 +63,12 @@ const KUBESPAN_FIELD = `machine:
       enabled: true
 `;
 
-/** etcd serves plain http there; the other components authenticate their readers. */
+/** Both components authenticate their readers. etcd's metrics are read on its client port, over mutual TLS. */
 const METRICS = `cluster:
-  etcd:
-    extraArgs:
-      listen-metrics-urls: http://0.0.0.0:${ETCD_METRICS_PORT}
   controllerManager:
     extraArgs:
       bind-address: 0.0.0.0
   scheduler:
     extraArgs:
       bind-address: 0.0.0.0
-  proxy:
-    extraArgs:
-      metrics-bind-address: 0.0.0.0:10249
 `;

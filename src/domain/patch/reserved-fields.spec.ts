@@ -156,13 +156,16 @@ describe('a hosted control plane', () => {
   test('says why, and where a patch of the whole cluster can go instead', () => {
     expect(check('machine: {files: [{path: /a}]}', EVERYWHERE)).toMatchObject([
       {
-        reason:
-          'machine.files is set by Quorate in a managed cluster: it would run code on the platform’s machine.',
-        remedy: 'It would reach the control plane too: move it to the patches of Workers.',
+        reason: 'This field is reserved in a managed cluster: it would run code on platform machines.',
+        remedy:
+          'Cluster patches also apply to the control plane. Move it to the Workers patches. To adapt the whole template, run quorate template convert --managed.',
       },
     ]);
     expect(check('cluster: {discovery: {enabled: false}}', EVERYWHERE)).toMatchObject([
-      { remedy: 'Remove it from the patch.' },
+      {
+        remedy:
+          'Remove it from the patch. To adapt the whole template, run quorate template convert --managed.',
+      },
     ]);
   });
 });

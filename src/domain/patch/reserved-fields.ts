@@ -14,12 +14,12 @@ export interface PatchTarget {
   readonly author?: 'tenant' | 'provider';
 }
 
-const IDENTITY = reserved('it makes the machines of one cluster know one another');
-const KEYS = reserved('the keys of the cluster are made and kept by the platform');
-const ENDPOINT = reserved('every kubeconfig and every node name this address');
-const DISK = reserved('the disk of a machine is chosen in its Machine document');
+const IDENTITY = reserved('it is part of the cluster identity');
+const KEYS = reserved('the platform generates and stores the cluster keys');
+const ENDPOINT = reserved('all kubeconfigs and nodes use this address');
+const DISK = reserved('the install disk is set per machine');
 
-const ADMIN = 'the roles os:admin and os:impersonator would hand the whole machine to a pod';
+const ADMIN = 'the roles os:admin and os:impersonator would give a pod full control of the machine';
 const ROLES = new Set(['os:reader', 'os:operator', 'os:etcd:backup']);
 const harmlessRole = limited((role: YamlNode) => role.kind === 'scalar' && ROLES.has(role.text), ADMIN);
 
@@ -28,11 +28,10 @@ const ALWAYS: readonly PolicyRow[] = [
   ...rows('cluster', 'id secret clusterName token', IDENTITY),
   ...rows('cluster', 'ca acceptedCAs serviceAccount aescbcEncryptionSecret secretboxEncryptionSecret', KEYS),
   ...rows('machine', 'token ca acceptedCAs', KEYS),
-  ['machine.type', reserved('the set that a machine is in decides its role')],
+  ['machine.type', reserved('the machine set determines the role')],
   ['cluster.controlPlane.endpoint', ENDPOINT],
-  ['machine.install.disk', DISK],
   ['machine.install.extensions', reserved('extensions are part of the image')],
-  ['machine.features.rbac', reserved('without it every certificate is an administrator')],
+  ['machine.features.rbac', reserved('disabling it gives every certificate admin access')],
   ['machine.features.kubernetesTalosAPIAccess.allowedRoles', harmlessRole],
   ['KubeTalosAPIAccessConfig.allowedRoles', harmlessRole],
   ['UnattendedInstallConfig', DISK],
@@ -44,9 +43,9 @@ const ALWAYS: readonly PolicyRow[] = [
   ['KubeServiceAccountConfig.issuer.privateKey', KEYS],
 ];
 
-const LINK = reserved('hosted control plane and workers reach one another by it');
-const DISCOVERY = reserved('the machines of a cluster find one another by it');
-const EVENTS = reserved('a machine has one such link, and it is the platform’s');
+const LINK = reserved('it connects the managed control plane to the workers');
+const DISCOVERY = reserved('machines use it to discover each other');
+const EVENTS = reserved('a machine has only one SideroLink connection, which the platform manages');
 
 /** What the workers of a managed cluster share with the platform's machines, in both spellings. */
 const SHARED: readonly PolicyRow[] = [
@@ -61,7 +60,7 @@ const SHARED: readonly PolicyRow[] = [
   ['EventSinkConfig', EVENTS],
 ];
 
-const MACHINE = reserved('the platform decides it for its machines');
+const MACHINE = reserved('the platform manages it on its machines');
 
 /** A provider knows the network and the disks of its machine; the cluster on it is not its own. */
 const PROVIDED_CONTROL_PLANE: readonly PolicyRow[] = [
@@ -91,17 +90,21 @@ function ofMachine(kind: string): PolicyRow {
 
 const UNMANAGED = policyOf(ALWAYS, OPEN);
 const MANAGED_WORKER = policyOf([...ALWAYS, ...SHARED], OPEN);
-const MANAGED_PROVIDED = policyOf([...ALWAYS, ...PROVIDED_CONTROL_PLANE], OPEN);
+/** Only the tenant chooses the disk to overwrite. */
+const PROVIDED: readonly PolicyRow[] = [...ALWAYS, ['machine.install.disk', DISK]];
+const UNMANAGED_PROVIDED = policyOf(PROVIDED, OPEN);
+const WORKER_PROVIDED = policyOf([...PROVIDED, ...SHARED], OPEN);
+const MANAGED_PROVIDED = policyOf([...PROVIDED, ...PROVIDED_CONTROL_PLANE], OPEN);
 const reservedOnly = ALWAYS.filter(([, verdict]) => verdict.kind === 'reserved');
 /** Closed: what has no row is reserved, so that a field of a later Talos is not open because nobody knew of it. */
 const MANAGED_HOSTED = policyOf([...HOSTED_CONTROL_PLANE, ...reservedOnly, ...SHARED], HOSTED_OTHERWISE);
 
 export function reservedFor({ role, managed, author }: PatchTarget): FieldPolicy {
   if (!managed) {
-    return UNMANAGED;
+    return author === 'provider' ? UNMANAGED_PROVIDED : UNMANAGED;
   }
   if (role === 'worker') {
-    return MANAGED_WORKER;
+    return author === 'provider' ? WORKER_PROVIDED : MANAGED_WORKER;
   }
   return author === 'provider' ? MANAGED_PROVIDED : MANAGED_HOSTED;
 }

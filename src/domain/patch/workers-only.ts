@@ -3,7 +3,7 @@
  * plane are the platform's. Templates that were written for machines of one's own keep their meaning that way.
  */
 import { entryOf, isNull, type YamlNode } from '../yaml/yaml-tree';
-import { findReserved } from './find-reserved';
+import { findReserved, findReservedOrRepeated } from './find-reserved';
 import { reservedFor } from './reserved-fields';
 
 const hosted = reservedFor({ role: 'control-plane', managed: true });
@@ -14,10 +14,18 @@ const ofWorkers = reservedFor({ role: 'worker', managed: true });
  * refused, since it also says something of the cluster as a whole or of what workers share.
  */
 export function fieldsOnlyForWorkers(documents: readonly YamlNode[]): readonly string[] | undefined {
+  // Repeats count first, so that a stored patch for workers never starts to reach the control plane.
+  return onlyForWorkers(documents, findReservedOrRepeated) ?? onlyForWorkers(documents, findReserved);
+}
+
+function onlyForWorkers(
+  documents: readonly YamlNode[],
+  find: typeof findReserved,
+): readonly string[] | undefined {
   const written = documents.filter((document) => !isNull(document));
-  const touched = written.flatMap((document) => findReserved(document, kindOf(document), hosted));
+  const touched = written.flatMap((document) => find(document, kindOf(document), hosted));
   const isAboutMachines = written.every(
-    (document) => isOfMachine(document) && findReserved(document, kindOf(document), ofWorkers).length === 0,
+    (document) => isOfMachine(document) && find(document, kindOf(document), ofWorkers).length === 0,
   );
   return touched.length > 0 && isAboutMachines ? [...new Set(touched.map(({ field }) => field))] : undefined;
 }

@@ -5,6 +5,7 @@
 import { planConfigReboots } from './config/plan-config-reboots';
 import { planConfigRollout } from './config/plan-config-rollout';
 import type { DisruptionRow } from './disruption/choose-disruption';
+import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
 import { planKubernetesUpgrade } from './upgrades/plan-kubernetes-upgrade';
 import { planJoins } from './membership/plan-joins';
@@ -13,17 +14,24 @@ import { planMembershipRepair } from './membership/plan-membership-repair';
 import { planRemediation } from './remediation/plan-remediation';
 import { planRestoreStart, planRestoreWipe } from './backups/plan-restore';
 import { planTalosUpgrade } from './upgrades/plan-talos-upgrade';
+import { holdForQuota } from './etcd/hold-for-quota';
+import { planDefragmentation } from './etcd/plan-defragmentation';
+import { planSpaceRecovery } from './etcd/plan-space-recovery';
 
 export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'RestoreStart', decide: planRestoreStart },
+  // Ranks above membership changes, which etcd's alarm blocks.
+  { name: 'EtcdSpaceRecovery', decide: planSpaceRecovery },
   { name: 'MembershipRepair', decide: planMembershipRepair },
   { name: 'MachineRemoval', decide: planMachineRemoval },
   { name: 'Remediation', decide: planRemediation },
   // Ranks below the planners that supply the machines for the restore.
   { name: 'Restore', decide: planRestoreWipe },
+  { name: 'EtcdQuota', decide: holdForQuota },
   { name: 'Join', decide: planJoins },
   { name: 'ConfigRollout', decide: planConfigRollout },
-  { name: 'TalosUpgrade', decide: unlessHeld(planTalosUpgrade) },
-  { name: 'ConfigReboot', decide: unlessHeld(planConfigReboots) },
-  { name: 'KubernetesUpgrade', decide: unlessHeld(planKubernetesUpgrade) },
+  { name: 'TalosUpgrade', decide: afterHealthChecks('Talos', unlessHeld(planTalosUpgrade)) },
+  { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots)) },
+  { name: 'KubernetesUpgrade', decide: afterHealthChecks('Kubernetes', unlessHeld(planKubernetesUpgrade)) },
+  { name: 'EtcdDefragmentation', decide: planDefragmentation },
 ];

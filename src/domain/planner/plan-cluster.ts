@@ -14,7 +14,7 @@ import { planBootstrap, skipBootstrapOnRemediated } from './provision/plan-boots
 import { planBootstrapManifests } from './manifests/plan-bootstrap-manifests';
 import { planCaRotation } from './config/plan-ca-rotation';
 import { planUncordon } from './disruption/plan-drain';
-import { planGatewayPort } from './provision/plan-gateway-port';
+import { configsAfterGatewayPort, planGatewayPort } from './provision/plan-gateway-port';
 import { planMachineConfigs } from './config/plan-machine-configs';
 import { planMachineSupply } from './provision/plan-machine-supply';
 import { planManifests } from './manifests/plan-manifests';
@@ -28,9 +28,10 @@ import { freezePlan, withholdPlan } from './disruption/withhold-plan';
 import { isTrue, hasHalted } from './status/condition-queries';
 import { stateOf, isConverged } from './status/cluster-state';
 import { summaryOf, explain } from './status/explain-plan';
-import { BOOT_POLL_MS, IDLE_RESYNC_MS, requeueAfter, allowBackoff } from './status/requeue-timing';
+import { IDLE_RESYNC_MS, requeueAfter, requeueDeletion, allowBackoff } from './status/requeue-timing';
 import { progressOf } from './status/progress';
 import { planSecrets } from './provision/plan-secrets';
+import { explainNetworkPaths } from './status/network-paths';
 
 export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
   const { deleteRequestedAt, pause, freeze, recovery } = snapshot.cluster;
@@ -64,12 +65,11 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     planBootstrapManifests(snapshot),
     planCaRotation(snapshot),
     chooseDisruption(snapshot, DISRUPTIONS),
+    explainNetworkPaths(snapshot),
   ];
+  const planned = parts.flatMap((p) => p.steps);
   const steps = skipBootstrapOnRemediated(
-    withoutDataLoss(
-      snapshot,
-      parts.flatMap((p) => p.steps),
-    ),
+    withoutDataLoss(snapshot, configsAfterGatewayPort(snapshot, planned)),
   );
   const waiting = parts.flatMap((p) => p.waiting);
   const refused = parts.flatMap((p) => p.refused ?? []);
@@ -94,10 +94,8 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
 
 function planDeletion(snapshot: ClusterSnapshot): PartialPlan {
   const { progress, ...teardown } = planTeardown(snapshot);
-  const { steps, waiting } = joinContributions([
-    planPowerChecks(snapshot),
-    awaitFinalBackup(snapshot) ?? teardown,
-  ]);
+  const backup = awaitFinalBackup(snapshot);
+  const { steps, waiting } = joinContributions([planPowerChecks(snapshot), backup ?? teardown]);
   const left = snapshot.machines.filter((m) => !m.gone).length;
   const message = `${counted(left, 'machine')} and ${counted(snapshot.requests.length, 'machine request')} left`;
   return {
@@ -105,7 +103,7 @@ function planDeletion(snapshot: ClusterSnapshot): PartialPlan {
     conditions: [{ type: 'Ready', status: 'False', reason: 'Deleting', message }],
     state: 'Deleting',
     explain: explain(`being deleted: ${message}`, steps, waiting, []),
-    requeueAfterMs: steps.length > 0 ? 0 : BOOT_POLL_MS,
+    requeueAfterMs: steps.length > 0 ? 0 : requeueDeletion(snapshot, backup !== undefined),
     complete: false,
     progress,
     machines: projectMachines(snapshot),

@@ -46,7 +46,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['Remediate e'],
   },
   {
-    name: 'the first machine breaks before there is an etcd: it is made anew (cluster-api 7496)',
+    name: 'the first machine breaks before there is an etcd: it is recreated (cluster-api 7496)',
     given: aCluster(1)
       .at(NOW)
       .machine('a', 'installing', { configAppliedAt: ago(STARTUP_LIMIT_MS) }),
@@ -136,7 +136,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['CreateRequests control-planes', 'RemoveMember c'],
   },
   {
-    name: 'etcd calls its members by other names than we do: none is taken for a stranger (control-plane-provider-talos 260)',
+    name: 'etcd calls its members by other names than we do: none is treated as unknown (control-plane-provider-talos 260)',
     given: ['a', 'b', 'c'].reduce(
       (all, id) =>
         all.seen(id, {

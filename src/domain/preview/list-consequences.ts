@@ -12,10 +12,17 @@ export interface Consequence {
   readonly destructive: boolean;
 }
 
+export interface RunningMachine {
+  readonly name: string;
+  readonly setName: string;
+  readonly state: string;
+}
+
 export function listConsequences(
   before: ClusterSpec | undefined,
   after: ClusterSpec,
   groups: readonly ConfigGroup[],
+  machines: readonly RunningMachine[] = [],
 ): Consequence[] {
   if (before === undefined) {
     return listMachineSets(after)
@@ -23,7 +30,7 @@ export function listConsequences(
       .map(({ name, replicas }) => harmless(`${machinesOf(replicas)} of set ${name} installed`));
   }
   return [
-    ...removals(before, after),
+    ...removals(before, after, machines),
     ...additions(before, after),
     ...reshapings(before, after),
     ...(sameVersion(before.talosVersion, after.talosVersion) ? [] : [upgrade(before, after)]),
@@ -39,7 +46,7 @@ function reimaging({ machineSet, machine, image }: ImageChange): Consequence {
   const who = machine ?? `set ${machineSet}`;
   const holds = [...(image?.extensions ?? []), ...(image?.kernelArgs ?? [])].join(', ');
   return harmless(
-    `${who}: upgraded to an image with ${holds === '' ? 'nothing added' : holds}, with a reboot`,
+    `${who}: upgraded to an image with ${holds === '' ? 'no customizations' : holds}, with a reboot`,
   );
 }
 
@@ -49,18 +56,42 @@ const machinesOf = (count: number): string => counted(count, 'machine');
 const idsOf = ({ source }: MachineSetDraft): readonly string[] =>
   source.kind === 'machines' ? source.machineIds : [];
 
-function removals(before: ClusterSpec, after: ClusterSpec): Consequence[] {
+function removals(
+  before: ClusterSpec,
+  after: ClusterSpec,
+  machines: readonly RunningMachine[],
+): Consequence[] {
   const left = new Map(listMachineSets(after).map((set) => [set.name, set]));
   return listMachineSets(before).flatMap((was) => {
     const is = left.get(was.name);
     const kept = new Set(is === undefined ? [] : idsOf(is));
     const named = idsOf(was).filter((id) => !kept.has(id));
-    const count = was.sourceKind === 'machines' ? named.length : was.replicas - (is?.replicas ?? 0);
-    const which = named.length > 0 ? `: ${named.join(', ')}` : '';
+    const running = machines.filter(({ setName, state }) => setName === was.name && state !== 'Deleting');
+    const count =
+      was.sourceKind === 'machines' ? named.length : sizeOf(was, running) - sizeOf(is, running, was.replicas);
+    const which = named.length > 0 ? `: ${named.join(', ')}` : candidates(running, count);
     return count > 0
-      ? [{ what: `${machinesOf(count)} of set ${was.name} wiped and given back${which}`, destructive: true }]
+      ? [{ what: `${machinesOf(count)} of set ${was.name} wiped and released${which}`, destructive: true }]
       : [];
   });
+}
+
+/** An unlimited set has as many machines as it runs, and never shrinks. */
+function sizeOf(set: MachineSetDraft | undefined, running: readonly RunningMachine[], atLeast = 0): number {
+  return set?.source.kind === 'class' && set.source.size === 'unlimited'
+    ? Math.max(running.length, atLeast)
+    : (set?.replicas ?? 0);
+}
+
+/** The planner chooses by the machines' state at that moment, so a partial scale-down can only name the candidates. */
+function candidates(running: readonly RunningMachine[], count: number): string {
+  const names = running.map(({ name }) => name).join(', ');
+  if (running.length === 0) {
+    return '';
+  }
+  return count >= running.length
+    ? `: ${names}`
+    : `, chosen from ${names} (unhealthy first, then by failure domain and age)`;
 }
 
 function additions(before: ClusterSpec, after: ClusterSpec): Consequence[] {
@@ -108,13 +139,15 @@ function kubernetesUpgrade(before: ClusterSpec, after: ClusterSpec): Consequence
   );
 }
 
-function configChange({ machineSet, machine, effect, reboot, machines }: ConfigGroup): Consequence[] {
+function configChange({ machineSet, machine, effect, reboot, machines, role }: ConfigGroup): Consequence[] {
+  const pace =
+    role === 'worker' ? "as the set's updateStrategy allows" : 'one control-plane machine at a time';
   const who = machine ?? `${machinesOf(machines)} of set ${machineSet}`;
   switch (effect) {
     case 'live':
       return [harmless(`${who}: config changed without a reboot`)];
     case 'reboot':
-      return [harmless(`${who}: reboot for ${reboot.join(', ')}, one control-plane machine at a time`)];
+      return [harmless(`${who}: reboot for ${reboot.join(', ')}, ${pace}`)];
     case 'install':
     case 'remove':
     case 'none':

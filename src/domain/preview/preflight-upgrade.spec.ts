@@ -36,9 +36,9 @@ test('what is missing is named, and whether it waits for it', () => {
   const by = { by: 'ann', at: new Date(0), reason: 'sale' };
   expect(openChecks({ conditions, machines: [machine('w1', 'gpu', false)], holds: [by] })).toEqual([
     'EtcdHealthy waits: EtcdHealthy False',
-    'ControlPlaneSized waits: nobody has looked at it yet',
-    'WorkersReady warning: w1 is not ready, and is upgraded when it is',
-    'NotHeld waits: held by ann: sale',
+    'ControlPlaneSized waits: not checked yet',
+    'WorkersReady warning: not ready, will be upgraded once ready: w1',
+    'NotHeld waits: paused by ann: sale',
   ]);
 });
 

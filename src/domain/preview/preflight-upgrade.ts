@@ -38,7 +38,7 @@ export function preflightUpgrade({ conditions, machines, holds }: Preflight): Pr
     ...NEEDED.map((name): PreflightCheck => {
       const found = conditions.find(({ type }) => type === name);
       const status = found?.status === 'True' ? 'passed' : 'waits';
-      return { name, status, message: found?.message ?? 'nobody has looked at it yet' };
+      return { name, status, message: found?.message ?? 'not checked yet' };
     }),
     {
       name: 'WorkersReady',
@@ -46,12 +46,12 @@ export function preflightUpgrade({ conditions, machines, holds }: Preflight): Pr
       message:
         unready.length === 0
           ? 'every worker is ready'
-          : `${unready.join(', ')} is not ready, and is upgraded when it is`,
+          : `not ready, will be upgraded once ready: ${unready.join(', ')}`,
     },
     {
       name: 'NotHeld',
       status: holds.length === 0 ? 'passed' : 'waits',
-      message: holds.map(({ by, reason }) => `held by ${by}: ${reason}`).join('; ') || 'nobody holds it',
+      message: holds.map(({ by, reason }) => `paused by ${by}: ${reason}`).join('; ') || 'not paused',
     },
   ];
 }

@@ -111,13 +111,13 @@ describe('the consequences of a change', () => {
     [
       'a removed machine is named',
       spec(OWN + workers('', B)),
-      [`! 1 machine of set workers wiped and given back: ${C}`],
+      [`! 1 machine of set workers wiped and released: ${C}`],
     ],
-    ['a removed set loses all', spec(OWN), [`! 2 machines of set workers wiped and given back: ${B}, ${C}`]],
+    ['a removed set loses all', spec(OWN), [`! 2 machines of set workers wiped and released: ${B}, ${C}`]],
     [
       'a config change says what it costs',
       spec(OWN + workers(patches('{machine: {env: {a: b}}}'))),
-      ['2 machines of set workers: reboot for machine.env, one control-plane machine at a time'],
+      ["2 machines of set workers: reboot for machine.env, as the set's updateStrategy allows"],
     ],
     [
       'an upgrade says its order, before the configs that follow it',
@@ -137,7 +137,7 @@ describe('the consequences of a change', () => {
       spec(
         `---\nkind: ControlPlane\nmachineClass: {name: a, size: 1}\n---\nkind: Workers\nmachineClass: {name: a, size: ${size}}\n`,
       );
-    expect(say(sized(3), sized(1))).toEqual(['! 2 machines of set workers wiped and given back']);
+    expect(say(sized(3), sized(1))).toEqual(['! 2 machines of set workers wiped and released']);
     expect(say(sized(1), sized(3))).toEqual(['2 machines of set workers added']);
     expect(say(undefined, sized(2))).toEqual([
       '1 machine of set control-planes installed',
@@ -160,7 +160,7 @@ describe('the consequences of a change', () => {
       'm',
       's',
       [
-        '! 2 machines of set control-planes wiped and given back',
+        '! 2 machines of set control-planes wiped and released',
         '1 machine of set control-planes replaced by machines of size s',
       ],
     ],

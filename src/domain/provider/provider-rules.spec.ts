@@ -1,8 +1,8 @@
 import { REQUEST_PHASES, type RequestPhase } from '../planner/model/cluster-snapshot';
 import { checkProviderPatches } from './check-provider-patches';
 import { chooseAction, type ClaimableView } from './choose-action';
-import { judgeMachineClaim, type KnownMachine } from './judge-machine-claim';
-import { judgeReport } from './judge-report';
+import { checkMachineClaim, type KnownMachine } from './check-machine-claim';
+import { evaluateReport } from './evaluate-report';
 import { planRetry } from './plan-retry';
 import { nextPhase, REPORTS } from './request-phases';
 
@@ -80,7 +80,7 @@ describe('whether a report counts', () => {
     ['deprovisioned', 'Provisioning', 'a', 7n, { is: 'misplaced' }],
     ['progress', 'Provisioned', null, 7n, { is: 'stale' }],
   ] as const)('%s in %s, lease of %s with token %s', (report, phase, leaseHolder, fencingToken, verdict) => {
-    expect(judgeReport({ phase, leaseHolder, fencingToken }, holder, report)).toEqual(verdict);
+    expect(evaluateReport({ phase, leaseHolder, fencingToken }, holder, report)).toEqual(verdict);
   });
 
   test('no report leads out of the end', () => {
@@ -114,7 +114,7 @@ describe('whether a request may have a machine', () => {
     requestId: null,
     clusterId: null,
   };
-  test.each<[string, KnownMachine[], boolean, ReturnType<typeof judgeMachineClaim>]>([
+  test.each<[string, KnownMachine[], boolean, ReturnType<typeof checkMachineClaim>]>([
     ['nobody knows it', [], false, undefined],
     ['the inventory saw it first', [row], false, undefined],
     ['it was reported before', [{ ...row, requestId: 'r', clusterId: 'c' }], false, undefined],
@@ -151,7 +151,7 @@ describe('whether a request may have a machine', () => {
     ],
     ['the id had another reference', [{ ...row, ref: 'vm-2' }], false, 'MACHINE_IDENTITY_CHANGED'],
   ])('%s', (_when, known, otherRequestWithRef, refusal) => {
-    expect(judgeMachineClaim({ requestId: 'r', providerId: 'p', machine, known, otherRequestWithRef })).toBe(
+    expect(checkMachineClaim({ requestId: 'r', providerId: 'p', machine, known, otherRequestWithRef })).toBe(
       refusal,
     );
   });

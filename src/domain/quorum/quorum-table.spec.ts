@@ -1,7 +1,7 @@
 /** Every control plane of one to seven voters, with any number of them away: what may be done to it. */
 import type { EtcdMember, Membership } from './etcd-membership';
 import { headcount, isQuorate } from './etcd-membership';
-import { mayAdd, mayDisrupt, mayRemove, type Verdict } from './judge-membership-change';
+import { mayAdd, mayDisrupt, mayRemove, type Verdict } from './check-membership-change';
 
 const now = new Date('2026-01-01T00:00:00Z');
 const calm = { now, changeInFlight: false, singleMemberCovered: false };

@@ -1,5 +1,5 @@
 /**
- * Whom the rate of strangers counts: an IPv4 address, or a /64 of IPv6, all of which one stranger has. A connection that is
+ * Whom the anonymous rate limit counts: an IPv4 address, or a /64 of IPv6, all of which one client has. A connection that is
  * closed already has no address.
  */
 export function sourceOf(address = ''): string {

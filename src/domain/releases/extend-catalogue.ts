@@ -1,6 +1,6 @@
 /**
  * The catalogue of an installation: the shipped one, with what an Image Factory named since and what operators withdrew.
- * Nothing is ever taken off it: a factory that forgets a release does not make clusters on it strangers.
+ * Nothing is ever taken off it: a factory that forgets a release does not make clusters on it unsupported.
  */
 import { compareVersions, minorOf, readVersion } from '../version/parse-version';
 import { findRelease, latestOfMinor, type ReleaseCatalogue, type TalosRelease } from './release';

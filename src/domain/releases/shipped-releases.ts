@@ -79,7 +79,7 @@ const ROWS: readonly Row[] = [
 ];
 
 const WITHDRAWN: Readonly<Record<string, { reason: string; use: string }>> = {
-  '1.13.1': { reason: 'its publication broke and was withdrawn the same day', use: '1.13.2' },
+  '1.13.1': { reason: 'publishing failed and the release was pulled the same day', use: '1.13.2' },
 };
 
 const UPGRADE_BUG = 'upgrades from it can hang (siderolabs/talos#10163)';

@@ -11,7 +11,7 @@ import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-do
 import { placeholderDocuments } from '../machine-config/render/placeholder-documents';
 import { isKnownContract, talosContract } from '../machine-config/talos-contract';
 import { DomainError, type Violation } from '../shared/errors';
-import type { ImageVerdict } from './judge-image-fields';
+import type { ImageVerdict } from './check-image-fields';
 import { combineSchematic } from './schematic';
 
 interface Target {
@@ -70,7 +70,7 @@ function targetsOf(spec: ClusterSpec, contractVersion: string): Map<string, Targ
       args: combineSchematic(spec, set, machine)?.kernelArgs ?? [],
       delivers: (args) => {
         const own = [...set.patches, ...(machine?.patches ?? [])].map(({ content }) => content);
-        const key = JSON.stringify([set.role, own]);
+        const key = own.length === 0 ? set.role : `${set.name} ${machine?.machineId ?? ''}`;
         if (!configs.has(key)) {
           configs.set(key, render(spec, set.role, own, contractVersion));
         }
@@ -96,7 +96,7 @@ function reachesGrub(config: ConfigMap, args: readonly string[], talosVersion: s
   );
 }
 
-/** Undefined when a patch does not apply, which `judgeResults` reports. */
+/** Undefined when a patch does not apply, which `checkResults` reports. */
 function render(
   spec: ClusterSpec,
   role: MachineSetSpec['role'],

@@ -25,6 +25,7 @@ type ClusterConditionType =
   | 'ControlPlaneReady'
   | 'ControlPlaneSized'
   | 'WorkersReady'
+  | 'KonnectivityReady'
   | 'TalosUpToDate'
   | 'KubernetesUpToDate'
   | 'BootstrapManifestsUpToDate'
@@ -60,6 +61,8 @@ type LifecycleReason =
   | 'NoWorkers'
   | 'AllWorkersReady'
   | 'WaitingForWorkers'
+  | 'AgentsConnected'
+  | 'AgentsDisconnected'
   | 'AsAsked'
   | 'ScalingUp'
   | 'ScalingDown'
@@ -82,6 +85,7 @@ type EtcdReason =
   | 'AllMembersHealthy'
   | 'MembersUnhealthy'
   | 'MembershipUnknown'
+  | 'NoSpace'
   | 'QuorumLost'
   | 'Lost';
 

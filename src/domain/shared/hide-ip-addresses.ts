@@ -1,6 +1,12 @@
-/** Tenants must not learn the addresses of managed machines from error messages. */
+/** Tenants must not learn the addresses of managed machines from errors, logs or metrics. */
 const IPV6 = /\[?(?:[0-9a-f]{0,4}:){2,}[0-9a-f.]*\]?(?::\d+)?/gi;
 const IPV4 = /\b\d{1,3}(?:\.\d{1,3}){3}(?::\d+)?\b/g;
+/** Every IPv6 address contains this, and a time of day does not. */
+const IPV6_MARK = /::|(?::[0-9a-f]{1,4}){7}/i;
+const IPV4_MARK = /\.\d{1,3}\.\d{1,3}\.\d/;
 
 export const hideIpAddresses = (text: string): string =>
-  text.replace(IPV4, '(address)').replace(IPV6, '(address)');
+  text.replace(IPV4, '(address)').replace(IPV6, (match) => (IPV6_MARK.test(match) ? '(address)' : match));
+
+/** Fast enough for megabytes of text, and errs on the side of yes. */
+export const hasIpAddress = (text: string): boolean => IPV4_MARK.test(text) || IPV6_MARK.test(text);

@@ -1,5 +1,5 @@
 import { ACCESS_MATRIX, type AccessRow } from '../access/access-matrix';
-import { admitElevation, admitSupport } from './judge-support';
+import { admitElevation, admitSupport } from './check-support';
 import { supportReach, supportRoleOn, type SupportGrant } from './support-grant';
 
 const now = new Date('2026-12-01T08:00:00Z');
@@ -103,17 +103,19 @@ describe('inside it', () => {
   const may = (role: 'support-viewer' | 'support-operator'): string[] =>
     rows.filter((row) => row.reach[role] !== undefined).map(({ resource, verb }) => `${resource}:${verb}`);
 
-  test('there are no secrets, no templates, no tokens, no further session, and nothing is deleted', () => {
+  test('it creates only its own read-only credentials, and has no secrets, templates or tokens', () => {
     const never = /^(kubeconfig|template|token|join-token|provider|support-|audit|quota)|:(delete|create)/;
     expect(may('support-operator').length).toBeGreaterThan(10);
-    expect([...may('support-viewer'), ...may('support-operator')].filter((one) => never.test(one))).toEqual(
-      [],
-    );
+    expect([...may('support-viewer'), ...may('support-operator')].filter((one) => never.test(one))).toEqual([
+      'support-talosconfig:create',
+      'support-talosconfig:create',
+      'support-kubeconfig:create',
+    ]);
   });
 
   test('to read is all that there is before it is elevated', () => {
     const reads = /:(list|get|explain|list-upgrades|get-upgrade|watch)$/;
-    expect(may('support-viewer').filter((one) => !reads.test(one))).toEqual([]);
+    expect(may('support-viewer').filter((one) => !reads.test(one))).toEqual(['support-talosconfig:create']);
     expect(may('support-operator')).toEqual(expect.arrayContaining(may('support-viewer')));
   });
 
@@ -121,6 +123,8 @@ describe('inside it', () => {
     const managed = rows.filter((row) => row.managed !== undefined);
     expect(managed.length).toBeGreaterThan(3);
     expect(managed.filter((row) => row.managed?.['support-operator'] !== undefined)).toMatchObject([
+      { resource: 'talos-api', verb: 'read' },
+      { resource: 'metrics', verb: 'get' },
       { resource: 'operation', verb: 'get' },
     ]);
   });

@@ -6,7 +6,7 @@ export interface TalosNode {
   readonly names: readonly string[];
   readonly hostname: string;
   readonly role: 'control-plane' | 'worker';
-  /** The platform's: no tenant reaches it, whatever it is called. */
+  /** A platform machine that is closed to the caller, whatever it is called. */
   readonly managed: boolean;
   /** Before its first config a machine trusts everybody, and so nobody is let through to it. */
   readonly configured: boolean;
@@ -28,7 +28,7 @@ export function findNode<N extends TalosNode>(cluster: NamedCluster<N>, name: st
     throw new DomainError(
       'forbidden',
       'MANAGED_RESOURCE',
-      `${name} belongs to the managed control plane of cluster ${cluster.name}, whose machines the platform looks after`,
+      `${name} belongs to the managed control plane of cluster ${cluster.name}, which only the platform can access`,
       { help: reachable(cluster) },
     );
   }
@@ -42,13 +42,13 @@ export function findNode<N extends TalosNode>(cluster: NamedCluster<N>, name: st
     );
   }
   if (second !== undefined) {
-    throw new DomainError('invalid', 'NODE_AMBIGUOUS', `${name} is the name of several machines`, {
+    throw new DomainError('invalid', 'NODE_AMBIGUOUS', `${name} matches several machines`, {
       help: reachable(cluster),
     });
   }
   if (!node.configured) {
     throw new DomainError('refused', 'NODE_NOT_CONFIGURED', `machine ${name} has no config yet`, {
-      help: 'Wait until the cluster has taken it in.',
+      help: 'Wait until it has joined the cluster.',
     });
   }
   return node;
@@ -71,5 +71,5 @@ export function reachable({ nodes }: NamedCluster): string {
     return 'This cluster has no machines of your own yet.';
   }
   const more = own.length > SHOWN ? ` and ${own.length - SHOWN} more` : '';
-  return `Name machines of your own: --nodes ${own.slice(0, SHOWN).join(',')}${more}.`;
+  return `Target your own machines: --nodes ${own.slice(0, SHOWN).join(',')}${more}.`;
 }

@@ -40,7 +40,7 @@ function checkSetNames(workers: readonly Placed<MachineSetSpec>[], report: Repor
       first.set(value.name, at);
     } else {
       const reason = `Two Workers documents have the name "${value.name}"; the first is on line ${other.line}.`;
-      const remedy = 'Give each a name of its own (without one it is "workers").';
+      const remedy = 'Give each a unique name (the default is "workers").';
       report.refuse(report.locate(`${path}.name`) ?? at, { path, code: 'DUPLICATE_SET', reason, remedy });
     }
   }
@@ -83,7 +83,7 @@ function checkMachines(spec: ClusterSpec, report: Report): void {
     }
     if (!controlPlane.has(machineId) && !workers.has(machineId)) {
       const remedy = 'List it under machines of ControlPlane or Workers, or remove the document.';
-      refuse('MACHINE_UNUSED', `No set of the template lists the machine ${machineId}.`, remedy);
+      refuse('MACHINE_UNUSED', `No machine set lists the machine ${machineId}.`, remedy);
     }
   }
 }
@@ -92,7 +92,7 @@ function checkKernelArgs(spec: ClusterSpec, report: Report): void {
   const usesClass = [spec.controlPlane, ...spec.workers].some(({ source }) => source.kind === 'class');
   if (spec.kernelArgs !== undefined && usesClass) {
     const path = 'Cluster.kernelArgs';
-    const reason = 'kernelArgs of the cluster cannot be used while a set takes machines of a class.';
+    const reason = 'Cluster-level kernelArgs cannot be used when a set uses a machine class.';
     const remedy = 'Set them on the sets that list machines, or on the machine class.';
     report.refuse(report.locate(path), { path, code: 'KERNEL_ARGS_WITH_CLASS', reason, remedy });
   }
@@ -108,11 +108,11 @@ function warnOfCount({ value: { source }, path, at }: Placed<MachineSetSpec>, re
   if (count === 'unlimited') {
     warn(
       'CONTROL_PLANE_COUNT',
-      'An unlimited control plane can end up with an even number.',
-      'Write 1, 3 or 5.',
+      'An unlimited control plane can end up with an even number of machines.',
+      'Use 1, 3 or 5.',
     );
   } else if (count === 0) {
-    warn('CONTROL_PLANE_COUNT', 'A control plane of 0 machines never becomes ready.', 'Write 1, 3 or 5.');
+    warn('CONTROL_PLANE_COUNT', 'A control plane of 0 machines never becomes ready.', 'Use 1, 3 or 5.');
   } else if (count % 2 === 0) {
     const reason = `${count} control-plane machines tolerate no more failures than ${count - 1}.`;
     warn('CONTROL_PLANE_COUNT', reason, 'Use 1, 3 or 5.');

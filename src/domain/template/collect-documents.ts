@@ -32,7 +32,7 @@ export function collectDocuments(
   refuseMore('ControlPlane', moreControlPlanes, report);
   if (cluster === undefined) {
     const reason = 'The template has no Cluster document.';
-    const remedy = 'A template describes one whole cluster: add kind: Cluster.';
+    const remedy = 'Add a document with kind: Cluster.';
     report.refuse(nodes[0].at, { path: 'Cluster', code: 'CLUSTER_MISSING', reason, remedy });
   }
   const first = (cluster?.node ?? nodes[0]).at;
@@ -41,19 +41,19 @@ export function collectDocuments(
 
 function refuseMore(kind: TemplateKind, more: readonly Spot[], report: Report): void {
   for (const { node } of more) {
-    const reason = `A template has exactly one ${kind} document; this is one more.`;
+    const reason = `A template can have only one ${kind} document.`;
     report.refuse(node.at, {
       path: kind,
       code: 'DOCUMENT_TWICE',
       reason,
-      remedy: 'Remove it, or move it to a file.',
+      remedy: 'Remove it, or move it to another template.',
     });
   }
 }
 
 function classify(node: YamlNode, report: Report): Classified | undefined {
   if (isNull(node)) {
-    const reason = 'This document is empty: there is nothing between two separators, or after the last.';
+    const reason = 'This document is empty.';
     const remedy = 'Remove the --- before it.';
     report.refuse(node.at, { path: '', code: 'DOCUMENT_EMPTY', reason, remedy });
     return undefined;
@@ -91,14 +91,13 @@ function withoutKind(node: YamlNode): { code: string; reason: string; remedy: st
     return { code: 'WRONG_TYPE', reason, remedy: `Start it with kind: and one of ${KINDS.join(', ')}.` };
   }
   const near = node.entries.find(({ key }) => suggestKey(key.text, ['kind']) !== undefined)?.key.text;
-  const remedy =
-    near === undefined ? `Write kind: and one of ${KINDS.join(', ')}.` : `Write kind instead of ${near}.`;
+  const remedy = near === undefined ? `Set kind to one of ${KINDS.join(', ')}.` : `Rename ${near} to kind.`;
   return { code: 'KIND_MISSING', reason: 'The document has no kind.', remedy };
 }
 
 function unknownKind(kind: string): { code: string; reason: string; remedy: string } {
   const isSet = /set$/i.test(kind);
   const near = isSet ? 'Workers' : (suggestKey(kind, KINDS) ?? KINDS.find((known) => kind.includes(known)));
-  const remedy = near === undefined ? `Kinds are ${KINDS.join(', ')}.` : `Did you mean ${near}?`;
-  return { code: 'KIND_UNKNOWN', reason: `There is no kind "${shorten(kind)}".`, remedy };
+  const remedy = near === undefined ? `Valid kinds: ${KINDS.join(', ')}.` : `Did you mean ${near}?`;
+  return { code: 'KIND_UNKNOWN', reason: `Unknown kind "${shorten(kind)}".`, remedy };
 }

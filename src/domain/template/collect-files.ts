@@ -1,9 +1,8 @@
 /** The files that came with a template, by normalized path; how many and how large they may be. */
 import type { Report } from '../yaml/report';
 import { resolveFilePath } from './resolve-file-path';
-
-const MAX_FILES = 500;
-const MAX_TOTAL_CHARACTERS = 8 * 1024 * 1024;
+import { inMib } from '../yaml/yaml-limits';
+import { MAX_CONTENT_CHARACTERS, MAX_CONTENTS } from './template-context';
 
 export function collectFiles(
   files: Readonly<Record<string, string>>,
@@ -11,8 +10,8 @@ export function collectFiles(
 ): ReadonlyMap<string, string> {
   const entries = Object.entries(files);
   const total = entries.reduce((sum, [, text]) => sum + text.length, 0);
-  if (entries.length > MAX_FILES || total > MAX_TOTAL_CHARACTERS) {
-    const reason = `More than ${MAX_FILES} files, or more than 8 MiB of them, came with the template.`;
+  if (entries.length > MAX_CONTENTS || total > MAX_CONTENT_CHARACTERS) {
+    const reason = `The template has ${entries.length} files with ${inMib(total)}; the limits are ${MAX_CONTENTS} and ${inMib(MAX_CONTENT_CHARACTERS)}.`;
     report.refuse(undefined, {
       path: 'files',
       code: 'FILES_TOO_LARGE',
@@ -23,7 +22,7 @@ export function collectFiles(
   }
   return new Map(
     entries.flatMap(([name, text]) => {
-      const resolved = resolveFilePath(name);
+      const resolved = resolveFilePath(name, Infinity);
       // A path that no template can name is never looked up.
       return resolved.kind === 'inside' ? [[resolved.path, text] as const] : [];
     }),

@@ -1,14 +1,14 @@
 /** A template may hold thousands of sets and machines: what judges it must look at each a fixed number of times. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { diffClusterSpec } from '../cluster/diff-cluster-spec';
-import { judgeUnavailableFields } from '../cluster/judge-unavailable-fields';
+import { checkUnavailableFields } from '../cluster/check-unavailable-fields';
 import { listMachineSets } from '../cluster/list-machine-sets';
 import { listTenantPatches } from '../cluster/list-tenant-patches';
 import { refuseImmutableChange } from '../cluster/refuse-immutable-change';
 import { refuseUnavailableChange } from '../cluster/refuse-unavailable-change';
 import { listConsequences } from '../preview/list-consequences';
 import { previewConfigs } from '../preview/preview-configs';
-import { judgeResults } from './judge-results';
+import { checkResults } from './check-results';
 import { parseTemplate } from './parse-template';
 import { printTemplate } from './print-template';
 
@@ -53,7 +53,7 @@ const contractVersion = '1.13.9';
 
 test.each<[string, (spec: ClusterSpec, sets: number) => unknown]>([
   ['diffClusterSpec', (spec, sets) => diffClusterSpec(before(sets), spec)],
-  ['judgeUnavailableFields', (spec) => judgeUnavailableFields(spec)],
+  ['checkUnavailableFields', (spec) => checkUnavailableFields(spec)],
   ['listMachineSets', (spec) => listMachineSets(spec)],
   ['listTenantPatches', (spec) => listTenantPatches(spec)],
   [
@@ -69,7 +69,7 @@ test.each<[string, (spec: ClusterSpec, sets: number) => unknown]>([
     'refuseUnavailableChange',
     (spec) => refuseUnavailableChange({ before: spec, after: spec, allowUnprotected: false }),
   ],
-  ['judgeResults', (spec) => judgeResults(spec, { locate: () => undefined })],
+  ['checkResults', (spec) => checkResults(spec, { locate: () => undefined })],
   ['previewConfigs', (spec) => previewConfigs({ before: spec, after: spec, contractVersion })],
   ['listConsequences of a change', (spec) => listConsequences(spec, spec, [])],
   ['listConsequences of a new cluster', (spec) => listConsequences(undefined, spec, [])],

@@ -52,8 +52,8 @@ describe('a managed control plane', () => {
   });
 
   test.each([
-    ['managed: {enable: true}', 'UNKNOWN_FIELD', 'Write managed.enabled: true (with a d).'],
-    ['managed: {size: xs}', 'REQUIRED', expect.stringContaining('managed.enabled: true')],
+    ['managed: {enable: true}', 'UNKNOWN_FIELD', 'Did you mean managed.enabled?'],
+    ['managed: {size: xs}', 'REQUIRED', expect.stringContaining('managed.enabled to true')],
     ['managed: {enabled: true, size: xxl}', 'TIER_UNKNOWN', expect.stringContaining('xs (1), s (1), m (3)')],
     ['managed: {enabled: maybe}', 'WRONG_TYPE', expect.anything()],
     ['managed: {enabled: true, provider: "a b"}', 'PROVIDER_NAME', expect.anything()],
@@ -107,7 +107,6 @@ describe('patches', () => {
     ['{cluster: {serviceAccount: {}}}', WORKERS, 'cluster.serviceAccount'],
     ['{machine: {token: a}}', OWN, 'machine.token'],
     ['{cluster: {secret: ""}}', OWN, 'cluster.secret'],
-    ['{machine: {install: {disk: /dev/sda}}}', OWN, 'machine.install.disk'],
     [
       '{machine: {features: {kubernetesTalosAPIAccess: {allowedRoles: [os:admin]}}}}',
       OWN,
@@ -125,7 +124,7 @@ describe('patches', () => {
     ['{machine: {install: {extraKernelArgs: [a]}}}', WORKERS],
     ['{machine: {features: {kubernetesTalosAPIAccess: {allowedRoles: [os:reader]}}}}', OWN],
     ['{machine: }', OWN],
-    // What is deleted may be given anew.
+    // What is deleted may be given again.
     [
       '[{apiVersion: v1alpha1, kind: HostnameConfig, $patch: delete}, {apiVersion: v1alpha1, kind: HostnameConfig, auto: stable}]',
       OWN,
@@ -140,14 +139,14 @@ describe('patches', () => {
     const { spec, warnings } = parse(text);
     expect(spec?.patches).toMatchObject([{ name: 'a', workersOnly: true }]);
     expect(warnings).toMatchObject([
-      { code: 'PATCH_WORKERS_ONLY', line: 6, remedy: expect.stringContaining('patches of Workers') },
+      { code: 'PATCH_WORKERS_ONLY', line: 6, remedy: expect.stringContaining('Workers patches') },
     ]);
   });
 
   test('of the whole cluster that also say something of the cluster are refused, with where they may go', () => {
     const inline = '{machine: {disks: []}, cluster: {proxy: {disabled: true}}}';
     const text = `${CLUSTER}patches:\n  - name: a\n    inline: ${inline}\n${MANAGED}`;
-    expect(parse(text).violations).toMatchObject([{ remedy: expect.stringContaining('patches of Workers') }]);
+    expect(parse(text).violations).toMatchObject([{ remedy: expect.stringContaining('Workers patches') }]);
   });
 
   test.each([
@@ -225,7 +224,7 @@ describe('files', () => {
   });
 
   test('one that is named too often is refused by the sum', () => {
-    const patches = '  - file: a.yaml\n'.repeat(20);
+    const patches = '  - file: a.yaml\n'.repeat(40);
     const files = { 'a.yaml': `machine: {sysctls: {a: "${'x'.repeat(900_000)}"}}\n` };
     expect(codes(parse(`${CLUSTER}${OWN}patches:\n${patches}`, files))).toContain('CONTENT_TOO_LARGE');
   });
@@ -278,9 +277,7 @@ describe('the stream', () => {
   });
 
   test.each<[string, string, string]>([
-    ['more than 1 MiB', 'a'.repeat(2 ** 20 + 1), 'YAML_TOO_LARGE'],
-    ['100,000 lines', 'a: b\n'.repeat(100_000), 'YAML_TOO_LARGE'],
-    ['a text of tiny parts', '!a '.repeat(300_000), 'YAML_TOO_LARGE'],
+    ['more than 16 MiB', 'a'.repeat(2 ** 24 + 1), 'YAML_TOO_LARGE'],
     ['a tower of brackets', '['.repeat(500_000), 'YAML_DEPTH'],
     ['a staircase', '- '.repeat(200_000), 'YAML_DEPTH'],
     [

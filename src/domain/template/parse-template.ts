@@ -10,12 +10,13 @@ import { readYaml } from '../yaml/read-yaml';
 import { entryOf, type Place, type YamlNode } from '../yaml/yaml-tree';
 import { checkTemplate, type Placed } from './check-template';
 import { collectDocuments, type TemplateDocuments } from './collect-documents';
-import { judgeManaged } from './judge-managed';
+import { checkManaged } from './check-managed';
 import { collectFiles } from './collect-files';
 import { readCluster } from './read-cluster';
 import { readMachine } from './read-machine';
 import { readControlPlane, readWorkers } from './read-machine-set';
 import { ContentBudget, type TemplateContext } from './template-context';
+import { findInvisible, withInvisible } from '../yaml/find-invisible';
 
 export interface TemplateInput {
   readonly text: string;
@@ -23,8 +24,10 @@ export interface TemplateInput {
   readonly fileName?: string;
   /** Relative path (posix, from the template's folder) to text. */
   readonly files?: Readonly<Record<string, string>>;
+  /** How many folders the template is below its repository's root. Paths may go up that far. */
+  readonly depth?: number | undefined;
   /**
-   * The cluster may be there already, and keep the layout of an older Talos: `judgeResults` says whether its configs take
+   * The cluster may be there already, and keep the layout of an older Talos: `checkResults` says whether its configs take
    * JSON6902 patches. Otherwise the template's Talos decides.
    */
   readonly mayExist?: true;
@@ -35,6 +38,8 @@ export interface ParsedTemplate {
   readonly spec?: ClusterSpec;
   readonly violations: readonly Violation[];
   readonly warnings: readonly Violation[];
+  /** What `locate` knows, except for places inside patches. */
+  readonly places: ReadonlyMap<string, Place>;
   /** Where a path such as `Cluster.talos.version` was written. */
   locate(path: string): Place | undefined;
 }
@@ -45,33 +50,47 @@ export function parseTemplate({
   text,
   fileName = DEFAULT_FILE_NAME,
   files = {},
+  depth = 0,
   mayExist,
 }: TemplateInput): ParsedTemplate {
   const report = new Report();
   const [first, ...others] = readYaml({ text, file: fileName }, report);
+  const collected = collectFiles(files, report);
+  const parsedFiles: TemplateContext['parsedFiles'] = new Map();
   const spec =
     first === undefined
       ? undefined
       : readSpec(collectDocuments([first, ...others], report), {
-          files: collectFiles(files, report),
+          files: collected,
           report,
+          depth,
+          parsedFiles,
           ...(mayExist && { mayExist }),
         });
-  const { violations, warnings } = report;
-  const result = { violations, warnings, locate: (path: string) => report.locate(path) };
+  const invisible = [
+    findInvisible(text, fileName),
+    ...[...parsedFiles.keys()].map((file) => findInvisible(collected.get(file) ?? '', file)),
+  ].flat();
+  const violations = withInvisible(report.violations, invisible);
+  const warnings = [...report.warnings, ...invisible.slice(0, 10)];
+  const result = {
+    violations,
+    warnings,
+    places: report.knownPlaces,
+    locate: (path: string) => report.locate(path),
+  };
   return violations.length === 0 && spec !== undefined ? { spec, ...result } : result;
 }
 
 function readSpec(
   documents: TemplateDocuments,
-  shared: Pick<TemplateContext, 'files' | 'report' | 'mayExist'>,
+  shared: Pick<TemplateContext, 'files' | 'report' | 'mayExist' | 'depth' | 'parsedFiles'>,
 ): ClusterSpec | undefined {
   const { report } = shared;
-  const managed = judgeManaged(documents, report);
+  const managed = checkManaged(documents, report);
   const talosVersion = peekTalosVersion(documents.cluster?.node);
   const context: TemplateContext = {
     ...shared,
-    parsedFiles: new Map(),
     budget: new ContentBudget(),
     managed: managed.kind !== 'unmanaged',
     ...(talosVersion !== undefined && { talosVersion }),

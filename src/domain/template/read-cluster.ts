@@ -31,7 +31,7 @@ export function readCluster(spot: Spot, context: TemplateContext): ClusterDocume
   if (fields === undefined) {
     return undefined;
   }
-  const name = readName(fields, 'Write the name of the cluster, such as name: demo.');
+  const name = readName(fields, 'Set the cluster name, such as name: demo.');
   const talos = nested(fields, 'talos', ['version']);
   const talosVersion = talos && readTalosVersion(talos);
   const kubernetes = nested(fields, 'kubernetes', ['version', 'manifests', 'healthchecks']);
@@ -56,7 +56,7 @@ export function readName(fields: Fields, remedy: string): string | undefined {
     return undefined;
   }
   if (!NAME.test(name) || name.length > MAX_NAME_LENGTH) {
-    const reason = `A name has 1 to ${MAX_NAME_LENGTH} letters, digits, - and _; "${name.slice(0, 80)}" has not.`;
+    const reason = `Invalid name "${name.slice(0, 80)}": must be 1 to ${MAX_NAME_LENGTH} letters, digits, - or _.`;
     const unfilled = /[${}<>]/.test(name) ? 'Fill in the placeholder.' : 'Choose another name.';
     fields.refuse('name', 'NAME', reason, unfilled);
     return undefined;
@@ -65,21 +65,21 @@ export function readName(fields: Fields, remedy: string): string | undefined {
 }
 
 function nested(fields: Fields, key: string, keys: readonly string[]): Fields | undefined {
-  const spot = fields.require(key, `Write ${key}: with version: below it.`);
+  const spot = fields.require(key, `Set ${key}.version.`);
   return spot && openFields(spot, { keys }, fields.report);
 }
 
 function readTalosVersion(talos: Fields): string | undefined {
   const version = readVersionText(talos, 'such as v1.13.9');
   if (version !== undefined && !talos.text('version')?.startsWith('v')) {
-    const reason = 'The Talos version must start with v, as its releases are named.';
-    talos.refuse('version', 'TALOS_VERSION_PREFIX', reason, `Write v${version}.`);
+    const reason = 'The Talos version must start with v.';
+    talos.refuse('version', 'TALOS_VERSION_PREFIX', reason, `Use v${version}.`);
   }
   return version;
 }
 
 function readVersionText(fields: Fields, example: string): string | undefined {
-  const spot = fields.require('version', `Write version: ${example}.`);
+  const spot = fields.require('version', `Set a version, ${example}.`);
   const written = spot && fields.text('version');
   if (written === undefined) {
     return undefined;
@@ -87,7 +87,7 @@ function readVersionText(fields: Fields, example: string): string | undefined {
   const version = readVersion(written);
   if (version === undefined) {
     const reason = `"${written.slice(0, 80)}" is not a version.`;
-    fields.refuse('version', 'VERSION_SYNTAX', reason, `Write major.minor.patch, ${example}.`);
+    fields.refuse('version', 'VERSION_SYNTAX', reason, `Use major.minor.patch, ${example}.`);
   }
   return version?.text;
 }
@@ -108,12 +108,12 @@ function readManifests(kubernetes: Fields, context: TemplateContext): ManifestSp
 }
 
 function readMode(fields: Fields): ManifestSpec['mode'] | undefined {
-  const remedy = 'Write mode: full (kept in step) or mode: one-time.';
+  const remedy = 'Use mode: full (kept in sync) or mode: one-time.';
   const mode = fields.require('mode', remedy) && fields.text('mode');
   if (mode === undefined || mode === 'full' || mode === 'one-time') {
     return mode;
   }
-  fields.refuse('mode', 'MANIFEST_MODE', `There is no mode "${mode.slice(0, 40)}".`, remedy);
+  fields.refuse('mode', 'MANIFEST_MODE', `Unknown mode "${mode.slice(0, 40)}".`, remedy);
   return undefined;
 }
 
@@ -141,17 +141,12 @@ function uniqueName(
 ): string | undefined {
   if (name === undefined || name === '') {
     if (content !== undefined) {
-      fields.refuse(
-        'name',
-        'REQUIRED',
-        `${fields.path}.name is missing.`,
-        'Write a name that is unique in the list.',
-      );
+      fields.refuse('name', 'REQUIRED', 'This field is required.', 'Add a unique name.');
     }
     return undefined;
   }
   if (taken.has(name)) {
-    fields.refuse('name', 'DUPLICATE_NAME', `"${name}" stands twice in the list.`, 'Rename one of them.');
+    fields.refuse('name', 'DUPLICATE_NAME', `Duplicate name "${name}".`, 'Rename one of them.');
   }
   taken.add(name);
   return name;

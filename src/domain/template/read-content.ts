@@ -28,7 +28,7 @@ export function readContent(
   const file = fields.get('file');
   const inline = fields.get(rules.inlineKey);
   if (file !== undefined && inline !== undefined) {
-    const reason = `file and ${rules.inlineKey} exclude each other.`;
+    const reason = `file and ${rules.inlineKey} are mutually exclusive.`;
     fields.refuse(rules.inlineKey, 'CONTENT_TWICE', reason, 'Remove one of them.');
     return undefined;
   }
@@ -40,8 +40,8 @@ export function readContent(
     return fits(content.text, inline, context) ? content : undefined;
   }
   const path = `${fields.path}.${rules.inlineKey}`;
-  const reason = `${fields.path} has neither file nor ${rules.inlineKey}.`;
-  context.report.refuse(fields.at, { path, code: 'CONTENT_MISSING', reason, remedy: 'Write one of them.' });
+  const reason = `Either file or ${rules.inlineKey} is required.`;
+  context.report.refuse(fields.at, { path, code: 'CONTENT_MISSING', reason, remedy: 'Set one of them.' });
   return undefined;
 }
 
@@ -51,7 +51,7 @@ function readFile(spot: Spot, rules: ContentRules, context: TemplateContext): Co
     wrongType(spot, 'a file path', report);
     return undefined;
   }
-  const resolved = resolveFilePath(spot.node.text);
+  const resolved = resolveFilePath(spot.node.text, context.depth);
   if (resolved.kind === 'refused') {
     const { code, reason, remedy } = resolved;
     report.refuse(spot.node.at, { path: spot.path, code, reason, remedy });
@@ -62,9 +62,9 @@ function readFile(spot: Spot, rules: ContentRules, context: TemplateContext): Co
     report.refuse(spot.node.at, {
       path: spot.path,
       code: 'FILE_MISSING',
-      reason: `There is no file ${resolved.path} in the folder of the template.`,
+      reason: `File ${resolved.path} not found in the template directory or the repository root.`,
       remedy:
-        'Paths are relative to the folder of the template; the quorate command sends the files it finds there.',
+        'Use a path relative to either. Outside a Git repository, run the CLI in the directory that the paths start from.',
       missing: resolved.path,
     });
     return undefined;

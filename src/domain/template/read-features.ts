@@ -30,15 +30,37 @@ export function readFeatures(
     enableWorkloadProxy: fields?.flag('enableWorkloadProxy') ?? false,
     useEmbeddedDiscoveryService: fields?.flag('useEmbeddedDiscoveryService') ?? false,
     ...(disablePublicDiscoveryService !== undefined && { disablePublicDiscoveryService }),
+    ...readKonnectivity(fields, context),
     enableNodeAuditSkip: fields?.flag('enableNodeAuditSkip') ?? false,
     backupIntervalSeconds: fields === undefined ? backupDefault : readBackupInterval(fields, backupDefault),
   };
 }
 
+function readKonnectivity(
+  fields: Fields | undefined,
+  { managed }: TemplateContext,
+): Pick<ClusterFeatures, 'konnectivity'> {
+  const konnectivity = fields?.flag('konnectivity');
+  if (konnectivity === true && !managed) {
+    fields?.refuse(
+      'konnectivity',
+      'KONNECTIVITY_UNMANAGED',
+      'Konnectivity requires a managed control plane.',
+      'Remove it, and connect your own machines with KubeSpan.',
+    );
+  }
+  return konnectivity === undefined ? {} : { konnectivity };
+}
+
 function checkEncryption(fields: Fields, talosVersion: string): void {
   if (compareVersions(talosVersion, ENCRYPTION_SINCE) < 0) {
-    const reason = `Disk encryption needs Talos 1.5 or newer; the template names ${talosVersion}.`;
-    fields.refuse('diskEncryption', 'ENCRYPTION_TALOS', reason, 'Raise talos.version or switch it off.');
+    const reason = `Disk encryption requires Talos 1.5 or newer; the template uses ${talosVersion}.`;
+    fields.refuse(
+      'diskEncryption',
+      'ENCRYPTION_TALOS',
+      reason,
+      'Raise talos.version or disable disk encryption.',
+    );
   }
 }
 

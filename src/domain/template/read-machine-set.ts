@@ -21,17 +21,17 @@ export function readControlPlane(spot: Spot, context: TemplateContext): MachineS
   const source = readManaged(fields) ?? readMachineSource(fields);
   if (source === undefined) {
     const reason = 'The control plane has no machines.';
-    const remedy = 'Write managed: {enabled: true, size: xs}, or machines:, or machineClass:.';
+    const remedy = 'Set managed: {enabled: true, size: xs}, machines or machineClass.';
     fields.report.refuse(fields.at, { path: fields.path, code: 'CONTROL_PLANE_EMPTY', reason, remedy });
   }
   const upgradeStrategy = readStrategy(fields, 'upgradeStrategy');
   if (upgradeStrategy !== undefined && upgradeStrategy.maxParallelism > 1) {
-    const reason = 'Control-plane machines are upgraded one at a time, whatever maxParallelism says.';
+    const reason = 'Control-plane machines are upgraded one at a time, regardless of maxParallelism.';
     fields.warn(
       'upgradeStrategy',
       'CONTROL_PLANE_ONE_AT_A_TIME',
       reason,
-      'Remove upgradeStrategy or write 1.',
+      'Remove upgradeStrategy or set maxParallelism to 1.',
     );
   }
   const bootstrapSpec = readBootstrapSpec(fields);
@@ -52,7 +52,7 @@ export function readWorkers(spot: Spot, context: TemplateContext): MachineSetSpe
   }
   const name = fields.has('name') ? readName(fields, '') : 'workers';
   if (name === CONTROL_PLANE_SET) {
-    const reason = `"${CONTROL_PLANE_SET}" is the name of the control plane.`;
+    const reason = `The name "${CONTROL_PLANE_SET}" is reserved for the control plane.`;
     fields.refuse('name', 'NAME_RESERVED', reason, 'Choose another name for the worker set.');
   }
   const strategies = {
@@ -96,16 +96,16 @@ function readBootstrapSpec(fields: Fields): MachineSetSpec['bootstrapSpec'] {
   const clusterUUID = readFilled(
     bootstrap,
     'clusterUUID',
-    'Write the UUID of the cluster that the backup is of.',
+    "Specify the UUID of the backup's source cluster.",
   );
-  const snapshot = readFilled(bootstrap, 'snapshot', 'Write the name of the snapshot.');
+  const snapshot = readFilled(bootstrap, 'snapshot', 'Specify the snapshot name.');
   return clusterUUID !== undefined && snapshot !== undefined ? { clusterUUID, snapshot } : undefined;
 }
 
 function readFilled(fields: Fields, key: string, remedy: string): string | undefined {
   const text = fields.require(key, remedy) && fields.text(key);
   if (text !== undefined && text.trim() === '') {
-    fields.refuse(key, 'REQUIRED', `${fields.path}.${key} is empty.`, remedy);
+    fields.refuse(key, 'REQUIRED', 'This field must not be empty.', remedy);
   }
   return text;
 }

@@ -17,7 +17,7 @@ export function readMachineSource(fields: Fields): MachineSource | undefined {
     return machines && { kind: 'machines', machineIds: readMachineIds(machines, fields.report) };
   }
   if (machines !== undefined && machines.length > 0) {
-    const reason = 'machines and machineClass exclude each other.';
+    const reason = 'machines and machineClass are mutually exclusive.';
     fields.refuse('machineClass', 'MACHINES_AND_CLASS', reason, 'Remove one of them.');
     readMachineIds(machines, fields.report);
   }
@@ -32,7 +32,7 @@ function readMachineIds(spots: readonly Spot[], report: Report): string[] {
       return [];
     }
     if (seen.has(id)) {
-      const reason = `The machine ${id} stands twice in this list.`;
+      const reason = `Machine ${id} is listed twice.`;
       report.refuse(spot.node.at, {
         path: spot.path,
         code: 'MACHINE_TWICE',
@@ -57,10 +57,8 @@ export function readMachineId(spot: Spot, report: Report): string | undefined {
     report.refuse(spot.node.at, {
       path: spot.path,
       code: 'MACHINE_ID',
-      reason: `"${text.slice(0, 80)}" is not the UUID of a machine.`,
-      remedy: /[${}<>_]/.test(text)
-        ? 'Fill in the placeholder.'
-        : 'Write the UUID as the machine list shows it.',
+      reason: `"${text.slice(0, 80)}" is not a valid machine UUID.`,
+      remedy: /[${}<>_]/.test(text) ? 'Fill in the placeholder.' : 'Use an ID from quorate machine list.',
     });
     return undefined;
   }
@@ -72,8 +70,8 @@ function readClass(spot: Spot, report: Report): MachineSource | undefined {
   if (fields === undefined) {
     return undefined;
   }
-  const className = fields.require('name', 'Write the name of a machine class.') && fields.text('name');
-  const size = fields.require('size', 'Write how many machines, or unlimited.') && readSize(fields);
+  const className = fields.require('name', 'Specify a machine class name.') && fields.text('name');
+  const size = fields.require('size', 'Specify a machine count, or unlimited.') && readSize(fields);
   return { kind: 'class', className: className ?? '', size: size ?? 0 };
 }
 
@@ -87,8 +85,8 @@ function readSize(fields: Fields): number | 'unlimited' | undefined {
   }
   const size = /^\d{1,9}$/.test(text) ? Number(text) : undefined;
   if (size === undefined || size > MAX_CLASS_SIZE) {
-    const reason = `"${text.slice(0, 40)}" is not a number of machines.`;
-    fields.refuse('size', 'MACHINE_COUNT', reason, `Write 0 to ${MAX_CLASS_SIZE}, or unlimited.`);
+    const reason = `"${text.slice(0, 40)}" is not a valid machine count.`;
+    fields.refuse('size', 'MACHINE_COUNT', reason, `Use 0 to ${MAX_CLASS_SIZE}, or unlimited.`);
     return undefined;
   }
   return size;

@@ -18,7 +18,7 @@ export function readMachine(
   if (fields === undefined) {
     return undefined;
   }
-  const name = fields.require('name', 'Write the UUID of the machine.');
+  const name = fields.require('name', 'Specify the machine UUID.');
   const machineId = name && readMachineId(name, context.report);
   const locked = fields.flag('locked') ?? false;
   const rest = { ...readInstall(fields), ...readMetadata(fields), ...readOverrides(fields) };
@@ -35,7 +35,7 @@ function readInstall(machine: Fields): Pick<MachineSpec, 'installDisk' | 'instal
   const disk = fields.text('disk');
   const selector = fields.text('diskSelector');
   if (disk !== undefined && selector !== undefined) {
-    const reason = 'install.disk and install.diskSelector exclude each other.';
+    const reason = 'install.disk and install.diskSelector are mutually exclusive.';
     fields.refuse('diskSelector', 'INSTALL_TWICE', reason, 'Remove one of them.');
   }
   return {

@@ -3,11 +3,18 @@ import type { MachineSource } from '../cluster/cluster-spec';
 import { findSizeTier, SIZE_TIERS } from '../tiers/size-tiers';
 import { openFields, type Fields } from '../yaml/fields';
 import { MANAGED_FIELDS } from './template-fields';
+import { CONVERT_HINT } from '../patch/check-patch';
 
 export const DEFAULT_PROVIDER = 'default';
 export const DEFAULT_SIZE = 'xs';
 
-const EXCLUDED = ['machines', 'machineClass', 'systemExtensions', 'kernelArgs', 'upgradeStrategy'] as const;
+export const EXCLUDED = [
+  'machines',
+  'machineClass',
+  'systemExtensions',
+  'kernelArgs',
+  'upgradeStrategy',
+] as const;
 const PROVIDER = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 /** Undefined when the control plane is not managed. */
@@ -35,10 +42,7 @@ function isEnabled(fields: Fields): boolean {
   }
   // A misspelt `enable` has its own fault already, with the same remedy.
   if (!fields.has('enable')) {
-    fields.require(
-      'enabled',
-      'Write managed.enabled: true, or false for a control plane of your own machines.',
-    );
+    fields.require('enabled', 'Set managed.enabled to true, or to false to use your own machines.');
   }
   // What else stands in the document is judged as what was meant.
   return true;
@@ -49,8 +53,13 @@ function refuseExcluded(controlPlane: Fields): void {
     const spot = controlPlane.get(key);
     const emptyMachines = key === 'machines' && spot?.node.kind === 'list' && spot.node.items.length === 0;
     if (spot !== undefined && !emptyMachines) {
-      const reason = `${key} cannot be set on a managed control plane: the platform decides it.`;
-      controlPlane.refuse(key, 'MANAGED_EXCLUDES', reason, `Remove ${key}, or write managed.enabled: false.`);
+      const reason = `${key} cannot be set on a managed control plane.`;
+      controlPlane.refuse(
+        key,
+        'MANAGED_EXCLUDES',
+        reason,
+        `Remove it, or set managed.enabled: false. ${CONVERT_HINT}`,
+      );
     }
   }
 }
@@ -58,12 +67,12 @@ function refuseExcluded(controlPlane: Fields): void {
 function readProvider(fields: Fields): string {
   const provider = fields.text('provider') ?? DEFAULT_PROVIDER;
   if (!PROVIDER.test(provider)) {
-    const reason = `"${provider.slice(0, 80)}" cannot be the name of a provider.`;
+    const reason = `"${provider.slice(0, 80)}" is not a valid provider name.`;
     fields.refuse(
       'provider',
       'PROVIDER_NAME',
       reason,
-      'Leave it out for the default, or write a name from the options.',
+      'Omit it to use the default, or choose one from quorate options.',
     );
   }
   return provider;
@@ -73,8 +82,8 @@ function readSize(fields: Fields): string {
   const size = fields.text('size') ?? DEFAULT_SIZE;
   if (findSizeTier(size) === undefined) {
     const tiers = SIZE_TIERS.map(({ name, machines }) => `${name} (${machines})`).join(', ');
-    const reason = `There is no size "${size.slice(0, 40)}".`;
-    fields.refuse('size', 'TIER_UNKNOWN', reason, `Sizes, with their number of machines: ${tiers}.`);
+    const reason = `Unknown size "${size.slice(0, 40)}".`;
+    fields.refuse('size', 'TIER_UNKNOWN', reason, `Available sizes (machine count): ${tiers}.`);
   }
   return size;
 }

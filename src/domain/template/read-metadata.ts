@@ -23,16 +23,11 @@ function readTexts(fields: Fields, field: string): Record<string, string> {
     return {};
   }
   if (spot.node.kind !== 'map') {
-    wrongType(spot, 'a mapping of texts', fields.report);
+    wrongType(spot, 'a mapping of strings', fields.report);
     return {};
   }
   if (spot.node.entries.length > MAX_ENTRIES) {
-    fields.refuse(
-      field,
-      'TOO_MANY_ENTRIES',
-      `${spot.path} has more than ${MAX_ENTRIES} entries.`,
-      'Remove some.',
-    );
+    fields.refuse(field, 'TOO_MANY_ENTRIES', `At most ${MAX_ENTRIES} entries are allowed.`, 'Remove some.');
     return {};
   }
   return Object.fromEntries(spot.node.entries.flatMap((entry) => readEntry(entry, spot, fields) ?? []));
@@ -42,7 +37,7 @@ function readEntry(entry: YamlEntry, spot: Spot, fields: Fields): [[string, stri
   const key = entry.key.text.trim();
   const path = `${spot.path}.${key}`;
   if (entry.value.kind !== 'scalar') {
-    wrongType({ node: entry.value, path }, 'a text', fields.report);
+    wrongType({ node: entry.value, path }, 'a string', fields.report);
     return undefined;
   }
   // Blanks at the ends would never match a selector, and nobody would see why.
@@ -58,13 +53,13 @@ function readEntry(entry: YamlEntry, spot: Spot, fields: Fields): [[string, stri
 function faultOf(key: string, value: string): { code: string; reason: string; remedy: string } | undefined {
   if (key.startsWith(RESERVED_PREFIX)) {
     const reason = `Keys with the prefix ${RESERVED_PREFIX} are reserved for the platform.`;
-    return { code: 'RESERVED_PREFIX', reason, remedy: 'Use a prefix of your own.' };
+    return { code: 'RESERVED_PREFIX', reason, remedy: 'Use another prefix.' };
   }
   if (key === '' || key.length > MAX_KEY_LENGTH || value.length > MAX_VALUE_LENGTH) {
-    const reason = `A key has 1 to ${MAX_KEY_LENGTH} characters, a value at most ${MAX_VALUE_LENGTH}.`;
+    const reason = `Keys must have 1 to ${MAX_KEY_LENGTH} characters, and values at most ${MAX_VALUE_LENGTH}.`;
     return { code: 'ENTRY_LENGTH', reason, remedy: 'Shorten it.' };
   }
   return CONTROL.test(key) || CONTROL.test(value)
-    ? { code: 'CONTROL_CHARACTER', reason: 'The entry holds a control character.', remedy: 'Remove it.' }
+    ? { code: 'CONTROL_CHARACTER', reason: 'The entry contains a control character.', remedy: 'Remove it.' }
     : undefined;
 }

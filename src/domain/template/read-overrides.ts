@@ -19,12 +19,12 @@ export function readOverrides(fields: Fields): Overrides {
 function readWords(fields: Fields, key: string, limit: number): readonly string[] | undefined {
   const words = fields.texts(key);
   if (words !== undefined && words.length > limit) {
-    fields.refuse(key, 'TOO_MANY_ENTRIES', `${key} has more than ${limit} entries.`, 'Remove some.');
+    fields.refuse(key, 'TOO_MANY_ENTRIES', `At most ${limit} entries are allowed.`, 'Remove some.');
   }
   words?.forEach((word, index) => {
     if (word.trim() === '' || word.length > MAX_LENGTH) {
       const path = `${fields.path}.${key}[${index}]`;
-      const reason = `An entry of ${key} has 1 to ${MAX_LENGTH} characters.`;
+      const reason = `Each entry of ${key} must have 1 to ${MAX_LENGTH} characters.`;
       const at = fields.report.locate(path);
       fields.report.refuse(at, { path, code: 'ENTRY_LENGTH', reason, remedy: 'Fill it in or remove it.' });
     }

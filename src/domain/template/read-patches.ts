@@ -29,7 +29,7 @@ function readPatch(spot: Spot, role: PatchTarget['role'], context: TemplateConte
   const name = fields.text('name');
   const idOverride = fields.text('idOverride');
   if (fields.has('inline') && !name && !idOverride) {
-    const remedy = 'Write a name; with idOverride none is needed.';
+    const remedy = 'Set name or idOverride.';
     report.refuse(spot.node.at, {
       path: `${spot.path}.name`,
       code: 'PATCH_NAME',
@@ -77,8 +77,8 @@ function reachesOnlyWorkers(
   report.warn(spot.node.at, {
     path: spot.path,
     code: 'PATCH_WORKERS_ONLY',
-    reason: `It reaches the workers only: ${named} of a managed control plane is the platform's.`,
-    remedy: 'Move it to the patches of Workers, to say so.',
+    reason: `This patch applies to workers only: ${named} is reserved on a managed control plane.`,
+    remedy: 'Move it to the Workers patches.',
   });
   return true;
 }

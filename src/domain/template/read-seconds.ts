@@ -18,7 +18,7 @@ export function readSeconds(fields: Fields, key: string, bounds: SecondsBounds):
   const seconds = parseDuration(written);
   if (seconds === undefined) {
     const reason = `"${written.slice(0, 40)}" is not a duration.`;
-    fields.refuse(key, 'DURATION', reason, 'Write it as 1h, 30m or 6h0m0s.');
+    fields.refuse(key, 'DURATION', reason, 'Use a value such as 1h, 30m or 6h0m0s.');
     return bounds.default;
   }
   const off = seconds === 0 && bounds.zeroIsOff === true;
@@ -28,7 +28,7 @@ export function readSeconds(fields: Fields, key: string, bounds: SecondsBounds):
       key,
       'DURATION_RANGE',
       reason,
-      `Choose a duration in that range${bounds.zeroIsOff ? ', or 0 for off' : ''}.`,
+      `Choose a duration in that range${bounds.zeroIsOff ? ', or 0 to disable it' : ''}.`,
     );
   }
   return seconds;

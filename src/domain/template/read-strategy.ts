@@ -16,8 +16,8 @@ export function readStrategy(parent: Fields, key: string): RollingStrategy | und
     fields.refuse(
       'type',
       'STRATEGY_TYPE',
-      `There is no strategy "${type.slice(0, 40)}".`,
-      'Write Rolling or Unset.',
+      `Unknown strategy "${type.slice(0, 40)}".`,
+      'Use Rolling or Unset.',
     );
   }
   const rollingSpot = fields.get('rolling');
@@ -39,7 +39,7 @@ function readParallelism(rolling: Fields): number | undefined {
       'maxParallelism',
       'PARALLELISM',
       reason,
-      'Write at least 1; lock machines to hold changes back.',
+      'Use a value in that range. To block changes, lock the machines.',
     );
     return undefined;
   }

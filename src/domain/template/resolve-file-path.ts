@@ -1,31 +1,35 @@
-/** File references stay inside the template's folder; what leaves it is refused before anybody opens anything. */
+/** File references stay inside the template's repository; what leaves it is refused before anybody opens anything. */
 
 export type FilePath =
   | { readonly kind: 'inside'; readonly path: string }
   | { readonly kind: 'refused'; readonly code: string; readonly reason: string; readonly remedy: string };
 
-const BESIDE = 'Name files relative to the folder of the template, such as patches/network.yaml.';
+const BESIDE =
+  'Use a path relative to the template or to the root of its Git repository, such as patches/network.yaml.';
 
-export function resolveFilePath(written: string): FilePath {
+/** @param depth how many levels the path may go up from the template's folder. */
+export function resolveFilePath(written: string, depth: number): FilePath {
   if (written.trim() === '' || written.includes('\0')) {
     return { kind: 'refused', code: 'FILE_NAME', reason: 'The file name is empty.', remedy: BESIDE };
   }
   if (/^(?:[/\\~]|[A-Za-z]:|[a-z][a-z0-9+.-]*:)/.test(written)) {
-    const reason = 'The file path is absolute; a template can only name files in its own folder.';
+    const reason = 'Absolute file paths are not allowed.';
     return { kind: 'refused', code: 'FILE_ABSOLUTE', reason, remedy: BESIDE };
   }
   if (written.includes('\\')) {
     return {
       kind: 'refused',
       code: 'FILE_NAME',
-      reason: 'The file path holds a backslash.',
-      remedy: 'Separate by /.',
+      reason: 'The file path contains a backslash.',
+      remedy: 'Use / as the separator.',
     };
   }
   const steps: string[] = [];
+  let up = 0;
   for (const step of written.split('/')) {
-    if (step === '..' && steps.pop() === undefined) {
-      const reason = 'The file path leaves the folder of the template.';
+    up += step === '..' && steps.pop() === undefined ? 1 : 0;
+    if (up > depth) {
+      const reason = 'The file path is outside the template directory and its Git repository.';
       return { kind: 'refused', code: 'FILE_OUTSIDE', reason, remedy: BESIDE };
     }
     if (step !== '' && step !== '.' && step !== '..') {
@@ -33,6 +37,6 @@ export function resolveFilePath(written: string): FilePath {
     }
   }
   return steps.length === 0
-    ? { kind: 'refused', code: 'FILE_NAME', reason: 'The file path names a folder.', remedy: BESIDE }
-    : { kind: 'inside', path: steps.join('/') };
+    ? { kind: 'refused', code: 'FILE_NAME', reason: 'The file path is a directory.', remedy: BESIDE }
+    : { kind: 'inside', path: '../'.repeat(up) + steps.join('/') };
 }

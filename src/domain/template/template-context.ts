@@ -1,12 +1,14 @@
 /** What every reader of a template shares: the report, and the files that were sent beside the template. */
-import type { Report } from '../yaml/report';
+import type { Fault, Report } from '../yaml/report';
 import type { YamlNode } from '../yaml/yaml-tree';
+import { inMib, MIB } from '../yaml/yaml-limits';
 
 export interface TemplateContext {
   readonly report: Report;
   /** Normalized relative path to text. */
   readonly files: ReadonlyMap<string, string>;
   /** As in `TemplateInput`. */
+  readonly depth: number;
   readonly mayExist?: true;
   /** Files that were read already, so that one that is named often is parsed, and its faults told, once. */
   readonly parsedFiles: Map<string, readonly YamlNode[]>;
@@ -16,8 +18,8 @@ export interface TemplateContext {
   readonly managed: boolean;
 }
 
-const MAX_CONTENT_CHARACTERS = 8 * 1024 * 1024;
-const MAX_CONTENTS = 1000;
+export const MAX_CONTENT_CHARACTERS = 32 * MIB;
+export const MAX_CONTENTS = 10_000;
 
 /** All patches and manifests of one template together: a large file that is named a thousand times counts each time. */
 export class ContentBudget {
@@ -31,9 +33,12 @@ export class ContentBudget {
     return this.characters <= MAX_CONTENT_CHARACTERS && this.contents <= MAX_CONTENTS;
   }
 
-  readonly fault = {
-    code: 'CONTENT_TOO_LARGE',
-    reason: `The template holds more than ${MAX_CONTENTS} patches and manifests, or more than 8 MiB of them.`,
-    remedy: 'Remove some, or install large manifests with a tool of your own.',
-  } as const;
+  get fault(): Omit<Fault, 'path'> {
+    return {
+      code: 'CONTENT_TOO_LARGE',
+      reason: `This makes ${this.contents} patches and manifests with ${inMib(this.characters)}; the limits are ${MAX_CONTENTS} and ${inMib(MAX_CONTENT_CHARACTERS)}.`,
+      remedy:
+        'A file counts each time it is named. Name shared patches once, in the Cluster or Workers document.',
+    };
+  }
 }

@@ -9,17 +9,17 @@ export const KINDS = ['Cluster', 'ControlPlane', 'Workers', 'Machine'] as const;
 export type TemplateKind = (typeof KINDS)[number];
 
 const KUBERNETES_HINT =
-  'A template document is no Kubernetes object: its fields stand at the top, beside kind.';
+  'Template documents are not Kubernetes objects: put fields at the top level, next to kind.';
 const KUBERNETES_HINTS = { apiVersion: KUBERNETES_HINT, metadata: KUBERNETES_HINT, spec: KUBERNETES_HINT };
-const LOCK_HINT = 'Only a Machine document of a worker can be locked.';
+const LOCK_HINT = 'Set locked in the Machine document of a worker.';
 
 export const CLUSTER_FIELDS: Known = {
   keys: ['kind', 'name', ...METADATA, 'kubernetes', 'talos', 'features', ...CONTENT],
   hints: {
     ...KUBERNETES_HINTS,
     locked: LOCK_HINT,
-    managed: 'Write managed in the ControlPlane document.',
-    Kind: 'Keys are case-sensitive: write kind.',
+    managed: 'Move managed to the ControlPlane document.',
+    Kind: 'Keys are case-sensitive: use kind.',
   },
 };
 
@@ -36,7 +36,7 @@ export const CONTROL_PLANE_FIELDS: Known = {
   ],
   hints: {
     ...KUBERNETES_HINTS,
-    name: 'The control plane has no name of its own; remove it.',
+    name: 'Remove it; the control plane cannot be named.',
     updateStrategy: STRATEGY_HINT,
     deleteStrategy: STRATEGY_HINT,
     locked: LOCK_HINT,
@@ -50,8 +50,7 @@ export const WORKERS_FIELDS: Known = {
   ],
   hints: {
     ...KUBERNETES_HINTS,
-    bootstrapSpec:
-      'Only the control plane is restored from a backup: write bootstrapSpec in the ControlPlane document.',
+    bootstrapSpec: 'Move bootstrapSpec to the ControlPlane document.',
     managed: 'Only the control plane can be managed; workers are your own machines.',
     locked: LOCK_HINT,
   },
@@ -64,10 +63,7 @@ export const MACHINE_FIELDS: Known = {
 
 export const MANAGED_FIELDS: Known = {
   keys: ['enabled', 'provider', 'size'],
-  hints: {
-    enable: 'Write managed.enabled: true (with a d).',
-    tier: 'Write managed.size.',
-  },
+  hints: { enable: 'Did you mean managed.enabled?', tier: 'Use managed.size.' },
 };
 
 export const FEATURE_FIELDS: Known = {
@@ -77,11 +73,10 @@ export const FEATURE_FIELDS: Known = {
       'enableWorkloadProxy',
       'useEmbeddedDiscoveryService',
       'disablePublicDiscoveryService',
+      'konnectivity',
     ],
     ...['enableNodeAuditSkip', 'backupConfiguration', 'managedControlPlanes'],
   ],
 };
 
-export const PATCH_FIELDS: Known = {
-  keys: ['name', 'idOverride', ...METADATA, 'file', 'inline'],
-};
+export const PATCH_FIELDS: Known = { keys: ['name', 'idOverride', ...METADATA, 'file', 'inline'] };

@@ -104,23 +104,29 @@ describe('create', () => {
       '1.25.0',
       true,
       {},
-      'No Talos that is offered here runs Kubernetes 1.25.0: use v1.8.4 with Kubernetes 1.26 to 1.31.',
+      'No available Talos release runs Kubernetes 1.25.0: use v1.8.4 with Kubernetes 1.26 to 1.31.',
     ],
     [
       '1.8.0',
       '1.37.0',
       true,
       { talosVersions: ['1.11.6', '1.13.8'] },
-      'No Talos that is offered here runs Kubernetes 1.37.0: use v1.13.8 with Kubernetes 1.31 to 1.36.',
+      'No available Talos release runs Kubernetes 1.37.0: use v1.13.8 with Kubernetes 1.31 to 1.36.',
     ],
     [
       '1.12.11',
       '1.30.1',
       true,
       { endOfSupport: 'refuse' },
-      'No Talos that is supported and offered here runs Kubernetes 1.30.1: use v1.13.9 with Kubernetes 1.31 to 1.36.',
+      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.9 with Kubernetes 1.31 to 1.36.',
     ],
-    ['1.13.9', '1.36.0', true, { talosVersions: [] }, 'No Talos release is offered here: ask the operator.'],
+    [
+      '1.13.9',
+      '1.36.0',
+      true,
+      { talosVersions: [] },
+      'No Talos release is available: contact the platform operator.',
+    ],
   ] as const)(
     'instead of Talos %s with Kubernetes %s, managed %s, policy %j: %s',
     (talosVersion, kubernetesVersion, managed, policy, remedy) => {
@@ -134,7 +140,7 @@ describe('create', () => {
     [
       '1.12.11',
       '1.30.1',
-      'No Talos that is supported and offered here runs Kubernetes 1.30.1: use v1.13.9 with Kubernetes 1.31 to 1.36.',
+      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.9 with Kubernetes 1.31 to 1.36.',
     ],
   ])('Talos %s with Kubernetes %s past its support: %s', (talosVersion, kubernetesVersion, remedy) => {
     const { warnings } = checkCreate({ talosVersion, kubernetesVersion }, context(true));
@@ -244,7 +250,7 @@ describe('change of Talos', () => {
 
   test.each([
     ['1.11.6', '1.12.99', '1.33.2', 'Use v1.12.11.'],
-    ['1.11.6', '1.12.11', '1.33.2', 'Go on to the next minor soon.'],
+    ['1.11.6', '1.12.11', '1.33.2', 'Upgrade to the next minor version soon.'],
     ['1.12.10', '1.12.11', '1.33.2', 'Use v1.13.9.'],
   ])('from %s, instead of %s with Kubernetes %s: %s', (from, to, kubernetesVersion, remedy) => {
     const found = checkChange(

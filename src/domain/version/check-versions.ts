@@ -4,10 +4,10 @@
  * Source: Talos's and Kubernetes's upgrade rules; docs/compatibility.md (Versions).
  */
 import { readVersion, sameVersion } from './parse-version';
-import { judgeKubernetesStep } from './judge-kubernetes-step';
-import { judgeKubernetesVersion } from './judge-kubernetes-version';
-import { judgeTalosStep } from './judge-talos-step';
-import { judgeTalosVersion } from './judge-talos-version';
+import { checkKubernetesStep } from './check-kubernetes-step';
+import { checkKubernetesVersion } from './check-kubernetes-version';
+import { checkTalosStep } from './check-talos-step';
+import { checkTalosVersion } from './check-talos-version';
 import { offeredRange } from './kubernetes-range';
 import {
   KUBERNETES_PATH,
@@ -24,8 +24,8 @@ export type UpgradeStep = (typeof UPGRADE_STEPS)[number];
 
 export function checkCreate(pair: VersionPair, context: VersionContext): VersionVerdict {
   const findings = new VersionFindings(context);
-  judgeTalosVersion({ ...pair, version: pair.talosVersion }, context, findings);
-  judgeKubernetesVersion(pair, context, findings);
+  checkTalosVersion({ ...pair, version: pair.talosVersion }, context, findings);
+  checkKubernetesVersion(pair, context, findings);
   return findings;
 }
 
@@ -39,17 +39,17 @@ export function checkChange(change: VersionChange, context: VersionContext): Ver
   const steps = upgradeSteps(from, to);
   const target = { ...from, from: from.talosVersion, version: to.talosVersion };
   if (namesNoRelease(to.talosVersion, from.talosVersion)) {
-    judgeTalosVersion(target, context, findings);
+    checkTalosVersion(target, context, findings);
   } else if (steps.includes('talos')) {
     // A refused step says enough: whether the target is on the list no longer matters.
-    const legal = judgeTalosStep(legible, context, findings);
-    if (legal && judgeTalosVersion(target, context, findings)) {
-      judgeRunningKubernetes(legible, context, findings);
+    const legal = checkTalosStep(legible, context, findings);
+    if (legal && checkTalosVersion(target, context, findings)) {
+      checkRunningKubernetes(legible, context, findings);
     }
   }
   const isUnknown = namesNoRelease(to.kubernetesVersion, from.kubernetesVersion);
-  if (isUnknown || (steps.includes('kubernetes') && judgeKubernetesStep(legible, context, findings))) {
-    judgeKubernetesVersion({ ...to, from: from.talosVersion }, context, findings);
+  if (isUnknown || (steps.includes('kubernetes') && checkKubernetesStep(legible, context, findings))) {
+    checkKubernetesVersion({ ...to, from: from.talosVersion }, context, findings);
   }
   return findings;
 }
@@ -71,7 +71,7 @@ export function upgradeSteps(from: VersionPair, to: VersionPair): readonly Upgra
 }
 
 /** Talos goes first, so the Kubernetes that runs now must be one that the new Talos runs. */
-function judgeRunningKubernetes(
+function checkRunningKubernetes(
   change: VersionChange,
   context: VersionContext,
   findings: VersionFindings,
@@ -80,12 +80,12 @@ function judgeRunningKubernetes(
   const trial = new VersionFindings(context);
   const pair = { talosVersion: change.to.talosVersion, kubernetesVersion: running };
   if (
-    judgeKubernetesVersion(pair, { ...context, policy: { ...context.policy, allowPrereleases: true } }, trial)
+    checkKubernetesVersion(pair, { ...context, policy: { ...context.policy, allowPrereleases: true } }, trial)
   ) {
     return;
   }
   const { min, max } = offeredRange(change.to.talosVersion, context) ?? { min: '?', max: '?' };
-  const reason = `The cluster runs Kubernetes ${running}; Talos ${change.to.talosVersion} runs ${min} to ${max}.`;
+  const reason = `The cluster runs Kubernetes ${running}; Talos ${change.to.talosVersion} supports ${min} to ${max}.`;
   const remedy = `Upgrade Kubernetes first (${min} or newer), then Talos.`;
   findings.refuse(TALOS_PATH, 'KUBERNETES_UNSUPPORTED', reason, remedy);
 }
@@ -96,18 +96,18 @@ function legibleChange(change: VersionChange, findings: VersionFindings): Versio
   const to = legiblePair(change.to);
   if (readVersion(change.to.talosVersion) === undefined) {
     const reason = `"${change.to.talosVersion.slice(0, 80)}" is not a version.`;
-    findings.refuse(TALOS_PATH, 'VERSION_SYNTAX', reason, 'Write v and major.minor.patch.');
+    findings.refuse(TALOS_PATH, 'VERSION_SYNTAX', reason, 'Use vMAJOR.MINOR.PATCH.');
   }
   if (readVersion(change.to.kubernetesVersion) === undefined) {
     const reason = `"${change.to.kubernetesVersion.slice(0, 80)}" is not a version.`;
-    findings.refuse(KUBERNETES_PATH, 'VERSION_SYNTAX', reason, 'Write major.minor.patch.');
+    findings.refuse(KUBERNETES_PATH, 'VERSION_SYNTAX', reason, 'Use major.minor.patch.');
   }
   if (to === undefined) {
     return undefined;
   }
   if (from === undefined) {
     // Guessing the present version is how upgrades go wrong.
-    const reason = 'The present version of the cluster is not known.';
+    const reason = "The cluster's current version is unknown.";
     findings.refuse(
       TALOS_PATH,
       'VERSION_OBSERVED_UNKNOWN',

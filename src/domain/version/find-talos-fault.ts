@@ -23,7 +23,7 @@ export function findTalosFault(target: TalosTarget, context: VersionContext): Ta
   }
   const version = read.text;
   if (!read.full) {
-    return { code: 'TALOS_UNKNOWN', reason: `${version} names no release: a release has three parts.` };
+    return { code: 'TALOS_UNKNOWN', reason: `${version} is not a full major.minor.patch version.` };
   }
   const minimum = context.managed ? context.policy.managedMinimum : context.policy.generalMinimum;
   const isWayUp = isStepUp(target);
@@ -49,18 +49,18 @@ function findOfferFault(version: string, isWayUp: boolean, context: VersionConte
   const { catalogue, policy } = context;
   const release = findRelease(catalogue, version);
   if (release === undefined) {
-    return { code: 'TALOS_UNKNOWN', reason: `Talos ${version} is not in the release catalogue.` };
+    return { code: 'TALOS_UNKNOWN', reason: `Talos ${version} is not in the release catalog.` };
   }
   if (release.withdrawn !== undefined) {
     const reason = `Talos ${release.version} was withdrawn: ${release.withdrawn.reason}.`;
     return { code: 'TALOS_WITHDRAWN', reason };
   }
   if (findMinor(catalogue, version) === undefined) {
-    const reason = `Talos ${version} is too new: which Kubernetes versions ${minorOf(version)} runs is not known here yet.`;
+    const reason = `Talos ${version} is too new: this installation has no Kubernetes compatibility data for ${minorOf(version)}.`;
     return { code: 'TALOS_TOO_NEW', reason };
   }
   if (policy.talosVersions?.some((offered) => compareVersions(offered, version) === 0) === false) {
-    return { code: 'TALOS_NOT_OFFERED', reason: `Talos ${version} is not offered here.` };
+    return { code: 'TALOS_NOT_OFFERED', reason: `Talos ${version} is not allowed by the version policy.` };
   }
   const endedOn = supportOver(version, context);
   if (endedOn !== undefined && policy.endOfSupport === 'refuse' && !isWayUp) {

@@ -53,7 +53,7 @@ test.each([
     talos: '1.14.0 allowed',
     kubernetes: '1.37.0 KUBERNETES_UNSUPPORTED',
     code: 'KUBERNETES_UNSUPPORTED',
-    remedy: 'Choose a version of 1.31 to 1.36, or Talos v1.14.0.',
+    remedy: 'Choose a version from 1.31 to 1.36, or Talos v1.14.0.',
   },
   {
     at: ['1.13.0', '1.36.0'],

@@ -3,7 +3,7 @@
  * at a time. Kubernetes patch releases are not catalogued: the list names those that a Talos release is known to begin with.
  */
 import type { VersionSpan } from '../kubernetes/components';
-import { checkLivingChange } from './check-living-change';
+import { checkLivingChange } from './check-version-change';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';
 import type { VersionContext, VersionPair } from './version-verdict';
@@ -43,7 +43,7 @@ export function listUpgrades(current: LivingVersions, context: VersionContext): 
   const known = knownKubernetes(kubernetesVersion, context);
   const nextKubernetes = known.filter((v) => minorsUp(kubernetesVersion, v) === 1).at(-1);
   const judge = (to: Partial<VersionPair>, version: string, next: string | undefined): UpgradeTarget =>
-    judgeTarget(current, { talosVersion, kubernetesVersion, ...to }, version, next, context);
+    checkTarget(current, { talosVersion, kubernetesVersion, ...to }, version, next, context);
   const nextTalos = nextStop(talosVersion, kubernetesVersion, context);
   return {
     talos: worthNaming(talosVersion, knownTalos(context))
@@ -55,7 +55,7 @@ export function listUpgrades(current: LivingVersions, context: VersionContext): 
   };
 }
 
-function judgeTarget(
+function checkTarget(
   from: LivingVersions,
   to: VersionPair,
   version: string,

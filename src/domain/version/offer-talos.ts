@@ -52,7 +52,7 @@ export function offerTalos(target: RefusedTalos, context: VersionContext): strin
 export function offerSupportedTalos(target: RefusedTalos, context: VersionContext): string {
   const supported = listRemedies(target.from, context).filter((offer) => isSupported(offer, context));
   return supported.length === 0 && target.from !== undefined
-    ? 'Go on to the next minor soon.'
+    ? 'Upgrade to the next minor version soon.'
     : describe(target, supported, context, 'supported and ');
 }
 
@@ -75,13 +75,10 @@ function describe(
   }
   const pair = nearestTo(kubernetesVersion, offers);
   if (pair === undefined) {
-    return `No Talos release is ${which}offered here: ask the operator.`;
+    return `No Talos release is ${which}available: contact the platform operator.`;
   }
   const { version, kubernetes } = pair;
-  return (
-    `No Talos that is ${which}offered here runs Kubernetes ${kubernetesVersion}: ` +
-    `use v${version} with Kubernetes ${kubernetes.min} to ${kubernetes.max}.`
-  );
+  return `No ${which}available Talos release runs Kubernetes ${kubernetesVersion}: use v${version} with Kubernetes ${kubernetes.min} to ${kubernetes.max}.`;
 }
 
 function isSameMinor({ version }: Offer, target: RefusedTalos): boolean {

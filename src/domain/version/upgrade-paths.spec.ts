@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { SHIPPED_RELEASES } from '../releases/shipped-releases';
 import { checkChange } from './check-versions';
-import { refuseIllegalUpgrade } from './judge-upgrade-call';
+import { refuseIllegalUpgrade } from './check-upgrade-call';
 import { listUpgrades } from './list-upgrades';
 import { compareVersions, minorsUp } from './parse-version';
 import { DEFAULT_VERSION_POLICY } from './version-policy';

@@ -12,12 +12,12 @@ import {
 } from 'yaml';
 import { UNSTORABLE } from '../shared/unstorable';
 import type { Report } from './report';
-import { MAX_ALIAS_NODES, MAX_DEPTH } from './yaml-limits';
+import { MAX_ALIAS_NODES, MAX_DEPTH, MAX_TOTAL_ALIAS_NODES } from './yaml-limits';
 import type { Place, ScalarStyle, YamlEntry, YamlMap, YamlNode, YamlScalar } from './yaml-tree';
 
 export class TreeBuilder {
   private readonly anchors = new Map<string, Node>();
-  /** An anchor may be set anew: an alias keeps the one that stood before it, also where it is expanded later. */
+  /** An anchor may be set again: an alias keeps the one that stood before it, also where it is expanded later. */
   private readonly targets = new Map<Alias, Node>();
   private readonly open = new Set<Node>();
   private aliasNodes = 0;
@@ -65,7 +65,7 @@ export class TreeBuilder {
       this.refuse(
         at,
         'YAML_CHARACTER',
-        'The value holds a NUL or half a surrogate pair.',
+        'The value contains a NUL character or an unpaired surrogate.',
         'Remove that character.',
       );
       return scalar('', 'QUOTE_DOUBLE', at);
@@ -84,7 +84,7 @@ export class TreeBuilder {
       const keyNode = pair.key;
       const keyAt = this.place(keyNode?.range?.[0] ?? node.range?.[0] ?? 0);
       if (!isScalar(keyNode)) {
-        this.refuse(keyAt, 'YAML_KEY', 'A key is not a plain word.', TEMPLATING_REMEDY);
+        this.refuse(keyAt, 'YAML_KEY', 'Mapping keys must be scalars.', TEMPLATING_REMEDY);
         continue;
       }
       const key = this.build(keyNode, 0) as YamlScalar;
@@ -130,12 +130,17 @@ export class TreeBuilder {
         at,
         'YAML_UNKNOWN_ANCHOR',
         `The alias *${name} has no anchor &${name} before it in this document.`,
-        'Anchors end with their document (---): repeat the anchor in this document.',
+        'Anchors do not cross document separators (---): repeat the anchor in this document.',
       );
       return scalar('', 'PLAIN', at);
     }
     if (this.open.has(target)) {
-      this.refuse(at, 'YAML_ALIAS_LOOP', `The alias *${name} contains itself.`, 'Write the value out.');
+      this.refuse(
+        at,
+        'YAML_ALIAS_LOOP',
+        `The alias *${name} contains itself.`,
+        'Replace the alias with its value.',
+      );
       return scalar('', 'PLAIN', at);
     }
     this.targets.set(alias, target);
@@ -151,23 +156,27 @@ export class TreeBuilder {
   private exhausted(at: Place): boolean {
     if (this.aliasDepth > 0) {
       this.aliasNodes += 1;
+      this.report.aliasNodes += 1;
     }
-    const beyond = this.aliasNodes > MAX_ALIAS_NODES || this.open.size > MAX_DEPTH * 2;
+    const beyond =
+      this.aliasNodes > MAX_ALIAS_NODES ||
+      this.report.aliasNodes > MAX_TOTAL_ALIAS_NODES ||
+      this.open.size > MAX_DEPTH * 2;
     if (beyond && !this.overrun) {
       this.overrun = true;
-      const reason = `Aliases expand to more than ${MAX_ALIAS_NODES} values.`;
+      const reason = `Aliases expand to more than ${MAX_ALIAS_NODES} values in one document, or ${MAX_TOTAL_ALIAS_NODES} in all.`;
       this.refuse(
         this.expanding ?? at,
         'YAML_ALIAS_LIMIT',
         reason,
-        'Write the values out, or use a patch file.',
+        'Use fewer aliases, or use a patch file.',
       );
     }
     return this.overrun;
   }
 
   private refuseDuplicate(key: YamlScalar, first: Place | undefined): void {
-    const reason = `The key "${key.text}" stands twice in one mapping; the first is on line ${first?.line ?? 0}.`;
+    const reason = `Duplicate key "${key.text}"; the first is on line ${first?.line ?? 0}.`;
     const remedy = 'Remove one of them, or put a separator (---) in column 1 where a new document begins.';
     this.report.refuse(key.at, { path: key.text, code: 'DUPLICATE_KEY', reason, remedy });
   }
@@ -178,7 +187,7 @@ export class TreeBuilder {
 }
 
 export const TEMPLATING_REMEDY =
-  'Templating such as {{ x }}, {% x %} or ${x} is not expanded: render it first, or quote it when it is meant literally.';
+  'Templating such as {{ x }}, {% x %} or ${x} is not expanded: render it first, or quote it to use it literally.';
 
 const scalar = (text: string, style: ScalarStyle, at: Place): YamlScalar => ({
   kind: 'scalar',

@@ -72,7 +72,7 @@ export class Fields {
   require(key: string, remedy: string): Spot | undefined {
     const spot = this.get(key);
     if (spot === undefined) {
-      const reason = `${join(this.path, key)} is missing.`;
+      const reason = 'This field is required.';
       this.report.refuse(this.at, { path: join(this.path, key), code: 'REQUIRED', reason, remedy });
     }
     return spot;
@@ -100,7 +100,7 @@ export function openFields(spot: Spot, known: Known, report: Report): Fields | u
       report.remember(here, value.at);
       continue;
     }
-    const reason = `${path === '' ? 'The document' : path} has no field "${key.text}".`;
+    const reason = `Unknown field "${key.text}".`;
     report.refuse(key.at, { path: here, code: 'UNKNOWN_FIELD', reason, remedy: remedyFor(key.text, known) });
   }
   return new Fields(spot, report);
@@ -117,7 +117,7 @@ function remedyFor(key: string, known: Known): string {
 
 export function readText(spot: Spot, report: Report): string | undefined {
   if (spot.node.kind !== 'scalar') {
-    wrongType(spot, 'a text', report);
+    wrongType(spot, 'a string', report);
     return undefined;
   }
   return spot.node.text;
@@ -155,8 +155,8 @@ export function readList(spot: Spot, report: Report): readonly Spot[] | undefine
 }
 
 export function wrongType({ node, path }: Spot, wanted: string, report: Report): void {
-  const reason = `${path === '' ? 'The document' : path} must be ${wanted}, not ${describeNode(node)}.`;
-  report.refuse(node.at, { path, code: 'WRONG_TYPE', reason, remedy: `Write ${wanted}.` });
+  const reason = `Expected ${wanted}, not ${describeNode(node)}.`;
+  report.refuse(node.at, { path, code: 'WRONG_TYPE', reason, remedy: 'Change the value.' });
 }
 
 export const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);

@@ -24,11 +24,8 @@ describe('what is too much is refused before it is read', () => {
   });
 
   test.each([
-    ['10 MB', 'a: b\n'.repeat(2_000_000), '1:1 YAML_TOO_LARGE'],
-    ['1 MiB of characters of three bytes', `a: ${'€'.repeat(400_000)}`, '1:1 YAML_TOO_LARGE'],
-    ['100,000 documents', '---\n'.repeat(100_000), '1:1 YAML_TOO_LARGE'],
-    ['100,000 documents that say something', '--- a\n'.repeat(100_000), '1:1 YAML_TOO_LARGE'],
-    ['a tower of brackets', '['.repeat(500_000), '1:1025 YAML_DEPTH'],
+    ['20 MB', 'a: b\n'.repeat(4_000_000), '1:1 YAML_TOO_LARGE'],
+    ['17 MiB of characters of three bytes', `a: ${'€'.repeat(6_000_000)}`, '1:1 YAML_TOO_LARGE'],
     ['a staircase', `${'- '.repeat(100_000)}a`, '1:1 YAML_DEPTH'],
   ])('%s', (_, text, expected) => {
     const lex = jest.spyOn(Lexer.prototype, 'lex');

@@ -1,8 +1,8 @@
-/** Reads a stream of YAML documents written by a stranger: bounded, every fault with its place and what to do. */
+/** Reads a stream of YAML documents written by an untrusted tenant: bounded, every fault with its place and what to do. */
 import { Composer, LineCounter, type Document, type YAMLError } from 'yaml';
 import { TEMPLATING_REMEDY, TreeBuilder } from './build-yaml-tree';
 import type { Report } from './report';
-import { exceedsBytes, MAX_DEPTH, MAX_LEXEMES, MAX_LINES, MAX_TEXT_BYTES, parseBounded } from './yaml-limits';
+import { checkTextSize, MAX_DEPTH, MAX_LEXEMES, parseBounded, tooLarge } from './yaml-limits';
 import type { Place, YamlNode } from './yaml-tree';
 
 export interface YamlSource {
@@ -19,9 +19,9 @@ export interface YamlSource {
 export function readYaml(source: YamlSource, report: Report): readonly YamlNode[] {
   const text = normalize(source.text);
   const at = (line: number, column: number): Place => shifted(source, line, column);
-  const tooLarge = sizeFault(text);
-  if (tooLarge !== undefined) {
-    report.refuse(at(1, 1), { path: '', ...tooLarge });
+  const size = checkTextSize(text);
+  if (size !== undefined) {
+    report.refuse(at(1, 1), { path: '', ...size });
     return [];
   }
   const counter = new LineCounter();
@@ -31,7 +31,7 @@ export function readYaml(source: YamlSource, report: Report): readonly YamlNode[
   };
   const parsed = parseBounded(text, counter.addNewLine);
   if ('tooManyParts' in parsed) {
-    report.refuse(at(1, 1), { path: '', ...tooLargeFault(`More than ${MAX_LEXEMES} words and signs.`) });
+    report.refuse(at(1, 1), { path: '', ...tooLarge(`The YAML has more than ${MAX_LEXEMES} tokens.`) });
     return [];
   }
   if ('tooDeepAt' in parsed) {
@@ -80,28 +80,6 @@ function placeOf(text: string, offset: number, at: (line: number, column: number
   return at(before.split('\n').length, offset - before.lastIndexOf('\n'));
 }
 
-function sizeFault(text: string): ReturnType<typeof tooLargeFault> | undefined {
-  if (exceedsBytes(text, MAX_TEXT_BYTES)) {
-    return tooLargeFault('The text is larger than 1 MiB.');
-  }
-  const lines = countLines(text);
-  return lines <= MAX_LINES ? undefined : tooLargeFault(`${lines} lines are more than ${MAX_LINES}.`);
-}
-
-const tooLargeFault = (reason: string): { code: string; reason: string; remedy: string } => ({
-  code: 'YAML_TOO_LARGE',
-  reason,
-  remedy: 'Split it: large manifests belong into files of their own.',
-});
-
-function countLines(text: string): number {
-  let lines = 1;
-  for (let i = text.indexOf('\n'); i !== -1; i = text.indexOf('\n', i + 1)) {
-    lines += 1;
-  }
-  return lines;
-}
-
 interface SyntaxContext {
   readonly text: string;
   readonly place: (offset: number) => Place;
@@ -126,7 +104,7 @@ function reportSyntax(faults: readonly YAMLError[], context: SyntaxContext): voi
       path: '',
       code: 'YAML_INDENTED_SEPARATOR',
       reason: 'This --- is indented, so it does not separate documents.',
-      remedy: 'Move --- to column 1, and take the same indentation off the lines around it.',
+      remedy: 'Move --- to column 1, and unindent the surrounding lines to match.',
     });
   }
 }
@@ -146,10 +124,7 @@ const codeOf = (fault: YAMLError): string =>
 
 function explain(fault: YAMLError, text: string): { reason: string; remedy: string } {
   if (fault.code === 'TAB_AS_INDENT') {
-    return {
-      reason: 'A tab is used for indentation; YAML allows only blanks.',
-      remedy: 'Replace the tab by blanks.',
-    };
+    return { reason: 'YAML does not allow tabs for indentation.', remedy: 'Replace the tab with spaces.' };
   }
   if (fault.code === 'TAG_RESOLVE_FAILED') {
     return {
@@ -162,7 +137,10 @@ function explain(fault: YAMLError, text: string): { reason: string; remedy: stri
   const remedy = templated
     ? TEMPLATING_REMEDY
     : 'Correct the line; quote values that begin with a special character.';
-  return { reason: `Not YAML: ${fault.message.split('\n')[0] ?? fault.code}.`.replace(/\.\.$/, '.'), remedy };
+  return {
+    reason: `Invalid YAML: ${fault.message.split('\n')[0] ?? fault.code}.`.replace(/\.\.$/, '.'),
+    remedy,
+  };
 }
 
 function lineAt(text: string, offset: number): string {

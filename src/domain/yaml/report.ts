@@ -10,6 +10,8 @@ export type Fault = Omit<Violation, keyof Place>;
 const MAX_FAULTS = 200;
 
 export class Report {
+  /** Nodes that aliases have added to everything read for this report. */
+  aliasNodes = 0;
   private readonly refused: Violation[] = [];
   private readonly warned: Violation[] = [];
   private readonly places = new Map<string, Place>();
@@ -48,6 +50,10 @@ export class Report {
       : locateIn(documents, inner.join(': '));
   }
 
+  get knownPlaces(): ReadonlyMap<string, Place> {
+    return this.places;
+  }
+
   get violations(): readonly Violation[] {
     const sorted = [...this.refused].sort(byPlace);
     return this.unlisted === 0 ? sorted : [...sorted, tooMany(this.unlisted)];
@@ -66,6 +72,6 @@ function byPlace(a: Violation, b: Violation): number {
 const tooMany = (count: number): Violation => ({
   path: '',
   code: 'TOO_MANY_FAULTS',
-  reason: `${counted(count, 'more fault is', 'more faults are')} not listed.`,
-  remedy: 'Correct the listed ones and check again.',
+  reason: `${counted(count, 'more error is', 'more errors are')} not listed.`,
+  remedy: 'Fix the listed errors and validate again.',
 });

@@ -1,52 +1,33 @@
-/** How much YAML a stranger may send: refused before any expensive work, without recursion on their nesting. */
+/** How much YAML a tenant may send: refused before any expensive work, without recursion on their nesting. */
 import { Lexer, Parser, type CST } from 'yaml';
 
-export const MAX_TEXT_BYTES = 1024 * 1024;
+export const MIB = 1024 * 1024;
+export const MAX_TEXT_BYTES = 16 * MIB;
 export const MAX_DEPTH = 64;
-/** A parser needs about 20 microseconds a line; nobody writes this many by hand. */
-export const MAX_LINES = 20_000;
-/** Words, signs and blanks of the text; what a short text of many tiny parts costs. */
-export const MAX_LEXEMES = 150_000;
-/** Nodes that aliases may add to one document. */
+/** Words, signs and blanks. A multi-line string counts once. The parser needs about 250 bytes for each. */
+export const MAX_LEXEMES = 1_000_000;
+/** Nodes that aliases may add to one document, and to all that are read together. */
 export const MAX_ALIAS_NODES = 10_000;
+export const MAX_TOTAL_ALIAS_NODES = 500_000;
 
-/** UTF-8 bytes, stopping as soon as the limit is passed. */
-export function exceedsBytes(text: string, limit: number): boolean {
-  if (text.length > limit) {
-    return true;
-  }
-  let bytes = 0;
-  for (let i = 0; i < text.length && bytes <= limit; i += 1) {
-    const unit = text.charCodeAt(i);
-    bytes += unit < 0x80 ? 1 : unit < 0x800 || (unit >= 0xd800 && unit <= 0xdfff) ? 2 : 3;
-  }
-  return bytes > limit;
+/** Rounds up, so that a size over a limit never looks equal to it. */
+export const inMib = (bytes: number): string => `${Math.ceil((bytes / MIB) * 10) / 10} MiB`;
+
+export function checkTextSize(text: string): { code: string; reason: string; remedy: string } | undefined {
+  const bytes = text.length * 3 <= MAX_TEXT_BYTES ? 0 : new TextEncoder().encode(text).length;
+  return bytes > MAX_TEXT_BYTES
+    ? tooLarge(`The YAML is ${inMib(bytes)}; the limit is ${inMib(MAX_TEXT_BYTES)}.`)
+    : undefined;
 }
+
+export const tooLarge = (reason: string): { code: string; reason: string; remedy: string } => ({
+  code: 'YAML_TOO_LARGE',
+  reason,
+  remedy: 'Split it into several files.',
+});
 
 /** `- - - -` and `? ? ? ?` nest on one line. */
 const STAIRS = new RegExp(`^[ \\t]*(?:[-?:][ \\t]+){${MAX_DEPTH}}`, 'm');
-
-/** Nesting that the raw text already shows, so that the parser never sees a tower of it. */
-function exceedsRawDepth(text: string): number | undefined {
-  const stairs = STAIRS.exec(text);
-  if (stairs !== null) {
-    return stairs.index;
-  }
-  let depth = 0;
-  for (let i = 0; i < text.length; i += 1) {
-    const char = text[i];
-    if (char === '[' || char === '{') {
-      depth += 1;
-      // Brackets in plain text count here too, hence the slack; the tree itself is judged below.
-      if (depth > MAX_DEPTH * 16) {
-        return i;
-      }
-    } else if (char === ']' || char === '}') {
-      depth = Math.max(0, depth - 1);
-    }
-  }
-  return undefined;
-}
 
 type Parsed =
   | { readonly tokens: CST.Token[] }
@@ -55,7 +36,7 @@ type Parsed =
 
 /** The concrete syntax tree, or why it was not built. */
 export function parseBounded(text: string, onNewLine: (offset: number) => void): Parsed {
-  const tower = exceedsRawDepth(text);
+  const tower = STAIRS.exec(text)?.index;
   if (tower !== undefined) {
     return { tooDeepAt: tower };
   }
@@ -69,6 +50,10 @@ export function parseBounded(text: string, onNewLine: (offset: number) => void):
       return { tooManyParts: true };
     }
     tokens.push(...parser.next(lexeme));
+    // Stops a tower early; the finished tree is measured exactly below.
+    if (parser.stack.length > 2 * MAX_DEPTH) {
+      return { tooDeepAt: parser.offset };
+    }
   }
   tokens.push(...parser.end());
   const tooDeepAt = deepestBeyond(tokens);

@@ -16,12 +16,12 @@ async function pair(): Promise<[Socket, Socket]> {
 }
 
 test('who reads slowly gets all that the machine had sent when it hung up', async () => {
-  const [[client, door], [behind, machine]] = [await pair(), await pair()];
-  joinSockets(door, behind);
+  const [[client, front], [behind, machine]] = [await pair(), await pair()];
+  joinSockets(front, behind);
   const piece = Buffer.alloc(64 * 1024);
   let sent = 0;
   // Until the system takes no more for the client.
-  while (door.writableLength === 0) {
+  while (front.writableLength === 0) {
     machine.write(piece);
     sent += piece.length;
     while (behind.bytesRead < sent) {

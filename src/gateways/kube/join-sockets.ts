@@ -1,4 +1,7 @@
 import type { Socket } from 'node:net';
+import { dialMachine, splitEndpoint } from '../../platform/network/machine-dialer';
+
+const CONNECT_TIMEOUT_MS = 3_000;
 
 /** Of somebody who neither reads the rest nor hangs up. */
 const SILENCE_MS = 60_000;
@@ -13,4 +16,15 @@ export function joinSockets(client: Socket, machine: Socket): void {
   });
   client.pipe(machine);
   machine.pipe(client);
+}
+
+/** A connection to the first machine that accepts one. */
+export async function dialFirst(endpoints: readonly string[]): Promise<Socket | undefined> {
+  for (const endpoint of endpoints) {
+    const socket = await dialMachine(splitEndpoint(endpoint), CONNECT_TIMEOUT_MS).catch(() => undefined);
+    if (socket !== undefined) {
+      return socket;
+    }
+  }
+  return undefined;
 }

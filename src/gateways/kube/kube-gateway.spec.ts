@@ -118,21 +118,27 @@ async function helloOf(servername: string): Promise<Buffer> {
   });
 }
 
-interface SmallDoor {
-  readonly strangerMs?: number;
+interface SmallGateway {
+  readonly unauthenticatedMs?: number;
   readonly resolve: () => Promise<string[]>;
 }
 
-describe('a stranger', () => {
+describe('an unauthenticated client', () => {
   /** Resolves to a gateway for one connection to each cluster, and how to end it. */
-  async function small({ strangerMs = 5000, resolve }: SmallDoor) {
-    const options = { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 1, strangerMs };
+  async function small({ unauthenticatedMs = 5000, resolve }: SmallGateway) {
+    const options = {
+      host: '127.0.0.1',
+      port: 0,
+      maxConnections: 100,
+      connectionsPerCluster: 1,
+      unauthenticatedMs,
+    };
     const gateway = new KubeGateway({ ...noPorts, resolve }, options);
     return { port: await gateway.start(), stop: () => gateway.stop() };
   }
 
   it('is cut off in the midst of a hello, though a byte comes now and then', async () => {
-    const { port, stop } = await small({ strangerMs: 50, resolve: () => Promise.resolve([]) });
+    const { port, stop } = await small({ unauthenticatedMs: 50, resolve: () => Promise.resolve([]) });
     const hello = await helloOf('other.test');
     const socket = connect({ host: '127.0.0.1', port }).on('error', () => undefined);
     let at = 0;
@@ -144,7 +150,7 @@ describe('a stranger', () => {
   });
 
   it('is cut off after a refusal when it does not hang up', async () => {
-    const { port, stop } = await small({ strangerMs: 50, resolve: () => Promise.resolve([]) });
+    const { port, stop } = await small({ unauthenticatedMs: 50, resolve: () => Promise.resolve([]) });
     const socket = connect({ host: '127.0.0.1', port, allowHalfOpen: true }).on('error', () => undefined);
     socket.write(await helloOf('other.test'));
     await once(socket.resume(), 'end');

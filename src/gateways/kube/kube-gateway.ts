@@ -2,20 +2,19 @@
  * Passes TLS connections through to a control-plane machine. The shared port finds the cluster by SNI; a cluster's own port
  * needs none. The gateway holds no key and sees no plaintext.
  */
-import { createServer, connect, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { Places } from '../../platform/places';
 import { within } from '../../platform/within';
 import { ClusterListeners } from './cluster-listeners';
 import { EndpointRepository } from './endpoint.repository';
-import { joinSockets } from './join-sockets';
-import { isTls, MAX_HELLO_BYTES, readServerName } from './read-server-name';
+import { dialFirst, joinSockets } from './join-sockets';
+import { isTls, readServerName } from './read-server-name';
+import { SOCKET_BUFFER_BYTES } from '../../platform/network/machine-dialer';
+import { receiveHello, upstreamsFor } from './route-hello';
 
 /** For a whole hello, however it trickles in; and to hang up after a refusal. */
-const STRANGER_MS = 5_000;
+const UNAUTHENTICATED_MS = 5_000;
 const PRELOAD_PERIOD_MS = 30_000;
-const CONNECT_TIMEOUT_MS = 3_000;
-/** For whoever reads slowly; by default one read of a socket is more than the other side takes at once. */
-const HELD_BYTES = 256 * 1024;
 /** Kept open watches are quiet for minutes; dead peers are found by TCP keep-alive. */
 const KEEP_ALIVE_MS = 30_000;
 /** TLS alert: fatal, unrecognized_name (RFC 6066). */
@@ -27,9 +26,9 @@ export interface GatewayOptions {
   readonly host: string;
   readonly port: number;
   readonly maxConnections: number;
-  /** To one cluster, so that none takes the door from the others. */
+  /** To one cluster, so that none starves the others. */
   readonly connectionsPerCluster: number;
-  readonly strangerMs?: number;
+  readonly unauthenticatedMs?: number;
   readonly warn?: (message: string) => void;
 }
 
@@ -91,7 +90,10 @@ export class KubeGateway {
   }
 
   private async listen(port: number, endpointHost?: string): Promise<Server> {
-    const server = createServer({ highWaterMark: HELD_BYTES }, (socket) => this.accept(socket, endpointHost));
+    const server = createServer(
+      { highWaterMark: SOCKET_BUFFER_BYTES },
+      (socket) => void this.accept(socket, endpointHost),
+    );
     await new Promise<void>((resolve, reject) => {
       server.on('error', reject);
       server.listen(port, this.options.host, resolve);
@@ -100,7 +102,7 @@ export class KubeGateway {
   }
 
   /** A cluster's own port waits for the ClientHello too, so that KubePrism's health checks reach no API server. */
-  private accept(client: Socket, endpointHost: string | undefined): void {
+  private async accept(client: Socket, endpointHost: string | undefined): Promise<void> {
     if (this.clients >= this.options.maxConnections) {
       client.destroy();
       return;
@@ -112,28 +114,18 @@ export class KubeGateway {
       this.open.delete(client);
     });
     client.on('error', () => client.destroy());
-    const isNamed = this.cutSoon(client);
-    let received = Buffer.alloc(0);
-    const onData = (chunk: Buffer): void => {
-      received = Buffer.concat([received, chunk]);
-      const name = readServerName(received);
-      if (name.kind === 'more' && received.length < MAX_HELLO_BYTES) {
-        return;
-      }
-      client.off('data', onData);
-      client.pause();
-      isNamed();
-      if (endpointHost !== undefined && isTls(received)) {
-        void this.route(client, endpointHost, received);
-      } else if (name.kind === 'name') {
-        void this.route(client, name.host, received);
-      } else if (isTls(received)) {
-        this.refuse(client, UNRECOGNIZED_NAME); // kubectl --server forgets the name of the cluster
-      } else {
-        client.destroy();
-      }
-    };
-    client.on('data', onData);
+    const hello = await receiveHello(client, this.options.unauthenticatedMs ?? UNAUTHENTICATED_MS);
+    if (hello === undefined || !isTls(hello)) {
+      client.destroy();
+      return;
+    }
+    const name = readServerName(hello);
+    const host = endpointHost ?? (name.kind === 'name' ? name.host : undefined);
+    if (host === undefined) {
+      this.refuse(client, UNRECOGNIZED_NAME); // kubectl --server forgets the name of the cluster
+    } else {
+      await this.route(client, host, hello);
+    }
   }
 
   private async route(client: Socket, host: string, hello: Buffer): Promise<void> {
@@ -151,27 +143,18 @@ export class KubeGateway {
       return;
     }
     client.once('close', leave);
-    for (const candidate of candidates ?? []) {
-      const upstream = await dial(candidate);
-      if (upstream !== undefined) {
-        this.join(client, upstream, hello);
-        return;
-      }
+    const upstream = await dialFirst(upstreamsFor(hello, candidates ?? []));
+    if (upstream === undefined) {
+      this.refuse(client, INTERNAL_ERROR);
+    } else {
+      this.join(client, upstream, hello);
     }
-    this.refuse(client, INTERNAL_ERROR);
   }
 
   private refuse(client: Socket, alert: Buffer): void {
     client.end(alert);
-    this.cutSoon(client);
-  }
-
-  /** Nobody has asked who it is: it keeps no place for long. Answers how to let it stay. */
-  private cutSoon(client: Socket): () => void {
-    const cut = setTimeout(() => client.destroy(), this.options.strangerMs ?? STRANGER_MS);
-    const stay = (): void => clearTimeout(cut);
-    client.once('close', stay);
-    return stay;
+    const timer = setTimeout(() => client.destroy(), this.options.unauthenticatedMs ?? UNAUTHENTICATED_MS);
+    client.once('close', () => clearTimeout(timer));
   }
 
   private join(client: Socket, upstream: Socket, hello: Buffer): void {
@@ -188,30 +171,4 @@ export class KubeGateway {
     upstream.write(hello);
     joinSockets(client, upstream);
   }
-}
-
-/** A connection, or undefined: the next machine is tried. */
-function dial(endpoint: string): Promise<Socket | undefined> {
-  const split = endpoint.lastIndexOf(':');
-  const host = endpoint.slice(0, split).replace(/^\[|\]$/g, '');
-  return new Promise((resolve) => {
-    const options = { highWaterMark: HELD_BYTES, host, port: Number(endpoint.slice(split + 1)) };
-    const socket = connect(options);
-    const give = (result: Socket | undefined): void => {
-      socket.setTimeout(0);
-      if (result === undefined) {
-        socket.destroy();
-      }
-      resolve(result);
-    };
-    socket.setTimeout(CONNECT_TIMEOUT_MS, () => {
-      give(undefined);
-    });
-    socket.once('connect', () => {
-      give(socket);
-    });
-    socket.on('error', () => {
-      give(undefined);
-    });
-  });
 }

@@ -1,4 +1,4 @@
-/** The server name (SNI) of a TLS ClientHello, without ending TLS. Layout: RFC 8446 section 4.1.2, RFC 6066 section 3. */
+/** Reads SNI and ALPN from a TLS ClientHello. Layout: RFC 8446 section 4.1.2, RFC 6066 section 3, RFC 7301. */
 
 export type ServerName =
   | { readonly kind: 'name'; readonly host: string }
@@ -9,6 +9,7 @@ export type ServerName =
 const HANDSHAKE_RECORD = 22;
 const CLIENT_HELLO = 1;
 const SERVER_NAME_EXTENSION = 0;
+const ALPN_EXTENSION = 16;
 const RECORD_HEADER = 5;
 /** Larger hellos do not occur; smaller limits would refuse post-quantum key shares. */
 export const MAX_HELLO_BYTES = 16 * 1024;
@@ -66,7 +67,10 @@ export function readServerName(received: Buffer): ServerName {
     return { kind: 'none' };
   }
   try {
-    return parseHello(new Cursor(handshake));
+    const names = findExtension(new Cursor(handshake), SERVER_NAME_EXTENSION)?.field(2);
+    return names?.number(1) === 0
+      ? { kind: 'name', host: names.field(2).rest().toString('latin1').toLowerCase() }
+      : { kind: 'none' };
   } catch (error) {
     if (error instanceof Truncated) {
       return received.length >= MAX_HELLO_BYTES ? { kind: 'none' } : { kind: 'more' };
@@ -75,28 +79,32 @@ export function readServerName(received: Buffer): ServerName {
   }
 }
 
-function parseHello(handshake: Cursor): ServerName {
+/** The ALPN protocol that the client prefers. Undefined for a malformed or incomplete ClientHello too. */
+export function readFirstProtocol(received: Buffer): string | undefined {
+  const handshake = new Cursor(handshakeBytes(received) ?? Buffer.alloc(0));
+  try {
+    return findExtension(handshake, ALPN_EXTENSION)?.field(2).field(1).rest().toString('latin1');
+  } catch {
+    return undefined;
+  }
+}
+
+function findExtension(handshake: Cursor, wanted: number): Cursor | undefined {
   if (handshake.number(1) !== CLIENT_HELLO) {
-    return { kind: 'none' };
+    return undefined;
   }
   const hello = handshake.field(3);
   hello.take(2 + 32); // version, random
   hello.field(1); // session id
   hello.field(2); // cipher suites
   hello.field(1); // compression
-  if (hello.left === 0) {
-    return { kind: 'none' };
-  }
-  const extensions = hello.field(2);
+  const extensions = hello.left === 0 ? hello : hello.field(2);
   while (extensions.left > 0) {
     const type = extensions.number(2);
     const body = extensions.field(2);
-    if (type === SERVER_NAME_EXTENSION) {
-      const names = body.field(2);
-      return names.number(1) === 0
-        ? { kind: 'name', host: names.field(2).rest().toString('latin1').toLowerCase() }
-        : { kind: 'none' };
+    if (type === wanted) {
+      return body;
     }
   }
-  return { kind: 'none' };
+  return undefined;
 }

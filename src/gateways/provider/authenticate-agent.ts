@@ -6,16 +6,31 @@ import { DomainError } from '../../domain/shared/errors';
 import type { ProviderAgent } from '../../modules/providers/provider-agent';
 import { readAgentUri } from '../../modules/providers/provider-ca';
 import type { ProviderRepository } from '../../modules/providers/provider.repository';
+import { BoundedCache } from '../../platform/bounded-cache';
 
 type AnyCall = Pick<ServerUnaryCall<unknown, unknown>, 'getAuthContext'>;
 type PeerCertificate = ReturnType<TLSSocket['getPeerCertificate']>;
+
+interface VerifiedCertificate {
+  readonly caPem: string;
+  readonly identity: Pick<ProviderAgent, 'providerId' | 'agentId'>;
+  readonly validFrom: Date;
+  readonly validTo: Date;
+}
+
+/** By SHA-256 fingerprint. Saves only the signature check: expiry and revocation are checked on every call. */
+const verified = new BoundedCache<VerifiedCertificate>({
+  maxEntries: 10_000,
+  maxAgeMs: 3_600_000,
+  now: () => performance.now(),
+});
 
 /** One text for all reasons: a stranger learns nothing from it. */
 const refusal = (): DomainError =>
   new DomainError(
     'unauthenticated',
     'AGENT_UNKNOWN',
-    'a client certificate of this installation is needed; register with a join token',
+    'a client certificate from this installation is required; register with a join token',
   );
 
 /**
@@ -31,15 +46,9 @@ export async function authenticateAgent(
   if (presented?.raw === undefined) {
     throw refusal();
   }
-  const certificate = new X509Certificate(presented.raw);
-  const ca = new X509Certificate(caPem);
-  const isOurs = certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
-  const isCurrent = new Date(certificate.validFrom) <= now && now < new Date(certificate.validTo);
-  const uris = (certificate.subjectAltName ?? '')
-    .split(', ')
-    .flatMap((name) => (name.startsWith('URI:') ? [name.slice(4)] : []));
-  const identity = uris.length === 1 ? readAgentUri(uris[0] ?? '') : undefined;
-  if (!isOurs || !isCurrent || identity === undefined) {
+  const { identity, validFrom, validTo } = verifyCertificate(presented, caPem);
+  const isCurrent = validFrom <= now && now < validTo;
+  if (!isCurrent) {
     throw refusal();
   }
   const agent = await directory.findAgent(identity.providerId, identity.agentId);
@@ -47,4 +56,29 @@ export async function authenticateAgent(
     throw refusal();
   }
   return agent;
+}
+
+function verifyCertificate({ raw, fingerprint256 }: PeerCertificate, caPem: string): VerifiedCertificate {
+  const known = verified.get(fingerprint256);
+  if (known?.caPem === caPem) {
+    return known;
+  }
+  const certificate = new X509Certificate(raw);
+  const ca = new X509Certificate(caPem);
+  const isOurs = certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
+  const uris = (certificate.subjectAltName ?? '')
+    .split(', ')
+    .flatMap((name) => (name.startsWith('URI:') ? [name.slice(4)] : []));
+  const identity = uris.length === 1 ? readAgentUri(uris[0] ?? '') : undefined;
+  if (!isOurs || identity === undefined) {
+    throw refusal();
+  }
+  const result = {
+    caPem,
+    identity,
+    validFrom: new Date(certificate.validFrom),
+    validTo: new Date(certificate.validTo),
+  };
+  verified.set(fingerprint256, result);
+  return result;
 }

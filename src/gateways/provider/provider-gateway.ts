@@ -1,4 +1,4 @@
-/** The providers' door: gRPC over TLS, client certificates asked for and checked per call. */
+/** The providers' listener: gRPC over TLS, client certificates asked for and checked per call. */
 import { experimental, Server, type ServerCredentials } from '@grpc/grpc-js';
 import { createServer, type AddressInfo, type Server as NetServer } from 'node:net';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
@@ -26,7 +26,7 @@ export interface ProviderGatewayOptions extends Omit<ProviderServiceParts, 'clos
 
 export class ProviderGateway {
   private server: Server | undefined;
-  private door: NetServer | undefined;
+  private tcpServer: NetServer | undefined;
   private renewal: NodeJS.Timeout | undefined;
   private readonly closing = new AbortController();
 
@@ -39,7 +39,7 @@ export class ProviderGateway {
     this.renewal = setInterval(() => {
       certificate().then(
         (next) => identity.replace(next),
-        (error: unknown) => this.options.onFault('the renewal of the server certificate', error),
+        (error: unknown) => this.options.onFault('server certificate renewal', error),
       );
     }, this.options.renewMs ?? RENEW_MS).unref();
     const server = new Server({
@@ -50,6 +50,7 @@ export class ProviderGateway {
       'grpc.keepalive_timeout_ms': 10_000,
       'grpc.keepalive_permit_without_calls': 1,
       'grpc.max_connection_idle_ms': IDLE_MS,
+      'grpc.enable_channelz': 0,
     });
     server.addService(
       ProviderServiceService,
@@ -58,14 +59,15 @@ export class ProviderGateway {
     this.server = server;
     // grpc-js has no limit of its own when it listens itself.
     const injector = server.createConnectionInjector(askForCertificates(identity));
-    const door = createServer((socket) => injector.injectConnection(socket));
-    door.maxConnections = this.options.maxConnections ?? MAX_CONNECTIONS;
-    this.door = door;
+    const tcpServer = createServer((socket) => injector.injectConnection(socket));
+    tcpServer.maxConnections = this.options.maxConnections ?? MAX_CONNECTIONS;
+    this.tcpServer = tcpServer;
     await new Promise<void>((resolve, reject) => {
-      door.once('error', reject);
-      door.listen(port, host, resolve);
+      tcpServer.once('error', reject);
+      // All agents reconnect at once after a restart, which overflows the default backlog of 511.
+      tcpServer.listen({ port, host, backlog: MAX_CONNECTIONS }, resolve);
     });
-    return (door.address() as AddressInfo).port;
+    return (tcpServer.address() as AddressInfo).port;
   }
 
   async stop(): Promise<void> {
@@ -75,7 +77,7 @@ export class ProviderGateway {
     }
     this.closing.abort();
     clearInterval(this.renewal);
-    this.door?.close();
+    this.tcpServer?.close();
     await new Promise<void>((resolve) => {
       const force = setTimeout(() => {
         server.forceShutdown();

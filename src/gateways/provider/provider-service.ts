@@ -33,6 +33,7 @@ import {
   readUuid,
   readWords,
 } from './read-fields';
+import type { JoinConfiguration } from '../../domain/link/join-configuration';
 
 const MAX_WAIT_SECONDS = 50;
 const MAX_WORK = 100;
@@ -49,6 +50,8 @@ export interface ProviderServiceParts {
   readonly agentWork: AgentWork;
   readonly reports: AgentReports;
   readonly power: AgentPower;
+  /** Absent when the installation has no link role. */
+  readonly joinFor?: (requestId: string) => Promise<JoinConfiguration>;
   readonly caPem: () => Promise<string>;
   /** Aborted when the door closes: polls answer at once, so that agents ask the next server. */
   readonly closing: AbortSignal;
@@ -65,6 +68,9 @@ const ACTIONS: Readonly<Record<RequestAction, Action>> = {
 export function createProviderService(parts: ProviderServiceParts): ProviderServiceServer {
   const { registration, agentWork, reports, power, caPem, closing } = parts;
   const polls = new Places(POLLS_PER_AGENT);
+  // One listener for all polls: adding a listener to a signal takes time linear in their number.
+  const openPolls = new Set<() => void>();
+  closing.addEventListener('abort', () => openPolls.forEach((end) => end()));
 
   const answer =
     <Q, R>(
@@ -106,13 +112,14 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
     const over = new AbortController();
     const end = (): void => over.abort();
     call.on('cancelled', end);
-    // Not AbortSignal.any: what a signal for the life of the process is asked to remember, it never forgets.
-    closing.addEventListener('abort', end);
+    openPolls.add(end);
     if (call.cancelled || closing.aborted) {
       end();
     }
     return poll(waitMs, over.signal).finally(() => {
-      closing.removeEventListener('abort', end);
+      openPolls.delete(end);
+      // grpc-js also emits this after a normal response.
+      call.off('cancelled', end);
       leave();
     });
   };
@@ -147,15 +154,12 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       );
       return { work: found.map(({ requestId, action }) => ({ requestId, action: ACTIONS[action] })) };
     }),
-    claimMachineRequest: known('ClaimMachineRequest', async (q, agent) =>
-      describeClaim(
-        await agentWork.claim(
-          { ...agent, supportsPower: q.supportsPower },
-          readUuid('request_id', q.requestId),
-        ),
-        agentWork.leaseSeconds,
-      ),
-    ),
+    claimMachineRequest: known('ClaimMachineRequest', async (q, agent) => {
+      const caller = { ...agent, supportsPower: q.supportsPower };
+      const claimed = await agentWork.claim(caller, readUuid('request_id', q.requestId));
+      const join = claimed.action === 'provision' ? await parts.joinFor?.(claimed.requestId) : undefined;
+      return describeClaim(claimed, agentWork.leaseSeconds, join);
+    }),
     renewLease: known('RenewLease', async (q, agent) => {
       const { requestId, fencingToken } = heldOf(q);
       const expiresAt = await agentWork.renewLease(agent, requestId, fencingToken);
@@ -177,7 +181,12 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       return {};
     }),
     reportProvisioned: known('ReportProvisioned', async (q, agent) => {
-      await reports.provisioned(agent, heldOf(q), readMachine('machine', q.machine), readPatches(q.patches));
+      await reports.provisioned(
+        agent,
+        heldOf(q),
+        readMachine('machine', q.machine, heldOf(q).requestId),
+        readPatches(q.patches),
+      );
       return {};
     }),
     reportFailure: known('ReportFailure', async (q, agent) => {
@@ -224,7 +233,11 @@ function describeLease(fencingToken: bigint, expiresAt: Date, leaseSeconds: numb
   return { fencingToken, expiresAt, durationSeconds: Math.max(1, leaseSeconds) };
 }
 
-function describeClaim(claimed: ClaimedRequest, leaseSeconds: number): ClaimMachineRequestResponse {
+function describeClaim(
+  claimed: ClaimedRequest,
+  leaseSeconds: number,
+  join: JoinConfiguration | undefined,
+): ClaimMachineRequestResponse {
   const { requestId, name, action, shape, talosVersion, schematicId, machineRef, attempt } = claimed;
   return {
     lease: describeLease(claimed.fencingToken, claimed.leaseExpiresAt, leaseSeconds),
@@ -239,6 +252,8 @@ function describeClaim(claimed: ClaimedRequest, leaseSeconds: number): ClaimMach
       attempt,
       peerFailureDomains: [...claimed.peerFailureDomains],
       ordinal: claimed.ordinal,
+      clusterId: claimed.clusterId,
+      join,
       ...(claimed.onlyIfStopped && { onlyIfStopped: true }),
       ...(claimed.keepDisk && { keepDiskSeconds: KEEP_DISK_SECONDS }),
     },

@@ -1,9 +1,10 @@
 /** Checks what agents send; every fault names its field. Limits keep one agent from filling the database. */
 import { isIP } from 'node:net';
-import type { InventoryItem, ListedMachine } from '../../domain/provider/judge-inventory';
+import type { InventoryItem, ListedMachine } from '../../domain/provider/evaluate-inventory';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import type { Machine, ProviderPatch } from '../../generated/proto/quorate/provider/v1/provider';
 import { warningOf } from '../../modules/providers/inventory-warning';
+import { linkAddressOf, linkEndpoints } from '../../domain/link/link-addresses';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
@@ -35,13 +36,13 @@ function refuse(path: string, reason: string, remedy: string): never {
 export function readUuid(path: string, value: string): string {
   return UUID.test(value)
     ? value.toLowerCase()
-    : refuse(path, 'It is no UUID.', 'Send the UUID in its 36-character form.');
+    : refuse(path, 'Not a UUID.', 'Send the UUID in its 36-character form.');
 }
 
 export function readTime(path: string, value: Date | undefined): Date {
   return value !== undefined && value.getTime() > 0 && value.getUTCFullYear() <= 9999
     ? value
-    : refuse(path, 'It is missing or out of range.', 'Send the timestamp that the server sent.');
+    : refuse(path, 'Missing or out of range.', 'Send the timestamp that the server sent.');
 }
 
 /** Name of an agent: a DNS label or several. */
@@ -50,25 +51,25 @@ export function readName(path: string, value: string): string {
     ? value
     : refuse(
         path,
-        'It is no DNS name of at most 63 characters.',
+        'Not a DNS name of at most 63 characters.',
         'Use lower-case letters, digits, "-" and ".".',
       );
 }
 
 export function readText(path: string, value: string, maxLength: number): string {
   return CONTROL.test(value)
-    ? refuse(path, 'It holds a control character.', 'Remove it.')
+    ? refuse(path, 'Contains a control character.', 'Remove it.')
     : readLines(path, value, maxLength);
 }
 
 /** Of several lines, for instance PEM or YAML. */
 export function readLines(path: string, value: string, maxLength: number): string {
   if (value.includes('\0')) {
-    return refuse(path, 'It holds a NUL character.', 'Remove it.');
+    return refuse(path, 'Contains a NUL character.', 'Remove it.');
   }
   return value.length <= maxLength
     ? value
-    : refuse(path, `It is longer than ${maxLength} characters.`, 'Shorten it.');
+    : refuse(path, `Longer than ${maxLength} characters.`, 'Shorten it.');
 }
 
 /** Words for people are cut and never refused: a report must not be lost because the infrastructure said too much. */
@@ -81,11 +82,11 @@ export function readWords(value: string, maxLength: number): string {
 export function readFencingToken(path: string, value: bigint): bigint {
   return value <= MAX_FENCING_TOKEN
     ? value
-    : refuse(path, 'It is no token of a lease.', 'Send the token that the claim was answered with.');
+    : refuse(path, 'Not a lease token.', 'Send the token from the claim response.');
 }
 
 export function readAtMost<T>(path: string, values: readonly T[], limit: number): readonly T[] {
-  return values.length <= limit ? values : refuse(path, `There are more than ${limit}.`, 'Send fewer.');
+  return values.length <= limit ? values : refuse(path, `More than ${limit} items.`, 'Send fewer.');
 }
 
 /** Equal names would leave open which of two patches wins. */
@@ -97,7 +98,7 @@ export function readPatches(
     const path = `patches[${index}]`;
     const name = readGivenText(`${path}.name`, patch.name, 100);
     if (names.has(name)) {
-      return refuse(`${path}.name`, 'An earlier patch has it.', 'Give each patch a name of its own.');
+      return refuse(`${path}.name`, 'Duplicate patch name.', 'Give each patch a unique name.');
     }
     names.add(name);
     return { name, content: readGivenLines(`${path}.content_yaml`, patch.contentYaml, MAX_PATCH) };
@@ -105,11 +106,11 @@ export function readPatches(
 }
 
 export function readGivenText(path: string, value: string, maxLength: number): string {
-  return value === '' ? refuse(path, 'It is empty.', 'Send it.') : readText(path, value, maxLength);
+  return value === '' ? refuse(path, 'Empty.', 'Send a value.') : readText(path, value, maxLength);
 }
 
 export function readGivenLines(path: string, value: string, maxLength: number): string {
-  return value === '' ? refuse(path, 'It is empty.', 'Send it.') : readLines(path, value, maxLength);
+  return value === '' ? refuse(path, 'Empty.', 'Send a value.') : readLines(path, value, maxLength);
 }
 
 function readEndpoint(path: string, value: string, [first]: readonly string[], port: number): string {
@@ -118,29 +119,34 @@ function readEndpoint(path: string, value: string, [first]: readonly string[], p
   const [, , digits] = ENDPOINT.exec(endpoint) ?? [];
   return Number(digits) > 0 && Number(digits) < 65_536
     ? endpoint
-    : refuse(path, 'It is no host:port.', 'Send host:port, or nothing and at least one address.');
+    : refuse(path, 'Not in host:port format.', 'Send host:port, or omit it and send at least one address.');
 }
 
-export function readMachine(path: string, machine: Machine | undefined): InventoryItem {
+/** A linked machine is reached at the tunnel address of `requestId`, whatever endpoints the agent reports. */
+export function readMachine(path: string, machine: Machine | undefined, requestId?: string): InventoryItem {
   if (machine === undefined) {
-    return refuse(path, 'It is missing.', 'Describe the machine that was made.');
+    return refuse(path, 'Required.', 'Describe the created machine.');
   }
   const { addresses } = machine;
   if (addresses.length > MAX_ADDRESSES || addresses.some((address) => isIP(address) === 0)) {
     return refuse(
       `${path}.addresses`,
-      'It is no list of at most 32 IP addresses.',
+      'Not a list of at most 32 IP addresses.',
       'Send IP addresses without port.',
     );
   }
+  const linkAddress =
+    machine.linked === true && requestId !== undefined ? linkAddressOf(requestId) : undefined;
+  const endpoints = linkAddress === undefined ? machine : linkEndpoints(linkAddress);
   return {
+    ...(linkAddress !== undefined && { linkAddress }),
     ref: readGivenText(`${path}.machine_ref`, machine.machineRef, 200),
     machineId: readUuid(`${path}.machine_id`, machine.machineId),
     addresses,
-    talosEndpoint: readEndpoint(`${path}.talos_endpoint`, machine.talosEndpoint, addresses, TALOS_PORT),
+    talosEndpoint: readEndpoint(`${path}.talos_endpoint`, endpoints.talosEndpoint, addresses, TALOS_PORT),
     kubernetesEndpoint: readEndpoint(
       `${path}.kubernetes_endpoint`,
-      machine.kubernetesEndpoint,
+      endpoints.kubernetesEndpoint,
       addresses,
       KUBERNETES_PORT,
     ),
@@ -151,11 +157,7 @@ export function readMachine(path: string, machine: Machine | undefined): Invento
 /** A machine with invalid details is reduced to its identity. Only an invalid reference rejects the inventory. */
 export function readInventory(machines: readonly Machine[]): { items: ListedMachine[]; warnings: string[] } {
   if (machines.length > MAX_INVENTORY) {
-    return refuse(
-      'machines',
-      `There are more than ${MAX_INVENTORY}.`,
-      'Split the fleet over several providers.',
-    );
+    return refuse('machines', `More than ${MAX_INVENTORY} items.`, 'Split the fleet over several providers.');
   }
   const warnings: string[] = [];
   const items = machines.map((machine, index) => {
@@ -165,7 +167,7 @@ export function readInventory(machines: readonly Machine[]): { items: ListedMach
       machineId: machine.machineId.toLowerCase(),
     };
     try {
-      return machine.addresses.length === 0 && machine.talosEndpoint === ''
+      return machine.linked === true || (machine.addresses.length === 0 && machine.talosEndpoint === '')
         ? identity
         : readMachine(path, machine);
     } catch (error) {

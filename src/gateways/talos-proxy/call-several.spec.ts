@@ -83,7 +83,7 @@ test('machines cannot answer with more than is taken of one, however many they a
   }
   const answer = Buffer.concat(parts);
   expect(answer.length).toBeLessThan(32 * MIB);
-  expect(answer.includes('ask fewer at once')).toBe(true);
+  expect(answer.includes('target fewer machines')).toBe(true);
 });
 
 test('a machine that answers and then breaks off harms nobody but itself', async () => {

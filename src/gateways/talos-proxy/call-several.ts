@@ -4,6 +4,7 @@ import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from 'nod
 import type { GrpcAnswer } from './grpc-answer';
 import { failureIn, frameOf, GrpcFailure, readMessages, statusTrailers } from './grpc-wire';
 import { failureEntry, nameEntry, nameStreamed, streamedFailure } from './merge-answers';
+import type { LinkTokenMask } from './link-token-mask';
 
 /** Talos's own limit, in both directions. */
 const LONGEST_ANSWER = 32 * 1024 * 1024;
@@ -15,10 +16,16 @@ interface Room {
 /** Nothing that one asks several machines is long. */
 const LONGEST_REQUEST = 1024 * 1024;
 
+interface Target {
+  readonly name: string;
+  readonly open: () => Promise<ClientHttp2Stream>;
+  readonly mask?: LinkTokenMask | undefined;
+}
+
 export interface SeveralCalls {
   readonly answer: GrpcAnswer;
   readonly streams: boolean;
-  readonly targets: readonly { readonly name: string; readonly open: () => Promise<ClientHttp2Stream> }[];
+  readonly targets: readonly Target[];
 }
 
 export async function callSeveral({ answer, streams, targets }: SeveralCalls): Promise<void> {
@@ -27,9 +34,9 @@ export async function callSeveral({ answer, streams, targets }: SeveralCalls): P
   if (streams) {
     answer.begin();
     await Promise.all(
-      targets.map(async ({ name, open }) => {
+      targets.map(async ({ name, ...target }) => {
         try {
-          for await (const message of call(answer, open, request, room)) {
+          for await (const message of call(answer, target, request, room)) {
             await answer.write(frameOf(nameStreamed(message, name)));
             room.left += frameOf(message).length;
           }
@@ -41,9 +48,9 @@ export async function callSeveral({ answer, streams, targets }: SeveralCalls): P
   } else {
     const entries: Buffer[] = [];
     await Promise.all(
-      targets.map(async ({ name, open }) => {
+      targets.map(async ({ name, ...target }) => {
         try {
-          for await (const message of call(answer, open, request, room)) {
+          for await (const message of call(answer, target, request, room)) {
             entries.push(nameEntry(message, name));
           }
         } catch (error) {
@@ -62,7 +69,7 @@ async function readRequest({ stream }: GrpcAnswer): Promise<Buffer> {
   for await (const part of stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     length += part.length;
     if (length > LONGEST_REQUEST) {
-      throw new GrpcFailure(status.RESOURCE_EXHAUSTED, 'the request is too long for several machines');
+      throw new GrpcFailure(status.RESOURCE_EXHAUSTED, 'the request is too large for several machines');
     }
     parts.push(part);
   }
@@ -72,7 +79,7 @@ async function readRequest({ stream }: GrpcAnswer): Promise<Buffer> {
 /** The messages of one machine. Throws GrpcFailure when it ends with another status than OK. */
 async function* call(
   answer: GrpcAnswer,
-  open: () => Promise<ClientHttp2Stream>,
+  { open, mask }: Omit<Target, 'name'>,
   request: Buffer,
   room: Room,
 ): AsyncGenerator<Buffer> {
@@ -92,11 +99,11 @@ async function* call(
       }
     });
     machine.on('trailers', (trailers: IncomingHttpHeaders) => resolve(failureIn(trailers)));
-    machine.on('close', () => resolve(new GrpcFailure(status.UNAVAILABLE, 'the machine has hung up')));
+    machine.on('close', () => resolve(new GrpcFailure(status.UNAVAILABLE, 'the machine disconnected')));
   });
   machine.end(request);
   try {
-    yield* readMessages(within(room, machine as AsyncIterable<Buffer>), LONGEST_ANSWER);
+    yield* readMessages(within(room, machine as AsyncIterable<Buffer>, mask), LONGEST_ANSWER);
     const failure = await ended;
     if (failure !== undefined) {
       throw failure;
@@ -109,16 +116,21 @@ async function* call(
   }
 }
 
-async function* within(room: Room, body: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+async function* within(
+  room: Room,
+  body: AsyncIterable<Buffer>,
+  mask?: LinkTokenMask,
+): AsyncGenerator<Buffer> {
   for await (const part of body) {
     room.left -= part.length;
     if (room.left < 0) {
-      const message = `the machines answer with more than ${LONGEST_ANSWER} bytes together: ask fewer at once`;
+      const message = `the combined response exceeds ${LONGEST_ANSWER} bytes: target fewer machines`;
       throw new GrpcFailure(status.RESOURCE_EXHAUSTED, message);
     }
+    mask?.apply(part);
     yield part;
   }
 }
 
 const failureOf = (error: unknown): GrpcFailure =>
-  error instanceof GrpcFailure ? error : new GrpcFailure(status.UNAVAILABLE, 'the machine does not answer');
+  error instanceof GrpcFailure ? error : new GrpcFailure(status.UNAVAILABLE, 'the machine is unreachable');

@@ -1,4 +1,4 @@
-/** One call to one machine: bytes pass both ways as they are, at the pace of the slower side. */
+/** One call to one machine: bytes pass both ways, at the pace of the slower side. */
 import { status } from '@grpc/grpc-js';
 import {
   constants,
@@ -7,6 +7,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { GrpcAnswer } from './grpc-answer';
+import type { LinkTokenMask } from './link-token-mask';
 
 const { NGHTTP2_CANCEL, NGHTTP2_FLAG_END_STREAM } = constants;
 
@@ -16,8 +17,9 @@ const HELD_BYTES = 256 * 1024;
 /** It ends at each hop. Node takes it from a machine, which may run any program, and throws when it is to be sent on. */
 const passable = ({ 'http2-settings': _, ...fields }: IncomingHttpHeaders): IncomingHttpHeaders => fields;
 
-function pass(from: ClientHttp2Stream, to: ServerHttp2Stream): void {
+function pass(from: ClientHttp2Stream, to: ServerHttp2Stream, mask?: LinkTokenMask): void {
   from.on('data', (chunk: Buffer) => {
+    mask?.apply(chunk);
     if (!to.destroyed && !to.writableEnded && !to.write(chunk) && to.writableLength > HELD_BYTES) {
       from.pause();
       to.once('drain', () => from.resume());
@@ -25,7 +27,7 @@ function pass(from: ClientHttp2Stream, to: ServerHttp2Stream): void {
   });
 }
 
-export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream): void {
+export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream, mask?: LinkTokenMask): void {
   const client = answer.stream;
   let trailers: IncomingHttpHeaders | undefined;
   let read = false;
@@ -36,7 +38,7 @@ export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream): voi
   };
   machine.on('response', (received, flags) => {
     if (received[':status'] !== 200) {
-      answer.fail(status.UNAVAILABLE, `the machine answers with HTTP ${received[':status']}`);
+      answer.fail(status.UNAVAILABLE, `the machine returned HTTP ${received[':status']}`);
       return;
     }
     const headers = passable(received);
@@ -46,7 +48,7 @@ export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream): voi
       return;
     }
     answer.begin(headers);
-    pass(machine, client);
+    pass(machine, client, mask);
   });
   machine.on('trailers', (received: IncomingHttpHeaders) => {
     trailers = passable(received);
@@ -57,7 +59,7 @@ export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream): voi
     finish();
   });
   machine.on('error', () => undefined); // the close that follows says it
-  machine.on('close', () => answer.fail(status.UNAVAILABLE, 'the machine has hung up'));
+  machine.on('close', () => answer.fail(status.UNAVAILABLE, 'the machine disconnected'));
   client.pipe(machine);
   const leave = (): void => {
     if (trailers === undefined) {

@@ -32,10 +32,10 @@ export async function* readMessages(body: AsyncIterable<Buffer>, limit: number):
       const all = parts.length === 1 ? part : Buffer.concat(parts, length);
       needed = PREFIX + all.readUInt32BE(1);
       if (needed - PREFIX > limit) {
-        throw new GrpcFailure(status.RESOURCE_EXHAUSTED, `a message of more than ${limit} bytes`);
+        throw new GrpcFailure(status.RESOURCE_EXHAUSTED, `the message exceeds ${limit} bytes`);
       }
       if (all[0] !== 0) {
-        throw new GrpcFailure(status.INTERNAL, 'a compressed message that nobody asked for');
+        throw new GrpcFailure(status.INTERNAL, 'unexpected compressed message');
       }
       const rest = all.length < needed ? all : all.subarray(needed);
       if (rest !== all) {
@@ -47,7 +47,7 @@ export async function* readMessages(body: AsyncIterable<Buffer>, limit: number):
     }
   }
   if (length > 0) {
-    throw new GrpcFailure(status.INTERNAL, 'the message breaks off');
+    throw new GrpcFailure(status.INTERNAL, 'the message is truncated');
   }
 }
 

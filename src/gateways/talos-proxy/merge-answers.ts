@@ -72,7 +72,7 @@ export function nameEntry(answer: Buffer, hostname: string): Buffer {
     }
   }
   if (answer[0] !== FIELD_1 || at + length !== answer.length) {
-    throw new GrpcFailure(status.INTERNAL, 'the answer cannot be merged with others');
+    throw new GrpcFailure(status.INTERNAL, 'the response cannot be merged with others');
   }
   return field1(Buffer.concat([answer.subarray(at), metadataOf(hostname)]));
 }

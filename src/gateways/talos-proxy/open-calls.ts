@@ -6,7 +6,7 @@ import type { TalosCredential } from '../../modules/talos-access/talos-callers';
 import { Places } from '../../platform/places';
 import type { GrpcAnswer } from './grpc-answer';
 
-/** Streams stay open for hours; whoever holds one is asked for anew this often. */
+/** Streams stay open for hours, so their callers are authenticated again this often. */
 const CONFIRM_MS = 2_000;
 
 export interface OpenCall {
@@ -49,10 +49,10 @@ export class OpenCalls {
     const { answer } = call;
     const leave = this.places.take(tenantId);
     if (leave === undefined) {
-      const message = `this tenant has ${this.options.perTenant} calls open, and no more are let in`;
+      const message = `this tenant has reached its limit of ${this.options.perTenant} open calls`;
       throw new DomainError('limited', 'TALOS_CALL_LIMIT', message, { help: 'End some of them first.' });
     }
-    const late = (): void => answer.fail(status.DEADLINE_EXCEEDED, 'the machine took too long');
+    const late = (): void => answer.fail(status.DEADLINE_EXCEEDED, 'the call to the machine timed out');
     const timer = timeoutMs === undefined ? undefined : setTimeout(late, timeoutMs);
     const end = (): void => {
       clearTimeout(timer);

@@ -12,14 +12,14 @@ const connection = (): Connection & Http2Session => new Connection() as Connecti
 
 describe(OpenConnections.name, () => {
   it('cuts off who is let in nowhere, whatever else arrives, and leaves callers alone', async () => {
-    const connections = new OpenConnections({ perTenant: 10, strangerMs: 20 });
-    const [caller, stranger] = [connection(), connection()];
+    const connections = new OpenConnections({ perTenant: 10, unauthenticatedMs: 20 });
+    const [caller, anonymous] = [connection(), connection()];
     const isCut = jest.fn();
     caller.on('close', isCut);
     connections.greet(caller);
-    connections.greet(stranger);
+    connections.greet(anonymous);
     connections.enter(caller, 'acme');
-    await stranger.cut;
+    await anonymous.cut;
     expect(isCut).not.toHaveBeenCalled();
   });
 
@@ -29,7 +29,7 @@ describe(OpenConnections.name, () => {
     [first, second, other].forEach((one) => connections.greet(one));
     connections.enter(first, 'acme');
     connections.enter(first, 'acme');
-    expect(() => connections.enter(second, 'acme')).toThrow('1 connections open');
+    expect(() => connections.enter(second, 'acme')).toThrow('limit of 1 open connections');
     connections.enter(other, 'globex');
     first.destroy();
     connections.enter(second, 'acme');

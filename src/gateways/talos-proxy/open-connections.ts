@@ -1,19 +1,19 @@
-/** Who may keep a connection: a stranger for a moment, a tenant so many. Calls are counted apart, in `open-calls.ts`. */
+/** Who may keep a connection: an unauthenticated client for a moment, a tenant so many. Calls are counted apart, in `open-calls.ts`. */
 import type { Http2Session } from 'node:http2';
 import { DomainError } from '../../domain/shared/errors';
 import { Places } from '../../platform/places';
 
 /** Clients connect in order to call. */
-const STRANGER_MS = 30_000;
+const UNAUTHENTICATED_MS = 30_000;
 
 export interface OpenConnectionsOptions {
   readonly perTenant: number;
-  readonly strangerMs?: number;
+  readonly unauthenticatedMs?: number;
 }
 
 export class OpenConnections {
   /** No call of theirs was let in yet. */
-  private readonly strangers = new Map<Http2Session, NodeJS.Timeout>();
+  private readonly unauthenticated = new Map<Http2Session, NodeJS.Timeout>();
   private readonly places: Places;
 
   constructor(private readonly options: OpenConnectionsOptions) {
@@ -22,19 +22,19 @@ export class OpenConnections {
 
   /** Pings keep a connection from being idle, so whoever is let in nowhere is cut off by the clock. */
   greet(session: Http2Session): void {
-    const cut = setTimeout(() => session.destroy(), this.options.strangerMs ?? STRANGER_MS);
-    this.strangers.set(session, cut);
+    const cut = setTimeout(() => session.destroy(), this.options.unauthenticatedMs ?? UNAUTHENTICATED_MS);
+    this.unauthenticated.set(session, cut);
     session.once('close', () => this.forget(session));
   }
 
   /** Throws TALOS_CALL_LIMIT. */
   enter(session: Http2Session, tenantId: string): void {
-    if (!this.strangers.has(session)) {
+    if (!this.unauthenticated.has(session)) {
       return;
     }
     const leave = this.places.take(tenantId);
     if (leave === undefined) {
-      const message = `this tenant has ${this.options.perTenant} connections open, and no more are let in`;
+      const message = `this tenant has reached its limit of ${this.options.perTenant} open connections`;
       throw new DomainError('limited', 'TALOS_CALL_LIMIT', message, { help: 'Close some of them first.' });
     }
     this.forget(session);
@@ -42,7 +42,7 @@ export class OpenConnections {
   }
 
   private forget(session: Http2Session): void {
-    clearTimeout(this.strangers.get(session));
-    this.strangers.delete(session);
+    clearTimeout(this.unauthenticated.get(session));
+    this.unauthenticated.delete(session);
   }
 }

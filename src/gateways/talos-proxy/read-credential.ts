@@ -1,10 +1,10 @@
-/** Who is at the door: the certificate of the connection, or the token that each call carries. */
+/** Identifies the caller: the certificate of the connection, or the token that each call carries. */
 import { X509Certificate } from 'node:crypto';
 import type { IncomingHttpHeaders, ServerHttp2Session } from 'node:http2';
 import type { TLSSocket } from 'node:tls';
 import { bearerToken } from '../../modules/access/api-token';
 import type { TalosCredential } from '../../modules/talos-access/talos-callers';
-import { readCallerUri, type TalosCallerId } from '../../modules/talos-access/talos-door-ca';
+import { readCallerUri, type TalosCallerId } from '../../modules/talos-access/talos-proxy-ca';
 
 export interface Visitor {
   readonly id: TalosCallerId;

@@ -10,7 +10,7 @@ test('whoever neither reads nor hangs up does not keep it from stopping', async 
   const pair = await CertificateAuthority.create({ kind: 'p256', now });
   const { crt, key } = await (
     await CertificateAuthority.load(pair)
-  ).issue({ commonName: 'door', usage: 'server', now, ttlMs: 3_600_000 });
+  ).issue({ commonName: 'proxy', usage: 'server', now, ttlMs: 3_600_000 });
   const nobody = {} as never;
   const proxy = new TalosProxy({
     ...{ host: '127.0.0.1', port: 0, admission: nobody, machines: nobody, onFault: () => undefined },
@@ -25,7 +25,7 @@ test('whoever neither reads nor hangs up does not keep it from stopping', async 
     ':method': 'POST',
     ':scheme': 'https',
     ':path': '/a.B/C',
-    ':authority': 'door',
+    ':authority': 'proxy',
   });
   client.write(Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), noSettings, call(1)]));
   await once(client, 'readable');

@@ -8,10 +8,11 @@ import {
   type IncomingHttpHeaders,
   type OutgoingHttpHeaders,
   type ServerHttp2Session,
+  type ServerHttp2Stream,
 } from 'node:http2';
 import type { TLSSocket } from 'node:tls';
 import { DomainError } from '../../domain/shared/errors';
-import type { TalosRole } from '../../domain/talos-access/judge-talos-call';
+import type { TalosRole } from '../../domain/talos-access/check-talos-call';
 import { PROBLEM_CODES } from '../../platform/http/problem-codes';
 import type { CertificateWithKey } from '../../modules/providers/provider-ca';
 import type { TalosAdmission } from '../../modules/talos-access/talos-admission';
@@ -25,12 +26,16 @@ import type { NodeConnections } from './node-connections';
 import { OpenCalls, type OpenCall } from './open-calls';
 import { OpenConnections } from './open-connections';
 import { firstOf, readCredential, readVisitor, valuesOf, type Visitor } from './read-credential';
+import { isKubernetesRequest, type KubernetesReads } from './kubernetes-reads';
+import { LinkTokenMask } from './link-token-mask';
 
 export interface TalosProxyOptions {
   readonly host: string;
   readonly port: number;
   readonly admission: TalosAdmission;
   readonly machines: NodeConnections;
+  /** Without it, the proxy serves only the Talos API. */
+  readonly kubernetes?: KubernetesReads;
   readonly caPem: () => Promise<string>;
   readonly certificate: () => Promise<CertificateWithKey>;
   /** Hears of errors that are no refusals. */
@@ -97,13 +102,13 @@ export class TalosProxy {
       socket.once('close', () => this.sockets.delete(socket));
     });
     server.on('session', (session) => this.greet(session));
-    server.on('stream', (stream, headers) => void this.serve(new GrpcAnswer(stream), headers));
+    server.on('stream', (stream, headers) => void this.route(stream, headers));
     server.on('sessionError', () => undefined);
     this.server = server;
     const renew = (): void =>
       void this.identity().then(
         (identity) => server.setSecureContext(identity),
-        (error: unknown) => onFault('the renewal of the server certificate', error),
+        (error: unknown) => onFault('server certificate renewal', error),
       );
     this.renewal = setInterval(renew, RENEW_MS).unref();
     this.calls.start();
@@ -148,6 +153,18 @@ export class TalosProxy {
     });
   }
 
+  private route(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): Promise<void> {
+    const { kubernetes } = this.options;
+    if (kubernetes === undefined || !isKubernetesRequest(headers)) {
+      return this.serve(new GrpcAnswer(stream), headers);
+    }
+    const session = stream.session as ServerHttp2Session;
+    const credential = readCredential(this.sessions.get(session), headers, Date.now());
+    return kubernetes.serve(stream, headers, credential, (tenantId) =>
+      this.connections.enter(session, tenantId),
+    );
+  }
+
   private async serve(answer: GrpcAnswer, headers: IncomingHttpHeaders): Promise<void> {
     const { session } = answer.stream;
     const visitor = session && this.sessions.get(session as ServerHttp2Session);
@@ -157,9 +174,9 @@ export class TalosProxy {
         throw new DomainError(
           'unauthenticated',
           'TALOSCONFIG_INVALID',
-          'this talosconfig is not valid, or no longer',
+          'this talosconfig is invalid, expired or revoked',
           {
-            help: 'Make a new one: quorate cluster talosconfig NAME.',
+            help: 'Create a new one: quorate cluster talosconfig NAME.',
           },
         );
       }
@@ -186,13 +203,18 @@ export class TalosProxy {
     this.calls.enter(call, caller.principal.tenantId, timeoutOf(firstOf(headers['grpc-timeout'])));
     const closed = caller.cluster.nodes.filter(({ managed }) => managed).map(({ hostname }) => hostname);
     const sent = forwarded(headers, route.role);
-    const open = (machine: TalosMachine) => machines.open(machine, closed, sent);
+    const open = (machine: TalosMachine) =>
+      machines.open(machine, closed, machine.mayBeLinked ? uncompressed(sent) : sent);
     if (route.kind === 'one') {
-      forwardCall(answer, await open(route.node));
+      forwardCall(answer, await open(route.node), maskFor(route.node));
     } else {
       // Merging looks into the answers.
       delete sent['grpc-accept-encoding'];
-      const targets = route.targets.map(({ name, node }) => ({ name, open: () => open(node) }));
+      const targets = route.targets.map(({ name, node }) => ({
+        name,
+        open: () => open(node),
+        mask: maskFor(node),
+      }));
       await callSeveral({ answer, streams: route.streams, targets });
     }
   }
@@ -207,11 +229,21 @@ export class TalosProxy {
       const { title, help } = PROBLEM_CODES[error.code] ?? {};
       answer.fail(code, [details || title, error.options.help ?? help].join('. '));
     } else {
-      this.options.onFault('a call of the Talos API', error);
+      this.options.onFault('Talos API call', error);
       answer.fail(code, details);
     }
   }
 }
+
+const maskFor = ({ mayBeLinked }: TalosMachine): LinkTokenMask | undefined =>
+  mayBeLinked ? new LinkTokenMask() : undefined;
+
+/** Talos compresses the response to a compressed request, which would hide tokens from the mask. */
+const uncompressed = (headers: OutgoingHttpHeaders): OutgoingHttpHeaders => ({
+  ...headers,
+  'grpc-encoding': 'identity',
+  'grpc-accept-encoding': 'identity',
+});
 
 /** The caller's own metadata passes; what says where a call goes, and as whom, is ours. */
 function forwarded(headers: IncomingHttpHeaders, role: TalosRole): OutgoingHttpHeaders {

@@ -1,4 +1,4 @@
-import { damageOf } from '../../domain/backup/judge-damage';
+import { damageOf } from '../../domain/backup/evaluate-damage';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupContents } from '../../modules/backups/backup-contents';
 import type { BackupRow } from '../../modules/backups/backup.repository';
@@ -20,7 +20,7 @@ export class ArchivedBackupContents extends BackupContents {
 
   async open({ id, clusterId }: BackupRow): Promise<AsyncIterable<Uint8Array>> {
     if (this.archive === undefined) {
-      throw new DomainError('refused', 'BACKUP_UNREADABLE', 'this server knows no store of backups');
+      throw new DomainError('refused', 'BACKUP_UNREADABLE', 'this server has no backup store configured');
     }
     try {
       const parts = keepLast(this.archive.read({ id, clusterId }, await this.keys.load(clusterId)));

@@ -36,7 +36,7 @@ export class DirectoryBackupStore extends BackupStore {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') {
         throw error;
       }
-      throw new DomainError('not-found', 'BACKUP_MISSING', 'the backup is not in its store any more');
+      throw new DomainError('not-found', 'BACKUP_MISSING', 'the backup is missing from the store');
     }
   }
 
@@ -60,7 +60,7 @@ export class DirectoryBackupStore extends BackupStore {
 
   private fileOf(name: string): string {
     if (!NAME.test(name)) {
-      throw new Error('a backup is named by its cluster and its id');
+      throw new Error('a backup name must consist of a cluster ID and a backup ID');
     }
     return path.join(this.root, name);
   }

@@ -96,7 +96,7 @@ async function untilAnswered(
     }
     await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
   }
-  throw new Error(`etcd did not answer within ${START_LIMIT_MS / 1000} s`);
+  throw new Error(`etcd did not respond within ${START_LIMIT_MS / 1000} s`);
 }
 
 /** All keys, by a read that needs a leader; undefined while there is none. */

@@ -7,7 +7,7 @@ import { DomainError } from '../../domain/shared/errors';
 import type { OpenNetworks } from '../../platform/network/open-networks';
 
 export const refusedAddress = (host: string): DomainError =>
-  new DomainError('refused', 'BUCKET_REFUSED', `${host} is where buckets of tenants may not be`);
+  new DomainError('refused', 'BUCKET_REFUSED', `${host} is outside the networks allowed for tenant buckets`);
 
 export function guardedAgents(networks: OpenNetworks): { httpAgent: HttpAgent; httpsAgent: HttpsAgent } {
   const guarded: LookupFunction = (hostname, options, done) => {

@@ -18,8 +18,12 @@ export interface S3Way {
   readonly agents?: { readonly httpAgent: HttpAgent; readonly httpsAgent: HttpsAgent };
   readonly maxAttempts?: number;
   readonly idleMs?: number;
+  /** Takes the host's own credentials when the place has none. Never for a tenant's bucket. */
+  readonly hostCredentials?: boolean;
 }
 
+/** It serves only us-east-1, so the SDK chooses the endpoint of the bucket's region instead. */
+const AWS_ENDPOINT = /^https:\/\/s3\.amazonaws\.com\/?$/;
 const CONNECT_MS = 5_000;
 /** Whoever is silent for longer has failed. The client itself would wait forever, and every other backup with it. */
 const IDLE_MS = 60_000;
@@ -46,16 +50,16 @@ export class S3BackupStore extends BackupStore {
 
   private async makeClient(): Promise<S3Client> {
     const { endpoint, region, accessKeyId, secretAccessKey } = this.place;
-    const { agents, maxAttempts, idleMs = IDLE_MS } = this.way;
+    const { agents, maxAttempts, idleMs = IDLE_MS, hostCredentials = false } = this.way;
     const sdk = await import('@aws-sdk/client-s3');
     return new sdk.S3Client({
       requestHandler: { ...agents, connectionTimeout: CONNECT_MS, socketTimeout: idleMs },
       ...(maxAttempts === undefined ? {} : { maxAttempts }),
-      endpoint,
+      ...(AWS_ENDPOINT.test(endpoint) ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
       region,
       // A bucket in the path works everywhere; one in the name of the host needs DNS of its own.
       forcePathStyle: true,
-      credentials: { accessKeyId, secretAccessKey },
+      ...(!(hostCredentials && accessKeyId === '') && { credentials: { accessKeyId, secretAccessKey } }),
       // Checksums in trailers are Amazon's own; a backup carries its hashes itself.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
@@ -94,7 +98,7 @@ export class S3BackupStore extends BackupStore {
       yield* Body as AsyncIterable<Uint8Array>;
     } catch (error) {
       if (error instanceof NoSuchKey) {
-        throw new DomainError('not-found', 'BACKUP_MISSING', 'the backup is not in its store any more');
+        throw new DomainError('not-found', 'BACKUP_MISSING', 'the backup is missing from the store');
       }
       throw error;
     }

@@ -58,7 +58,7 @@ export class TenantBuckets extends BackupBuckets {
 
   /**
    * Where a new backup goes, written down before its first byte; undefined = to the platform's store. One that another
-   * member begins anew goes where it was to go.
+   * member is restored goes where it was to go.
    */
   async choose(clusterId: string, backupId: string): Promise<BackupStore | undefined> {
     await this.prisma.$executeRaw`
@@ -80,7 +80,7 @@ export class TenantBuckets extends BackupBuckets {
     const bucket = await this.prisma.backupBucket.findUnique({ where: { id: place.bucketId } });
     const secret = await this.secrets.get(secretOf(place.bucketId));
     if (bucket === null || secret === undefined) {
-      throw new DomainError('not-found', 'BACKUP_MISSING', 'the bucket of the backup is not known any more');
+      throw new DomainError('not-found', 'BACKUP_MISSING', "the backup's bucket is no longer configured");
     }
     return this.open(bucket, Buffer.from(secret).toString('utf8'));
   }
@@ -114,5 +114,5 @@ function whyOf(error: unknown): string {
     readonly $metadata?: { httpStatusCode?: number };
   };
   const isS3 = $metadata?.httpStatusCode !== undefined && /^[A-Z][A-Za-z]{3,40}$/.test(name ?? '');
-  return isS3 ? `the bucket refuses it: ${name ?? ''}` : 'no bucket answers there';
+  return isS3 ? `the bucket rejected the request: ${name ?? ''}` : 'the bucket is unreachable';
 }

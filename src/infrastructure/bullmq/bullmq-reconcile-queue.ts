@@ -114,6 +114,6 @@ export class BullmqReconcileQueue extends ReconcileQueue {
   }
 
   private unwell(error: Error): void {
-    this.options.log.warn({ queue: this.name, error: error.message }, 'queue connection is not well');
+    this.options.log.warn({ queue: this.name, error: error.message }, 'queue connection error');
   }
 }

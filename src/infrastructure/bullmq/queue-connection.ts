@@ -1,10 +1,11 @@
 /** Where queues live: Redis when a URL is given, else the schema `bullmq` of the database. The rest does not know which. */
 import { createPostgresBackend, createRedisBackend, runMigrations, type BackendFactory } from 'bullmq';
 import { Pool } from 'pg';
-import { KEEP_ALIVE } from '../prisma/end-silent-connections';
+import { KEEP_ALIVE, POOL_IDLE_MS } from '../prisma/end-silent-connections';
+import { redisOptions } from './redis-url';
 
 export interface QueueConnectionOptions {
-  /** redis:// or rediss://; undefined = PostgreSQL. */
+  /** A Redis or Sentinel URL; undefined = PostgreSQL. */
   readonly queueUrl: string | undefined;
   /** Login in role quorate_system. */
   readonly systemUrl: string;
@@ -31,6 +32,7 @@ async function onPostgres({ systemUrl, poolSize }: QueueConnectionOptions): Prom
   const pool = new Pool({
     connectionString: systemUrl,
     max: poolSize,
+    idleTimeoutMillis: POOL_IDLE_MS,
     ...KEEP_ALIVE,
     application_name: 'quorate-queue',
     options: '-c search_path=bullmq -c synchronous_commit=off',
@@ -57,15 +59,7 @@ async function migrateQueues(pool: Pool): Promise<void> {
 }
 
 function onRedis(queueUrl: string): QueueConnection {
-  const url = new URL(queueUrl);
-  const base = {
-    host: url.hostname,
-    port: Number(url.port || 6379),
-    ...(url.username === '' ? {} : { username: decodeURIComponent(url.username) }),
-    ...(url.password === '' ? {} : { password: decodeURIComponent(url.password) }),
-    ...(url.pathname.length > 1 ? { db: Number(url.pathname.slice(1)) } : {}),
-    ...(url.protocol === 'rediss:' ? { tls: {} } : {}),
-  };
+  const base = redisOptions(queueUrl);
   return {
     backend: createRedisBackend,
     producer: { ...base, enableOfflineQueue: false, maxRetriesPerRequest: 1 },

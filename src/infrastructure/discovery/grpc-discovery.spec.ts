@@ -42,6 +42,7 @@ describe('GrpcDiscovery', () => {
         done(null, {});
       },
       affiliateUpdate: unused,
+      watch: (call) => call.end(),
     };
     server.addService(ClusterService, implementation);
     const port = await new Promise<number>((resolve, reject) =>

@@ -49,7 +49,7 @@ export class GrpcDiscovery extends Discovery {
       }
       url = next.redirect;
     }
-    throw unavailable('it redirects in a circle');
+    throw unavailable('too many redirects');
   }
 
   private async visit<T>(
@@ -78,7 +78,7 @@ const reasonOf = (error: unknown): string => (error as Partial<ServiceError>).de
 
 /** The cluster id is a secret in this protocol: it is in no message. */
 function unavailable(why: string, cause?: unknown): DomainError {
-  const message = `the discovery service does not serve: ${why}`;
+  const message = `the discovery service is unavailable: ${why}`;
   return new DomainError('unavailable', 'DISCOVERY_UNAVAILABLE', message, { cause });
 }
 

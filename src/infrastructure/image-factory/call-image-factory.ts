@@ -36,7 +36,7 @@ export async function callImageFactory(
     });
     if (!response.ok) {
       await response.body?.cancel();
-      throw unavailable(`it answers with status ${response.status}`);
+      throw unavailable(`it returned HTTP ${response.status}`);
     }
     return parseJson(await readText(response));
   } catch (error) {
@@ -50,7 +50,7 @@ async function readText({ body }: Response): Promise<string> {
   for await (const part of (body ?? []) as AsyncIterable<Uint8Array>) {
     size += part.length;
     if (size > MAX_BYTES) {
-      throw unavailable(`it answers more than ${MAX_BYTES} bytes`);
+      throw unavailable(`the response exceeds ${MAX_BYTES} bytes`);
     }
     parts.push(part);
   }

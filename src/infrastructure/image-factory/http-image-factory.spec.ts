@@ -31,19 +31,19 @@ test.each(['', '/', '/factory', '/factory/'])('asks below %j for the versions', 
 });
 
 test.each<[string, RequestListener, string]>([
-  ['an error', (_request, response) => void response.writeHead(500).end('[]'), 'status 500'],
+  ['an error', (_request, response) => void response.writeHead(500).end('[]'), 'HTTP 500'],
   [
     'a way elsewhere',
     (_request, response) => void response.writeHead(302, { location: 'http://127.0.0.1:1/' }).end(),
     '',
   ],
-  ['no JSON', (_request, response) => void response.end('<html>'), 'something else'],
-  ['no list', (_request, response) => void response.end('{"versions": []}'), 'something else'],
-  ['a list of other things', (_request, response) => void response.end('[1, null]'), 'something else'],
+  ['no JSON', (_request, response) => void response.end('<html>'), 'not a list'],
+  ['no list', (_request, response) => void response.end('{"versions": []}'), 'not a list'],
+  ['a list of other things', (_request, response) => void response.end('[1, null]'), 'not a list'],
   [
     'too much',
     (_request, response) => void response.end(`["${'1'.repeat(1024 * 1024)}"]`),
-    'more than 1048576 bytes',
+    'exceeds 1048576 bytes',
   ],
   ['nothing', (request) => void request.socket.destroy(), ''],
   ['nothing in time', () => undefined, 'timeout'],

@@ -12,7 +12,7 @@ export class HttpImageFactory extends ImageFactory {
   async listVersions(signal: AbortSignal): Promise<readonly string[]> {
     const { data } = Versions.safeParse(await callImageFactory(this.options, { path: 'versions', signal }));
     if (data === undefined) {
-      throw unavailable('it answers something else than a list of versions');
+      throw unavailable('the response is not a list of versions');
     }
     return data;
   }

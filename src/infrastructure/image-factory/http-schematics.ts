@@ -13,12 +13,12 @@ export class HttpSchematics extends Schematics {
 
   async register(text: string): Promise<string> {
     if (this.options === undefined) {
-      throw unavailable('this installation names none (IMAGE_FACTORY_URL)');
+      throw unavailable('IMAGE_FACTORY_URL is not set');
     }
     const answer = await callImageFactory(this.options, { path: 'schematics', body: text });
     const { data } = Registered.safeParse(answer);
     if (data === undefined) {
-      throw unavailable('it answers something else than the id of a schematic');
+      throw unavailable('the response is not a schematic ID');
     }
     return data.id;
   }

@@ -1,6 +1,7 @@
-import { Agent, request } from 'node:https';
+import { request, type Agent } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { contextOf, type ClientIdentity } from '../talos/talos-connection';
+import { MachineAgent } from './machine-agent';
 
 export interface KubernetesTarget {
   readonly host: string;
@@ -41,7 +42,7 @@ const agents = new WeakMap<ClientIdentity, Agent>();
 function agentOf(identity: ClientIdentity): Agent {
   const agent =
     agents.get(identity) ??
-    new Agent({ keepAlive: true, timeout: KEEP_MS, secureContext: contextOf(identity) });
+    new MachineAgent({ keepAlive: true, timeout: KEEP_MS, secureContext: contextOf(identity) });
   agents.set(identity, agent);
   return agent;
 }
@@ -60,6 +61,8 @@ export function callKubernetes(
   const { host, port, identity } = target;
   const { method, path, accept = 'application/json', lines, type, body: sent } = wanted;
   return new Promise((resolve, reject) => {
+    const signal = AbortSignal.timeout(Math.max(1, deadline - Date.now()));
+    signal.addEventListener('abort', () => reject(new Error('the request timed out')));
     const call = request({
       method,
       host,
@@ -70,7 +73,7 @@ export function callKubernetes(
       servername: SERVICE_NAME,
       checkServerIdentity: (_: string, certificate: PeerCertificate) =>
         checkServerIdentity(SERVICE_NAME, certificate),
-      signal: AbortSignal.timeout(Math.max(1, deadline - Date.now())),
+      signal,
     });
     call.on('error', (error: NodeJS.ErrnoException) =>
       call.reusedSocket && ENDED.includes(error.code ?? '')
@@ -86,7 +89,7 @@ export function callKubernetes(
         const part = taken(chunk);
         length += part.length;
         if (length > BODY_LIMIT) {
-          response.destroy(new Error('the answer is too long'));
+          response.destroy(new Error('the response is too large'));
         }
         parts.push(part);
       });

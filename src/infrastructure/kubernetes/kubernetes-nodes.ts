@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { ClusterNodes } from '../../reconcile/ports/cluster-nodes';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
-import { splitEndpoint } from '../talos/talos-connection';
+import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { callKubernetes, type KubernetesAnswer, type KubernetesCall } from './kubernetes-call';
 import { isSuccess, parseResponse, unavailable } from './kubernetes-response';
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
@@ -111,7 +111,7 @@ export class KubernetesNodes extends ClusterNodes {
   ): Promise<KubernetesAnswer> {
     const answer = await this.send(via, call);
     if (!isSuccess(answer.status) && !expected.includes(answer.status)) {
-      throw unavailable(`answers ${answer.status}`);
+      throw unavailable(`returned HTTP ${answer.status}`);
     }
     return answer;
   }
@@ -123,7 +123,7 @@ export class KubernetesNodes extends ClusterNodes {
     const identity = await this.identities.kubernetesAdmin(secrets);
     const target = { ...splitEndpoint(kubernetesEndpoint), identity };
     return callKubernetes(target, call, Date.now() + TIMEOUT_MS).catch((error: unknown) => {
-      throw unavailable('does not answer', error);
+      throw unavailable('is unreachable', error);
     });
   }
 }

@@ -78,7 +78,7 @@ export class ObjectApi {
     expected: readonly number[] = [],
   ): Promise<KubernetesAnswer> {
     const answer = await callKubernetes(this.target, call, this.deadline).catch((cause: unknown) => {
-      const message = `${ref.kind} ${ref.name}: the Kubernetes API does not answer`;
+      const message = `${ref.kind} ${ref.name}: the Kubernetes API is unreachable`;
       throw new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', message, { cause });
     });
     if (isSuccess(answer.status) || expected.includes(answer.status)) {

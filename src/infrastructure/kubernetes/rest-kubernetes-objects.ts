@@ -2,14 +2,15 @@ import { inApplyOrder } from '../../domain/manifest/apply-order';
 import { isSameObject, type KubernetesObject, type ObjectRef } from '../../domain/manifest/read-manifest';
 import { RENEWING, renewObject, type RenewedObject } from '../../domain/manifest/renew-object';
 import { DomainError } from '../../domain/shared/errors';
-import { KubernetesObjects, type Renewal } from '../../reconcile/ports/kubernetes-objects';
+import { KubernetesObjects, type JobState, type Renewal } from '../../reconcile/ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
-import { splitEndpoint } from '../talos/talos-connection';
+import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { applyObjects } from './apply-objects';
 import { parseJson } from './kubernetes-response';
 import { ObjectApi } from './object-api';
 import { restartSystemWorkloads } from './restart-system-workloads';
+import { runJob } from './run-job';
 
 /** Shorter than the step, so that it ends by itself. */
 const TIMEOUT_MS = 50_000;
@@ -48,6 +49,10 @@ export class RestKubernetesObjects extends KubernetesObjects {
       }
     }
     return { kept, failures };
+  }
+
+  async runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState> {
+    return runJob(await this.open(via), job, run);
   }
 
   async restartSystemWorkloads(via: ConfiguredTarget, stamp: Date): Promise<readonly string[]> {

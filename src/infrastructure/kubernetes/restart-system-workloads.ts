@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { ObjectError } from '../../domain/manifest/object-error';
 import { DomainError } from '../../domain/shared/errors';
 import { parseResponse } from './kubernetes-response';
-import { listMetadata } from './list-metadata';
+import { listMetadata, type ObjectMetadata } from './list-metadata';
 import type { ObjectApi } from './object-api';
+import { RELOADS_CA } from '../../domain/konnectivity/konnectivity';
 
 const NAMESPACE = 'kube-system';
 /** DaemonSets first: they carry the network that the others need. */
@@ -37,7 +38,9 @@ export async function restartSystemWorkloads(api: ObjectApi, ca: string, stamp: 
   for (const kind of KINDS) {
     const all = { apiVersion: 'apps/v1', kind, namespace: NAMESPACE, name: '*' };
     const { collection } = await api.requirePaths(all);
-    for (const { name } of await listMetadata((call) => api.call(all, call), collection)) {
+    for (const { name } of await listMetadata((call) => api.call(all, call), collection, {
+      where: needsRestart,
+    })) {
       const path = `${collection}/${encodeURIComponent(name)}?fieldManager=quorate-ca-rotation`;
       try {
         const { body } = await api.call({ ...all, name }, { ...patch, path });
@@ -52,6 +55,8 @@ export async function restartSystemWorkloads(api: ObjectApi, ca: string, stamp: 
   }
   return manual;
 }
+
+const needsRestart = ({ annotations }: ObjectMetadata): boolean => annotations[RELOADS_CA] !== 'true';
 
 function asObjectError(error: unknown): ObjectError {
   if (error instanceof ObjectError) {

@@ -9,6 +9,7 @@ import {
   type Unconfirmed,
 } from '../../modules/identity/identity-providers';
 import type { OidcIssuer } from '../../platform/config/oidc-issuers';
+import { personOf } from './person-of';
 
 const TIMEOUT_S = 10;
 const KEEP_MS = 3_600_000;
@@ -19,8 +20,6 @@ const UNCONFIRMED: ReadonlyMap<string, Unconfirmed> = new Map([
   ['authorization_pending', 'pending'],
   ['slow_down', 'slow-down'],
 ]);
-/** Names that people read in audit trails: one word, and none that looks like another's. */
-const READABLE = /^[\x21-\x7e]{1,200}$/;
 
 interface Discovered {
   readonly at: number;
@@ -62,10 +61,9 @@ export class OidcIdentityProviders extends IdentityProviders {
         pkceCodeVerifier: checks.verifier,
         idTokenExpected: true,
       });
-      return this.personOf(this.find(name), tokens.claims() ?? {});
+      return await this.identify(name, tokens);
     } catch (error) {
-      // What the issuer or the library says of it may hold parts of the code: it stays out of the answer.
-      throw new DomainError('unauthenticated', 'LOGIN_FAILED', '', { cause: error });
+      throw loginFailed(error);
     }
   }
 
@@ -86,7 +84,7 @@ export class OidcIdentityProviders extends IdentityProviders {
     } catch (error) {
       throw error instanceof oidc.ResponseBodyError
         ? withoutDevices(name, error)
-        : new DomainError('unavailable', 'ISSUER_UNAVAILABLE', `the issuer ${name} does not answer`, {
+        : new DomainError('unavailable', 'ISSUER_UNAVAILABLE', `the issuer ${name} is unreachable`, {
             cause: error,
           });
     }
@@ -96,27 +94,32 @@ export class OidcIdentityProviders extends IdentityProviders {
     const configuration = await this.discover(name);
     try {
       const tokens = await oidc.genericGrantRequest(configuration, DEVICE_GRANT, { device_code: deviceCode });
-      const claims = tokens.claims();
-      if (claims !== undefined) {
-        return this.personOf(this.find(name), claims);
-      }
+      return await this.identify(name, tokens);
     } catch (error) {
       const unconfirmed = error instanceof oidc.ResponseBodyError ? UNCONFIRMED.get(error.error) : undefined;
       if (unconfirmed !== undefined) {
         return unconfirmed;
       }
-      throw new DomainError('unauthenticated', 'LOGIN_FAILED', '', { cause: error });
+      throw loginFailed(error);
     }
-    throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
   }
 
-  private personOf({ name: issuer, groupsClaim }: OidcIssuer, claims: Record<string, unknown>): Person {
-    const email = claims['email_verified'] === true ? claims['email'] : undefined;
-    // An address that nobody has checked belongs to nobody.
-    const claimed = groupsClaim === 'email' ? email : claims[groupsClaim];
-    const groups = [claimed].flat().filter((group): group is string => typeof group === 'string');
-    const subject = [email, claims['sub']].find((text) => typeof text === 'string' && READABLE.test(text));
-    return { issuer, groups, subject: typeof subject === 'string' ? subject : 'unreadable' };
+  private async identify(
+    name: string,
+    tokens: oidc.TokenEndpointResponse & oidc.TokenEndpointResponseHelpers,
+  ): Promise<Person> {
+    const issuer = this.find(name);
+    const claims = tokens.claims();
+    if (claims === undefined) {
+      throw new Error('the issuer sent no ID token');
+    }
+    const info =
+      issuer.userinfo === true
+        ? await oidc.fetchUserInfo(await this.discover(name), tokens.access_token, claims.sub)
+        : undefined;
+    // An address and its verification must come from the same source.
+    const { email, email_verified } = claims['email'] === undefined ? { ...info } : claims;
+    return personOf(issuer, { ...info, ...claims, email, email_verified });
   }
 
   private find(name: string): OidcIssuer {
@@ -136,18 +139,21 @@ export class OidcIdentityProviders extends IdentityProviders {
       return await fresh.configuration;
     } catch (error) {
       this.discovered.delete(name);
-      throw new DomainError('unavailable', 'ISSUER_UNAVAILABLE', `the issuer ${name} does not answer`, {
+      throw new DomainError('unavailable', 'ISSUER_UNAVAILABLE', `the issuer ${name} is unreachable`, {
         cause: error,
       });
     }
   }
 
   private readMetadata(name: string): Discovered {
-    const { url, clientId, clientSecret } = this.find(name);
+    const { url, clientId, clientSecret, clientAuthentication } = this.find(name);
     const isPlain = url.startsWith('http:'); // the configuration admits it on this machine only
-    const authentication = clientSecret === undefined ? oidc.None() : oidc.ClientSecretBasic(clientSecret);
+    const method = clientAuthentication ?? (new URL(url).host === 'accounts.google.com' ? 'post' : 'basic');
+    const withSecret = method === 'post' ? oidc.ClientSecretPost : oidc.ClientSecretBasic;
+    const authentication = clientSecret === undefined ? oidc.None() : withSecret(clientSecret);
     const configuration = oidc.discovery(new URL(url), clientId, undefined, authentication, {
       timeout: TIMEOUT_S,
+      [oidc.customFetch]: fetchStandardized,
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so that it stands out, as it should
       ...(isPlain && { execute: [oidc.allowInsecureRequests] }),
     });
@@ -159,6 +165,22 @@ const withoutDevices = (issuer: string, cause?: unknown): DomainError =>
   new DomainError(
     'refused',
     'ISSUER_WITHOUT_DEVICES',
-    `the issuer ${issuer} logs in no machines without a browser`,
+    `the issuer ${issuer} does not support the device flow`,
     { cause },
   );
+
+/** Messages from the issuer or the library may quote the code, so they stay out of the answer. */
+const loginFailed = (cause: unknown): DomainError =>
+  cause instanceof DomainError ? cause : new DomainError('unauthenticated', 'LOGIN_FAILED', '', { cause });
+
+/** Google's device authorization response has `verification_url`, where RFC 8628 says `verification_uri`. */
+const fetchStandardized: oidc.CustomFetch = async (url, options) => {
+  const response = await fetch(url, options);
+  const body = (await response
+    .clone()
+    .json()
+    .catch(() => null)) as Record<string, unknown> | null;
+  return response.ok && body?.['verification_url'] !== undefined
+    ? Response.json({ verification_uri: body['verification_url'], ...body })
+    : response;
+};

@@ -58,6 +58,6 @@ function kindOf(type: string | undefined): KeyKind {
     case 'ec':
       return 'p256';
     default:
-      throw new Error(`no certificate authority here has a key of type ${type ?? 'unknown'}`);
+      throw new Error(`unsupported CA key type ${type ?? 'unknown'}`);
   }
 }

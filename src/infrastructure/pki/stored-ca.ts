@@ -16,7 +16,7 @@ export interface StoredCaOptions {
   readonly name: string;
 }
 
-/** An authority of one door: made at the first use, kept among the secrets, and the same for all replicas. */
+/** A CA of one listener: made at the first use, kept among the secrets, and the same for all replicas. */
 export class StoredCa {
   private loaded: Promise<{ pem: string; authority: CertificateAuthority }> | undefined;
 

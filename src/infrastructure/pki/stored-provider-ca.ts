@@ -43,7 +43,7 @@ export class StoredProviderCa extends ProviderCa {
         throw new DomainError(
           'invalid',
           'CERTIFICATE_REQUEST_INVALID',
-          'certificate_request_pem is no PKCS#10 request signed by its own key',
+          'certificate_request_pem is not a PKCS#10 request signed by its own key',
           { cause },
         );
       });

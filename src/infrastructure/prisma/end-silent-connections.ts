@@ -7,6 +7,9 @@ export const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelayMillis: 30_000
 /** Longer than any statement takes. */
 const SILENCE_MS = 60_000;
 
+/** A new connection costs a PostgreSQL process and all its prepared statements. Shorter than SILENCE_MS. */
+export const POOL_IDLE_MS = 50_000;
+
 /**
  * A pool's `onConnect` hook that closes unresponsive connections. After a failover the kernel would wait about 15
  * minutes for the old host.
@@ -16,6 +19,6 @@ export const endSilentConnections =
   (client: ClientBase): void => {
     const stream = (client as Client).connection.stream as Socket;
     stream.setTimeout(silenceMs, () =>
-      stream.destroy(new Error('Connection terminated: the database is silent')),
+      stream.destroy(new Error('Connection terminated: the database is not responding')),
     );
   };

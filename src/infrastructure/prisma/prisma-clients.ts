@@ -1,26 +1,33 @@
 /** The two database clients. The one that a class injects decides which tenants' rows it can see. */
 import { PrismaPg } from '@prisma/adapter-pg';
 import { PrismaClient } from '../../generated/prisma/client';
-import { endSilentConnections } from './end-silent-connections';
+import { endSilentConnections, POOL_IDLE_MS } from './end-silent-connections';
+import { statementNames } from './statement-names';
 
 interface Options {
   readonly url: string;
   readonly poolSize: number;
   readonly silenceMs?: number;
+  /** Keeps prepared statements, which a transaction pooler may not support. */
+  readonly prepares?: boolean;
 }
 
 /** Prisma ignores time zone offsets when writing and reading, which is correct only in UTC. */
 const IN_UTC = '-c TimeZone=UTC';
 /** Stops a hung process from holding row locks forever. */
 const LET_GO = '-c idle_in_transaction_session_timeout=30s';
-const adapter = ({ url, poolSize, silenceMs }: Options) =>
-  new PrismaPg({
-    connectionString: url,
-    max: poolSize,
-    application_name: 'quorate',
-    options: `${IN_UTC} ${LET_GO}`,
-    onConnect: endSilentConnections(silenceMs),
-  });
+const adapter = ({ url, poolSize, silenceMs, prepares }: Options) =>
+  new PrismaPg(
+    {
+      connectionString: url,
+      max: poolSize,
+      idleTimeoutMillis: POOL_IDLE_MS,
+      application_name: 'quorate',
+      options: `${IN_UTC} ${LET_GO}`,
+      onConnect: endSilentConnections(silenceMs),
+    },
+    prepares === true ? { statementNameGenerator: statementNames() } : {},
+  );
 const transactionOptions = { maxWait: 10_000, timeout: 20_000 };
 /** Other formats capture a stack trace for every query, only to print source excerpts in errors. */
 const errorFormat = 'minimal';

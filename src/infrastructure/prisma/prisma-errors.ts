@@ -13,15 +13,10 @@ export function violatedConstraint(error: unknown): string | undefined {
 /** Converts a transient database error to an `unavailable` error, and returns others unchanged. */
 export const refusalOf = (error: unknown): unknown =>
   isPassing(error)
-    ? new DomainError(
-        'unavailable',
-        'UNAVAILABLE',
-        'the database is busy or away; repeat the request in a moment',
-        {
-          retryAfterMs: 1_000,
-          cause: error,
-        },
-      )
+    ? new DomainError('unavailable', 'UNAVAILABLE', 'the database is busy or unavailable', {
+        retryAfterMs: 1_000,
+        cause: error,
+      })
     : error;
 
 /** Whether the error is transient. */

@@ -10,7 +10,7 @@ const clients = new WeakMap<TenantTx, Prisma.TransactionClient>();
 export function clientOf(tx: TenantTx): Prisma.TransactionClient {
   const client = clients.get(tx);
   if (client === undefined) {
-    throw new Error('this TenantTx was not made by the unit of work');
+    throw new Error('this TenantTx was not created by the unit of work');
   }
   return client;
 }
@@ -54,7 +54,7 @@ async function confine(
   { of, clusterIds, readOnly, tenantId: reached }: ClusterReach,
 ): Promise<void> {
   if (tenantId !== reached) {
-    throw new Error('who is for single clusters reaches into one tenant alone');
+    throw new Error('a cluster-scoped caller can access only one tenant');
   }
   const { role, setting } = CONFINED[of];
   await client.$executeRaw`

@@ -14,7 +14,7 @@ export class WrappingKey {
   /** @param key 32 bytes. */
   constructor(private readonly key: Uint8Array) {
     if (key.length !== KEY_BYTES) {
-      throw new Error(`a wrapping key has ${KEY_BYTES} bytes`);
+      throw new Error(`a wrapping key must be ${KEY_BYTES} bytes`);
     }
     this.id = createHash('sha256').update('quorate key id').update(key).digest('hex').slice(0, 16);
   }
@@ -34,10 +34,10 @@ export class WrappingKey {
   /** @throws DomainError `refused` SECRET_UNREADABLE when key, row or content do not belong together. */
   open(rowId: string, keyId: string, envelope: Uint8Array): Buffer {
     if (keyId !== this.id) {
-      throw unreadable(`it was encrypted with the key ${keyId}, this process has ${this.id}`);
+      throw unreadable(`it was encrypted with key ${keyId}, but this process has ${this.id}`);
     }
     if (envelope[0] !== FORMAT || envelope.length < 1 + WRAPPED_KEY_BYTES + BOX_OVERHEAD) {
-      throw unreadable('its format is not known');
+      throw unreadable('unknown format');
     }
     try {
       const dataKey = openBox(
@@ -47,7 +47,7 @@ export class WrappingKey {
       );
       return openBox(dataKey, envelope.subarray(1 + WRAPPED_KEY_BYTES), this.context('data', rowId));
     } catch (error) {
-      throw unreadable('it was changed, or belongs to another row', error);
+      throw unreadable('it was modified or belongs to another row', error);
     }
   }
 
@@ -57,8 +57,8 @@ export class WrappingKey {
 }
 
 function unreadable(why: string, cause?: unknown): DomainError {
-  return new DomainError('refused', 'SECRET_UNREADABLE', `a secret cannot be read: ${why}`, {
-    help: 'Check that SECRETS_KEY is the key with which this database was filled.',
+  return new DomainError('refused', 'SECRET_UNREADABLE', `cannot decrypt a secret: ${why}`, {
+    help: 'Check that SECRETS_KEY is the key that encrypted this database.',
     cause,
   });
 }

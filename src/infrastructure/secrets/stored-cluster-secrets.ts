@@ -6,7 +6,8 @@ import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { generateAuthorities, generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { BoundedCache } from '../../platform/bounded-cache';
 
-const CACHED_BUNDLES = 256;
+/** Clusters are reconciled in turn, so a cache smaller than the number of changing clusters would never hit. */
+const CACHED_BUNDLES = 5_000;
 /** Another process may have destroyed the bundle meanwhile. */
 const CACHED_MS = 5 * 60_000;
 
@@ -62,7 +63,7 @@ export class StoredClusterSecrets extends ClusterSecrets {
     }
     const bundle = await this.read(clusterId);
     if (revision !== undefined && revisionOf(bundle) !== revision) {
-      const message = 'the cluster has other certificate authorities by now';
+      const message = "the cluster's CAs have changed";
       throw new DomainError('stale', 'CLUSTER_SECRETS_REPLACED', message);
     }
     this.cache.set(clusterId, bundle);
@@ -92,11 +93,7 @@ export class StoredClusterSecrets extends ClusterSecrets {
   private async read(clusterId: string): Promise<SecretsBundle> {
     const stored = await this.options.store.get(nameOf(clusterId));
     if (stored === undefined) {
-      throw new DomainError(
-        'not-found',
-        'CLUSTER_SECRETS_MISSING',
-        'the cluster has no secrets yet, or no longer',
-      );
+      throw new DomainError('not-found', 'CLUSTER_SECRETS_MISSING', "the cluster's secrets do not exist");
     }
     return JSON.parse(Buffer.from(stored).toString('utf8')) as SecretsBundle;
   }

@@ -30,7 +30,7 @@ export function commandFailure(error: unknown): DomainError {
       cause: error,
     });
   }
-  return new DomainError('refused', 'MACHINE_REFUSED', `the machine refuses the call: ${wordsOf(error)}`, {
+  return new DomainError('refused', 'MACHINE_REFUSED', `the machine rejected the call: ${wordsOf(error)}`, {
     cause: error,
   });
 }

@@ -15,7 +15,8 @@ const HOUR = 3_600_000;
 const TTL_MS = 24 * HOUR;
 /** At half of its life a certificate is replaced. */
 const RENEW_MS = TTL_MS / 2;
-const CACHED_IDENTITIES = 1024;
+/** Three for each cluster. Clusters are visited in turn, so a cache smaller than the fleet would never hit. */
+const CACHED_IDENTITIES = 15_000;
 
 type Subject = Pick<LeafRequest, 'commonName' | 'organizations' | 'kind'>;
 
@@ -50,8 +51,17 @@ export class ClientIdentities {
     });
   }
 
-  private cached(secrets: SecretsBundle, of: keyof Authorities, subject: Subject): Promise<ClientIdentity> {
-    const trusted = trustedBundle(secrets, of);
+  /** For etcd's metrics and compaction. */
+  etcdClient(secrets: SecretsBundle): Promise<ClientIdentity> {
+    return this.cached(secrets, 'etcd', { commonName: 'quorate', kind: 'p256' });
+  }
+
+  private cached(
+    secrets: SecretsBundle,
+    of: keyof Authorities | 'etcd',
+    subject: Subject,
+  ): Promise<ClientIdentity> {
+    const trusted = of === 'etcd' ? secrets.certs.etcd.crt : trustedBundle(secrets, of);
     const key = createHash('sha256').update(trusted).update(JSON.stringify(subject)).digest('hex');
     const cached = this.cache.get(key);
     if (cached !== undefined) {

@@ -1,11 +1,10 @@
 /** Reads the Kubernetes components of a machine from Talos. This needs no Node and no mirror pod. */
 import { createHash } from 'node:crypto';
-import { parse } from 'yaml';
 import { z } from 'zod';
 import { COMPONENT_NAMES, COMPONENTS } from '../../domain/kubernetes/components';
 import type { ContainerFact, MachineFacts } from '../../domain/machine/machine-facts';
 import { versionOfImage } from '../../domain/machine-config/render/kubernetes-images';
-import { listResources, readResourceYaml } from './read-resource';
+import { listResources, parseSpec, readResourceYaml } from './read-resource';
 import type { TalosConnection } from './talos-connection';
 
 export const STATIC_POD_STATUSES = ['k8s', 'StaticPodStatuses.kubernetes.talos.dev'] as const;
@@ -34,7 +33,7 @@ export async function staticPods(
       return [];
     }
     const name = COMPONENT_NAMES[component];
-    const { conditions, containerStatuses } = PodStatus.parse(parse(yaml) ?? {});
+    const { conditions, containerStatuses } = PodStatus.parse(parseSpec(yaml) ?? {});
     const ready = conditions.some((c) => c.type === 'Ready' && c.status === 'True');
     return [{ component, name, ready, container: containerStatuses.find((c) => c.name === name) }];
   });
@@ -84,7 +83,7 @@ export async function kubeletSpec(
 ): Promise<Pick<MachineFacts, 'kubernetesVersions' | 'kubeletSpec'>> {
   const id = ['k8s', 'KubeletSpecs.kubernetes.talos.dev', 'kubelet'] as const;
   const yaml = await readResourceYaml(connection, id, deadline);
-  const kubelet = versionOfImage(KubeletSpec.parse(parse(yaml)).image);
+  const kubelet = versionOfImage(KubeletSpec.parse(parseSpec(yaml)).image);
   return { kubeletSpec: digest(yaml), ...(kubelet !== undefined && { kubernetesVersions: { kubelet } }) };
 }
 

@@ -1,5 +1,4 @@
 import { Metadata } from '@grpc/grpc-js';
-import { parse } from 'yaml';
 import { z } from 'zod';
 import type { ComponentVersions } from '../../domain/kubernetes/components';
 import {
@@ -13,9 +12,10 @@ import {
   MachineServiceService,
   type EtcdMemberStatus,
   type ServiceInfo,
+  type EtcdMemberAlarm,
 } from '../../generated/proto/talos/machine/machine';
 import { kubeletSpec, staticPods, staticPodSpecs } from './gather-components';
-import { listResources, readResource } from './read-resource';
+import { listResources, parseSpec, readResource } from './read-resource';
 import { collect, unary, type TalosConnection } from './talos-connection';
 
 const MachineStatus = z.object({
@@ -36,22 +36,29 @@ const NodeStatus = z.object({ nodeReady: z.boolean().default(false) });
 
 type Gathered = Omit<MachineFacts, 'contact' | 'error' | 'kubernetesReady'>;
 
-/** Beside the version, which the first contact told: all at once. What is not answered, as by a worker without etcd, is absent. */
+/** Facts that only a reboot changes. A connection can outlive a boot, so they are kept with its ID. */
+const FIXED_FACTS = ['bootId', 'talosVersion', 'nodeId', 'uuid', 'schematicId'] as const;
+const factsOfBoot = new WeakMap<TalosConnection, Gathered>();
+
+/** Makes all calls at once. A fact whose call fails is absent. */
 export async function gatherMachineFacts(
   connection: TalosConnection,
   role: 'control-plane' | 'worker',
+  boot: Pick<Gathered, 'bootId'>,
   deadline: number,
 ): Promise<Gathered> {
+  const known = factsOfBoot.get(connection);
+  const fixed =
+    known !== undefined && known.bootId === boot.bootId
+      ? [Promise.resolve(known)]
+      : [talosVersion, identity, hardware, schematic].map((read) => read(connection, deadline));
   const parts = await Promise.all(
     [
       machineStatus(connection, deadline),
-      identity(connection, deadline),
-      hardware(connection, deadline),
-      bootId(connection, deadline),
+      ...fixed,
       hostname(connection, deadline),
       services(connection, deadline),
       nodeStatus(connection, deadline),
-      schematic(connection, deadline),
       kubeletSpec(connection, deadline),
       nodeName(connection, deadline),
       ...(role === 'control-plane'
@@ -59,7 +66,16 @@ export async function gatherMachineFacts(
         : []),
     ].map((part) => part.catch((): Gathered => ({}))),
   );
-  return parts.reduce((all, part) => ({ ...all, ...part, ...versionsOf(all, part) }), {});
+  const facts = parts.reduce((all, part) => ({ ...all, ...part, ...versionsOf(all, part) }), boot);
+  rememberBoot(connection, facts);
+  return facts;
+}
+
+/** Not while the machine boots, when its list of extensions can still be empty. */
+function rememberBoot(connection: TalosConnection, facts: Gathered): void {
+  if (facts.stage === 'running' && FIXED_FACTS.every((name) => facts[name] !== undefined)) {
+    factsOfBoot.set(connection, Object.fromEntries(FIXED_FACTS.map((name) => [name, facts[name]])));
+  }
 }
 
 /** Talos tells them in two places. */
@@ -68,7 +84,6 @@ function versionsOf(...parts: readonly Gathered[]): Pick<Gathered, 'kubernetesVe
   return found.length === 0 ? {} : { kubernetesVersions: Object.assign({}, ...found) as ComponentVersions };
 }
 
-/** Serves as the first contact too: every configured machine answers it. */
 export async function talosVersion({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
   const { messages } = await unary(machine, MachineServiceService.version, {}, deadline);
   const tag = messages[0]?.version?.tag;
@@ -120,7 +135,7 @@ async function identity(connection: TalosConnection, deadline: number): Promise<
 }
 
 /** The kernel's own: another one means that the machine went down in between. */
-async function bootId({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
+export async function bootId({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
   const request = { path: '/proc/sys/kernel/random/boot_id' };
   const parts = await collect(machine.read(request, new Metadata(), { deadline }));
   const text = Buffer.concat(parts.map(({ bytes }) => bytes))
@@ -149,7 +164,7 @@ function serviceFact({ state, health }: ServiceInfo): ServiceFact {
 /** Named after the Kubernetes node, of which a machine has one at most: none when it does not register. */
 async function nodeStatus(connection: TalosConnection, deadline: number): Promise<Gathered> {
   const [found] = await listResources(connection, ['k8s', 'NodeStatuses.kubernetes.talos.dev'], deadline);
-  return found === undefined ? {} : NodeStatus.parse(parse(found.yaml));
+  return found === undefined ? {} : NodeStatus.parse(parseSpec(found.yaml));
 }
 
 async function nodeName(connection: TalosConnection, deadline: number): Promise<Gathered> {
@@ -164,7 +179,7 @@ async function nodeName(connection: TalosConnection, deadline: number): Promise<
 /** A factory writes the id of the schematic into the image as if it were one more extension. */
 export async function schematic(connection: TalosConnection, deadline: number): Promise<Gathered> {
   const found = await listResources(connection, ['runtime', 'ExtensionStatuses.runtime.talos.dev'], deadline);
-  const extensions = found.map(({ yaml }) => Extension.parse(parse(yaml)));
+  const extensions = found.map(({ yaml }) => Extension.parse(parseSpec(yaml)));
   const own = extensions.find(({ metadata }) => metadata.name === 'schematic');
   return { schematicId: own?.metadata.version ?? '' };
 }
@@ -180,16 +195,26 @@ async function etcd({ machine }: TalosConnection, deadline: number): Promise<Gat
     return {};
   }
   const members = list.messages[0]?.members ?? [];
+  // An alarm outlives its member, also through a restore, and NOSPACE keeps blocking writes.
+  const isInherited = ({ alarm, memberId }: EtcdMemberAlarm): boolean =>
+    alarm === EtcdMemberAlarm_AlarmType.NOSPACE && !members.some(({ id }) => id === memberId);
+  const clientUrls = members.find(({ id }) => id === own.memberId)?.clientUrls ?? [];
+  const [clientPort] = clientUrls.flatMap((url) => /^https:.*:(\d{1,5})$/.exec(url)?.[1] ?? []);
   const raised = alarms.messages
     .flatMap((m) => m.memberAlarms)
-    .filter((a) => a.memberId === own.memberId && a.alarm !== EtcdMemberAlarm_AlarmType.NONE)
+    .filter(
+      (a) => (a.memberId === own.memberId || isInherited(a)) && a.alarm !== EtcdMemberAlarm_AlarmType.NONE,
+    )
     .map((a) => alarmName(a.alarm));
   const facts: EtcdFacts = {
     memberId: hex(own.memberId),
     members: members.map((m) => ({ id: hex(m.id), hostname: m.hostname, isLearner: m.isLearner })),
     ...(own.leader === 0n ? {} : { leaderId: hex(own.leader) }),
     isLearner: own.isLearner,
-    alarms: [...raised, ...ownErrors(own)],
+    alarms: [...new Set(raised), ...ownErrors(own)],
+    sizeBytes: Number(own.dbSize),
+    usedBytes: Number(own.dbSizeInUse),
+    ...(clientPort !== undefined && { clientPort: Number(clientPort) }),
   };
   return { etcd: facts };
 }

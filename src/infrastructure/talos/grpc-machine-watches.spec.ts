@@ -44,5 +44,4 @@ test.each([
   expect(await watch.isWell()).toBe(well);
   machine.close();
   expect(await watch.isWell()).toBe(false);
-  watch.end();
 });

@@ -10,32 +10,31 @@ import type { ClientIdentities } from './client-identities';
 import { machineStatus } from './gather-machine-facts';
 import { STATIC_POD_STATUSES } from './gather-components';
 import { listResources } from './read-resource';
-import { splitEndpoint, TalosConnection, unary } from './talos-connection';
+import { splitEndpoint } from '../../platform/network/machine-dialer';
+import { type TalosConnection, unary } from './talos-connection';
+import { withConnection } from './shared-connections';
 
 const TIMEOUT_MS = 5_000;
 
-/** Talos sums up its services, static pods and node in one resource. About 100 KB of memory for each machine. */
+/** Talos sums up its services, static pods and node in one resource. */
 export class GrpcMachineWatches extends MachineWatches {
   constructor(private readonly identities: ClientIdentities) {
     super();
   }
 
   async watch(target: ConfiguredTarget, { etcdAlarms }: WatchTerms): Promise<ObjectWatch> {
-    const connection = TalosConnection.authenticated(
-      target.talosEndpoint,
-      await this.identities.talosAdmin(target.secrets),
-    );
+    const identity = await this.identities.talosAdmin(target.secrets);
     return {
-      isWell: async () => {
-        const deadline = Date.now() + TIMEOUT_MS;
-        const looks = [
-          isReady(connection, deadline),
-          ...(target.role === 'control-plane' ? [this.runsKubernetes(target, connection, deadline)] : []),
-          ...(etcdAlarms ? [isQuiet(connection, deadline)] : []),
-        ];
-        return (await Promise.all(looks.map((look) => look.catch(() => false)))).every(Boolean);
-      },
-      end: () => connection.close(),
+      isWell: () =>
+        withConnection(target.talosEndpoint, identity, async (connection, discard) => {
+          const deadline = Date.now() + TIMEOUT_MS;
+          const checks = [
+            isReady(connection, deadline),
+            ...(target.role === 'control-plane' ? [this.runsKubernetes(target, connection, deadline)] : []),
+            ...(etcdAlarms ? [isQuiet(connection, deadline)] : []),
+          ];
+          return (await Promise.all(checks.map((check) => check.catch(discard)))).every(Boolean);
+        }),
     };
   }
 

@@ -4,7 +4,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { setTimeout } from 'node:timers/promises';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
-import { whyNotJoin } from '../../domain/machine/judge-join';
+import { whyNotJoin } from '../../domain/machine/evaluate-join';
 import { ContainerDriver, ContainerdNamespace } from '../../generated/proto/talos/common/common';
 import {
   EtcdMemberAlarm_AlarmType,
@@ -95,7 +95,6 @@ describe('GrpcTalosMachines', () => {
   const identities = new ClientIdentities(now);
   const talos = new GrpcTalosMachines({
     identities,
-    now,
     probeTimeoutMs: 4000,
     commandTimeoutMs: 4000,
   });
@@ -159,6 +158,8 @@ describe('GrpcTalosMachines', () => {
           leaderId: '0000000000000002',
           isLearner: false,
           alarms: ['CORRUPT', 'etcdserver: no leader'],
+          sizeBytes: 0,
+          usedBytes: 0,
         },
         staticPods: { 'kube-scheduler': false },
         kubernetesReady: false,
@@ -172,6 +173,22 @@ describe('GrpcTalosMachines', () => {
       expect(facts).toMatchObject({ contact: 'configured', stage: 'running' });
       expect([facts.etcd, facts.kubernetesReady]).toEqual([undefined, undefined]);
       expect(received.filter((r) => r.method.startsWith('etcd'))).toEqual([]);
+    });
+
+    it('reads the version once per boot', async () => {
+      const answers = {
+        ...configured,
+        'SystemInformations.hardware.talos.dev': resourceOf('uuid: abc'),
+        read: { bytes: Buffer.from('first') },
+      };
+      const { endpoint, received } = await cluster(answers);
+      const versionCalls = () => received.filter(({ method }) => method === 'version').length;
+      const first = await talos.probe(target(endpoint));
+      expect(await talos.probe(target(endpoint))).toEqual(first);
+      expect(versionCalls()).toBe(1);
+      answers.read = { bytes: Buffer.from('second') };
+      expect(await talos.probe(target(endpoint))).toMatchObject({ bootId: 'second', talosVersion: '1.13.9' });
+      expect(versionCalls()).toBe(2);
     });
 
     it('leaves out what is not answered', async () => {
@@ -207,6 +224,18 @@ describe('GrpcTalosMachines', () => {
       expect(await talos.probe(withoutSecrets)).toMatchObject(expected);
     });
 
+    it('gives the same facts whether or not it expects maintenance mode', async () => {
+      const answers = {
+        'MachineStatuses.runtime.talos.dev': maintenance,
+        'Versions.runtime.talos.dev': resourceOf('version: v1.12.4'),
+        'SystemInformations.hardware.talos.dev': resourceOf('uuid: abc'),
+      };
+      for (const { endpoint } of [await machine({ answers }), await cluster()]) {
+        const hinted = await talos.probe({ ...target(endpoint), expectsMaintenance: true });
+        expect(hinted).toEqual(await talos.probe(target(endpoint)));
+      }
+    });
+
     it('recognizes a machine of another cluster', async () => {
       const { endpoint, received } = await machine({ osCa: foreign.certs.os, answers: configured });
       expect((await talos.probe(target(endpoint))).contact).toBe('foreign');
@@ -233,7 +262,7 @@ describe('GrpcTalosMachines', () => {
       const sockets: Socket[] = [];
       const mute = createServer((socket) => sockets.push(socket));
       const port = await listen(mute);
-      const hasty = new GrpcTalosMachines({ identities, now, probeTimeoutMs: 600 });
+      const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 600 });
       const started = Date.now();
       const facts = await hasty.probe(target(`127.0.0.1:${port}`));
       expect(facts.contact).toBe('unreachable');
@@ -284,7 +313,7 @@ describe('GrpcTalosMachines', () => {
           return super.kubernetesAdmin(of);
         }
       }
-      const slow = new GrpcTalosMachines({ identities: new SlowIdentities(now), now, probeTimeoutMs });
+      const slow = new GrpcTalosMachines({ identities: new SlowIdentities(now), probeTimeoutMs });
       const { endpoint } = await cluster();
       const { port, close } = await kubernetesApi(secrets, 'ok', 200);
       const facts = await slow.probe(target(endpoint, 'control-plane', `127.0.0.1:${port}`));
@@ -295,7 +324,7 @@ describe('GrpcTalosMachines', () => {
 
     it('looks again when this process hung meanwhile', async () => {
       const probeTimeoutMs = 1_500;
-      const hung = new GrpcTalosMachines({ identities, now, probeTimeoutMs });
+      const hung = new GrpcTalosMachines({ identities, probeTimeoutMs });
       const { endpoint } = await cluster();
       const hang = [() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, probeTimeoutMs)];
       const { port, groups, close } = await kubernetesApi(secrets, 'ok', 200, () => hang.pop()?.());
@@ -336,7 +365,7 @@ describe('GrpcTalosMachines', () => {
       'SystemDisks.block.talos.dev': resourceOf('diskID: vda'),
     };
     const facts = await talos.probe(target((await machine({ answers })).endpoint));
-    expect(whyNotJoin(facts, '1.8.4')).toContain('Talos 1.9.0 or later is on its disk');
+    expect(whyNotJoin(facts, '1.8.4')).toContain('Talos 1.9.0 or later is newer than');
     expect(whyNotJoin(facts, '1.9.5')).toBeUndefined();
   });
 
@@ -541,7 +570,7 @@ describe('GrpcTalosMachines', () => {
 
     it('never sends an empty list, which would wipe the whole disk', async () => {
       await expect(talos.reset(target('127.0.0.1:1'), { wipeLabels: [], reboot: true })).rejects.toThrow(
-        'names the partitions',
+        'must list the partitions',
       );
     });
   });

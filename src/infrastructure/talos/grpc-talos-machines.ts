@@ -1,10 +1,7 @@
-import { createHash } from 'node:crypto';
 import { status } from '@grpc/grpc-js';
 import type { MachineDisk } from '../../domain/disk/choose-install-disk';
-import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
-import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { KubernetesObject } from '../../domain/manifest/read-manifest';
-import { refuseIllegalUpgrade } from '../../domain/version/judge-upgrade-call';
+import { refuseIllegalUpgrade } from '../../domain/version/check-upgrade-call';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import { ResetRequest_WipeMode, MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import {
@@ -18,7 +15,6 @@ import {
   type TalosUpgrade,
   type TalosTarget,
 } from '../../reconcile/ports/talos-machines';
-import { BoundedCache } from '../../platform/bounded-cache';
 import { commandFailure, isServiceError, wordsOf } from './call-failures';
 import type { ClientIdentities } from './client-identities';
 import { reboot, upgradeAtOnce, writeTalos } from './install-talos';
@@ -29,12 +25,12 @@ import { applyConfig, readConfig } from './machine-config-calls';
 import { probeMachine } from './probe-machine';
 import { hasNewServices, pullFailure, pullImage } from './pull-image';
 import { readLog } from './read-log';
-import { refuseStranger } from './refuse-stranger';
+import { verifyMachine } from './verify-machine';
 import { TalosConnection, unary } from './talos-connection';
+import { closeConnections, withConnection } from './shared-connections';
 
 export interface GrpcTalosMachinesOptions {
   readonly identities: ClientIdentities;
-  readonly now: () => Date;
   readonly probeTimeoutMs?: number;
   readonly commandTimeoutMs?: number;
   readonly upgradeTimeoutMs?: number;
@@ -47,29 +43,14 @@ const COMMAND_TIMEOUT_MS = 60_000;
 const SERVICE_TIMEOUT_MS = 3 * 60_000;
 /** The machine pulls the installer before it answers. */
 const UPGRADE_TIMEOUT_MS = 10 * 60_000;
-const CACHED_CONNECTIONS = 512;
-/** Certificates are renewed after twelve hours; connections made with the old ones must go then. */
-const CONNECTION_AGE_MS = 6 * 3_600_000;
 
 export class GrpcTalosMachines extends TalosMachines {
-  private readonly connections: BoundedCache<TalosConnection>;
-
   constructor(private readonly options: GrpcTalosMachinesOptions) {
     super();
-    this.connections = new BoundedCache({
-      maxEntries: CACHED_CONNECTIONS,
-      maxAgeMs: CONNECTION_AGE_MS,
-      now: () => options.now().getTime(),
-      onEvict: (connection) => connection.close(),
-    });
   }
 
   probe(target: TalosTarget): Promise<MachineFacts> {
-    return probeMachine(target, this.options.probeTimeoutMs ?? PROBE_TIMEOUT_MS, {
-      connect: (secrets) => this.connect(target.talosEndpoint, secrets),
-      forget: (secrets) => this.connections.delete(connectionKey(target.talosEndpoint, secrets)),
-      kubernetesIdentity: (secrets) => this.options.identities.kubernetesAdmin(secrets),
-    });
+    return probeMachine(target, this.options.probeTimeoutMs ?? PROBE_TIMEOUT_MS, this.options.identities);
   }
 
   listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly MachineDisk[]> {
@@ -197,7 +178,7 @@ export class GrpcTalosMachines extends TalosMachines {
   ): Promise<void> {
     if (wipeLabels.length === 0) {
       // Talos reads an empty list as the whole system disk, after which the machine boots nothing any more.
-      throw new Error('a reset names the partitions to wipe');
+      throw new Error('a reset must list the partitions to wipe');
     }
     const request = {
       graceful: false,
@@ -222,7 +203,7 @@ export class GrpcTalosMachines extends TalosMachines {
 
   /** Ends all connections; a later call makes new ones. */
   close(): void {
-    this.connections.clear();
+    closeConnections();
   }
 
   /** Makes a call and translates its failure. A machine in maintenance mode is called without a client certificate. */
@@ -247,7 +228,11 @@ export class GrpcTalosMachines extends TalosMachines {
     if (target.secrets === undefined) {
       throw new Error('this call needs the secrets of the cluster');
     }
-    return call(await this.connect(target.talosEndpoint, target.secrets));
+    return withConnection(
+      target.talosEndpoint,
+      await this.options.identities.talosAdmin(target.secrets),
+      call,
+    );
   }
 
   private async withoutIdentity<T>(
@@ -256,30 +241,14 @@ export class GrpcTalosMachines extends TalosMachines {
   ): Promise<T> {
     const connection = TalosConnection.unauthenticated(target.talosEndpoint);
     try {
-      await refuseStranger(connection, target, this.commandDeadline());
+      await verifyMachine(connection, target, this.commandDeadline());
       return await call(connection);
     } finally {
       connection.close();
     }
   }
 
-  private async connect(endpoint: string, secrets: SecretsBundle): Promise<TalosConnection> {
-    const identity = await this.options.identities.talosAdmin(secrets);
-    const key = connectionKey(endpoint, secrets);
-    const cached = this.connections.get(key);
-    if (cached !== undefined) {
-      return cached;
-    }
-    const connection = TalosConnection.authenticated(endpoint, identity);
-    this.connections.set(key, connection);
-    return connection;
-  }
-
   private commandDeadline(timeoutMs: number = COMMAND_TIMEOUT_MS): number {
     return Date.now() + (this.options.commandTimeoutMs ?? timeoutMs);
   }
 }
-
-/** By endpoint and cluster: a machine that moved to another cluster is another peer. */
-const connectionKey = (endpoint: string, secrets: SecretsBundle): string =>
-  `${endpoint} ${createHash('sha256').update(trustedBundle(secrets, 'os')).digest('hex')}`;

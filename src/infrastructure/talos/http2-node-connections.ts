@@ -13,7 +13,8 @@ import type { TalosMachine } from '../../modules/talos-access/talos-cluster.repo
 import { BoundedCache } from '../../platform/bounded-cache';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 import { ClientIdentities } from './client-identities';
-import { splitEndpoint, type ClientIdentity } from './talos-connection';
+import { splitEndpoint, dialMachine } from '../../platform/network/machine-dialer';
+import type { ClientIdentity } from './talos-connection';
 
 const CONNECTIONS = 1024;
 /** Long before the certificate runs out with which one was made. */
@@ -54,7 +55,7 @@ export class Http2NodeConnections extends NodeConnections {
   ): Promise<ClientHttp2Stream> {
     const { endpoint, clusterId } = machine;
     if (endpoint === undefined) {
-      throw new Error('a machine of the platform is never called from this door');
+      throw new Error('the Talos API proxy cannot call platform machines');
     }
     const key = `${clusterId} ${endpoint}`;
     const session = await this.connection(key, endpoint, clusterId, closed);
@@ -104,14 +105,21 @@ export class Http2NodeConnections extends NodeConnections {
   }
 }
 
-function dial(
+const unreachable = (why: string): GrpcFailure =>
+  new GrpcFailure(status.UNAVAILABLE, `the machine cannot be reached: ${why}`);
+
+async function dial(
   endpoint: string,
   { ca, crt, key }: ClientIdentity,
   closed: readonly string[],
   connectMs: number,
 ): Promise<ClientHttp2Session> {
-  const { host } = splitEndpoint(endpoint);
+  const { host, port } = splitEndpoint(endpoint);
+  const tcp = await dialMachine({ host, port }, connectMs).catch((error: unknown) => {
+    throw unreachable((error as NodeJS.ErrnoException).code ?? 'no connection');
+  });
   const session = connect(`https://${endpoint}`, {
+    socket: tcp,
     ca,
     cert: crt,
     key,
@@ -126,10 +134,10 @@ function dial(
     const fail = (why: string): void => {
       clearTimeout(timer);
       session.destroy();
-      reject(new GrpcFailure(status.UNAVAILABLE, `the machine cannot be reached: ${why}`));
+      reject(unreachable(why));
     };
-    const timer = setTimeout(() => fail('no answer in time'), connectMs);
-    session.on('error', (error: NodeJS.ErrnoException) => fail(error.code ?? 'it hung up'));
+    const timer = setTimeout(() => fail('timed out'), connectMs);
+    session.on('error', (error: NodeJS.ErrnoException) => fail(error.code ?? 'connection closed'));
     session.once('connect', (_, socket) => {
       clearTimeout(timer);
       socket.setNoDelay(true).setKeepAlive(true, SILENCE_MS);
@@ -146,7 +154,7 @@ function refuseClosed(certificate: PeerCertificate, closed: readonly string[]): 
     .flatMap((name) => (name.startsWith('DNS:') ? [name.slice(4)] : []));
   const labels = new Set([...names, certificate.subject.CN].flat().map((name) => name?.split('.')[0]));
   return closed.some((hostname) => labels.has(hostname.split('.')[0]))
-    ? Object.assign(new Error('the address leads to a machine of the platform'), { code: 'MANAGED_RESOURCE' })
+    ? Object.assign(new Error('the address belongs to a platform machine'), { code: 'MANAGED_RESOURCE' })
     : undefined;
 }
 

@@ -1,6 +1,6 @@
-import { isIP } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { splitEndpoint } from './talos-connection';
+import { dialMachine, splitEndpoint } from '../../platform/network/machine-dialer';
 
 export interface TlsInspection {
   /**
@@ -22,19 +22,31 @@ export function inspectTls(
   ca: string | undefined,
   deadline: number,
 ): Promise<TlsInspection> {
-  const { host, port } = splitEndpoint(endpoint);
+  const target = splitEndpoint(endpoint);
+  return dialMachine(target, deadline - Date.now()).then(
+    (tcp) => handshake(tcp, target.host, ca, deadline),
+    (error: unknown) => ({ door: 'silent', isOurs: false, error: (error as Error).message }),
+  );
+}
+
+function handshake(
+  tcp: Socket,
+  host: string,
+  ca: string | undefined,
+  deadline: number,
+): Promise<TlsInspection> {
   return new Promise((resolve) => {
     let shaken = false;
     const socket = connect({
       host,
-      port,
+      socket: tcp,
       ...(ca === undefined ? {} : { ca }),
       ...(isIP(host) === 0 ? { servername: host } : {}),
       ALPNProtocols: ['h2'],
       rejectUnauthorized: false, // who it is is the question; nothing is sent or believed
       checkServerIdentity: () => undefined,
     });
-    const timer = setTimeout(() => finish('silent', 'no answer in time'), Math.max(0, deadline - Date.now()));
+    const timer = setTimeout(() => finish('silent', 'timed out'), Math.max(0, deadline - Date.now()));
     const finish = (door: TlsInspection['door'], error?: string): void => {
       clearTimeout(timer);
       resolve({
@@ -49,7 +61,7 @@ export function inspectTls(
     socket.once('error', (error: Error) =>
       finish(shaken || isAlert(error) ? 'closed' : 'silent', error.message),
     );
-    socket.once('close', () => finish(shaken ? 'closed' : 'silent', 'it hung up'));
+    socket.once('close', () => finish(shaken ? 'closed' : 'silent', 'connection closed'));
   });
 }
 

@@ -46,8 +46,8 @@ export async function writeTalos(
   const exitCode = parts.flatMap((part) => (part.$case === 'exitCode' ? [part.value] : [])).at(-1);
   if (exitCode !== 0) {
     const words = parts.flatMap((part) => (part.$case === 'message' ? [part.value] : [])).at(-1);
-    const how = exitCode === undefined ? 'did not say how it ended' : `ended with ${exitCode}`;
-    throw new DomainError('refused', 'INSTALLER_FAILED', `the installer ${how}: ${words ?? 'no words'}`);
+    const how = exitCode === undefined ? 'reported no exit code' : `exited with code ${exitCode}`;
+    throw new DomainError('refused', 'INSTALLER_FAILED', `the installer ${how}: ${words ?? 'no output'}`);
   }
 }
 

@@ -1,6 +1,5 @@
 import { hasFlagError } from '../../domain/kubernetes/find-fatal-error';
 import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
-import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { ConfiguredTarget, TalosTarget } from '../../reconcile/ports/talos-machines';
 import { doesKubernetesAnswer, isKubernetesReady } from '../kubernetes/kubernetes-readiness';
@@ -11,19 +10,16 @@ import {
   machineStatus,
   schematic,
   systemDisk,
-  talosVersion,
+  bootId,
   maintenanceVersion,
 } from './gather-machine-facts';
 import { inspectTls } from './inspect-tls';
 import { readLog } from './read-log';
-import { splitEndpoint, TalosConnection, type ClientIdentity } from './talos-connection';
-
-export interface ProbeTools {
-  connect(secrets: SecretsBundle): Promise<TalosConnection>;
-  /** The cached connection is of no use any more. */
-  forget(secrets: SecretsBundle): void;
-  kubernetesIdentity(secrets: SecretsBundle): Promise<ClientIdentity>;
-}
+import { splitEndpoint, observeLink } from '../../platform/network/machine-dialer';
+import { TalosConnection } from './talos-connection';
+import { countKonnectivityAgents } from '../kubernetes/count-konnectivity-agents';
+import type { ClientIdentities } from './client-identities';
+import { withConnection } from './shared-connections';
 
 /** A first contact that brings no answer must leave time to find out why. */
 const CONTACT_SHARE = 0.6;
@@ -40,17 +36,23 @@ const BEAT_MS = 100;
 export async function probeMachine(
   target: TalosTarget,
   timeoutMs: number,
-  tools: ProbeTools,
+  identities: ClientIdentities,
 ): Promise<MachineFacts> {
   const look = (): Promise<MachineFacts> =>
-    probe(target, timeoutMs, tools).catch((error: unknown) => ({
+    probe(target, timeoutMs, identities).catch((error: unknown) => ({
       contact: 'unreachable',
       error: wordsOf(error),
     }));
   const rest = watchForRest();
   const facts = await look();
   // Answers that came while this process hung were not read in time: that says nothing of the machine.
-  return rest.longestMs() < timeoutMs * HUNG_SHARE ? facts : look();
+  return withLinkState(target, rest.longestMs() < timeoutMs * HUNG_SHARE ? facts : await look());
+}
+
+async function withLinkState({ talosEndpoint }: TalosTarget, facts: MachineFacts): Promise<MachineFacts> {
+  const link =
+    facts.contact === 'unreachable' ? await observeLink(splitEndpoint(talosEndpoint).host) : undefined;
+  return link === undefined ? facts : { ...facts, link };
 }
 
 /** For how long at most this process did nothing since, in milliseconds. */
@@ -71,25 +73,37 @@ function watchForRest(): { longestMs(): number } {
   };
 }
 
-async function probe(target: TalosTarget, timeoutMs: number, tools: ProbeTools): Promise<MachineFacts> {
-  const { secrets } = target;
+async function probe(
+  target: TalosTarget,
+  timeoutMs: number,
+  identities: ClientIdentities,
+): Promise<MachineFacts> {
+  const { secrets, talosEndpoint, expectsMaintenance } = target;
+  // Only maintenance mode serves callers without a certificate. Asking that way first saves two handshakes.
+  const open =
+    expectsMaintenance === true
+      ? await maintenanceFacts(talosEndpoint, Date.now() + timeoutMs * (1 - CONTACT_SHARE))
+      : undefined;
+  if (open?.isComplete === true) {
+    return open.facts;
+  }
   if (secrets === undefined) {
     return lookFromOutside(target, Date.now() + timeoutMs);
   }
-  const first = await probeAsCluster({ ...target, secrets }, timeoutMs, tools);
+  const first = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
   if (first.facts !== undefined) {
     return first.facts;
   }
   const deadline = Date.now() + timeoutMs * (1 - CONTACT_SHARE);
   const [seen, kubernetes] = await Promise.all([
     lookFromOutside(target, deadline),
-    signOfLife({ ...target, secrets }, deadline, tools),
+    signOfLife({ ...target, secrets }, deadline, identities),
   ]);
   if (seen.contact !== 'unreachable' || !seen.isOurs) {
     return { ...withoutOwnership(seen, first.error), ...kubernetes };
   }
   // It is ours and listens: the connection at hand was a stale one, from before a restart.
-  const second = await probeAsCluster({ ...target, secrets }, timeoutMs, tools);
+  const second = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
   return second.facts ?? { contact: 'unreachable', error: second.error, ...kubernetes };
 }
 
@@ -97,12 +111,12 @@ async function probe(target: TalosTarget, timeoutMs: number, tools: ProbeTools):
 async function signOfLife(
   { role, kubernetesEndpoint, secrets }: ConfiguredTarget,
   deadline: number,
-  tools: ProbeTools,
+  identities: ClientIdentities,
 ): Promise<Pick<MachineFacts, 'kubernetesAnswers'>> {
   if (role !== 'control-plane') {
     return {};
   }
-  const identity = await tools.kubernetesIdentity(secrets);
+  const identity = await identities.kubernetesAdmin(secrets);
   const answers = await doesKubernetesAnswer({ ...splitEndpoint(kubernetesEndpoint), identity }, deadline);
   return answers ? { kubernetesAnswers: true } : {};
 }
@@ -112,24 +126,29 @@ type Attempt = { readonly facts: MachineFacts } | { readonly facts?: undefined; 
 async function probeAsCluster(
   target: ConfiguredTarget,
   timeoutMs: number,
-  tools: ProbeTools,
+  identities: ClientIdentities,
 ): Promise<Attempt> {
-  const connection = await tools.connect(target.secrets);
-  let version = {};
-  try {
-    version = await talosVersion(connection, Date.now() + timeoutMs * CONTACT_SHARE);
-  } catch (error) {
-    if (isTransportFailure(error)) {
-      tools.forget(target.secrets);
-      return { error: wordsOf(error) };
-    }
-  }
-  const [facts, kubernetes] = await Promise.all([
-    gatherMachineFacts(connection, target.role, Date.now() + timeoutMs),
-    kubernetesFacts(target, timeoutMs, tools),
-  ]);
-  const all: MachineFacts = { contact: 'configured', ...version, ...facts, ...kubernetes };
-  return { facts: { ...all, ...(await apiServerLogFacts(connection, all, timeoutMs)) } };
+  return withConnection(
+    target.talosEndpoint,
+    await identities.talosAdmin(target.secrets),
+    async (connection, discard) => {
+      let boot = {};
+      try {
+        boot = await bootId(connection, Date.now() + timeoutMs * CONTACT_SHARE);
+      } catch (error) {
+        if (isTransportFailure(error)) {
+          discard();
+          return { error: wordsOf(error) };
+        }
+      }
+      const [facts, kubernetes] = await Promise.all([
+        gatherMachineFacts(connection, target.role, boot, Date.now() + timeoutMs),
+        kubernetesFacts(target, timeoutMs, identities),
+      ]);
+      const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes };
+      return { facts: { ...all, ...(await apiServerLogFacts(connection, all, timeoutMs)) } };
+    },
+  );
 }
 
 /** Talos reads logs from the container runtime, so they stay current when pod statuses do not. */
@@ -147,16 +166,21 @@ async function apiServerLogFacts(
 }
 
 async function kubernetesFacts(
-  { role, kubernetesEndpoint, secrets }: ConfiguredTarget,
+  { role, kubernetesEndpoint, secrets, konnectivity }: ConfiguredTarget,
   timeoutMs: number,
-  tools: ProbeTools,
-): Promise<Pick<MachineFacts, 'kubernetesReady'>> {
+  identities: ClientIdentities,
+): Promise<Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents'>> {
   if (role !== 'control-plane') {
     return {};
   }
-  const identity = await tools.kubernetesIdentity(secrets);
+  const identity = await identities.kubernetesAdmin(secrets);
   const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
-  return { kubernetesReady: await isKubernetesReady(asked, Date.now() + timeoutMs) };
+  const deadline = Date.now() + timeoutMs;
+  const [kubernetesReady, konnectivityAgents] = await Promise.all([
+    isKubernetesReady(asked, deadline),
+    konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
+  ]);
+  return { kubernetesReady, ...(konnectivityAgents !== undefined && { konnectivityAgents }) };
 }
 
 type OutsideView = MachineFacts & { readonly isOurs: boolean };
@@ -172,7 +196,7 @@ async function lookFromOutside(
   );
   switch (door) {
     case 'open':
-      return { contact: 'maintenance', ...(await maintenanceFacts(talosEndpoint, deadline)), isOurs };
+      return { ...(await maintenanceFacts(talosEndpoint, deadline)).facts, isOurs };
     case 'closed':
       return isOurs ? { contact: 'unreachable', error, isOurs } : { contact: 'foreign', error, isOurs };
     case 'silent':
@@ -180,14 +204,20 @@ async function lookFromOutside(
   }
 }
 
-async function maintenanceFacts(endpoint: string, deadline: number): Promise<Omit<MachineFacts, 'contact'>> {
+async function maintenanceFacts(
+  endpoint: string,
+  deadline: number,
+): Promise<{ readonly facts: MachineFacts; readonly isComplete: boolean }> {
   const connection = TalosConnection.unauthenticated(endpoint);
   try {
     const parts = [machineStatus, maintenanceVersion, schematic, systemDisk, hardware].map((ask) =>
       ask(connection, deadline),
     );
-    const told = await Promise.all(parts.map((part) => part.catch(() => ({}))));
-    return Object.assign({ stage: 'maintenance' as const }, ...told) as Omit<MachineFacts, 'contact'>;
+    const answers = await Promise.all(parts.map((part) => part.catch(() => undefined)));
+    return {
+      facts: Object.assign({ contact: 'maintenance', stage: 'maintenance' }, ...answers) as MachineFacts,
+      isComplete: !answers.includes(undefined),
+    };
   } finally {
     connection.close();
   }

@@ -3,9 +3,22 @@ import { Metadata } from '@grpc/grpc-js';
 import { parse } from 'yaml';
 import { StateService } from '../../generated/proto/talos/cosi/state';
 import { collect, unary, type TalosConnection } from './talos-connection';
+import { BoundedCache } from '../../platform/bounded-cache';
 
 type ResourceType = readonly [namespace: string, type: string];
 type ResourceId = readonly [...ResourceType, id: string];
+
+const MAX_CACHED_LENGTH = 4_096;
+const parsed = new BoundedCache<unknown>({ maxEntries: 20_000, maxAgeMs: 10 * 60_000, now: Date.now });
+
+/** For the specs that every probe reads, which rarely change. The result is shared, so do not modify it. */
+export function parseSpec(yaml: string): unknown {
+  const spec: unknown = parsed.get(yaml) ?? parse(yaml);
+  if (yaml.length <= MAX_CACHED_LENGTH) {
+    parsed.set(yaml, spec);
+  }
+  return spec;
+}
 
 export async function readResourceYaml(
   { state }: TalosConnection,
@@ -22,7 +35,7 @@ export async function readResource(
   id: ResourceId,
   deadline: number,
 ): Promise<unknown> {
-  return parse(await readResourceYaml(connection, id, deadline));
+  return parseSpec(await readResourceYaml(connection, id, deadline));
 }
 
 export async function listResources(

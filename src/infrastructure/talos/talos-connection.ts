@@ -2,7 +2,9 @@ import {
   Channel,
   ChannelCredentials,
   type Client,
+  logVerbosity,
   Metadata,
+  setLogVerbosity,
   type ChannelOptions,
   type ClientReadableStream,
   type MethodDefinition,
@@ -12,6 +14,7 @@ import { checkServerIdentity, createSecureContext, type PeerCertificate, type Se
 import { StateClient } from '../../generated/proto/talos/cosi/state';
 import { ImageServiceClient, LifecycleServiceClient } from '../../generated/proto/talos/machine/lifecycle';
 import { MachineServiceClient } from '../../generated/proto/talos/machine/machine';
+import { linkProxyFor, splitEndpoint } from '../../platform/network/machine-dialer';
 
 /** What Talos itself allows in both directions. */
 const MESSAGE_BYTES = 32 * 1024 * 1024;
@@ -28,6 +31,7 @@ const OPTIONS: ChannelOptions = {
   'grpc.max_reconnect_backoff_ms': 500,
   'grpc.use_local_subchannel_pool': 1,
   'grpc.enable_http_proxy': 0,
+  'grpc.enable_channelz': 0,
 };
 
 /** PEM; the key with a label that Node reads. */
@@ -51,6 +55,32 @@ export function contextOf(identity: ClientIdentity): SecureContext {
 /** To look at the authorities of the system costs as much, and here none of them is asked. */
 const ofNobody = createSecureContext({ minVersion: 'TLSv1.2' });
 
+const unverified = (): ChannelCredentials =>
+  ChannelCredentials.createFromSecureContext(ofNobody, {
+    rejectUnauthorized: false,
+    checkServerIdentity: () => undefined,
+  });
+
+interface Route {
+  readonly target: string;
+  readonly options: ChannelOptions;
+}
+
+/** grpc-js takes no socket, but it can use the link dialer as an HTTP CONNECT proxy. */
+function routeTo(endpoint: string): Route {
+  const proxy = linkProxyFor(splitEndpoint(endpoint).host);
+  if (proxy === undefined) {
+    return { target: endpoint, options: {} };
+  }
+  // It would print a plain-text line for every attempt to reach a machine that is down.
+  setLogVerbosity(logVerbosity.NONE);
+  const options = {
+    'grpc.http_connect_target': `dns:${endpoint}`,
+    'grpc.http_connect_creds': proxy.credentials,
+  };
+  return { target: `dns:${proxy.address}`, options };
+}
+
 /** What a call needs of the definition of a unary method in a generated service. */
 export type UnaryMethod<Req, Res> = Pick<
   MethodDefinition<Req, Res>,
@@ -66,11 +96,15 @@ export class TalosConnection {
   readonly lifecycle: LifecycleServiceClient;
   private readonly channel: Channel;
 
-  private constructor(endpoint: string, credentials: ChannelCredentials) {
+  private constructor(
+    endpoint: string,
+    credentials: ChannelCredentials,
+    { target, options }: Route = routeTo(endpoint),
+  ) {
     const { host } = splitEndpoint(endpoint);
     // A server name must not be an address (RFC 6066); the identity check below looks at the dialled address instead.
     const serverName: ChannelOptions = isIP(host) === 0 ? {} : { 'grpc.ssl_target_name_override': 'talos' };
-    this.channel = new Channel(endpoint, credentials, { ...OPTIONS, ...serverName });
+    this.channel = new Channel(target, credentials, { ...OPTIONS, ...serverName, ...options });
     const shared = { channelOverride: this.channel };
     this.machine = new MachineServiceClient(endpoint, credentials, shared);
     this.state = new StateClient(endpoint, credentials, shared);
@@ -90,11 +124,13 @@ export class TalosConnection {
 
   /** For maintenance mode only, where the machine makes up a certificate that nobody can verify. */
   static unauthenticated(endpoint: string): TalosConnection {
-    const credentials = ChannelCredentials.createFromSecureContext(ofNobody, {
-      rejectUnauthorized: false,
-      checkServerIdentity: () => undefined,
-    });
-    return new TalosConnection(endpoint, credentials);
+    return new TalosConnection(endpoint, unverified());
+  }
+
+  /** Maintenance mode, from the link role itself. The machine is untrusted, so its answers must be small. */
+  static inTunnel(endpoint: string): TalosConnection {
+    const options = { 'grpc.max_receive_message_length': 256 * 1024 };
+    return new TalosConnection(endpoint, unverified(), { target: endpoint, options });
   }
 
   close(): void {
@@ -132,11 +168,4 @@ export async function collect<Res>(stream: ClientReadableStream<Res>): Promise<R
     messages.push(message as Res);
   }
   return messages;
-}
-
-/** host:port, the host of an IPv6 literal without brackets. */
-export function splitEndpoint(endpoint: string): { host: string; port: number } {
-  const at = endpoint.lastIndexOf(':');
-  const host = endpoint.slice(0, at).replace(/^\[(.*)\]$/, '$1');
-  return { host, port: Number(endpoint.slice(at + 1)) };
 }

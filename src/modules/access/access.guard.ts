@@ -11,7 +11,7 @@ import { Authenticator } from './authenticator';
 import { RequestCredentials } from './credential';
 import { DenialLog } from './denial-log';
 import { RequestRates } from './request-rates';
-import { StrangerRates } from './stranger-rates';
+import { AnonymousRates } from './anonymous-rates';
 import { SupportTrail } from './support-trail';
 
 /** The one door check: reads the route's row of the access matrix. A handler without a row is not served under /api. */
@@ -24,7 +24,7 @@ export class AccessGuard implements CanActivate {
     private readonly denials: DenialLog,
     private readonly supportTrail: SupportTrail,
     private readonly rates: RequestRates,
-    private readonly strangers: StrangerRates,
+    private readonly strangers: AnonymousRates,
   ) {}
 
   async canActivate(context: ExecutionContext): Promise<boolean> {

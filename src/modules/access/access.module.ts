@@ -9,8 +9,9 @@ import { DenialLog } from './denial-log';
 import { DenialInterceptor } from './denial.interceptor';
 import { RequestRates } from './request-rates';
 import { ClusterReachInterceptor } from './cluster-reach.interceptor';
-import { StrangerRates } from './stranger-rates';
+import { AnonymousRates } from './anonymous-rates';
 import { SupportTrail } from './support-trail';
+import { LargeUploads } from './large-uploads';
 
 @Module({
   providers: [
@@ -19,7 +20,8 @@ import { SupportTrail } from './support-trail';
     DenialLog,
     SupportTrail,
     RequestRates,
-    StrangerRates,
+    AnonymousRates,
+    LargeUploads,
     { provide: APP_GUARD, useClass: AccessGuard },
     { provide: APP_GUARD, useClass: FreezeGuard },
     { provide: APP_INTERCEPTOR, useClass: DenialInterceptor },

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { judgeRate, type Bucket, type RouteClass } from '../../domain/quota/judge-rate';
+import { checkRate, type Bucket, type RouteClass } from '../../domain/quota/check-rate';
 import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { Config } from '../../platform/config/config';
@@ -30,7 +30,7 @@ export class RequestRates {
     }
     const key = `${tenantId} ${routeClass}`;
     const now = performance.now();
-    const { allowed, bucket, limit, waitMs } = judgeRate(this.buckets.get(key), {
+    const { allowed, bucket, limit, waitMs } = checkRate(this.buckets.get(key), {
       perSecond,
       routeClass,
       now,
@@ -43,7 +43,7 @@ export class RequestRates {
     });
     if (!allowed) {
       const what = routeClass === 'read' ? 'reads' : 'changes';
-      throw new DomainError('limited', 'RATE_LIMITED', `this tenant sends more ${what} than it may`, {
+      throw new DomainError('limited', 'RATE_LIMITED', `this tenant exceeded its rate limit for ${what}`, {
         retryAfterMs: Math.ceil(waitMs),
       });
     }

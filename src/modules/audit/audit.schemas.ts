@@ -101,7 +101,7 @@ export const verifyAudit = declareRoute({
   params: TenantParams,
   query: z
     .strictObject({ seq: z.coerce.number().int().min(1).optional(), hash: Hash.optional() })
-    .refine(({ seq, hash }) => (seq === undefined) === (hash === undefined), 'seq and hash belong together'),
+    .refine(({ seq, hash }) => (seq === undefined) === (hash === undefined), 'give both seq and hash'),
   status: 200,
   response: z
     .strictObject({

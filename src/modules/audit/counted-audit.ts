@@ -79,7 +79,7 @@ export class CountedAudit {
             rows.forEach(({ count, ...entry }) => this.count(entry, count)); // for the next time
             return;
           }
-          this.logger.error('counted entries are not in the audit trail', { tenantId, entries }, error);
+          this.logger.error('cannot write aggregated audit entries', { tenantId, entries }, error);
         });
     }
   }

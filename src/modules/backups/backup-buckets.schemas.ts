@@ -7,7 +7,7 @@ const Place = {
   endpoint: z
     .url({ protocol: /^https?$/ })
     .max(300)
-    .refine((text) => /^https?:\/\/[^/?#@]+\/?$/.test(text), 'must be a host and no more')
+    .refine((text) => /^https?:\/\/[^/?#@]+\/?$/.test(text), 'must be a URL with only a host')
     .describe('An S3-compatible endpoint, such as https://s3.eu-central-1.amazonaws.com.'),
   region: z.string().regex(/^[a-z0-9-]{1,40}$/),
   bucket: z.string().regex(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/),

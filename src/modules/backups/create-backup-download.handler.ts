@@ -33,7 +33,7 @@ export class CreateBackupDownloadHandler implements ICommandHandler<CreateBackup
       const access = { resource: 'backup', verb: 'download' } as const;
       const ownTenant = principal.tenantId === invocation.tenantId;
       if (decideAccess({ role: principal.role, ownTenant, access, managed: backup.managed }) !== 'allowed') {
-        const message = `backup ${id} is of a control plane of the platform`;
+        const message = `backup ${id} belongs to a managed control plane`;
         const help = `It can be restored: quorate backup restore ${backup.clusterName} ${id}`;
         throw new DomainError('forbidden', 'MANAGED_RESOURCE', message, { help });
       }
@@ -62,8 +62,8 @@ export class CreateBackupDownloadHandler implements ICommandHandler<CreateBackup
       throw new DomainError('refused', 'BACKUP_UNREADABLE', `backup ${id}: ${broken}`);
     }
     if (!this.contents.isReachable) {
-      throw new DomainError('refused', 'BACKUP_UNREADABLE', 'this server knows no store of backups', {
-        help: 'Ask the operator of the platform to set BACKUP_DIR or BACKUP_BUCKET for the api role too.',
+      throw new DomainError('refused', 'BACKUP_UNREADABLE', 'this server has no backup store configured', {
+        help: 'Ask the platform operator to set BACKUP_DIR or BACKUP_BUCKET for the api role too.',
       });
     }
   }

@@ -96,7 +96,7 @@ export class BrowserSessionsController {
         throw new DomainError(
           'unauthenticated',
           'TOKEN_INVALID',
-          'a support session is entered by its staff',
+          'a support session token cannot sign in a browser',
           {
             help: 'Sign in as yourself; the support sessions that you opened are in the console.',
           },

@@ -51,8 +51,7 @@ export const getBrowserSession = declareRoute({
   access: 'public',
   headers: {
     'X-Quorate-Support':
-      "The id of a support session that this session's token opened. With it, on any route, a browser acts inside that " +
-      'session, as with its token.',
+      "ID of a support session opened by this session's token. On any route, runs the request in that support session.",
   },
   status: 200,
   secret: true,

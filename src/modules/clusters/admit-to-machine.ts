@@ -1,4 +1,4 @@
-/** What the door could not know: whose machine it is. The platform's own are its staff's, all others their tenant's. */
+/** What the route guard could not know: whose machine it is. The platform's own are its staff's, all others their tenant's. */
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
 import type { AccessRole } from '../../domain/access/roles';
@@ -22,5 +22,5 @@ export function admitToMachine(
   }
   throw managed
     ? new DomainError('forbidden', 'MANAGED_RESOURCE', `machine ${name} belongs to the platform`)
-    : new DomainError('forbidden', 'FORBIDDEN', `machine ${name} is its tenant's own`);
+    : new DomainError('forbidden', 'FORBIDDEN', `machine ${name} belongs to the tenant`);
 }

@@ -9,8 +9,8 @@ import { pauseCluster, resumeCluster, rotateCa } from './cluster-control.schemas
 import { presentCluster } from './clusters.schemas';
 import { RotateCa } from './commands/rotate-ca.command';
 import { SetClusterPause } from './commands/set-cluster-pause.command';
-import { presentForeseen } from './foreseen.schemas';
-import { ForeseeResume } from './queries/foresee-change.query';
+import { presentDryRun } from './dry-run.schemas';
+import { PreviewResume } from './queries/preview-change.query';
 
 @Controller()
 export class ClusterControlController {
@@ -28,8 +28,8 @@ export class ClusterControlController {
   @Route(resumeCluster)
   async resume(@Checked() call: Call<typeof resumeCluster>): Promise<ResponseOf<typeof resumeCluster>> {
     if (call.query.dryRun === 'true') {
-      const query = new ForeseeResume(call.tenant.id, call.params.cluster);
-      return presentForeseen(await this.queries.execute(query));
+      const query = new PreviewResume(call.tenant.id, call.params.cluster);
+      return presentDryRun(await this.queries.execute(query));
     }
     const command = new SetClusterPause(invocationOf(call), call.params.cluster, undefined);
     return presentCluster(await this.commands.execute(command), call);

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams, ClusterView } from './clusters.schemas';
 import { OperationView } from '../operations/operations.schemas';
-import { DryRun, ForeseenView } from './foreseen.schemas';
+import { DryRun, ForeseenView } from './dry-run.schemas';
 
 /** People read it in one line, and the audit trail keeps it. */
 export const Reason = z

@@ -12,22 +12,20 @@ import type { Hold } from '../../domain/shared/hold';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
-export interface ClusterRow {
+/** What the API shows of a cluster. It omits the template, patches and manifests, which can take megabytes. */
+export interface ClusterOverview {
   readonly id: string;
   readonly name: string;
-  readonly spec: ClusterSpec;
-  readonly templateText: string;
+  readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'labels'> & {
+    readonly controlPlane: Pick<ClusterSpec['controlPlane'], 'source'>;
+  };
   readonly managed: boolean;
   readonly hiddenNodes: boolean;
-  readonly createdWithTalos: string;
-  readonly unprotectedUpgrade: boolean;
   readonly generation: number;
   readonly observedGeneration: number;
   readonly version: number;
   readonly state: string;
   readonly conditions: readonly Condition[];
-  readonly explain: Partial<Explain>;
-  readonly stuck: readonly StoredStuck[];
   readonly endpointHost: string;
   readonly deleteRequestedAt: Date | null;
   readonly pause: StoredHold | null;
@@ -35,12 +33,23 @@ export interface ClusterRow {
   /** null before the first config. */
   readonly kubernetesSpan: VersionSpan | null;
   readonly bootstrappedAt: Date | null;
-  readonly backup: StoredBackup | null;
   readonly restore: StoredRestore | null;
   /** It gets new certificate authorities. */
   readonly caRotation: StoredCaRotation | null;
   readonly createdAt: Date;
   readonly updatedAt: Date;
+}
+
+export interface ClusterRow extends ClusterOverview {
+  readonly spec: ClusterSpec;
+  readonly templateText: string;
+  readonly konnectivityDefault: boolean;
+  readonly embeddedDiscovery: boolean;
+  readonly createdWithTalos: string;
+  readonly unprotectedUpgrade: boolean;
+  readonly explain: Partial<Explain>;
+  readonly stuck: readonly StoredStuck[];
+  readonly backup: StoredBackup | null;
 }
 
 /** Times are ISO 8601. */
@@ -99,11 +108,14 @@ export interface SpecWrite {
   readonly templateText: string;
   readonly sets: readonly MachineSetDraft[];
   readonly patches: readonly TenantPatchDraft[];
+  /** Once set, it stays set. */
+  readonly embeddedDiscovery?: boolean;
 }
 
 export type NewCluster = SpecWrite & {
   readonly endpointHost: string;
   readonly hiddenNodes: boolean;
+  readonly konnectivityDefault: boolean;
   /** Its etcd begins from a backup. */
   readonly restore?: StoredRestore;
 };
@@ -137,8 +149,11 @@ export abstract class ClusterRepository {
   /** Waits for other writers of this name in this tenant, existing or not, until the transaction ends. */
   abstract lock(tx: TenantTx, name: string): Promise<ClusterRow | undefined>;
   abstract find(tx: TenantTx, name: string): Promise<ClusterRow | undefined>;
-  abstract findById(tx: TenantTx, id: string): Promise<ClusterRow | undefined>;
-  abstract list(tx: TenantTx, page: PageRequest, wish?: ClusterWish): Promise<Page<ClusterRow>>;
+  abstract findOverview(
+    tx: TenantTx,
+    by: { name: string } | { id: string },
+  ): Promise<ClusterOverview | undefined>;
+  abstract list(tx: TenantTx, page: PageRequest, wish?: ClusterWish): Promise<Page<ClusterOverview>>;
   abstract count(tx: TenantTx): Promise<readonly ClusterGroup[]>;
   /** Those with something stuck, by name. */
   abstract listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>>;
@@ -165,7 +180,10 @@ export abstract class ClusterRepository {
     mark: Hold | null,
   ): Promise<ClusterMachineRow>;
   /** Those of the names that are machine classes of the tenant. */
-  abstract knownClasses(tx: TenantTx, names: readonly string[]): Promise<ReadonlySet<string>>;
+  abstract knownClasses(
+    tx: TenantTx,
+    names: readonly string[],
+  ): Promise<ReadonlyMap<string, 'provider' | 'selector'>>;
   /** Of machines that a template names, those that were seen: whether the cluster could have them, or has them. */
   abstract seenMachines(
     tx: TenantTx,

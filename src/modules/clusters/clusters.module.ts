@@ -20,7 +20,7 @@ import {
   CountClustersHandler,
   ListClustersHandler,
 } from './queries/clusters.handler';
-import { ForeseeMachineEndHandler, ForeseeResumeHandler } from './queries/foresee-change.handler';
+import { PreviewMachineEndHandler, PreviewResumeHandler } from './queries/preview-change.handler';
 
 @Module({
   controllers: [
@@ -44,8 +44,8 @@ import { ForeseeMachineEndHandler, ForeseeResumeHandler } from './queries/forese
     ListClustersHandler,
     GetClusterHandler,
     ExplainClusterHandler,
-    ForeseeResumeHandler,
-    ForeseeMachineEndHandler,
+    PreviewResumeHandler,
+    PreviewMachineEndHandler,
     ListClusterMachinesHandler,
   ],
   exports: [ClusterOperations],

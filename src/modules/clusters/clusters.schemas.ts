@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { isManaged } from '../../domain/cluster/cluster-spec';
 import { MARK_KINDS } from '../../domain/machine/machine-marks';
 import type { Condition } from '../../domain/shared/condition';
 import { Count, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
@@ -10,16 +9,16 @@ import {
   CLUSTER_ORDERS,
   type ClusterGroup,
   type ClusterMachineRow,
-  type ClusterRow,
+  type ClusterOverview,
   type StoredHold,
 } from './cluster.repository';
 import {
   CLUSTER_ACTIONS,
   MACHINE_ACTIONS,
-  judgeClusterActions,
-  judgeMachineActions,
+  evaluateClusterActions,
+  evaluateMachineActions,
   type Viewer,
-} from './judge-cluster-actions';
+} from './evaluate-cluster-actions';
 
 export const ConditionView = z
   .strictObject({
@@ -74,19 +73,18 @@ export const ClusterView = z
     createdAt: Time,
     updatedAt: Time,
     deleteRequestedAt: Time.nullable(),
-    pause: HoldView.nullable().describe('Nothing is done to the cluster until it is resumed.'),
+    pause: HoldView.nullable().describe('No actions are taken until the cluster is resumed.'),
     ...actionsOf(CLUSTER_ACTIONS),
   })
   .meta({ id: 'Cluster' });
 export type ClusterView = z.output<typeof ClusterView>;
 
-export const stateOf = ({ state, deleteRequestedAt }: ClusterRow): string =>
+export const stateOf = ({ state, deleteRequestedAt }: ClusterOverview): string =>
   deleteRequestedAt === null ? state : 'Deleting';
 
-export function presentCluster(row: ClusterRow, viewer: Viewer): ClusterView {
+export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterView {
   const { spec, conditions } = row;
-  const source =
-    isManaged(spec) && spec.controlPlane.source.kind === 'managed' ? spec.controlPlane.source : undefined;
+  const source = spec.controlPlane.source.kind === 'managed' ? spec.controlPlane.source : undefined;
   return {
     id: row.id,
     name: row.name,
@@ -106,7 +104,7 @@ export function presentCluster(row: ClusterRow, viewer: Viewer): ClusterView {
     updatedAt: timeOf(row.updatedAt),
     deleteRequestedAt: optionalTimeOf(row.deleteRequestedAt),
     pause: presentHold(row.pause),
-    ...judgeClusterActions(row, viewer),
+    ...evaluateClusterActions(row, viewer),
   };
 }
 
@@ -162,7 +160,7 @@ export function presentClusterMachine(
     })),
     createdAt: timeOf(row.createdAt),
     updatedAt: timeOf(row.updatedAt),
-    ...judgeMachineActions(row, viewer),
+    ...evaluateMachineActions(row, viewer),
   };
 }
 

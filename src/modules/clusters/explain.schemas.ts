@@ -42,7 +42,7 @@ const Explain = z
   .meta({ id: 'Explain' });
 
 export function presentExplain({ row, replacements }: ExplainedCluster): z.output<typeof Explain> {
-  const { summary = 'not looked at yet', next = [], waiting = [], refused = [] } = row.explain;
+  const { summary = 'not reconciled yet', next = [], waiting = [], refused = [] } = row.explain;
   const conditions = row.conditions.map(presentCondition);
   return {
     cluster: row.name,

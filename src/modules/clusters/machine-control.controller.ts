@@ -11,7 +11,7 @@ import { presentClusterMachine } from './clusters.schemas';
 import { ForceEnd } from './commands/force-end.command';
 import { MarkMachine } from './commands/mark-machine.command';
 import { ReplaceMachine } from './commands/replace-machine.command';
-import { presentForeseen } from './foreseen.schemas';
+import { presentDryRun } from './dry-run.schemas';
 import {
   forceEnd,
   keepMachine,
@@ -20,10 +20,10 @@ import {
   unkeepMachine,
   unlockMachine,
 } from './machine-control.schemas';
-import { ForeseeMachineEnd } from './queries/foresee-change.query';
+import { PreviewMachineEnd } from './queries/preview-change.query';
 
 type Marked = ResponseOf<typeof lockMachine>;
-type Foreseen = ReturnType<typeof presentForeseen>;
+type Foreseen = ReturnType<typeof presentDryRun>;
 
 @Controller()
 export class MachineControlController {
@@ -84,11 +84,11 @@ export class MachineControlController {
 
   private async foresee(
     call: RequestContext & Pick<Call<typeof forceEnd>, 'params'>,
-    verb: ForeseeMachineEnd['verb'],
+    verb: PreviewMachineEnd['verb'],
   ): Promise<Foreseen> {
     const { cluster, machine } = call.params;
-    const query = new ForeseeMachineEnd(call.tenant.id, callerOf(call), cluster, machine, verb);
-    return presentForeseen(await this.queries.execute(query));
+    const query = new PreviewMachineEnd(call.tenant.id, callerOf(call), cluster, machine, verb);
+    return presentDryRun(await this.queries.execute(query));
   }
 
   private async mark(

@@ -4,7 +4,7 @@ import { declareRoute } from '../../platform/http/route';
 import { OperationView } from '../operations/operations.schemas';
 import { WithReason } from './cluster-control.schemas';
 import { ClusterMachineView, ClusterParams } from './clusters.schemas';
-import { DryRun, ForeseenView } from './foreseen.schemas';
+import { DryRun, ForeseenView } from './dry-run.schemas';
 
 const Params = ClusterParams.extend({ machine: PathName });
 const PATH = 'tenants/{tenant}/clusters/{cluster}/machines/{machine}';

@@ -4,7 +4,7 @@ import {
   refuseRestore,
   type RestoreQuestion,
   type RestoreRefusal,
-} from '../../domain/backup/judge-restore';
+} from '../../domain/backup/check-restore';
 import type { BackupRow } from '../backups/backup.repository';
 import type { Invocation } from '../tenancy/invocation';
 import type { StoredRestore } from './cluster.repository';
@@ -25,7 +25,7 @@ const CODES: Readonly<Record<RestoreRefusal['reason'], string>> = {
 };
 
 /** @param backup undefined when the tenant has no such one. */
-export function judgeSource(
+export function checkSource(
   backup: BackupRow | undefined,
   terms: Pick<RestoreQuestion, 'target' | 'foreignNamed'>,
 ): Refusal | undefined {

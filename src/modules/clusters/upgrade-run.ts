@@ -4,7 +4,7 @@ import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import { upgradeHoldOf as holdOf } from '../../domain/planner/upgrades/hold-upgrades';
 import type { Condition } from '../../domain/shared/condition';
-import type { ClusterRow } from './cluster.repository';
+import type { ClusterOverview } from './cluster.repository';
 
 /** Conditions that tell how far a run is. */
 const RUN = ['TalosUpToDate', 'ConfigUpToDate', 'KubernetesUpToDate'];
@@ -24,7 +24,7 @@ export type RunState = (typeof RUN_STATES)[number];
 export function upgradeHoldOf({
   spec,
   upgradeHold,
-}: Pick<ClusterRow, 'spec' | 'upgradeHold'>): UpgradeHold | undefined {
+}: Pick<ClusterOverview, 'spec' | 'upgradeHold'>): UpgradeHold | undefined {
   if (upgradeHold === null) {
     return undefined;
   }
@@ -32,11 +32,11 @@ export function upgradeHoldOf({
   return holdOf({ cluster: { spec, upgradeHold: hold } });
 }
 
-export const runConditions = ({ conditions }: ClusterRow): readonly Condition[] =>
+export const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
   conditions.filter(({ type }) => RUN.includes(type));
 
 /** Something is behind, or nobody has looked since the last change. */
-export const isUpgradeOpen = (cluster: ClusterRow): boolean =>
+export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>
   cluster.observedGeneration < cluster.generation || runConditions(cluster).some((c) => c.status !== 'True');
 
 type UpgradeKind = 'upgrade' | 'upgrade-kubernetes';
@@ -48,7 +48,7 @@ export const upgradeKinds = (before: ClusterSpec, after: ClusterSpec): readonly 
 ];
 
 /** What is still to be done, in the order in which it is. */
-export function openUpgrades(cluster: ClusterRow): readonly [UpgradeKind, ...UpgradeKind[]] {
+export function openUpgrades(cluster: ClusterOverview): readonly [UpgradeKind, ...UpgradeKind[]] {
   const isOpen = (type: string): boolean =>
     runConditions(cluster).some((c) => c.type === type && c.status !== 'True');
   if (!isOpen('KubernetesUpToDate')) {
@@ -57,10 +57,10 @@ export function openUpgrades(cluster: ClusterRow): readonly [UpgradeKind, ...Upg
   return isOpen('TalosUpToDate') ? ['upgrade', 'upgrade-kubernetes'] : ['upgrade-kubernetes'];
 }
 
-export const isHalted = (cluster: ClusterRow): boolean =>
+export const isHalted = (cluster: ClusterOverview): boolean =>
   runConditions(cluster).some(({ reason }) => HALTED.includes(reason));
 
-export function runStateOf(cluster: ClusterRow): RunState {
+export function runStateOf(cluster: ClusterOverview): RunState {
   const hold = upgradeHoldOf(cluster);
   if (isHalted(cluster)) {
     return 'Halted';

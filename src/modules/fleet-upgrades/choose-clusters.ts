@@ -29,16 +29,16 @@ export const versionsOf = ({
 @Injectable()
 export class ClusterChoice {
   constructor(
-    private readonly book: FleetUpgradeRunRepository,
+    private readonly repository: FleetUpgradeRunRepository,
     private readonly queries: QueryBus,
   ) {}
 
   /** @throws FLEET_UPGRADE_EMPTY, or what the first clusters refuse. */
   async choose(wish: FleetUpgradeWish): Promise<Candidate[]> {
     const versions = versionsOf(wish);
-    const chosen = (await this.book.candidates(wish.tenants)).filter((one) => isBehind(versions, one));
+    const chosen = (await this.repository.candidates(wish.tenants)).filter((one) => isBehind(versions, one));
     if (chosen.length === 0) {
-      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no cluster is one step below these versions');
+      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no cluster is eligible for these versions');
     }
     const refusals: string[] = [];
     let tried = 0;

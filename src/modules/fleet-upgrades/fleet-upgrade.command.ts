@@ -15,7 +15,7 @@ export class StartFleetUpgrade extends Command<FleetUpgradeRow> {
   }
 }
 
-export class ForeseeFleetUpgrade extends Query<Consequence[]> {
+export class PreviewFleetUpgrade extends Query<Consequence[]> {
   constructor(readonly wish: FleetUpgradeWish) {
     super();
   }

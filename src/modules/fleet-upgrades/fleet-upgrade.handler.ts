@@ -8,7 +8,7 @@ import { AuditLog } from '../tenancy/audit-log';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { ClusterChoice } from './choose-clusters';
 import {
-  ForeseeFleetUpgrade,
+  PreviewFleetUpgrade,
   GetFleetUpgrade,
   ListFleetUpgradeClusters,
   ListFleetUpgrades,
@@ -48,18 +48,18 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
   }
 }
 
-@QueryHandler(ForeseeFleetUpgrade)
-export class ForeseeFleetUpgradeHandler implements IQueryHandler<ForeseeFleetUpgrade> {
+@QueryHandler(PreviewFleetUpgrade)
+export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpgrade> {
   constructor(private readonly choice: ClusterChoice) {}
 
-  async execute({ wish }: ForeseeFleetUpgrade): Promise<Consequence[]> {
+  async execute({ wish }: PreviewFleetUpgrade): Promise<Consequence[]> {
     const members = await this.choice.choose(wish);
     const total = members.length;
     const limits = [...wish.stages.map((share) => Math.min(total, limitOf(share, total))), total];
     return limits.flatMap((limit, index) => {
       const before = Math.max(0, ...limits.slice(0, index));
       const some = members.slice(before, limit).map(({ name }) => name);
-      const when = index === 0 ? 'at first' : 'then';
+      const when = index === 0 ? 'first' : 'then';
       return some.length === 0
         ? []
         : [{ what: `${when} ${counted(some.length, 'cluster')}: ${firstFew(some)}`, destructive: false }];

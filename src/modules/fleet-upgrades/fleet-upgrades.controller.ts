@@ -3,10 +3,10 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Answer } from '../../platform/http/answer';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { presentForeseen } from '../clusters/foreseen.schemas';
+import { presentDryRun } from '../clusters/dry-run.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
 import {
-  ForeseeFleetUpgrade,
+  PreviewFleetUpgrade,
   GetFleetUpgrade,
   ListFleetUpgradeClusters,
   ListFleetUpgrades,
@@ -50,8 +50,8 @@ export class FleetUpgradesController {
   ): Promise<Answer<ResponseOf<typeof startFleetUpgrade>>> {
     const wish = wishOf(call.body);
     if (call.query.dryRun === 'true') {
-      const foreseen = await this.queries.execute(new ForeseeFleetUpgrade(wish));
-      return new Answer(presentForeseen(foreseen), { status: 200 });
+      const foreseen = await this.queries.execute(new PreviewFleetUpgrade(wish));
+      return new Answer(presentDryRun(foreseen), { status: 200 });
     }
     const started = await this.commands.execute(new StartFleetUpgrade(invocationOf(call), wish));
     return new Answer(presentFleetUpgrade(started), {});

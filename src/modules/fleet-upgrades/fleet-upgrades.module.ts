@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ClusterChoice } from './choose-clusters';
 import {
-  ForeseeFleetUpgradeHandler,
+  PreviewFleetUpgradeHandler,
   GetFleetUpgradeHandler,
   ListFleetUpgradeClustersHandler,
   ListFleetUpgradesHandler,
@@ -17,7 +17,7 @@ import { FleetUpgradeRunner } from './run-fleet-upgrades';
     ClusterChoice,
     FleetUpgradeRunner,
     StartFleetUpgradeHandler,
-    ForeseeFleetUpgradeHandler,
+    PreviewFleetUpgradeHandler,
     TurnFleetUpgradeHandler,
     GetFleetUpgradeHandler,
     ListFleetUpgradesHandler,

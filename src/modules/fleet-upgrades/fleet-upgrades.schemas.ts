@@ -3,7 +3,7 @@ import { FLEET_UPGRADE_STATES, MEMBER_STATES } from '../../domain/fleet/plan-fle
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import { DryRun, ForeseenView } from '../clusters/foreseen.schemas';
+import { DryRun, ForeseenView } from '../clusters/dry-run.schemas';
 import type { FleetUpgradeClusterRow, FleetUpgradeRow, FleetUpgradeWish } from './fleet-upgrade.repository';
 import { VersionText } from '../releases/version-text';
 

@@ -14,7 +14,7 @@ const CLAIM_MS = 60_000;
 
 /** What waiting may mend: the cluster is asked again. */
 const PASSING: readonly string[] = ['stale', 'limited', 'unavailable'];
-const FAULT = 'the platform failed to ask it; the worker tells why in its log';
+const FAULT = 'could not start the upgrade; see the worker log';
 
 /**
  * Asks clusters for their new versions, one replica at a time, as if their tenants had: by the same command, and the same
@@ -30,7 +30,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
   constructor(
     private readonly lifecycle: Lifecycle,
     private readonly commands: CommandBus,
-    private readonly book: FleetUpgradeRunRepository,
+    private readonly repository: FleetUpgradeRunRepository,
     private readonly freezes: FreezeRepository,
   ) {}
 
@@ -45,7 +45,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
 
   private start(): void {
     this.looking = this.look(new Date())
-      .catch((error: unknown) => this.logger.warn(`fleet upgrades were not looked at: ${String(error)}`))
+      .catch((error: unknown) => this.logger.warn(`cannot reconcile fleet upgrades: ${String(error)}`))
       .finally(() => {
         if (!this.isStopped) {
           this.timer = setTimeout(() => this.start(), EVERY_MS);
@@ -60,7 +60,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
   }
 
   async look(now: Date): Promise<void> {
-    const run = await this.book.claim(now, new Date(now.getTime() + CLAIM_MS));
+    const run = await this.repository.claim(now, new Date(now.getTime() + CLAIM_MS));
     if (run === undefined) {
       return;
     }
@@ -68,12 +68,12 @@ export class FleetUpgradeRunner implements OnModuleInit {
     const isFrozen = plan.begin.length > 0 && (await this.freezes.current()) !== undefined;
     const begun = isFrozen ? [] : await this.begin(run, plan.begin);
     const others = plan.changes.filter((c) => !begun.some(({ clusterId }) => clusterId === c.clusterId));
-    await this.book.record(run, { ...plan, changes: [...others, ...begun] }, now);
+    await this.repository.record(run, { ...plan, changes: [...others, ...begun] }, now);
   }
 
   private async begin(run: ClaimedFleetUpgrade, clusterIds: readonly string[]): Promise<MemberChange[]> {
     const changes: MemberChange[] = [];
-    for (const { clusterId, tenantId, cluster } of await this.book.locate(clusterIds)) {
+    for (const { clusterId, tenantId, cluster } of await this.repository.locate(clusterIds)) {
       if (this.isStopped) {
         break;
       }
@@ -88,7 +88,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
           changes.push({ clusterId, state, message: whyRefused(error) });
         } else {
           // Thrown, it would end this look and each one after it, and no other cluster would have its turn.
-          this.logger.error(`cluster ${cluster} (${clusterId}) could not be asked: ${String(error)}`);
+          this.logger.error(`cannot upgrade cluster ${cluster} (${clusterId}): ${String(error)}`);
           changes.push({ clusterId, state: 'Skipped', message: FAULT });
         }
       }

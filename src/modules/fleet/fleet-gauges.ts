@@ -20,13 +20,13 @@ export function exposeFleet(metrics: Metrics, directory: FleetRepository): void 
       groups.filter((group) => group.state === state).reduce((sum, group) => sum + group.count, 0);
     return states.map((state) => ({ labels: { state }, value: countOf(state) }));
   });
-  gauge('signal_clusters', 'Clusters that call attention, by why.', ['signal'], ({ signals }) =>
+  gauge('signal_clusters', 'Clusters that need attention, by reason.', ['signal'], ({ signals }) =>
     FLEET_SIGNALS.map((signal) => ({
       labels: { signal },
       value: signals.find(({ value }) => value === signal)?.count ?? 0,
     })),
   );
-  gauge('signal_age_seconds', 'Of the cluster that does so for longest.', ['signal'], ({ signals, at }) =>
+  gauge('signal_age_seconds', 'Longest time a cluster has had the signal.', ['signal'], ({ signals, at }) =>
     FLEET_SIGNALS.map((signal) => {
       const since = signals.find(({ value }) => value === signal)?.since;
       const ageMs = since === undefined ? 0 : at.getTime() - Date.parse(since);
@@ -35,7 +35,7 @@ export function exposeFleet(metrics: Metrics, directory: FleetRepository): void 
   );
   gauge(
     'operations_last_day',
-    'Operations that ended within the last day, by how.',
+    'Operations that ended in the last day, by outcome.',
     ['kind', 'outcome'],
     ({ syncs }) =>
       syncs.flatMap(({ kind, succeeded, failed }) => [
@@ -45,7 +45,7 @@ export function exposeFleet(metrics: Metrics, directory: FleetRepository): void 
   );
   metrics.readGauges(
     'provider_silence_seconds',
-    "Since any agent of a provider of the platform's was heard.",
+    "Time since a platform provider's last agent heartbeat.",
     ['provider'],
     async () =>
       (await directory.silences()).map(({ provider, seconds }) => ({ labels: { provider }, value: seconds })),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { PROVIDER_HEALTH, judgeHeartbeat } from '../../domain/provider/judge-heartbeat';
+import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/provider/evaluate-heartbeat';
 import { Count, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -130,7 +130,7 @@ export const presentFleetAgent = (row: FleetAgent): z.output<typeof FleetAgentVi
   provider: row.provider,
   name: row.name,
   softwareVersion: row.softwareVersion,
-  health: judgeHeartbeat(row.lastHeartbeatAt, new Date()),
+  health: evaluateHeartbeat(row.lastHeartbeatAt, new Date()),
   lastHeartbeatAt: optionalTimeOf(row.lastHeartbeatAt),
   leases: row.leases,
 });

@@ -1,6 +1,6 @@
 import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
-import { isHeldByFreeze } from '../../domain/access/judge-freeze';
+import { isHeldByFreeze } from '../../domain/access/check-freeze';
 import { DomainError } from '../../domain/shared/errors';
 import { saidAt } from '../../domain/shared/said-at';
 import { requestContext } from '../../platform/http/request-context';
@@ -9,10 +9,10 @@ import { FreezeRepository } from './freeze.repository';
 
 const ASK_AGAIN_MS = 60_000;
 
-/** After the door check, and for every route: the one place where a freeze holds writes back. */
+/** After the access check, and for every route: the one place where a freeze holds writes back. */
 @Injectable()
 export class FreezeGuard implements CanActivate {
-  constructor(private readonly book: FreezeRepository) {}
+  constructor(private readonly repository: FreezeRepository) {}
 
   async canActivate(context: ExecutionContext): Promise<boolean> {
     const route = routeOf(context.getHandler());
@@ -23,9 +23,9 @@ export class FreezeGuard implements CanActivate {
     if (!isHeldByFreeze(principal.role, route.access)) {
       return true;
     }
-    const freeze = await this.book.current();
+    const freeze = await this.repository.current();
     if (freeze !== undefined) {
-      const message = `the staff of the platform have frozen changes since ${saidAt(freeze.at)}: ${freeze.reason}`;
+      const message = `platform operators froze changes at ${saidAt(freeze.at)}: ${freeze.reason}`;
       throw new DomainError('unavailable', 'PLATFORM_FROZEN', message, { retryAfterMs: ASK_AGAIN_MS });
     }
     return true;

@@ -9,17 +9,17 @@ const AUDITED = { object: 'platform', outcome: 'allowed' } as const;
 
 @QueryHandler(ReadFreeze)
 export class ReadFreezeHandler implements IQueryHandler<ReadFreeze> {
-  constructor(private readonly book: FreezeRepository) {}
+  constructor(private readonly repository: FreezeRepository) {}
 
   execute(): Promise<Hold | undefined> {
-    return this.book.current();
+    return this.repository.current();
   }
 }
 
 @CommandHandler(FreezePlatform)
 export class FreezePlatformHandler implements ICommandHandler<FreezePlatform> {
   constructor(
-    private readonly book: FreezeRepository,
+    private readonly repository: FreezeRepository,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
   ) {}
@@ -27,7 +27,7 @@ export class FreezePlatformHandler implements ICommandHandler<FreezePlatform> {
   async execute({ invocation, reason }: FreezePlatform): Promise<Hold> {
     const freeze = { by: invocation.actor, at: new Date(), reason };
     await this.work.run(invocation.tenantId, async (tx) => {
-      await this.book.set(tx, freeze);
+      await this.repository.set(tx, freeze);
       await this.audit.append(tx, {
         ...invocation,
         ...AUDITED,
@@ -42,14 +42,14 @@ export class FreezePlatformHandler implements ICommandHandler<FreezePlatform> {
 @CommandHandler(UnfreezePlatform)
 export class UnfreezePlatformHandler implements ICommandHandler<UnfreezePlatform> {
   constructor(
-    private readonly book: FreezeRepository,
+    private readonly repository: FreezeRepository,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
   ) {}
 
   execute({ invocation }: UnfreezePlatform): Promise<void> {
     return this.work.run(invocation.tenantId, async (tx) => {
-      if (await this.book.end(tx)) {
+      if (await this.repository.end(tx)) {
         await this.audit.append(tx, { ...invocation, ...AUDITED, action: 'platform.unfreeze' });
       }
     });

@@ -12,7 +12,7 @@ export function admitRedirect(redirect: string, { href }: PublicUrl): void {
   const isLoopback = url?.protocol === 'http:' && /^(127\.0\.0\.1|\[::1\])$/.test(url.hostname);
   const isOurs = url !== undefined && url.origin === new URL(href).origin;
   if (url === undefined || url.username + url.password !== '' || !(isLoopback || isOurs)) {
-    const message = 'redirect is http://127.0.0.1:PORT/..., or a page under the public URL';
+    const message = 'redirect must be http://127.0.0.1:PORT/... or a page under the public URL';
     throw new DomainError('invalid', 'LOGIN_REDIRECT_INVALID', message);
   }
 }

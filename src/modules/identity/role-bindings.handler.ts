@@ -42,7 +42,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
       throw new DomainError(
         'not-found',
         'ISSUER_NOT_FOUND',
-        `there is no issuer ${issuer}; there is ${known}`,
+        `there is no issuer ${issuer}; available: ${known}`,
       );
     }
     const maker = inPlatform ? 'platform' : 'tenant';

@@ -172,7 +172,7 @@ export class SignIn {
       name === undefined && issuers.length === 1 ? issuers[0] : issuers.find((i) => i.name === name);
     if (found === undefined) {
       const known = issuers.map((issuer) => issuer.name).join(', ') || 'none is configured';
-      throw new DomainError('not-found', 'ISSUER_NOT_FOUND', `say which issuer: ${known}`);
+      throw new DomainError('not-found', 'ISSUER_NOT_FOUND', `specify an issuer: ${known}`);
     }
     return found;
   }
@@ -200,15 +200,15 @@ function choose(
   const names = [...new Set(offered.map(({ tenantName }) => tenantName))];
   const wanted = tenant ?? (names.length === 1 ? names[0] : undefined);
   if (wanted === undefined && names.length > 1) {
-    throw new DomainError('refused', 'LOGIN_TENANT_NEEDED', `say which tenant: ${names.join(', ')}`);
+    throw new DomainError('refused', 'LOGIN_TENANT_NEEDED', `specify a tenant: ${names.join(', ')}`);
   }
   const there = bindingsOf(offered, person).filter(({ tenantName }) => tenantName === wanted);
   const restsOn = chooseGrant(there, cluster)?.restsOn ?? [];
   const [first] = restsOn;
   if (first === undefined) {
     const where = tenant === undefined ? 'any tenant' : `tenant ${tenant}`;
-    const what = cluster === undefined ? 'a role' : `a role on cluster ${cluster} by its name`;
-    throw new DomainError('forbidden', 'LOGIN_NOT_ALLOWED', `no group of yours has ${what} in ${where}`);
+    const what = cluster === undefined ? 'a role' : `a role scoped to cluster ${cluster}`;
+    throw new DomainError('forbidden', 'LOGIN_NOT_ALLOWED', `none of your groups has ${what} in ${where}`);
   }
   return { tenantId: first.tenantId, bindingIds: restsOn.map(({ id }) => id) };
 }

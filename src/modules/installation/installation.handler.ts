@@ -1,5 +1,5 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { judgeBackupAge } from '../../domain/backup/judge-backup-age';
+import { evaluateBackupAge } from '../../domain/backup/evaluate-backup-age';
 import { PLATFORM_BACKUP_INTERVAL_MS } from '../../domain/backup/schedule-backup';
 import { Config } from '../../platform/config/config';
 import { settingsInForce } from '../../platform/config/settings-in-force';
@@ -20,7 +20,7 @@ export class DescribeInstallationHandler implements IQueryHandler<DescribeInstal
   async execute(): Promise<Installation> {
     const [key, times] = await Promise.all([this.keys.count(), this.backups.times()]);
     const newestAt = times?.[0];
-    const standing = judgeBackupAge({
+    const standing = evaluateBackupAge({
       now: new Date(),
       intervalMs: times === undefined ? 0 : PLATFORM_BACKUP_INTERVAL_MS,
       since: this.startedAt,

@@ -1,5 +1,5 @@
 import { Query } from '@nestjs/cqrs';
-import type { BackupStanding } from '../../domain/backup/judge-backup-age';
+import type { BackupStanding } from '../../domain/backup/evaluate-backup-age';
 import type { Setting } from '../../platform/config/settings-in-force';
 import type { KeyUse } from './installation-state';
 

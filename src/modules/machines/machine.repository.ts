@@ -1,6 +1,9 @@
 import type { MachineShape } from '../../domain/tiers/size-tiers';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import type { LinkState } from '../../domain/link/link-state';
+import type { MachineHardware } from '../../domain/link/machine-hardware';
+import type { Labels } from '../../domain/machine/select-machines';
 
 /** A machine that the tenant itself owns. Machines of managed control planes are the platform's and not here. */
 export interface MachineRow {
@@ -14,6 +17,10 @@ export interface MachineRow {
   readonly firstSeenAt: Date;
   readonly lastSeenAt: Date | null;
   readonly goneAt: Date | null;
+  readonly labels: Labels;
+  readonly hardware: MachineHardware | null;
+  readonly link: { readonly state: LinkState; readonly transport: 'udp' | 'grpc' } | null;
+  readonly conflictAt: Date | null;
 }
 
 /** As the machines say themselves, when their cluster asks them. */
@@ -33,22 +40,33 @@ export interface MachineClassRow {
   readonly name: string;
   readonly providerName: string;
   readonly shape: MachineShape;
+  readonly selector: Labels | null;
   readonly createdAt: Date;
 }
+
+/** A class requests new machines from a provider, or selects existing ones. */
+export type ClassSource =
+  | { readonly provider: string; readonly shape: MachineShape }
+  | { readonly selector: Labels };
 
 export abstract class MachineRepository {
   abstract list(tx: TenantTx, page: PageRequest, wish: MachineWish): Promise<Page<MachineRow>>;
   abstract findById(tx: TenantTx, id: string): Promise<MachineRow | undefined>;
+  /** Locks the machine until the transaction ends. Throws MACHINE_NOT_FOUND. */
+  abstract lock(tx: TenantTx, id: string): Promise<MachineRow>;
+  /** Also wakes the clusters that select the new labels. */
+  abstract setLabels(tx: TenantTx, id: string, labels: Labels): Promise<void>;
+  /** Deletes the machine with its link. */
+  abstract remove(tx: TenantTx, id: string): Promise<void>;
+  /** Throws MACHINE_NOT_FOUND. */
+  abstract kernelLog(tx: TenantTx, id: string): Promise<string>;
 }
 
 export abstract class MachineClassRepository {
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<MachineClassRow>>;
   abstract findById(tx: TenantTx, id: string): Promise<MachineClassRow | undefined>;
   /** Throws PROVIDER_NOT_FOUND or MACHINE_CLASS_NAME_TAKEN. */
-  abstract create(
-    tx: TenantTx,
-    machineClass: { readonly name: string; readonly provider: string; readonly shape: MachineShape },
-  ): Promise<MachineClassRow>;
+  abstract create(tx: TenantTx, name: string, source: ClassSource): Promise<MachineClassRow>;
   /** The id of the removed class. Throws MACHINE_CLASS_NOT_FOUND or MACHINE_CLASS_IN_USE. */
   abstract remove(tx: TenantTx, name: string): Promise<string>;
 }

@@ -7,12 +7,16 @@ import { CreateMachineClass, DeleteMachineClass } from './commands/machine-class
 import {
   createMachineClass,
   deleteMachineClass,
+  labelMachine,
+  readKernelLog,
+  removeMachine,
   listMachineClasses,
   listMachines,
   presentMachine,
   presentMachineClass,
 } from './machines.schemas';
-import { ListMachineClasses, ListMachines } from './queries/machines.query';
+import { ListMachineClasses, ListMachines, ReadKernelLog } from './queries/machines.query';
+import { LabelMachine, RemoveMachine } from './commands/machine.command';
 
 @Controller()
 export class MachinesController {
@@ -33,6 +37,25 @@ export class MachinesController {
     return this.pages.write(scope, { ...page, items: page.items.map(presentMachine) });
   }
 
+  @Route(labelMachine)
+  async label(@Checked() call: Call<typeof labelMachine>): Promise<ResponseOf<typeof labelMachine>> {
+    return presentMachine(
+      await this.commands.execute(
+        new LabelMachine(invocationOf(call), call.params.machine, call.body.labels),
+      ),
+    );
+  }
+
+  @Route(removeMachine)
+  async remove(@Checked() call: Call<typeof removeMachine>): Promise<void> {
+    await this.commands.execute(new RemoveMachine(invocationOf(call), call.params.machine));
+  }
+
+  @Route(readKernelLog)
+  async kernelLog(@Checked() call: Call<typeof readKernelLog>): Promise<ResponseOf<typeof readKernelLog>> {
+    return { text: await this.queries.execute(new ReadKernelLog(call.tenant.id, call.params.machine)) };
+  }
+
   @Route(listMachineClasses)
   async classes(
     @Checked() call: Call<typeof listMachineClasses>,
@@ -48,9 +71,11 @@ export class MachinesController {
   async create(
     @Checked() call: Call<typeof createMachineClass>,
   ): Promise<ResponseOf<typeof createMachineClass>> {
-    const { name, provider, ...shape } = call.body;
+    const { name, selector, provider = '', cpus = 0, memoryBytes = 0, diskBytes = 0 } = call.body;
+    const source =
+      selector === undefined ? { provider, shape: { cpus, memoryBytes, diskBytes } } : { selector };
     return presentMachineClass(
-      await this.commands.execute(new CreateMachineClass(invocationOf(call), name, provider, shape)),
+      await this.commands.execute(new CreateMachineClass(invocationOf(call), name, source)),
     );
   }
 

@@ -1,13 +1,21 @@
 import { Module } from '@nestjs/common';
 import { CreateMachineClassHandler, DeleteMachineClassHandler } from './commands/machine-class.handler';
 import { MachinesController } from './machines.controller';
-import { ListMachineClassesHandler, ListMachinesHandler } from './queries/machines.handler';
+import {
+  ListMachineClassesHandler,
+  ListMachinesHandler,
+  ReadKernelLogHandler,
+} from './queries/machines.handler';
+import { LabelMachineHandler, RemoveMachineHandler } from './commands/machine.handler';
 
 @Module({
   controllers: [MachinesController],
   providers: [
     CreateMachineClassHandler,
     DeleteMachineClassHandler,
+    LabelMachineHandler,
+    RemoveMachineHandler,
+    ReadKernelLogHandler,
     ListMachinesHandler,
     ListMachineClassesHandler,
   ],

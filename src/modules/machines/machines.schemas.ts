@@ -3,11 +3,13 @@ import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../.
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import { CONTACTS, type MachineClassRow, type MachineRow } from './machine.repository';
+import { LINK_STATES } from '../../domain/link/link-state';
+import { labelsOf, LabelsView, LabelValue } from './labels.schemas';
 
 export const MachineView = z
   .strictObject({
     id: z.string().describe('UUID of the machine itself.'),
-    provider: z.string(),
+    provider: z.string().describe('Empty for a machine that joined with a token.'),
     cluster: z.string().nullable(),
     hostname: z.string().nullable(),
     contact: z.string().describe('configured, maintenance, unreachable, foreign or unknown.'),
@@ -16,6 +18,22 @@ export const MachineView = z
     firstSeenAt: Time,
     lastSeenAt: Time.nullable(),
     goneAt: Time.nullable(),
+    labels: LabelsView,
+    hardware: z
+      .strictObject({
+        cpus: z.int(),
+        memoryBytes: z.int(),
+        disks: z.array(z.strictObject({ path: z.string(), sizeBytes: z.int(), model: z.string() })),
+      })
+      .nullable()
+      .describe('Known for machines that joined with a token.'),
+    link: z
+      .strictObject({ state: z.enum(LINK_STATES), transport: z.enum(['udp', 'grpc']) })
+      .nullable()
+      .describe('Its SideroLink tunnel.'),
+    conflictAt: Time.nullable().describe(
+      'When another machine last tried to join with the same UUID, if within an hour.',
+    ),
   })
   .meta({ id: 'Machine' });
 
@@ -32,6 +50,10 @@ export function presentMachine(row: MachineRow): z.output<typeof MachineView> {
     firstSeenAt: timeOf(row.firstSeenAt),
     lastSeenAt: optionalTimeOf(row.lastSeenAt),
     goneAt: optionalTimeOf(row.goneAt),
+    labels: row.labels,
+    hardware: row.hardware && { ...row.hardware, disks: [...row.hardware.disks] },
+    link: row.link,
+    conflictAt: optionalTimeOf(row.conflictAt),
   };
 }
 
@@ -49,7 +71,15 @@ const shape = {
 };
 
 export const MachineClassView = z
-  .strictObject({ name: z.string(), provider: z.string(), ...shape, createdAt: Time })
+  .strictObject({
+    name: z.string(),
+    provider: z.string(),
+    cpus: z.int(),
+    memoryBytes: z.int(),
+    diskBytes: z.int(),
+    selector: LabelsView.nullable().describe('If set, the provider is empty and the sizes are 0.'),
+    createdAt: Time,
+  })
   .meta({ id: 'MachineClass' });
 
 export function presentMachineClass(row: MachineClassRow): z.output<typeof MachineClassView> {
@@ -60,6 +90,7 @@ export function presentMachineClass(row: MachineClassRow): z.output<typeof Machi
     cpus,
     memoryBytes,
     diskBytes,
+    selector: row.selector,
     createdAt: timeOf(row.createdAt),
   };
 }
@@ -69,7 +100,7 @@ export const listMachines = declareRoute({
   method: 'GET',
   path: 'tenants/{tenant}/machines',
   tag: 'Machines',
-  summary: "Lists the machines of the tenant's own providers",
+  summary: "Lists the tenant's own machines",
   access: { resource: 'machine', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({
@@ -104,10 +135,31 @@ export const createMachineClass = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/machine-classes',
   tag: 'Machines',
-  summary: "Creates a machine class for one of the tenant's providers",
+  summary: 'Creates a machine class that requests machines from a provider, or selects them by label',
   access: { resource: 'machine-class', verb: 'create' },
   params: TenantParams,
-  body: z.strictObject({ name: Name, provider: Name.describe("One of the tenant's providers."), ...shape }),
+  body: z
+    .strictObject({
+      provider: Name.describe("One of the tenant's providers."),
+      ...shape,
+      selector: labelsOf(LabelValue).describe(
+        'Labels that a machine must have. Excludes the provider and sizes.',
+      ),
+    })
+    .partial()
+    .extend({ name: Name })
+    .superRefine((body, context) => {
+      const selects = body.selector !== undefined;
+      for (const field of ['provider', 'cpus', 'memoryBytes', 'diskBytes'] as const) {
+        if (selects === (body[field] !== undefined)) {
+          context.addIssue({
+            code: 'custom',
+            path: [field],
+            message: selects ? 'cannot be combined with selector' : 'is required without a selector',
+          });
+        }
+      }
+    }),
   status: 201,
   response: MachineClassView,
 });
@@ -121,4 +173,46 @@ export const deleteMachineClass = declareRoute({
   access: { resource: 'machine-class', verb: 'delete' },
   params: z.strictObject({ tenant: PathName, name: PathName }),
   status: 204,
+});
+
+const MachineParams = z.strictObject({ tenant: PathName, machine: PathName });
+
+export const labelMachine = declareRoute({
+  id: 'labelMachine',
+  method: 'POST',
+  path: 'tenants/{tenant}/machines/{machine}:label',
+  tag: 'Machines',
+  summary: 'Sets or removes labels of a machine',
+  access: { resource: 'machine', verb: 'label' },
+  params: MachineParams,
+  body: z.strictObject({
+    labels: labelsOf(LabelValue.nullable()).describe('Null removes a label. Other labels stay.'),
+  }),
+  status: 200,
+  response: MachineView,
+});
+
+export const removeMachine = declareRoute({
+  id: 'removeMachine',
+  method: 'DELETE',
+  path: 'tenants/{tenant}/machines/{machine}',
+  tag: 'Machines',
+  summary: 'Removes a machine that joined with a token and belongs to no cluster',
+  description:
+    'Closes its tunnel and makes its encrypted disks unreadable. It joins again if its join token is still valid.',
+  access: { resource: 'machine', verb: 'delete' },
+  params: MachineParams,
+  status: 204,
+});
+
+export const readKernelLog = declareRoute({
+  id: 'readKernelLog',
+  method: 'GET',
+  path: 'tenants/{tenant}/machines/{machine}/kernel-log',
+  tag: 'Machines',
+  summary: 'Returns the last 32 KiB of the kernel log of a linked machine',
+  access: { resource: 'machine', verb: 'read-log' },
+  params: MachineParams,
+  status: 200,
+  response: z.strictObject({ text: z.string() }).meta({ id: 'KernelLog' }),
 });

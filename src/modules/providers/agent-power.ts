@@ -36,7 +36,7 @@ export class AgentPower {
     gone: AbortSignal,
   ): Promise<readonly DeliveredOperation[]> {
     const polledAt = Date.now();
-    const taken = await longPoll(this.signal, providerId, waitMs, gone, () =>
+    const taken = await longPoll(this.signal, { providerId, kind: 'power' }, waitMs, gone, () =>
       this.work.run(tenantId, (tx) =>
         this.operations.take(tx, providerId, new Date(Date.now() - POWER_REQUEST_TTL_MS), limit),
       ),

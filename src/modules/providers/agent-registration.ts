@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { judgeHeartbeat } from '../../domain/provider/judge-heartbeat';
+import { evaluateHeartbeat } from '../../domain/provider/evaluate-heartbeat';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken } from '../access/api-token';
 import { AuditLog } from '../tenancy/audit-log';
@@ -60,7 +60,7 @@ export class AgentRegistration {
       throw new DomainError(
         'refused',
         'CONTRACT_VERSION_UNSUPPORTED',
-        `this server speaks ${CONTRACT_VERSION} of the provider contract, and the agent does not`,
+        `the agent does not support provider contract ${CONTRACT_VERSION}, which this server requires`,
       );
     }
     const { providerId, tenantId } = owner;
@@ -94,7 +94,7 @@ export class AgentRegistration {
         softwareVersion,
         supportsPower,
       );
-      if (judgeHeartbeat(before, new Date()) !== 'Healthy') {
+      if (evaluateHeartbeat(before, new Date()) !== 'Healthy') {
         await this.outbox.append(tx, { kind: 'Provider', objectId: agent.providerId, change: 'updated' });
       }
     });

@@ -2,16 +2,16 @@ import { Inject, Injectable } from '@nestjs/common';
 import { checkProviderPatches, type ProviderPatchText } from '../../domain/provider/check-provider-patches';
 import {
   hasAddress,
-  judgeInventory,
+  evaluateInventory,
   type InventoryItem,
   type ListedMachine,
-} from '../../domain/provider/judge-inventory';
+} from '../../domain/provider/evaluate-inventory';
 import {
   isSuperseded,
-  judgeMachineClaim,
+  checkMachineClaim,
   type ClaimRefusal,
-} from '../../domain/provider/judge-machine-claim';
-import { judgeReport } from '../../domain/provider/judge-report';
+} from '../../domain/provider/check-machine-claim';
+import { evaluateReport } from '../../domain/provider/evaluate-report';
 import { planRetry } from '../../domain/provider/plan-retry';
 import { actionOfPhase, type ReportKind } from '../../domain/provider/request-phases';
 import type { RequestPhase } from '../../domain/planner/model/cluster-snapshot';
@@ -61,7 +61,7 @@ export class AgentReports {
   progress(call: AgentCall, held: Held, step: ProgressStep, machineRef: string | null): Promise<void> {
     return this.report(call, held, 'progress', async ({ tx, holder, request, phase }) => {
       const isNew = machineRef !== null && machineRef !== request.machineRef;
-      const refusal = isNew ? await this.judgeRef(tx, holder, machineRef) : undefined;
+      const refusal = isNew ? await this.checkRef(tx, holder, machineRef) : undefined;
       if (refusal !== undefined) {
         return this.disputed(tx, call, holder, refusal);
       }
@@ -82,7 +82,7 @@ export class AgentReports {
     const write = async ({ tx, holder, request }: CountingReport): Promise<boolean | DomainError> => {
       const { providerId, requestId } = holder;
       const claims = await this.machines.findClaims(tx, holder, ref, machineId);
-      const refusal = judgeMachineClaim({ requestId, providerId, machine: { ref, machineId }, ...claims });
+      const refusal = checkMachineClaim({ requestId, providerId, machine: { ref, machineId }, ...claims });
       if (refusal !== undefined) {
         return this.disputed(tx, call, holder, refusal);
       }
@@ -96,12 +96,9 @@ export class AgentReports {
       const violations =
         patches.length === 0 ? [] : checkProviderPatches(patches, await this.machines.patchTarget(tx, owner));
       if (violations.length > 0) {
-        throw new DomainError(
-          'invalid',
-          'PATCH_REFUSED',
-          'a config patch of the machine may not be applied',
-          { violations },
-        );
+        throw new DomainError('invalid', 'PATCH_REFUSED', 'a config patch for the machine is not allowed', {
+          violations,
+        });
       }
       for (const { machineId: former } of claims.known.filter((one) => isSuperseded(one, item))) {
         await this.machines.supersede(tx, providerId, former, machineId);
@@ -160,7 +157,7 @@ export class AgentReports {
         providerId,
         items.filter(hasAddress).map((item) => item.machineId),
       );
-      const verdict = judgeInventory({
+      const verdict = evaluateInventory({
         items,
         rows,
         idsElsewhere,
@@ -197,7 +194,7 @@ export class AgentReports {
       if (request === undefined) {
         throw requestNotFound();
       }
-      const verdict = judgeReport(request, { agentId, fencingToken: held.fencingToken }, kind);
+      const verdict = evaluateReport(request, { agentId, fencingToken: held.fencingToken }, kind);
       if (verdict.is === 'repeated' && isSame(request)) {
         return undefined;
       }
@@ -205,7 +202,7 @@ export class AgentReports {
         throw new DomainError(
           'refused',
           'REPORT_MISPLACED',
-          `a report of this kind does not fit a request that is ${request.phase}`,
+          `this report is not valid for a request in phase ${request.phase}`,
         );
       }
       const holder = { providerId, agentId, ...held };
@@ -231,16 +228,18 @@ export class AgentReports {
 
   private admitPlaces({ agent }: AgentCall, items: readonly InventoryItem[]): void {
     if (!agent.ofPlatform) {
-      items.forEach((item) => this.networks.admit(item));
+      items
+        .filter(({ linkAddress }) => linkAddress === undefined)
+        .forEach((item) => this.networks.admit(item));
     }
   }
 
   /** A reference that is kept is what will be destroyed in the end, so it must be free as the machine itself. */
-  private async judgeRef(tx: TenantTx, holder: HeldRequest, ref: string): Promise<ClaimRefusal | undefined> {
+  private async checkRef(tx: TenantTx, holder: HeldRequest, ref: string): Promise<ClaimRefusal | undefined> {
     const { requestId, providerId } = holder;
     const claims = await this.machines.findClaims(tx, holder, ref);
     const machine = { ref, machineId: claims.known[0]?.machineId ?? '' };
-    return judgeMachineClaim({ requestId, providerId, machine, ...claims });
+    return checkMachineClaim({ requestId, providerId, machine, ...claims });
   }
 
   /** A provider that claims what belongs to another request is broken or worse: it is written down. */
@@ -259,11 +258,7 @@ export class AgentReports {
       requestId: callId,
       detail: { code },
     });
-    return new DomainError(
-      'already-exists',
-      code,
-      'the machine belongs to something else; nothing was changed',
-    );
+    return new DomainError('already-exists', code, 'the machine has another owner; nothing was changed');
   }
 }
 

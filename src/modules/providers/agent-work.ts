@@ -43,7 +43,7 @@ export class AgentWork {
     waitMs: number,
     gone: AbortSignal,
   ): Promise<readonly PendingWork[]> {
-    return longPoll(this.signal, agent.providerId, waitMs, gone, () =>
+    return longPoll(this.signal, { providerId: agent.providerId, kind: 'requests' }, waitMs, gone, () =>
       this.work.run(agent.tenantId, (tx) =>
         this.requests.listClaimable(tx, { ...agent, supportsPower }, limit),
       ),
@@ -68,7 +68,7 @@ export class AgentWork {
       throw new DomainError(
         'refused',
         'NOTHING_TO_CLAIM',
-        'another agent holds the request, or there is nothing to do for it now',
+        'the request is leased by another agent or has no pending work',
       );
     });
   }
@@ -92,7 +92,7 @@ export const leaseStale = (): DomainError =>
   new DomainError(
     'refused',
     'LEASE_STALE',
-    'the lease is not held any more: its fencing token is old, or it ran out; stop all work for this request',
+    'the lease expired or its fencing token is stale; stop all work for this request',
   );
 
 /** The same words for a request of another provider and for one that never was. */

@@ -1,12 +1,13 @@
-import type { ProviderWorkSignal } from './provider-work-signal';
+import type { ProviderWorkSignal, WorkKind } from './provider-work-signal';
 
 /** Fallback poll: an expired lease or back-off sends no signal. */
 const RECHECK_MS = 3_000;
+const TIMER_MARGIN_MS = 5;
 
 /** Resolves as soon as `find` has results, or empty after `waitMs` or when the caller disconnects. */
 export async function longPoll<T>(
   signal: ProviderWorkSignal,
-  providerId: string,
+  { providerId, kind }: { providerId: string; kind: WorkKind },
   waitMs: number,
   gone: AbortSignal,
   find: () => Promise<readonly T[]>,
@@ -17,12 +18,14 @@ export async function longPoll<T>(
   const unsubscribe = signal.subscribe(providerId, () => bell.ring());
   try {
     while (!gone.aborted) {
-      const found = await find();
+      const found = (await signal.mayHaveWork(providerId, kind)) ? await find() : [];
       const left = end - performance.now();
       if (found.length > 0 || left <= 0) {
         return found;
       }
-      await bell.wait(Math.min(left, RECHECK_MS), gone);
+      // All polls recheck at the same instant, so that they share a statement. The margin allows for early timers.
+      const recheckMs = RECHECK_MS - (Date.now() % RECHECK_MS) + TIMER_MARGIN_MS;
+      await bell.wait(Math.min(left, recheckMs), gone);
     }
     return [];
   } finally {

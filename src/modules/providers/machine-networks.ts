@@ -1,5 +1,5 @@
 import { DomainError } from '../../domain/shared/errors';
-import type { InventoryItem } from '../../domain/provider/judge-inventory';
+import type { InventoryItem } from '../../domain/provider/evaluate-inventory';
 import { OpenNetworks } from '../../platform/network/open-networks';
 
 const ENDPOINT = /^(?:\[(.+)\]|([^:]+)):\d+$/;
@@ -17,7 +17,7 @@ export class MachineNetworks {
   admit({ ref, talosEndpoint, kubernetesEndpoint }: InventoryItem): void {
     const refused = [talosEndpoint, kubernetesEndpoint].find((endpoint) => !this.holds(endpoint));
     if (refused !== undefined) {
-      const message = `machine ${ref} is at ${refused}, where machines of tenants may not be`;
+      const message = `machine ${ref} is at ${refused}, outside the networks allowed for tenant machines`;
       throw new DomainError('invalid', 'MACHINE_ADDRESS_REFUSED', message);
     }
   }

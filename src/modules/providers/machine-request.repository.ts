@@ -1,6 +1,6 @@
 import type { RequestAction } from '../../domain/provider/choose-action';
 import type { DeprovisionTerms } from '../../domain/provider/deprovision-terms';
-import type { HeldView, Holder } from '../../domain/provider/judge-report';
+import type { HeldView, Holder } from '../../domain/provider/evaluate-report';
 import type { RequestPhase } from '../../domain/planner/model/cluster-snapshot';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';

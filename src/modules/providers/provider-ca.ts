@@ -8,7 +8,7 @@ export interface AgentCertificate {
   readonly expiresAt: Date;
 }
 
-/** The authority of the providers' door: made at the first use, the same for all replicas, and never leaves the server. */
+/** The authority of the provider gateway: made at the first use, the same for all replicas, and never leaves the server. */
 export abstract class ProviderCa {
   /** Root of the server's and the agents' certificates, PEM; public. */
   abstract caPem(): Promise<string>;

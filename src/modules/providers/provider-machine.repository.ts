@@ -3,8 +3,8 @@ import type {
   InventoryRow,
   InventoryVerdict,
   ListedMachine,
-} from '../../domain/provider/judge-inventory';
-import type { MachineClaim } from '../../domain/provider/judge-machine-claim';
+} from '../../domain/provider/evaluate-inventory';
+import type { MachineClaim } from '../../domain/provider/check-machine-claim';
 import type { ProviderPatchText } from '../../domain/provider/check-provider-patches';
 import type { PatchTarget } from '../../domain/patch/reserved-fields';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';

@@ -1,5 +1,9 @@
-/** Says that there may be work for a provider. Signals may be lost or false: who waits looks by itself now and then. */
+export type WorkKind = 'requests' | 'power';
+
+/** Tells long polls when a provider may have work. The work itself is always read in the tenant's transaction. */
 export abstract class ProviderWorkSignal {
-  /** The returned function ends the subscription. */
+  /** Signals may be lost or spurious. The returned function ends the subscription. */
   abstract subscribe(providerId: string, listener: () => void): () => void;
+  /** False only if there is none. Much cheaper than a tenant transaction. */
+  abstract mayHaveWork(providerId: string, kind: WorkKind): Promise<boolean>;
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { PROVIDER_HEALTH, judgeHeartbeat } from '../../domain/provider/judge-heartbeat';
+import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/provider/evaluate-heartbeat';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -21,7 +21,7 @@ export const ProviderView = z
 
 export function presentProvider(row: ProviderRow): z.output<typeof ProviderView> {
   const { name, alias, hidden, lastHeartbeatAt, createdAt } = row;
-  const health = judgeHeartbeat(lastHeartbeatAt, new Date());
+  const health = evaluateHeartbeat(lastHeartbeatAt, new Date());
   return {
     name,
     alias,

@@ -1,4 +1,4 @@
-import type { Amounts, QuotaKind } from '../../domain/quota/judge-quota';
+import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>>;

@@ -1,5 +1,5 @@
 import { Query } from '@nestjs/cqrs';
-import type { Amounts } from '../../domain/quota/judge-quota';
+import type { Amounts } from '../../domain/quota/check-quota';
 
 export interface QuotaUse {
   readonly limits: Amounts;

@@ -54,7 +54,7 @@ export class RefreshReleases {
       }
       return claim !== undefined;
     } catch (error) {
-      this.logger.warn(`the list of releases was not refreshed: ${wordsOf(error)}`);
+      this.logger.warn(`failed to refresh the release catalog: ${wordsOf(error)}`);
       return false;
     }
   }
@@ -66,7 +66,7 @@ export class RefreshReleases {
       if (signal.aborted) {
         return; // Nobody's failure: the claim runs out, and another replica asks.
       }
-      this.logger.warn(`the Image Factory did not list its releases: ${wordsOf(error)}`);
+      this.logger.warn(`failed to list Image Factory releases: ${wordsOf(error)}`);
       const retryMs = Math.min(INTERVAL_MS, FIRST_RETRY_MS * 2 ** failures);
       await feed.failed(url, { error: wordsOf(error), dueAt: after(now(), retryMs) });
     });

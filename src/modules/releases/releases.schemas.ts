@@ -62,7 +62,7 @@ export const listReleases = declareRoute({
   response: z
     .strictObject({
       items: z.array(ReleaseView),
-      refreshedAt: Time.nullable().describe('When the Image Factory last answered; null: never.'),
+      refreshedAt: Time.nullable().describe('Last successful Image Factory refresh; null if there was none.'),
     })
     .meta({ id: 'TalosReleases' }),
 });
@@ -72,7 +72,7 @@ const Reason = z
   .string()
   .min(1)
   .max(300)
-  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must hold no control characters')
+  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
   .describe('Shown to tenants after "was withdrawn:".');
 
 export const withdrawRelease = declareRoute({

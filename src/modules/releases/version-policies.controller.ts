@@ -80,7 +80,7 @@ const ofInstallation: NamedPolicy = { key: { scope: 'installation', subject: '' 
 
 function ofTier(name: string): NamedPolicy {
   if (findSizeTier(name) === undefined) {
-    throw new DomainError('not-found', 'TIER_NOT_FOUND', `there is no size tier ${name}`);
+    throw new DomainError('not-found', 'TIER_NOT_FOUND', `size tier ${name} not found`);
   }
   return { key: { scope: 'tier', subject: name }, name };
 }

@@ -16,12 +16,12 @@ export interface RulesFor extends PolicySubject {
   readonly managed: boolean;
 }
 
-/** The catalogue and the policy that hold now, read anew for each judgement: a withdrawal counts from its commit on. */
+/** The catalogue and the policy that hold now, read again for each judgement: a withdrawal counts from its commit on. */
 @Injectable()
 export class VersionRules {
   constructor(
     private readonly config: Config,
-    private readonly book: ReleaseCatalogRepository,
+    private readonly repository: ReleaseCatalogRepository,
   ) {}
 
   async contextFor({ managed, ...subject }: RulesFor): Promise<VersionContext> {
@@ -37,11 +37,11 @@ export class VersionRules {
   }
 
   async catalogue(): Promise<ReleaseCatalogue> {
-    return extendCatalogue(SHIPPED_RELEASES, await this.book.news());
+    return extendCatalogue(SHIPPED_RELEASES, await this.repository.news());
   }
 
   async policyFor(subject: PolicySubject): Promise<VersionPolicy> {
     const base = { ...DEFAULT_VERSION_POLICY, allowPrereleases: this.config.values.ALLOW_PRERELEASES };
-    return effectivePolicy(base, await this.book.policies(subject));
+    return effectivePolicy(base, await this.repository.policies(subject));
   }
 }

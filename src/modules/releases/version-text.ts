@@ -5,5 +5,5 @@ import { canonicalVersion, readVersion } from '../../domain/version/parse-versio
 export const VersionText = z
   .string()
   .max(64)
-  .refine((text) => readVersion(text)?.full === true, 'must be a version of three parts, such as 1.13.9')
+  .refine((text) => readVersion(text)?.full === true, 'must be a major.minor.patch version, such as 1.13.9')
   .transform(canonicalVersion);

@@ -42,8 +42,8 @@ export const presentUnowned = (machine: UnownedMachine): z.output<typeof StuckAn
   name: machine.providerMachineRef,
   waitsFor: 'Owner',
   since: timeOf(machine.firstSeenAt),
-  message: `provider ${machine.providerName} has it, and no cluster asked for it`,
-  action: 'Make sure that nobody needs it, and destroy it at the provider.',
+  message: `the machine exists at provider ${machine.providerName}, but no cluster requested it`,
+  action: 'Check that it is unused, then destroy it at the provider.',
   forceable: false,
 });
 

@@ -1,12 +1,12 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { stringify } from 'yaml';
 import { Config } from '../../platform/config/config';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { existing } from '../clusters/existing-cluster';
 import { AuditLog } from '../tenancy/audit-log';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { IssueTalosconfig, type IssuedTalosconfig } from './issue-talosconfig.command';
-import { TalosDoorCa } from './talos-door-ca';
+import { TalosProxyCa } from './talos-proxy-ca';
+import { proxyTalosconfig } from './proxy-configs';
 
 @CommandHandler(IssueTalosconfig)
 export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig> {
@@ -14,7 +14,7 @@ export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly audit: AuditLog,
-    private readonly ca: TalosDoorCa,
+    private readonly ca: TalosProxyCa,
     private readonly config: Config,
   ) {}
 
@@ -33,19 +33,12 @@ export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig
     });
     const expiresAt = new Date(Date.now() + ttlSeconds * 1000);
     const id = { tenantId, clusterId: cluster.id, tokenId };
-    const { certificatePem, keyPem } = await this.ca.issueCallerCertificate(id, ttlSeconds);
-    const context = {
-      endpoints: [this.config.values.TALOS_PROXY_ADDRESS],
-      ca: base64(await this.ca.caPem()),
-      crt: base64(certificatePem),
-      key: base64(keyPem),
+    const talosconfig = proxyTalosconfig({
+      ...(await this.ca.issueCallerCertificate(id, ttlSeconds)),
       cluster: name,
-    };
-    return {
-      talosconfig: stringify({ context: name, contexts: { [name]: context } }, { lineWidth: 0 }),
-      expiresAt,
-    };
+      address: this.config.values.TALOS_PROXY_ADDRESS,
+      caPem: await this.ca.caPem(),
+    });
+    return { talosconfig, expiresAt };
   }
 }
-
-const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -1,6 +1,11 @@
 import { Module } from '@nestjs/common';
 import { IssueTalosconfigHandler } from './issue-talosconfig.handler';
 import { TalosconfigController } from './talosconfig.controller';
+import { IssueSupportAccessHandler } from './issue-support-access.handler';
+import { SupportAccessController } from './support-access.controller';
 
-@Module({ controllers: [TalosconfigController], providers: [IssueTalosconfigHandler] })
+@Module({
+  controllers: [TalosconfigController, SupportAccessController],
+  providers: [IssueTalosconfigHandler, IssueSupportAccessHandler],
+})
 export class TalosAccessModule {}

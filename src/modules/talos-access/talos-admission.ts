@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
-import { roleOn } from '../../domain/access/principal';
+import { roleOn, type Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
-import { judgeTalosCall, type TalosRoute } from '../../domain/talos-access/judge-talos-call';
+import { checkTalosCall, type TalosRoute } from '../../domain/talos-access/check-talos-call';
 import { onlyReads } from '../../domain/talos-access/talos-methods';
 import { actorOf } from '../../platform/http/request-context';
 import { newId } from '../../platform/ids';
@@ -28,7 +28,7 @@ export interface AdmittedCall {
 const METHOD = /^\/[\w.]{1,80}\/(\w{1,60})$/;
 
 /**
- * The door check of the Talos API. Refusals and reads are counted in the audit trail; what may change a machine is in it
+ * The access check of the Talos API. Refusals and reads are counted in the audit trail; what may change a machine is in it
  * before it is sent, or is not sent.
  */
 @Injectable()
@@ -63,7 +63,7 @@ export class TalosAdmission extends CountedAudit {
     const detail = { machines: targets.map(({ hostname }) => hostname).join(',') };
     const allowed = { ...entry, outcome: 'allowed', detail } as const;
     if (onlyReads(call.method)) {
-      this.count(allowed);
+      this.countFor(principal, allowed);
     } else {
       await this.tenants.run(principal.tenantId, (tx) => this.trail.append(tx, allowed));
     }
@@ -75,16 +75,24 @@ export class TalosAdmission extends CountedAudit {
     await this.callers.find(credential);
   }
 
+  /** A support session's calls also appear in the platform's audit log. */
+  private countFor({ support }: Principal, entry: CountedEntry): void {
+    this.count(entry);
+    if (support !== undefined) {
+      this.count({ ...entry, tenantId: support.staffTenantId });
+    }
+  }
+
   private judge(
     { principal, cluster }: TalosCaller,
     call: AskedCall,
     entry: Omit<CountedEntry, 'outcome' | 'detail'>,
   ): TalosRoute<TalosMachine> {
     try {
-      return judgeTalosCall({ ...call, role: roleOn(principal, cluster), cluster });
+      return checkTalosCall({ ...call, role: roleOn(principal, cluster), cluster });
     } catch (error) {
       if (error instanceof DomainError) {
-        this.count({ ...entry, outcome: 'denied', detail: { code: error.code } });
+        this.countFor(principal, { ...entry, outcome: 'denied', detail: { code: error.code } });
       }
       throw error;
     }

@@ -5,10 +5,18 @@ import { BoundedCache } from '../../platform/bounded-cache';
 import { Authenticator } from '../access/authenticator';
 import { withinReach } from '../tenancy/cluster-reach';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
-import { ManagedMachineNames, TalosClusterRepository, type TalosCluster } from './talos-cluster.repository';
-import type { TalosCallerId } from './talos-door-ca';
+import {
+  ManagedMachineNames,
+  TalosClusterRepository,
+  type TalosCluster,
+  type TalosMachine,
+} from './talos-cluster.repository';
+import type { TalosCallerId } from './talos-proxy-ca';
+import type { ClusterRef, SupportGrant } from '../../domain/support/support-grant';
+import { existing } from '../clusters/existing-cluster';
+import { type ControlPlane, ControlPlaneRepository } from '../monitoring/control-planes';
 
-/** How somebody at the door says who it is and which cluster it means. */
+/** How a caller says who it is and which cluster it means. */
 export type TalosCredential =
   | { readonly kind: 'certificate'; readonly id: TalosCallerId }
   | { readonly kind: 'token'; readonly token: string; readonly cluster: string | undefined };
@@ -16,6 +24,8 @@ export type TalosCredential =
 export interface TalosCaller {
   readonly principal: Principal;
   readonly cluster: TalosCluster;
+  /** Set for support sessions only. */
+  readonly plane?: ControlPlane;
 }
 
 /** So long may a revoked token still call, or a new machine be unknown. */
@@ -36,6 +46,7 @@ export class TalosCallers {
     private readonly work: TenantUnitOfWork,
     private readonly clusters: TalosClusterRepository,
     private readonly managed: ManagedMachineNames,
+    private readonly planes: ControlPlaneRepository,
   ) {}
 
   /** Throws TOKEN_INVALID or CLUSTER_NOT_FOUND. */
@@ -67,7 +78,7 @@ export class TalosCallers {
     wanted: { readonly id: string } | { readonly name: string },
   ): Promise<TalosCaller> {
     if (principal.support !== undefined) {
-      throw new DomainError('forbidden', 'FORBIDDEN', 'a support session does not reach the Talos API');
+      return { principal, ...(await this.enterAsSupport(principal.support, wanted)) };
     }
     const isNamed = Object.values(wanted)[0] !== '';
     const cluster = isNamed ? await this.clusterOf(principal, wanted) : undefined;
@@ -77,6 +88,31 @@ export class TalosCallers {
     }
     const managed = await this.managed.of(cluster.id, principal.tenantId);
     return { principal, cluster: { ...cluster, nodes: [...managed, ...cluster.nodes] } };
+  }
+
+  /** A support session reaches the managed machines of its clusters, and none of the tenant's own. */
+  private async enterAsSupport(
+    { clusters }: SupportGrant,
+    wanted: ClusterRef,
+  ): Promise<Omit<TalosCaller, 'principal'>> {
+    const { id, name } = existing(
+      clusters.find((one) => one.id === wanted.id || one.name === wanted.name),
+      wanted.name ?? '',
+    );
+    const plane = existing((await this.planes.find([id]))[0], name);
+    const nodes = (plane.managed ? plane.machines : []).map(
+      ({ hostname, talosEndpoint }): TalosMachine => ({
+        clusterId: id,
+        names: [hostname],
+        hostname,
+        role: 'control-plane',
+        managed: false,
+        configured: true,
+        endpoint: talosEndpoint,
+        mayBeLinked: true,
+      }),
+    );
+    return { cluster: { id, name, nodes }, plane };
   }
 
   private clusterOf(

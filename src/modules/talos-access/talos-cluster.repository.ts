@@ -3,8 +3,10 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface TalosMachine extends TalosNode {
   readonly clusterId: string;
-  /** host:port; undefined for machines of the platform: where they are is never loaded at this door. */
+  /** host:port. For a platform machine, it is loaded only for support sessions. */
   readonly endpoint: string | undefined;
+  /** False only if the machine is known not to use SideroLink, and so holds no link tokens. */
+  readonly mayBeLinked: boolean;
 }
 
 export interface TalosCluster {

@@ -26,8 +26,8 @@ export function warnOfAwaited(
       ...locate(memberPath(setPath(set), id)),
       path: `${setPath(set)}.machines`,
       code: 'MACHINE_AWAITED',
-      reason: `The cluster will wait for the machine ${id}: it ${seen.has(id) ? 'belongs to another cluster' : 'has not been seen yet'}.`,
-      remedy: 'Boot it, or name one that is free: quorate machine list.',
+      reason: `The cluster will wait for the machine ${id}: it ${seen.has(id) ? 'belongs to another cluster' : 'has not registered yet'}.`,
+      remedy: 'Boot it, or choose a free machine from quorate machine list.',
       missing: id,
     }));
 }

@@ -1,19 +1,7 @@
 import { SHIPPED_RELEASES } from '../../domain/releases/shipped-releases';
-import { DEFAULT_VERSION_POLICY } from '../../domain/version/version-policy';
-import type { VersionRules } from '../releases/version-rules';
-import { DomainTemplateCompiler } from './domain-template-compiler';
-import type { CompiledTemplate, TemplateVerdict } from './ports/template-compiler';
-
-const rules = {
-  contextForSpec: () =>
-    Promise.resolve({
-      catalogue: SHIPPED_RELEASES,
-      policy: DEFAULT_VERSION_POLICY,
-      managed: false,
-      now: new Date('2026-09-10'),
-    }),
-};
-const compiler = new DomainTemplateCompiler(rules as unknown as VersionRules);
+import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import type { TemplateReview, TemplateSource } from './ports/template-compiler';
+import { TEMPLATE_TASKS } from './template-tasks';
 
 const install = (fields: string): string =>
   `patches: [{name: p, inline: {machine: {install: {${fields}}}}}]\n`;
@@ -23,12 +11,13 @@ const EXTRA = install('extraKernelArgs: [a=b]');
 const REFUSED = ['error ControlPlane.kernelArgs:8'];
 const WARNED = ['warning ControlPlane.kernelArgs:8'];
 
-function compile(talos: string, fields: string): CompiledTemplate {
+function compile(talos: string, fields: string): { source: TemplateSource; spec: ClusterSpec } {
   const template = `kind: Cluster\nname: a\nkubernetes: {version: v1.33.4}\ntalos: {version: v${talos}}\n---\nkind: ControlPlane\nmachines: [5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f01]\n${fields}`;
-  return compiler.compile({ template, fileName: 'a.yaml', files: {} });
+  const source = { template, fileName: 'a.yaml', files: {} };
+  return { source, spec: TEMPLATE_TASKS.compile(source).spec! };
 }
 
-const findings = ({ violations, warnings }: TemplateVerdict): string[] => [
+const findings = ({ images: violations, warnings }: TemplateReview): string[] => [
   ...violations.map(({ path, line }) => `error ${path}:${line}`),
   ...warnings
     .filter(({ code }) => code === 'KERNEL_ARGS_IGNORED')
@@ -42,7 +31,9 @@ test.each([
   ['arguments', '1.12.6', ARGS, []],
   ['arguments and the UKI command line off', '1.12.6', ARGS + install('grubUseUKICmdline: false'), REFUSED],
 ])('a new cluster with %s on Talos %s', async (_name, talos, fields, expected) => {
-  expect(findings(await compiler.checkCreate('tenant', compile(talos, fields)))).toEqual(expected);
+  expect(
+    findings(await TEMPLATE_TASKS.review({ ...compile(talos, fields), catalogue: SHIPPED_RELEASES })),
+  ).toEqual(expected);
 });
 
 test.each([
@@ -54,13 +45,16 @@ test.each([
   ['adds the patch to stored arguments', ARGS, ARGS + UKI, []],
   ['removes arguments', ARGS, '', []],
 ])('a 1.13 cluster created with 1.11 %s', async (_name, before, after, expected) => {
-  const verdict = await compiler.checkChange('tenant', {
-    before: compile('1.13.9', before).spec,
-    after: compile('1.13.9', after),
+  const stored = {
+    spec: compile('1.13.9', before).spec,
     createdWithTalos: '1.11.5',
-    observedTalos: ['1.13.9'],
-    kubernetesSpan: undefined,
-    allowDowngrade: false,
+    konnectivityDefault: false,
+    bootstrappedAt: null,
+  };
+  const verdict = await TEMPLATE_TASKS.review({
+    ...compile('1.13.9', after),
+    stored,
+    catalogue: SHIPPED_RELEASES,
   });
   expect(findings(verdict)).toEqual(expected);
 });

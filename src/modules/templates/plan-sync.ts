@@ -2,22 +2,24 @@ import { Injectable } from '@nestjs/common';
 import { isManaged, type ClusterSpec } from '../../domain/cluster/cluster-spec';
 import { diffClusterSpec } from '../../domain/cluster/diff-cluster-spec';
 import { listMachineSets } from '../../domain/cluster/list-machine-sets';
-import { judgeUnavailableFields, type FieldVerdict } from '../../domain/cluster/judge-unavailable-fields';
+import {
+  checkUnavailableFields,
+  refuseUnlimited,
+  type FieldVerdict,
+} from '../../domain/cluster/check-unavailable-fields';
 import { refuseImmutableChange } from '../../domain/cluster/refuse-immutable-change';
 import { refuseUnavailableChange } from '../../domain/cluster/refuse-unavailable-change';
 import { setPath } from '../../domain/cluster/set-path';
-import { findSelectorFault } from '../../domain/disk/disk-selector';
-import { readManifest } from '../../domain/manifest/read-manifest';
-import { judgeImageFields, listImageFields } from '../../domain/schematic/judge-image-fields';
+import { checkImageFields, listImageFields } from '../../domain/schematic/check-image-fields';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
 import { BackupRepository, type BackupRow } from '../backups/backup.repository';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../tenancy/cluster-reach';
-import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
 import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
-import { judgeSource } from '../clusters/restore-source';
+import { checkSource } from '../clusters/restore-source';
 import { previewToken } from './preview-sync';
 import { ExtensionCatalogue } from './ports/extension-catalogue';
 import { ManagedCatalogue } from './ports/managed-catalogue';
@@ -25,9 +27,12 @@ import {
   TemplateCompiler,
   type ChangeTerms,
   type CompiledTemplate,
+  type TemplateReview,
   type TemplateSource,
 } from './ports/template-compiler';
 import type { SyncPlan } from './sync-plan';
+import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
+import { PUBLIC_DISCOVERY_HOST } from '../../platform/config/discovery-settings';
 
 export interface SyncOptions extends ChangeTerms {
   readonly lock: boolean;
@@ -35,11 +40,18 @@ export interface SyncOptions extends ChangeTerms {
   readonly previewToken?: string | undefined;
 }
 
+export interface ReviewedTemplate extends CompiledTemplate {
+  /** The cluster as it was at the review. */
+  readonly existing: ClusterRow | undefined;
+  readonly review: TemplateReview;
+}
+
 /** Runs every check of a sync, most useful error first, and writes nothing. */
 @Injectable()
 export class SyncPlanner {
   constructor(
     private readonly config: Config,
+    private readonly work: TenantUnitOfWork,
     private readonly compiler: TemplateCompiler,
     private readonly catalogue: ManagedCatalogue,
     private readonly extensions: ExtensionCatalogue,
@@ -48,14 +60,37 @@ export class SyncPlanner {
     private readonly quotas: QuotaRepository,
   ) {}
 
+  /** The slow checks. They hold no database connection. */
+  async review(tenantId: string, source: TemplateSource, withDiffs = false): Promise<ReviewedTemplate> {
+    const compiled = await this.compile(tenantId, source);
+    const existing = await this.work.run(tenantId, (tx) => this.clusters.find(tx, compiled.spec.name));
+    const review = await this.compiler.review(tenantId, compiled, existing, withDiffs);
+    refuse(review.contents, templateInvalid);
+    return { ...compiled, existing, review };
+  }
+
+  /** Reviews again if another sync has changed the cluster meanwhile. */
+  private async locked(tx: TenantTx, reviewed: ReviewedTemplate): Promise<ReviewedTemplate> {
+    const existing = await this.clusters.lock(tx, reviewed.spec.name);
+    const isSame =
+      existing?.id === reviewed.existing?.id && existing?.generation === reviewed.existing?.generation;
+    return {
+      ...reviewed,
+      existing,
+      review: isSame ? reviewed.review : await this.compiler.review(tx.tenantId, reviewed, existing, false),
+    };
+  }
+
   /** The checks that need no cluster: the template's text and the installation's options. */
-  async compile(source: TemplateSource): Promise<CompiledTemplate> {
-    const text = judged(this.compiler.compile(source), judgeUnavailableFields);
+  private async compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate> {
+    const { LINK_URL, IMAGE_FACTORY_URL } = this.config.values;
+    const hasKms = LINK_URL !== undefined && IMAGE_FACTORY_URL !== undefined;
+    const text = judged(await this.compiler.compile(tenantId, source), (spec) =>
+      checkUnavailableFields(spec, hasKms),
+    );
     const known =
       listImageFields(text.spec).length === 0 ? [] : await this.extensions.list(text.spec.talosVersion);
-    const compiled = judged(text, (spec) => judgeImageFields(spec, known));
-    refuseWrongManifests(compiled);
-    await refuseWrongSelectors(compiled);
+    const compiled = judged(text, (spec) => checkImageFields(spec, known));
     if (!isManaged(compiled.spec)) {
       return compiled;
     }
@@ -63,7 +98,7 @@ export class SyncPlanner {
       throw new DomainError(
         'refused',
         'MANAGED_CONTROL_PLANES_DISABLED',
-        'managed control planes are off in this installation',
+        'managed control planes are disabled in this installation',
         {
           violations: [this.disabled(compiled)],
         },
@@ -77,35 +112,43 @@ export class SyncPlanner {
   }
 
   /** `lock` blocks other writers of this cluster name until the transaction ends. */
-  async plan(tx: TenantTx, compiled: CompiledTemplate, options: SyncOptions): Promise<SyncPlan> {
-    const { spec } = compiled;
-    await this.refuseUnknownClasses(tx, compiled);
-    const existing = options.lock
-      ? await this.clusters.lock(tx, spec.name)
-      : await this.clusters.find(tx, spec.name);
-    const warnings = [...compiled.warnings, ...(await this.findAwaited(tx, compiled, existing?.id))];
-    const token = previewToken(spec, existing, options);
+  async plan(tx: TenantTx, reviewed: ReviewedTemplate, options: SyncOptions): Promise<SyncPlan> {
+    await this.refuseUnknownClasses(tx, reviewed);
+    const compiled = options.lock ? await this.locked(tx, reviewed) : reviewed;
+    const { spec, existing, review } = compiled;
+    const { embeddedDiscovery, ...discovery } = this.planDiscovery(compiled, existing);
+    const warnings = [
+      ...discovery.warnings,
+      ...review.warnings,
+      ...(await this.findAwaited(tx, compiled, existing?.id)),
+    ];
+    const token = previewToken(compiled, existing, options);
     if (options.previewToken !== undefined && options.previewToken !== token) {
       const message = `cluster ${spec.name} or its template has changed since the preview; nothing was changed`;
       throw new DomainError('stale', 'PREVIEW_STALE', message);
     }
     if (existing !== undefined) {
-      return { token, ...(await this.planChange(tx, { ...compiled, warnings }, existing, options)) };
+      return {
+        token,
+        embeddedDiscovery,
+        ...(await this.planChange(tx, { ...compiled, warnings }, existing, options)),
+      };
     }
     if (currentReach() !== undefined) {
       // The message does not reveal whether the cluster exists.
-      const message = `this token is for single clusters, and ${spec.name} is none of them`;
+      const message = `this token's cluster scope does not include ${spec.name}`;
       throw new DomainError('forbidden', 'FORBIDDEN', message);
     }
     const verdict = await this.compiler.checkCreate(tx.tenantId, compiled);
-    refuse(verdict.violations, templateInvalid);
-    refuse(this.compiler.judgeResults(compiled, undefined), templateInvalid);
+    refuse([...verdict.violations, ...review.images], templateInvalid);
+    refuse(review.configs, templateInvalid);
     await this.quotas.admit(tx, 'clusters', 1);
     await this.admitMachines(tx, wantedMachines(spec));
     const told = [...warnings, ...verdict.warnings];
     const source = await this.findSource(tx, compiled);
     return {
       token,
+      embeddedDiscovery,
       spec,
       existing,
       action: 'create',
@@ -113,6 +156,18 @@ export class SyncPlanner {
       warnings: told,
       ...(source && { source }),
     };
+  }
+
+  private planDiscovery(
+    compiled: CompiledTemplate,
+    existing: ClusterRow | undefined,
+  ): Pick<SyncPlan, 'embeddedDiscovery' | 'warnings'> {
+    const { EMBEDDED_DISCOVERY_URL, DISCOVERY_URL } = this.config.values;
+    const choice = chooseDiscovery(compiled.spec, existing, {
+      hasEmbedded: EMBEDDED_DISCOVERY_URL !== undefined,
+      isPublic: new URL(DISCOVERY_URL).hostname === PUBLIC_DISCOVERY_HOST,
+    });
+    return { embeddedDiscovery: choice.embedded, warnings: judged(compiled, () => choice).warnings };
   }
 
   /** Finds the tenant's backup that `bootstrapSpec` names. Its cluster may have been deleted. */
@@ -124,7 +179,7 @@ export class SyncPlanner {
     const found = await this.backups.find(tx, wanted.snapshot);
     const backup = found?.clusterId === wanted.clusterUUID ? found : undefined;
     const target = { ...spec, clusterId: '' };
-    const refusal = judgeSource(backup, { target, foreignNamed: true });
+    const refusal = checkSource(backup, { target, foreignNamed: true });
     const path = 'ControlPlane.bootstrapSpec';
     refuse(
       refusal === undefined
@@ -137,16 +192,16 @@ export class SyncPlanner {
 
   private async planChange(
     tx: TenantTx,
-    compiled: CompiledTemplate,
+    compiled: ReviewedTemplate,
     existing: ClusterRow,
     options: SyncOptions,
-  ): Promise<Omit<SyncPlan, 'token'>> {
-    const { spec, warnings } = compiled;
+  ): Promise<Omit<SyncPlan, 'token' | 'embeddedDiscovery'>> {
+    const { spec, warnings, review } = compiled;
     if (existing.deleteRequestedAt !== null) {
       throw new DomainError(
         'refused',
         'CLUSTER_DELETING',
-        `cluster ${spec.name} is being deleted; its name is free when that is done`,
+        `cluster ${spec.name} is being deleted; its name can be reused afterwards`,
       );
     }
     const before = existing.spec;
@@ -156,8 +211,7 @@ export class SyncPlanner {
       immutable.map((violation) => ({ ...compiled.locate(violation.path), ...violation })),
       changeRefused,
     );
-    // Compare the spec as it will be stored, so that undefined fields are not a change.
-    const changes = diffClusterSpec(before, JSON.parse(JSON.stringify(spec)) as ClusterSpec);
+    const changes = diffClusterSpec(before, spec);
     if (changes.length === 0) {
       return { spec, existing, action: 'none', changes, warnings };
     }
@@ -170,6 +224,7 @@ export class SyncPlanner {
       allowDowngrade: options.allowDowngrade,
     });
     refuse(verdict.violations, changeRefused);
+    refuse(review.images, changeRefused);
     // If the cluster has backups, the planner takes a fresh one before the upgrade.
     const allowUnprotected = options.allowUnprotected || existing.backup?.newest !== undefined;
     const unavailable = refuseUnavailableChange({ before, after: spec, allowUnprotected });
@@ -177,7 +232,7 @@ export class SyncPlanner {
       unavailable.map((violation) => ({ ...compiled.locate(violation.path), ...violation })),
       changeRefused,
     );
-    refuse(this.compiler.judgeResults(compiled, existing.createdWithTalos), templateInvalid);
+    refuse(review.configs, templateInvalid);
     await this.admitMachines(tx, wantedMachines(spec) - wantedMachines(before));
     return { spec, existing, action: 'update', changes, warnings: [...warnings, ...verdict.warnings] };
   }
@@ -200,11 +255,14 @@ export class SyncPlanner {
     const unknown = named.filter(({ className }) => !known.has(className));
     const violations = unknown.map(({ set, className }) => {
       const path = `${setPath(set)}.machineClass.name`;
-      const reason = `There is no machine class ${JSON.stringify(className)}.`;
-      const remedy = 'Create it first (quorate machine-class create), or name one that exists.';
+      const reason = `Machine class ${JSON.stringify(className)} not found.`;
+      const remedy = 'Create it (quorate machine-class create), or use an existing one.';
       return { ...locate(path), path, code: 'MACHINE_CLASS_UNKNOWN', reason, remedy, missing: className };
     });
-    refuse(violations, templateInvalid);
+    const unlimited = named
+      .filter(({ className }) => known.get(className) === 'provider')
+      .flatMap(({ set }) => refuseUnlimited(set));
+    refuse([...violations, ...unlimited.map((v) => ({ ...locate(v.path), ...v }))], templateInvalid);
   }
 
   private async findAwaited(
@@ -224,9 +282,8 @@ export class SyncPlanner {
       ...compiled.locate('ControlPlane.managed'),
       path: 'ControlPlane.managed',
       code: 'MANAGED_CONTROL_PLANES_DISABLED',
-      reason: 'Managed control planes are off in this installation.',
-      remedy:
-        'Give ControlPlane machines or a machineClass of your own, or ask the operator to turn them on.',
+      reason: 'Managed control planes are disabled in this installation.',
+      remedy: 'Set machines or machineClass in ControlPlane, or ask the platform operator to enable them.',
     };
   }
 
@@ -242,41 +299,13 @@ export class SyncPlanner {
       ...compiled.locate(path),
       path,
       code: 'PROVIDER_UNKNOWN',
-      reason: `There is no provider ${JSON.stringify(source.provider)} for managed control planes.`,
+      reason: `Unknown provider ${JSON.stringify(source.provider)} for managed control planes.`,
       remedy:
         aliases.length === 0
-          ? 'This installation offers none yet: ask its operator.'
+          ? 'No providers are available: contact the platform operator.'
           : `Choose one of: ${aliases.join(', ')}.`,
     };
   }
-}
-
-function refuseWrongManifests({ spec, locate }: CompiledTemplate): void {
-  const violations = spec.manifests.flatMap(({ name, content }, index) => {
-    const path = `Cluster.kubernetes.manifests[${index}]`;
-    return readManifest(content).faults.map(({ line, code, reason, remedy }) => ({
-      ...locate(path),
-      path,
-      code,
-      reason: `manifest ${name}${line === undefined ? '' : `, line ${line} of it`}: ${reason}`,
-      remedy,
-    }));
-  });
-  refuse(violations, templateInvalid);
-}
-
-async function refuseWrongSelectors({ spec, locate }: CompiledTemplate): Promise<void> {
-  const violations: Violation[] = [];
-  for (const { machineId, installDiskSelector: selector } of spec.machines) {
-    const fault = selector === undefined ? undefined : await findSelectorFault(selector);
-    if (fault !== undefined) {
-      const path = `Machine[${machineId}].install.diskSelector`;
-      const reason = `this is no expression that chooses a disk: ${fault}`;
-      const remedy = 'Write one that is true or false of a disk, such as disk.transport == "nvme".';
-      violations.push({ ...locate(path), path, code: 'DISK_SELECTOR', reason, remedy });
-    }
-  }
-  refuse(violations, templateInvalid);
 }
 
 /** Reports template fields that are not supported, so that they are not silently ignored. */

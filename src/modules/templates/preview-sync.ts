@@ -1,11 +1,15 @@
 import { createHash } from 'node:crypto';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
-import { listConsequences, type Consequence } from '../../domain/preview/list-consequences';
-import { previewConfigs, type ConfigGroup } from '../../domain/preview/preview-configs';
+import {
+  listConsequences,
+  type Consequence,
+  type RunningMachine,
+} from '../../domain/preview/list-consequences';
+import type { ConfigGroup } from '../../domain/preview/preview-configs';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster.repository';
 import type { SyncPlan } from './sync-plan';
-import type { ChangeTerms } from './ports/template-compiler';
+import type { ChangeTerms, CompiledTemplate, TemplateReview } from './ports/template-compiler';
 
 export interface SyncPreview {
   /** What a sync would do; absent when it would be refused. */
@@ -21,12 +25,14 @@ export interface SyncPreview {
 
 /** Builds the diff for a refused change too, because it helps to explain the refusal. */
 export function previewSync(
-  spec: ClusterSpec,
-  existing: ClusterRow | undefined,
+  {
+    spec,
+    existing,
+    review: { groups },
+  }: { spec: ClusterSpec; existing: ClusterRow | undefined; review: TemplateReview },
   outcome: SyncPlan | DomainError,
+  machines: readonly RunningMachine[],
 ): SyncPreview {
-  const contractVersion = existing?.createdWithTalos ?? spec.talosVersion;
-  const groups = previewConfigs({ before: existing?.spec, after: spec, contractVersion });
   const refused = outcome instanceof DomainError;
   return {
     spec,
@@ -34,7 +40,7 @@ export function previewSync(
     plan: refused ? undefined : outcome,
     refusal: refused ? outcome : undefined,
     groups,
-    consequences: listConsequences(existing?.spec, spec, groups),
+    consequences: listConsequences(existing?.spec, spec, groups, machines),
   };
 }
 
@@ -51,12 +57,12 @@ export function unlessRefused(preview: SyncPreview): SyncPreview {
  * exactly that.
  */
 export function previewToken(
-  spec: ClusterSpec,
+  { digest }: CompiledTemplate,
   existing: ClusterRow | undefined,
   { allowDowngrade, allowUnprotected }: ChangeTerms,
 ): string {
   const base = existing === undefined ? null : [existing.id, existing.generation];
   return createHash('sha256')
-    .update(JSON.stringify([base, spec, allowDowngrade, allowUnprotected]))
+    .update(JSON.stringify([base, digest, allowDowngrade, allowUnprotected]))
     .digest('base64url');
 }

@@ -12,7 +12,7 @@ const SizeBody = z
       .describe('Machine count per set, for sets that use a machine class.'),
   })
   .refine(({ size, machines }) => size !== undefined || Object.keys(machines ?? {}).length > 0, {
-    error: 'must name a size or a machine set',
+    error: 'must specify a size or a machine set',
   });
 
 export const scaleCluster = declareRoute({

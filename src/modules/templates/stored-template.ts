@@ -1,7 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
-import { printTemplate } from '../../domain/template/print-template';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
@@ -10,6 +9,7 @@ import { existing } from '../clusters/existing-cluster';
 import { TemplateCompiler, type ChangeTerms, type TemplateSource } from './ports/template-compiler';
 import { previewToken, type SyncPreview } from './preview-sync';
 import { PreviewTemplate } from './queries/template.query';
+import { TemplateRunner } from './ports/template-runner';
 
 /** @throws DomainError when the spec cannot be changed like that. */
 export type Revision = (spec: ClusterSpec) => ClusterSpec;
@@ -26,6 +26,7 @@ export class StoredTemplate {
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly compiler: TemplateCompiler,
+    private readonly runner: TemplateRunner,
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
   ) {}
@@ -38,7 +39,8 @@ export class StoredTemplate {
   ): Promise<SyncedTemplate> {
     const { cluster, source } = await this.revised(invocation.tenantId, name, revise);
     // The token keeps this sync from undoing another one that ran after the template was read.
-    const token = agreed ?? previewToken(this.compiler.compile(source).spec, cluster, terms);
+    const token =
+      agreed ?? previewToken(await this.compiler.compile(invocation.tenantId, source), cluster, terms);
     return this.commands.execute(new SyncTemplate(invocation, source, terms, token));
   }
 
@@ -55,7 +57,7 @@ export class StoredTemplate {
     const cluster = await this.work.run(tenantId, async (tx) =>
       existing(await this.clusters.find(tx, name), name),
     );
-    const { template, files } = printTemplate(revise(cluster.spec));
+    const { template, files } = await this.runner.run(tenantId, 'print', revise(cluster.spec));
     return { cluster, source: { template, files, fileName: `template of ${name}` } };
   }
 }

@@ -11,6 +11,7 @@ export interface SyncPlan {
   readonly action: 'create' | 'update' | 'none';
   readonly changes: readonly SpecChange[];
   readonly warnings: readonly Violation[];
+  readonly embeddedDiscovery: boolean;
   /** The backup that a new cluster is restored from. */
   readonly source?: BackupRow;
   /** The preview token, which limits a sync to exactly this plan. */

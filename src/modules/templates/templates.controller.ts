@@ -13,13 +13,13 @@ import { SyncTemplate } from './commands/sync-template.command';
 import { ListRevisions } from './queries/list-revisions.query';
 import { CheckTemplate, CompileTemplate, GetTemplateStatus, PreviewTemplate } from './queries/template.query';
 import {
+  convertTemplate,
   deleteTemplate,
   exportTemplate,
   listRevisions,
   presentRevision,
   presentCheck,
   presentPreview,
-  presentRendered,
   presentStatus,
   presentSynced,
   previewTemplate,
@@ -28,6 +28,7 @@ import {
   templateStatus,
   validateTemplate,
 } from './templates.schemas';
+import { TemplateRunner } from './ports/template-runner';
 
 const termsOf = (query: Record<keyof ChangeTerms, 'true' | 'false'>): ChangeTerms => ({
   allowDowngrade: query.allowDowngrade === 'true',
@@ -39,6 +40,7 @@ export class TemplatesController {
   constructor(
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
+    private readonly runner: TemplateRunner,
   ) {}
 
   @Route(validateTemplate)
@@ -71,7 +73,17 @@ export class TemplatesController {
 
   @Route(renderTemplate)
   async render(@Checked() call: Call<typeof renderTemplate>): Promise<ResponseOf<typeof renderTemplate>> {
-    return presentRendered(await this.queries.execute(new CompileTemplate(call.body)));
+    const { spec, warnings } = await this.queries.execute(new CompileTemplate(call.tenant.id, call.body));
+    return {
+      cluster: spec.name,
+      resources: await this.runner.run(call.tenant.id, 'render', spec),
+      warnings: [...warnings],
+    };
+  }
+
+  @Route(convertTemplate)
+  convert(@Checked() call: Call<typeof convertTemplate>): Promise<ResponseOf<typeof convertTemplate>> {
+    return this.runner.run(call.tenant.id, 'convert', { ...call.body, ...call.query });
   }
 
   @Route(exportTemplate)
@@ -94,7 +106,7 @@ export class TemplatesController {
 
   @Route(deleteTemplate)
   async delete(@Checked() call: Call<typeof deleteTemplate>): Promise<Answer<OperationView>> {
-    const { spec } = await this.queries.execute(new CompileTemplate(call.body));
+    const { spec } = await this.queries.execute(new CompileTemplate(call.tenant.id, call.body));
     const operation = await this.commands.execute(
       new DeleteCluster(invocationOf(call), spec.name, undefined),
     );

@@ -2,15 +2,13 @@ import { z } from 'zod';
 import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
-import { renderResources } from '../../domain/cluster/render-resources';
 import { OperationView, presentOperation } from '../operations/operations.schemas';
 import type { ClusterRevision } from './cluster-revision.repository';
 import { ClusterView, presentCluster } from '../clusters/clusters.schemas';
-import { Consequences } from '../clusters/foreseen.schemas';
-import type { Viewer } from '../clusters/judge-cluster-actions';
+import { Consequences } from '../clusters/dry-run.schemas';
+import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import type { SyncPlan } from './sync-plan';
 import type { SyncPreview } from './preview-sync';
-import type { CompiledTemplate } from './ports/template-compiler';
 import type { TemplateStatus } from './queries/template.query';
 import type { SyncedTemplate } from './commands/sync-template.command';
 
@@ -19,7 +17,7 @@ const TemplateBody = z.strictObject({
     .string()
     .min(1)
     .describe(
-      'The template as multi-document YAML. At most 1 MiB; a larger template gets an error with a location.',
+      'The template as multi-document YAML. At most 16 MiB; a larger template gets an error with a location.',
     ),
   fileName: z
     .string()
@@ -31,6 +29,14 @@ const TemplateBody = z.strictObject({
     .record(z.string().min(1).max(500), z.string())
     .default({})
     .describe('Files the template references, by relative path. The server reads no files itself.'),
+  depth: z
+    .int()
+    .min(0)
+    .max(100)
+    .optional()
+    .describe(
+      'How many folders the template is below the root of its repository. File paths may go up that far.',
+    ),
 });
 
 const Change = z.strictObject({
@@ -151,14 +157,6 @@ const Rendered = z
   })
   .meta({ id: 'RenderedTemplate' });
 
-export function presentRendered({ spec, warnings }: CompiledTemplate): z.output<typeof Rendered> {
-  return {
-    cluster: spec.name,
-    resources: renderResources(spec).map((r) => ({ ...r })),
-    warnings: [...warnings],
-  };
-}
-
 const ExportedTemplate = z
   .strictObject({
     template: z.string(),
@@ -232,6 +230,30 @@ export const renderTemplate = declareRoute({
   access: { resource: 'template', verb: 'render' },
   status: 200,
   response: Rendered,
+});
+
+const ConversionNote = z.strictObject({
+  action: z.enum(['dropped', 'moved', 'changed']),
+  path: z.string().describe('The place in the original template.'),
+  reason: z.string(),
+});
+
+export const convertTemplate = declareRoute({
+  ...base,
+  id: 'convertTemplate',
+  path: 'tenants/{tenant}/templates:convert',
+  summary: 'Rewrites a template for a managed control plane, without applying it',
+  access: { resource: 'template', verb: 'render' },
+  query: z.strictObject({ provider: z.string().max(63).optional(), size: z.string().max(63).optional() }),
+  status: 200,
+  secret: true,
+  response: z
+    .strictObject({
+      template: z.string(),
+      notes: z.array(ConversionNote),
+      violations: z.array(ViolationView).describe('Errors that the conversion could not fix.'),
+    })
+    .meta({ id: 'ConvertedTemplate' }),
 });
 
 export const exportTemplate = declareRoute({

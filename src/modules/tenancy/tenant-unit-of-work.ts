@@ -1,4 +1,4 @@
-/** The only door to tenant data: one transaction, one tenant. Repositories accept nothing but its TenantTx. */
+/** The only way to tenant data: one transaction, one tenant. Repositories accept nothing but its TenantTx. */
 
 declare const brand: unique symbol;
 

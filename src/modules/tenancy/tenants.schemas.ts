@@ -8,7 +8,7 @@ const DisplayName = z
   .string()
   .min(1)
   .max(200)
-  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must hold no control characters');
+  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters');
 
 export const TenantView = z
   .strictObject({ name: z.string(), displayName: z.string(), createdAt: Time })
@@ -24,7 +24,7 @@ export const listTenants = declareRoute({
   path: 'tenants',
   tag: 'Tenancy',
   summary: 'Lists the tenants that the caller may see',
-  description: 'A token of a tenant sees its own tenant and no other.',
+  description: 'A tenant token sees only its own tenant.',
   access: { resource: 'tenant', verb: 'list' },
   query: z.strictObject(PageQuery),
   status: 200,

@@ -1,7 +1,7 @@
 /** Routes that show, pause, resume, abort and retry a cluster's upgrade. */
 import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
-import type { ClusterRow } from '../clusters/cluster.repository';
+import type { ClusterOverview } from '../clusters/cluster.repository';
 import {
   ClusterParams,
   ConditionView,
@@ -26,7 +26,7 @@ export const UpgradeRunView = z
   })
   .meta({ id: 'UpgradeRun' });
 
-export function presentUpgradeRun(row: ClusterRow): z.output<typeof UpgradeRunView> {
+export function presentUpgradeRun(row: ClusterOverview): z.output<typeof UpgradeRunView> {
   const { talosVersion, kubernetesVersion } = row.spec;
   return {
     cluster: row.name,

@@ -8,18 +8,19 @@ export interface PublishedChange {
   readonly change: 'created' | 'updated' | 'deleted';
 }
 
+export interface ChangePage {
+  readonly changes: readonly PublishedChange[];
+  /** The newest sequence number of any kind, from the same snapshot. */
+  readonly newest: bigint;
+}
+
 /** Published changes of one tenant, in commit order. */
 export abstract class ChangeFeed {
   /** Changes up to here were dropped: a watch cannot resume from below. */
   abstract prunedTo(tx: TenantTx): Promise<bigint>;
-  /** The newest number that this tenant has seen, or had seen so many seconds ago. */
-  abstract newest(tx: TenantTx, secondsAgo?: number): Promise<bigint>;
-  abstract after(
-    tx: TenantTx,
-    seq: bigint,
-    kinds: readonly OutboxKind[],
-    limit: number,
-  ): Promise<readonly PublishedChange[]>;
+  /** The tenant's newest sequence number as of `secondsAgo`. Never below `prunedTo`. */
+  abstract newest(tx: TenantTx, secondsAgo: number): Promise<bigint>;
+  abstract after(tx: TenantTx, seq: bigint, kinds: readonly OutboxKind[], limit: number): Promise<ChangePage>;
 }
 
 /** Tells that something was published, somewhere. One connection per process, however many watches. */

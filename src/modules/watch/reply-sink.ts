@@ -27,7 +27,7 @@ export class ReplySink implements FrameSink {
     return this.closed;
   }
 
-  async write(text: string): Promise<void> {
+  async write(text: string | Buffer): Promise<void> {
     if (!this.closed && !this.response.write(text)) {
       // An end would wait for the reader as well.
       const letGo = setTimeout(() => this.response.destroy(), this.stalledMs);

@@ -12,8 +12,9 @@ import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { ChangeFeed, ChangeSignal } from './change-feed';
 import { ReplySink } from './reply-sink';
 import { readResumeToken } from './resume-token';
-import { WatchSession, type WatchRequest } from './watch-session';
+import { WatchSession, type Batch, type WatchRequest } from './watch-session';
 import { ACCESS_OF_KIND, WATCHED_KINDS, WatchedObjects, type WatchedKind } from './watched-kinds';
+import { SharedReads } from '../../platform/batching';
 
 const MAX_PER_TOKEN = 20;
 /** A tenth of what the door holds; a tenant may have a thousand tokens. */
@@ -36,6 +37,7 @@ export interface WatchAsked extends RequestContext {
 @Injectable()
 export class WatchHub implements OnModuleInit {
   private readonly open = new Map<ReplySink, Principal>();
+  private readonly batches = new SharedReads<Batch>();
 
   constructor(
     private readonly work: TenantUnitOfWork,
@@ -87,11 +89,11 @@ export class WatchHub implements OnModuleInit {
     const sink = new ReplySink(response);
     this.open.set(sink, request.principal);
     const unsubscribe = this.signal.subscribe(request.tenant.id, () => sink.signal());
-    const { work, feed, objects, authenticator, keys } = this;
+    const { work, feed, objects, authenticator, keys, batches } = this;
     try {
       // Jittered, so that a restart does not bring all of them back at one time for ever.
       const endAt = Date.now() + MIN_LIFE_MS + Math.random() * JITTER_MS;
-      await new WatchSession({ work, feed, objects, authenticator, keys }, request, sink).run(endAt);
+      await new WatchSession({ work, feed, objects, authenticator, keys, batches }, request, sink).run(endAt);
     } finally {
       unsubscribe();
       this.open.delete(sink);

@@ -6,12 +6,14 @@ import type { DerivedKeys } from '../../platform/http/derived-keys';
 import { toProblem } from '../../platform/http/problem';
 import type { Authenticator } from '../access/authenticator';
 import type { Credential } from '../access/credential';
-import type { Viewer } from '../clusters/judge-cluster-actions';
+import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import type { TenantTx, TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import type { ChangeFeed, PublishedChange } from './change-feed';
 import { writeResumeToken } from './resume-token';
 import type { Frame } from './watch.schemas';
 import { ACCESS_OF_KIND, type WatchedKind, type WatchedObjects } from './watched-kinds';
+import type { SharedReads } from '../../platform/batching';
+import { currentReach } from '../tenancy/cluster-reach';
 
 export interface WatchParts {
   readonly work: TenantUnitOfWork;
@@ -19,6 +21,8 @@ export interface WatchParts {
   readonly objects: WatchedObjects;
   readonly authenticator: Authenticator;
   readonly keys: DerivedKeys;
+  /** Shared by all watches of the process. */
+  readonly batches: SharedReads<Batch>;
 }
 
 export interface WatchRequest {
@@ -39,7 +43,7 @@ export interface WatchRequest {
 
 /** Where frames go; resolves when there is room for more. */
 export interface FrameSink {
-  write(text: string): Promise<void>;
+  write(text: string | Buffer): Promise<void>;
   readonly isClosed: boolean;
   /** Resolves at the next signal, at the end, or after `ms`; true = only the time passed. */
   pause(ms: number): Promise<boolean>;
@@ -48,8 +52,9 @@ export interface FrameSink {
 const BATCH = 100;
 const TYPES = { created: 'ADDED', updated: 'MODIFIED', deleted: 'DELETED' } as const;
 
-interface Batch {
-  readonly frames: readonly { readonly seq: bigint; readonly frame: Frame }[];
+export interface Batch {
+  /** Encoded once for all watches that share the batch. */
+  readonly frames: Buffer;
   readonly reached: bigint;
   readonly isFull: boolean;
 }
@@ -75,11 +80,11 @@ export class WatchSession {
       let seq = this.request.resume ?? (await this.begin());
       let silent = false;
       while (!this.sink.isClosed && Date.now() < endAt) {
-        const batch = await this.read(seq);
-        for (const { seq: at, frame } of batch.frames) {
-          await this.send(frame, at);
-        }
-        if (silent && batch.frames.length === 0) {
+        await this.authorise();
+        const batch = await this.parts.batches.run(this.batchKey(seq), () => this.read(seq));
+        if (batch.frames.length > 0) {
+          await this.sink.write(batch.frames);
+        } else if (silent) {
           await this.sink.write(': heartbeat\n\n');
         }
         // A bookmark keeps a quiet watch resumable: other tenants' changes push the kept range on.
@@ -100,7 +105,7 @@ export class WatchSession {
     const { tenant, kinds, begin, sinceSeconds } = this.request;
     const { seq, objects } = await this.parts.work.run(tenant.id, async (tx) => {
       // Before the objects: what changes in between is told again rather than missed.
-      const from = await this.newest(tx, sinceSeconds);
+      const from = await this.parts.feed.newest(tx, sinceSeconds);
       const objects = begin === 'now' ? [] : await this.parts.objects.initial(tx, this.viewer, kinds);
       return { seq: from, objects };
     });
@@ -111,25 +116,25 @@ export class WatchSession {
     return seq;
   }
 
-  private async read(seq: bigint): Promise<Batch> {
-    await this.authorise();
+  /** Watches share a batch only if they may see the same rows and would be offered the same actions. */
+  private batchKey(seq: bigint): string {
+    const { tenant, kinds } = this.request;
+    const { tenantId, role, support } = this.principal;
+    return JSON.stringify([tenant.id, currentReach(), tenantId, role, support, kinds, String(seq)]);
+  }
+
+  private read(seq: bigint): Promise<Batch> {
     return this.parts.work.run(this.request.tenant.id, async (tx) => {
-      const newest = await this.newest(tx);
-      const changes = await this.parts.feed.after(tx, seq, this.request.kinds, BATCH);
-      const frames: { seq: bigint; frame: Frame }[] = [];
+      const { changes, newest } = await this.parts.feed.after(tx, seq, this.request.kinds, BATCH);
+      let frames = '';
       for (const change of lastOfEach(changes)) {
         const frame = await this.frameOf(tx, change);
-        frames.push(...(frame === undefined ? [] : [{ seq: change.seq, frame }]));
+        frames += frame === undefined ? '' : this.encode(frame, change.seq);
       }
       const isFull = changes.length === BATCH;
       const last = changes.at(-1)?.seq ?? seq;
-      return { frames, isFull, reached: !isFull && newest > last ? newest : last };
+      return { frames: Buffer.from(frames), isFull, reached: !isFull && newest > last ? newest : last };
     });
-  }
-
-  private async newest(tx: TenantTx, secondsAgo = 0): Promise<bigint> {
-    const [seen, pruned] = [await this.parts.feed.newest(tx, secondsAgo), await this.parts.feed.prunedTo(tx)];
-    return seen > pruned ? seen : pruned;
   }
 
   private async frameOf(tx: TenantTx, change: PublishedChange): Promise<Frame | undefined> {
@@ -156,9 +161,13 @@ export class WatchSession {
   }
 
   private send(frame: Frame, seq?: bigint): Promise<void> {
+    return this.sink.write(this.encode(frame, seq));
+  }
+
+  private encode(frame: Frame, seq?: bigint): string {
     const id =
       seq === undefined ? '' : `id: ${writeResumeToken(this.parts.keys, this.request.tenant.id, seq)}\n`;
-    return this.sink.write(`${id}event: ${frame.type}\ndata: ${JSON.stringify(frame)}\n\n`);
+    return `${id}event: ${frame.type}\ndata: ${JSON.stringify(frame)}\n\n`;
   }
 }
 

@@ -48,7 +48,7 @@ export const watchChanges = declareRoute({
       .default(0)
       .describe('Also replays this many seconds of changes, for clients that list concurrently.'),
   }),
-  headers: { 'Last-Event-ID': 'The id of the last frame that was seen: goes on after it.' },
+  headers: { 'Last-Event-ID': 'ID of the last frame received; the stream resumes after it.' },
   status: 200,
   contentType: 'text/event-stream',
   response: Frame,

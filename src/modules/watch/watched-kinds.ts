@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { assertNever } from '../../domain/shared/assert-never';
 import type { Cursor } from '../../platform/http/paging';
-import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
+import { ClusterRepository, type ClusterOverview } from '../clusters/cluster.repository';
 import { presentCluster, presentClusterMachine } from '../clusters/clusters.schemas';
 import { EventRepository } from '../events/event.repository';
 import { presentEvent } from '../events/events.schemas';
@@ -14,7 +14,7 @@ import { TenantProviderRepository } from '../providers/tenant-provider.repositor
 import { presentProvider } from '../providers/providers.schemas';
 import { SupportSessionRepository } from '../support/support-session.repository';
 import { presentSupportSession } from '../support/support.schemas';
-import type { Viewer } from '../clusters/judge-cluster-actions';
+import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import { TokenRepository } from '../tenancy/token.repository';
 import { presentToken } from '../tenancy/tokens.schemas';
@@ -73,7 +73,7 @@ export class WatchedObjects {
       row === undefined ? undefined : show(row);
     switch (kind) {
       case 'Cluster':
-        return as(await this.clusters.findById(tx, id), (row) => presentCluster(row, viewer));
+        return as(await this.clusters.findOverview(tx, { id }), (row) => presentCluster(row, viewer));
       case 'ClusterMachine':
         return as(await this.clusters.findMachine(tx, id), (row) => presentClusterMachine(row, viewer));
       case 'Operation':
@@ -111,8 +111,8 @@ export class WatchedObjects {
     ];
   }
 
-  private async allClusters(tx: TenantTx): Promise<readonly ClusterRow[]> {
-    const rows: ClusterRow[] = [];
+  private async allClusters(tx: TenantTx): Promise<readonly ClusterOverview[]> {
+    const rows: ClusterOverview[] = [];
     let after: Cursor | undefined;
     do {
       const page = await this.clusters.list(tx, { size: PAGE, after });

@@ -4,21 +4,30 @@ import { isIP } from 'node:net';
 import { z } from 'zod';
 import { OidcIssuers } from './oidc-issuers';
 import { isSafeUrl } from './safe-url';
+import { LINK_SETTINGS } from './link-settings';
+import { port, text } from './setting-types';
+import { DISCOVERY_SETTINGS } from './discovery-settings';
 
-export const ROLES = ['api', 'providers', 'worker', 'kube-gateway', 'talos-proxy'] as const;
+export const ROLES = [
+  'api',
+  'providers',
+  'worker',
+  'kube-gateway',
+  'talos-proxy',
+  'link',
+  'discovery',
+] as const;
 export type Role = (typeof ROLES)[number];
 
-const port = z.coerce.number().int().min(0).max(65535);
-const networks = z
+const list = z
   .string()
   .default('')
-  .transform((v) => v.split(',').filter((network) => network !== ''))
-  .refine((v) => v.every(isNetwork), 'must be networks such as 10.9.0.0/16, with commas in between');
-/** Empty is as good as absent. */
-const text = z
-  .string()
-  .optional()
-  .transform((v) => (v === '' ? undefined : v));
+  .transform((v) => v.split(',').filter((entry) => entry !== ''));
+const networks = list.refine((v) => v.every(isNetwork), 'must be comma-separated CIDRs, such as 10.9.0.0/16');
+const tenantNetworks = list.refine(
+  (v) => v.every((entry) => entry === 'public' || isNetwork(entry)),
+  'must be comma-separated CIDRs, such as 10.9.0.0/16, or the word public',
+);
 const flag = z.enum(['true', 'false']).transform((v) => v === 'true');
 
 const portRange = z
@@ -47,7 +56,9 @@ export const ConfigSchema = z.object({
     .default(ROLES.join(','))
     .transform((v) => v.split(',').map((r) => r.trim()))
     .pipe(z.array(z.enum(ROLES)).min(1))
-    .describe('Comma-separated roles that this process runs.'),
+    .describe(
+      'Comma-separated roles that this process runs. `link` runs only if `LINK_URL` is set, and `discovery` only if `EMBEDDED_DISCOVERY_URL` is.',
+    ),
   LISTEN_HOST: z.string().default('127.0.0.1').describe('Address that the listeners bind to.'),
   HTTP_PORT: port.default(8080).describe('Port for the API, console, health checks and metrics.'),
   PROVIDER_PORT: port.default(8081).describe('gRPC port for provider agents.'),
@@ -56,6 +67,7 @@ export const ConfigSchema = z.object({
     .prefault('20000-21999')
     .describe('One gateway port per cluster, for KubePrism. Forward them with the same port numbers.'),
   TALOS_PROXY_PORT: port.default(50000).describe('Port of the Talos API proxy.'),
+  ...LINK_SETTINGS,
   PUBLIC_URL: z.url().default('http://127.0.0.1:8080').describe('External URL of the API and console.'),
   SIGN_IN_LINKS: flag
     .default(false)
@@ -83,6 +95,10 @@ export const ConfigSchema = z.object({
   DATABASE_SYSTEM_URL: z
     .string()
     .describe('PostgreSQL URL for `quorate_system`, which works across tenants.'),
+  DATABASE_DIRECT_URL: text.describe(
+    '`DATABASE_URL` without the pooler, if that uses [transaction pooling](../how-to/deploy.md#pgbouncer).',
+  ),
+  DATABASE_SYSTEM_DIRECT_URL: text.describe('`DATABASE_SYSTEM_URL` without the pooler.'),
   DATABASE_POOL: z.coerce
     .number()
     .int()
@@ -93,7 +109,9 @@ export const ConfigSchema = z.object({
   QUEUE_URL: z
     .string()
     .optional()
-    .describe('`redis://` or `rediss://` URL. If unset, queues use the PostgreSQL schema `bullmq`.'),
+    .describe(
+      '[Redis or Sentinel URL](../how-to/deploy.md#redis). If unset, queues use the PostgreSQL schema `bullmq`.',
+    ),
   WORKER_NAME: z
     .string()
     .max(100)
@@ -134,35 +152,61 @@ export const ConfigSchema = z.object({
   BACKUP_BUCKET_ENDPOINT: z
     .url()
     .default('https://s3.amazonaws.com')
-    .describe('URL of the S3-compatible service.'),
+    .describe('URL of the S3-compatible service. The default follows the region.'),
   BACKUP_BUCKET_REGION: z.string().default('us-east-1').describe('Region of the bucket.'),
-  BACKUP_BUCKET_ACCESS_KEY_ID: z.string().default('').describe('S3 access key ID.'),
+  BACKUP_BUCKET_ACCESS_KEY_ID: z
+    .string()
+    .default('')
+    .describe("S3 access key ID. If empty, the AWS SDK's credential chain is used."),
   BACKUP_BUCKET_SECRET_ACCESS_KEY: z.string().default('').describe('S3 secret access key.'),
   BACKUP_DRILLS: flag
     .default(true)
     .describe(
       'Enables weekly [restore drills](../how-to/backups.md), which need temporary space for the largest etcd database.',
     ),
+  MONITORING_INTERVAL_SECONDS: z.coerce
+    .number()
+    .int()
+    .min(5)
+    .max(300)
+    .refine((seconds) => 3600 % seconds === 0, 'must divide an hour evenly, such as 30, 60 or 120')
+    .default(60)
+    .describe(
+      'How often [control-plane metrics](../how-to/monitoring.md) are collected. Use the same value for all roles.',
+    ),
   MANAGED_CONTROL_PLANES: flag.default(true).describe('Enables managed control planes.'),
+  PROVIDER_ALIASES: z
+    .string()
+    .default('')
+    .transform((v) =>
+      v
+        .split(',')
+        .filter((pair) => pair !== '')
+        .map((pair) => pair.trim().split('=')),
+    )
+    .refine(
+      (v) => v.every((pair) => pair.length === 2 && !pair.includes('')),
+      'must be comma-separated NAME=ALIAS pairs',
+    )
+    .describe(
+      'More names for `managed.provider`, as comma-separated pairs such as `SideroLabs=default`. The right side is the alias of a hidden provider.',
+    ),
   CONTROL_PLANE_NODES: z
     .enum(['registered', 'hidden'])
     .default('registered')
     .describe(
-      'With `hidden`, new managed control planes [do not register as Nodes](../how-to/strangers.md).',
+      'With `hidden`, new managed control planes [do not register as Nodes](../how-to/hardening.md).',
     ),
   TENANT_PROVIDERS: flag
     .default(false)
     .describe('Lets tenants register providers. The server connects to the addresses they report.'),
-  TENANT_MACHINE_NETWORKS: networks.describe(
-    'Comma-separated CIDRs allowed for tenant machines. If empty, any public address.',
+  TENANT_MACHINE_NETWORKS: tenantNetworks.describe(
+    'Comma-separated CIDRs allowed for tenant machines. The entry `public`, or an empty list, allows any public address.',
   ),
-  TENANT_BUCKET_NETWORKS: networks.describe(
-    'Comma-separated CIDRs allowed for tenant buckets. If empty, any public address.',
+  TENANT_BUCKET_NETWORKS: tenantNetworks.describe(
+    'Comma-separated CIDRs allowed for tenant buckets. The entry `public`, or an empty list, allows any public address.',
   ),
-  DISCOVERY_URL: z
-    .url()
-    .default('https://discovery.talos.dev/')
-    .describe('Talos discovery service: `https://host[:port]/`, or `http://` for plaintext.'),
+  ...DISCOVERY_SETTINGS,
   REQUESTS_PER_SECOND: z.coerce
     .number()
     .min(0)
@@ -181,7 +225,7 @@ export const ConfigSchema = z.object({
     .transform((v) => (v === '' ? undefined : v))
     .refine(
       (v) => v === undefined || isSafeUrl(v),
-      'must be https://, or http:// to this machine, and hold no password',
+      'must be https://, or http:// on loopback, without credentials',
     )
     .describe(
       'Image Factory, such as `https://factory.talos.dev`; HTTP only on loopback. If empty, only plain public images and built-in releases are available.',
@@ -203,6 +247,12 @@ export const CONFIG_KEYS: readonly string[] = Object.keys(ConfigSchema.shape);
 
 export type ConfigValues = z.output<typeof ConfigSchema>;
 
+/** The URLs for connections that hold session state: LISTEN, advisory locks and session settings. */
+export const sessionUrls = (values: ConfigValues): { readonly app: string; readonly system: string } => ({
+  app: values.DATABASE_DIRECT_URL ?? values.DATABASE_URL,
+  system: values.DATABASE_SYSTEM_DIRECT_URL ?? values.DATABASE_SYSTEM_URL,
+});
+
 export type SettingSource = 'environment' | 'file' | 'default';
 
 /** Injectable, frozen configuration. */
@@ -213,7 +263,11 @@ export class Config {
   ) {}
 
   has(role: Role): boolean {
-    return this.values.ROLES.includes(role);
+    return (
+      this.values.ROLES.includes(role) &&
+      (role !== 'link' || this.values.LINK_URL !== undefined) &&
+      (role !== 'discovery' || this.values.EMBEDDED_DISCOVERY_URL !== undefined)
+    );
   }
 }
 
@@ -233,11 +287,27 @@ const sourceOf = (env: NodeJS.ProcessEnv, key: string): SettingSource =>
   env[key] !== undefined ? 'environment' : env[`${key}_FILE`] !== undefined ? 'file' : 'default';
 
 export function loadConfig(env: NodeJS.ProcessEnv): Config {
-  const parsed = ConfigSchema.safeParse(withFiles(env));
+  const parsed = ConfigSchema.refine(
+    (v) => (v.LINK_TLS_CERT === undefined) === (v.LINK_TLS_KEY === undefined),
+    { path: ['LINK_TLS_KEY'], error: 'must be set together with LINK_TLS_CERT' },
+  )
+    .refine((v) => v.ROLES.join() !== 'link' || v.LINK_URL !== undefined, {
+      path: ['LINK_URL'],
+      error: 'is required for the link role',
+    })
+    .refine((v) => (v.DISCOVERY_TLS_CERT === undefined) === (v.DISCOVERY_TLS_KEY === undefined), {
+      path: ['DISCOVERY_TLS_KEY'],
+      error: 'must be set together with DISCOVERY_TLS_CERT',
+    })
+    .refine((v) => v.ROLES.join() !== 'discovery' || v.EMBEDDED_DISCOVERY_URL !== undefined, {
+      path: ['EMBEDDED_DISCOVERY_URL'],
+      error: 'is required for the discovery role',
+    })
+    .safeParse(withFiles(env));
   if (parsed.success) {
     const sources = Object.fromEntries(CONFIG_KEYS.map((key) => [key, sourceOf(env, key)]));
     return new Config(Object.freeze(parsed.data), sources as Config['sources']);
   }
   const lines = parsed.error.issues.map((i) => `${i.path.join('.')}: ${i.message}`);
-  throw new ConfigError(`configuration is not usable:\n  ${lines.join('\n  ')}`);
+  throw new ConfigError(`invalid configuration:\n  ${lines.join('\n  ')}`);
 }

@@ -5,9 +5,15 @@ import { isSafeUrl } from './safe-url';
 const OidcIssuer = z.strictObject({
   /** Part of audit rows and of `member add NAME:GROUP`. */
   name: z.string().regex(/^[a-z0-9][-a-z0-9]{0,30}$/, 'must be lower-case letters, digits and hyphens'),
-  url: z.string().refine(isSafeUrl, 'must be https://, or http:// to this machine, and hold no password'),
+  url: z.string().refine(isSafeUrl, 'must be https://, or http:// on loopback, without credentials'),
   clientId: z.string().min(1),
   clientSecret: z.string().min(1).optional(),
+  /** How the secret is sent. Google needs `post`. */
+  clientAuthentication: z.enum(['basic', 'post']).optional(),
+  /** Accepts an address without `email_verified`, which Entra ID never sends. */
+  trustEmail: z.boolean().optional(),
+  /** Also reads claims from the userinfo endpoint. */
+  userinfo: z.boolean().optional(),
   /** Its people are staff of the platform, or of tenants; never both. */
   realm: z.enum(['platform', 'tenants']).default('tenants'),
   scopes: z.string().default('openid email profile'),
@@ -23,7 +29,7 @@ export const OidcIssuers = z
     try {
       return text === '' ? [] : (JSON.parse(text) as unknown);
     } catch {
-      context.addIssue({ code: 'custom', message: 'must be a list in JSON' });
+      context.addIssue({ code: 'custom', message: 'must be a JSON list' });
       return z.NEVER;
     }
   })

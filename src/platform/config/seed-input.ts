@@ -17,12 +17,17 @@ const Environment = z.object({
       }
     })
     .pipe(
-      z.strictObject({
-        operatorToken: secret,
-        demoToken: secret,
-        hiddenProviderJoinToken: secret,
-        demoProviderJoinToken: secret,
-      }),
+      z
+        .strictObject({
+          operatorToken: secret,
+          demoToken: secret.optional(),
+          hiddenProviderJoinToken: secret,
+          demoProviderJoinToken: secret.optional(),
+        })
+        .refine(
+          (seed) => (seed.demoToken === undefined) === (seed.demoProviderJoinToken === undefined),
+          'set both demoToken and demoProviderJoinToken, or neither',
+        ),
     ),
 });
 

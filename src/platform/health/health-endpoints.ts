@@ -53,7 +53,7 @@ export async function answerHealth(
     }
     case '/metrics':
       if (!mayReadMetrics(authorization)) {
-        return json(401, { status: 'METRICS_TOKEN of this process is asked for, as a bearer token' });
+        return json(401, { status: "send this process's METRICS_TOKEN as a bearer token" });
       }
       return { status: 200, contentType: 'text/plain; version=0.0.4; charset=utf-8', body: await metrics() };
   }
@@ -62,7 +62,7 @@ export async function answerHealth(
 /** Serves only the three paths; for processes without the api role. Not listening yet. */
 export function createHealthServer(sources: HealthSources): Server {
   return createServer((request, response) => {
-    // Whatever a stranger sends: not all of it is a URL.
+    // Whatever an unauthenticated client sends: not all of it is a URL.
     const [path = ''] = (request.url ?? '').split('?');
     const known = request.method === 'GET' && isHealthPath(path);
     const answer = known

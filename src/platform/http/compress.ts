@@ -1,5 +1,5 @@
 /** Long answers go out compressed: a page of fifty clusters is 180 KB of much the same words. */
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 
@@ -16,6 +16,9 @@ const ACCEPTS = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 /** A shorter one gains nothing. */
 const LONG_CHARACTERS = 4096;
 
+export const acceptsGzip = ({ headers }: FastifyRequest): boolean =>
+  ACCEPTS.test(String(headers['accept-encoding']));
+
 export function compressAnswers(fastify: FastifyInstance): void {
   fastify.addHook('onSend', async (request, reply, payload) => {
     const isLong = typeof payload === 'string' && payload.length >= LONG_CHARACTERS;
@@ -23,7 +26,7 @@ export function compressAnswers(fastify: FastifyInstance): void {
       return payload;
     }
     void reply.header('vary', 'accept-encoding');
-    if (!ACCEPTS.test(String(request.headers['accept-encoding']))) {
+    if (!acceptsGzip(request)) {
       return payload;
     }
     void reply.header('content-encoding', 'gzip').removeHeader('content-length');

@@ -1,4 +1,4 @@
-/** The built pages of the console: a few files of fixed names, kept in memory with their compressed forms. */
+/** Serves the built console and its precompressed assets from memory. */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
   '.woff2': 'font/woff2',
 };
-/** In the order in which they are preferred. */
+/** In order of preference. */
 const ENCODINGS = { br: '.br', gzip: '.gz' } as const;
 const NONCE = '__CSP_NONCE__';
 
@@ -21,7 +21,7 @@ export interface ConsoleOptions {
   readonly isSecure: boolean;
 }
 
-/** Without built pages there are none, and the API is served all the same. */
+/** Does nothing if the console is not built. */
 export function serveConsole(fastify: FastifyInstance, { dir, isSecure }: ConsoleOptions): void {
   const page = path.join(dir, 'index.html');
   if (!existsSync(page)) {
@@ -43,7 +43,7 @@ export function serveConsole(fastify: FastifyInstance, { dir, isSecure }: Consol
         .headers({
           ...transport,
           'content-type': type,
-          // Its name changes with what is in it.
+          // Asset names contain a content hash.
           'cache-control': 'public, max-age=31536000, immutable',
           'cross-origin-resource-policy': 'same-origin',
           vary: 'accept-encoding',
@@ -77,13 +77,13 @@ const assetsOf = (dir: string): readonly string[] =>
     .filter((entry) => entry.isFile() && !/\.(html|br|gz)$/.test(entry.name))
     .map((entry) => path.join(entry.parentPath, entry.name));
 
-/** The pages have addresses of their own, which the browser knows. What asks for anything else is told that it is not there. */
+/** HTML requests get the single-page app, which does its own routing. Other requests get 404. */
 function isPage({ url, headers }: FastifyRequest): boolean {
   const wantsHtml = headers.accept?.includes('text/html') === true;
   return wantsHtml && !/^\/(api|assets|problems)(\/|$)/.test(url.split('?')[0] ?? '');
 }
 
-/** Scripts are files of ours; style tags are made at run time and carry the nonce. */
+/** Allows same-origin scripts only. Runtime style tags need the nonce. */
 const policy = (nonce: string): string =>
   [
     "default-src 'none'",

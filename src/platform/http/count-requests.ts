@@ -7,12 +7,12 @@ const WATCH = /\/watch$/;
 
 /** Before any route is there: a hook is only of those that follow. */
 export function countRequests(fastify: FastifyInstance, metrics: Metrics): void {
-  const answered = metrics.counter('http_requests_total', 'Requests that were answered.', [
+  const answered = metrics.counter('http_requests_total', 'Completed HTTP requests.', [
     'method',
     'route',
     'status',
   ]);
-  const seconds = metrics.histogram('http_request_duration_seconds', 'Until the whole answer was sent.', [
+  const seconds = metrics.histogram('http_request_duration_seconds', 'Duration of an HTTP request.', [
     'method',
   ]);
   fastify.addHook('onResponse', (request, reply, done) => {

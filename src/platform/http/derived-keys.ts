@@ -10,6 +10,7 @@ import {
 /** Keys of the HTTP door, each derived from SECRETS_KEY for one purpose. All replicas derive the same ones. */
 export class DerivedKeys {
   private readonly secret: Buffer;
+  private readonly derived = new Map<string, Buffer>();
 
   constructor(secretsKeyBase64: string) {
     this.secret = Buffer.from(secretsKeyBase64, 'base64');
@@ -47,6 +48,10 @@ export class DerivedKeys {
   }
 
   private key(purpose: string): Buffer {
-    return Buffer.from(hkdfSync('sha256', this.secret, '', `quorate/http/${purpose}`, 32));
+    const key =
+      this.derived.get(purpose) ??
+      Buffer.from(hkdfSync('sha256', this.secret, '', `quorate/http/${purpose}`, 32));
+    this.derived.set(purpose, key);
+    return key;
   }
 }

@@ -6,10 +6,11 @@ import { newId } from '../ids';
 import { compressAnswers } from './compress';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
+import { BODY_LIMIT_BYTES, checkJsonBody, isTemplateRoute, TEMPLATE_BODY_LIMIT_BYTES } from './body-limits';
+import { serializeInSlices } from './serialize-in-slices';
 
 /** For a whole request, and for who stops to read in the midst of an answer. Watches are never silent for so long. */
 const SILENCE_MS = 2 * 60_000;
-const BODY_LIMIT_BYTES = 2 * 1024 * 1024;
 /** What a caller may choose as its own request id. */
 const REQUEST_ID = /^[A-Za-z0-9._-]{8,64}$/;
 
@@ -51,7 +52,8 @@ export function createFastifyAdapter({
       return typeof given === 'string' && REQUEST_ID.test(given) ? given : newId();
     },
   });
-  takeEmptyBodies(adapter);
+  parseBodies(adapter);
+  allowLargeTemplates(adapter);
   compressAnswers(adapter.getInstance());
   adapter.getInstance().addHook('onRequest', (request, reply, done) => {
     void reply
@@ -62,7 +64,7 @@ export function createFastifyAdapter({
       .header('referrer-policy', 'no-referrer');
     done(
       hasNul(request.raw.url)
-        ? new DomainError('invalid', 'REQUEST_MALFORMED', 'the URL holds a NUL')
+        ? new DomainError('invalid', 'REQUEST_MALFORMED', 'the URL contains a NUL character')
         : undefined,
     );
   });
@@ -70,9 +72,25 @@ export function createFastifyAdapter({
 }
 
 /** Clients send `Content-Type: application/json` with a DELETE too: nothing is no body, not broken JSON. */
-function takeEmptyBodies(adapter: FastifyAdapter): void {
+function parseBodies(adapter: FastifyAdapter): void {
   const parseJson = adapter.getInstance().getDefaultJsonParser('error', 'error');
-  adapter.useBodyParser('application/json', false, { bodyLimit: BODY_LIMIT_BYTES }, (request, body, done) =>
-    body.length === 0 ? done(null, undefined) : parseJson(request, body.toString(), done),
-  );
+  adapter.useBodyParser('application/json', false, { bodyLimit: BODY_LIMIT_BYTES }, (request, body, done) => {
+    const error = checkJsonBody(body) ?? null;
+    return error !== null || body.length === 0
+      ? done(error, undefined)
+      : parseJson(request, body.toString(), done);
+  });
+}
+
+function allowLargeTemplates(adapter: FastifyAdapter): void {
+  adapter.getInstance().addHook('onRoute', (route) => {
+    if (isTemplateRoute(route.url)) {
+      route.bodyLimit = TEMPLATE_BODY_LIMIT_BYTES;
+      route.preSerialization = (_request, reply, payload, done) => {
+        // Fastify sends a stream from a serializer, although its types allow only a string.
+        void reply.serializer(serializeInSlices as (payload: unknown) => string);
+        done(null, payload);
+      };
+    }
+  });
 }

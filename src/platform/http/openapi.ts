@@ -7,7 +7,7 @@ import { Problem } from './problem';
 type Json = Record<string, unknown>;
 
 export function describeApi(routes: readonly RouteDeclaration[], version: string): Json {
-  const schemas = new SchemaBook();
+  const schemas = new SchemaRegistry();
   const problem = schemas.refer(Problem, 'output');
   const paths: Record<string, Json> = {};
   for (const route of [...routes].sort((a, b) => (a.path < b.path ? -1 : 1))) {
@@ -39,7 +39,7 @@ export function describeApi(routes: readonly RouteDeclaration[], version: string
   };
 }
 
-function describeRoute(route: RouteDeclaration, schemas: SchemaBook, problem: Json): Json {
+function describeRoute(route: RouteDeclaration, schemas: SchemaRegistry, problem: Json): Json {
   const { id, tag, summary, description, body, access } = route;
   return {
     operationId: id,
@@ -60,7 +60,7 @@ function describeRoute(route: RouteDeclaration, schemas: SchemaBook, problem: Js
   };
 }
 
-function responses(route: RouteDeclaration, schemas: SchemaBook, problem: Json): Json {
+function responses(route: RouteDeclaration, schemas: SchemaRegistry, problem: Json): Json {
   const { status, response, alternatives = {}, contentType = 'application/json' } = route;
   const described = (schema: z.ZodType | undefined): Json => ({
     description: 'Success.',
@@ -79,14 +79,11 @@ function responses(route: RouteDeclaration, schemas: SchemaBook, problem: Json):
 function parameters(route: RouteDeclaration): Json[] {
   const headers = [
     ...(route.method === 'POST' && route.access !== 'public'
-      ? [header('Idempotency-Key', 'The same key and body have one effect, for 24 hours.')]
+      ? [header('Idempotency-Key', 'Requests with the same key and body take effect once within 24 hours.')]
       : []),
     ...(route.etag === true ? [header('If-Match', 'The ETag of the version that was read.')] : []),
     ...Object.entries(route.headers ?? {}).map(([name, description]) => header(name, description)),
-    header(
-      'X-Request-Id',
-      'The answer, its logs and its problem carry it: 8 to 64 of A-Z a-z 0-9 . _ and -.',
-    ),
+    header('X-Request-Id', 'Included in the response, logs and errors: 8 to 64 of A-Z a-z 0-9 . _ and -.'),
   ];
   return [...partParameters('path', route.params), ...partParameters('query', route.query), ...headers];
 }
@@ -121,7 +118,7 @@ function toJson(schema: z.ZodType, io: 'input' | 'output'): Json {
 }
 
 /** Schemas with an id become components; each is written once. */
-class SchemaBook {
+class SchemaRegistry {
   private readonly components = new Map<string, Json>();
 
   refer(schema: z.ZodType, io: 'input' | 'output'): Json {

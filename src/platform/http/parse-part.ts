@@ -26,7 +26,7 @@ function violations(issue: Issue, part: PartName): Violation[] {
       path: prefix + pointer(issue.path),
       code: 'FIELD_INVALID',
       reason: issue.message,
-      remedy: 'Send what the schema in /api/v1/openapi.json asks for.',
+      remedy: 'See the schema in /api/v1/openapi.json.',
     },
   ];
 }
@@ -42,8 +42,8 @@ function unstorable(value: unknown, prefix: string, path: readonly string[] = []
     return [];
   }
   const line = value.slice(0, value.search(UNSTORABLE)).split('\n').length;
-  const reason = `holds a NUL, or half of a character, in line ${line}`;
-  const remedy = 'Take it out, and send the text as UTF-8.';
+  const reason = `contains a NUL or an unpaired surrogate in line ${line}`;
+  const remedy = 'Remove it and send the text as UTF-8.';
   return [{ path: prefix + pointer(path), code: 'FIELD_INVALID', reason, remedy }];
 }
 

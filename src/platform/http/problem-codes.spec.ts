@@ -14,9 +14,9 @@ const ELSEWHERE = ['agent', 'cli', 'simulator', 'generated'];
 
 /** Where the code is no text beside its kind, and the file that spells it. */
 const SPELLED_IN: Readonly<Record<string, string>> = {
-  'modules/clusters/judge-cluster-actions.ts': 'modules/clusters/judge-cluster-actions.ts',
+  'modules/clusters/evaluate-cluster-actions.ts': 'modules/clusters/evaluate-cluster-actions.ts',
   'platform/http/framework-error.ts': 'platform/http/framework-error.ts',
-  'modules/providers/agent-reports.ts': 'domain/provider/judge-machine-claim.ts',
+  'modules/providers/agent-reports.ts': 'domain/provider/check-machine-claim.ts',
 };
 const CODE = /'([A-Z][A-Z_]{2,})'/g;
 

@@ -36,7 +36,7 @@ export type Problem = z.output<typeof Problem>;
 
 const INTERNAL: ProblemCode = {
   status: 500,
-  title: 'Something went wrong on our side',
+  title: 'Internal server error',
   retryable: true,
   help: '',
 };

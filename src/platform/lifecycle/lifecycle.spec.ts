@@ -30,11 +30,11 @@ describe('lifecycle', () => {
     lifecycle.register(part('http', 'http'));
     lifecycle.register(part('reconcile', 'workers'));
     lifecycle.register(part('prisma', 'database'));
-    lifecycle.register(part('provider door', 'gateways'));
+    lifecycle.register(part('provider gateway', 'gateways'));
     lifecycle.register(part('relay', 'relay'));
     await lifecycle.start();
     await lifecycle.stop();
-    const order = ['prisma', 'relay', 'provider door', 'reconcile', 'http'];
+    const order = ['prisma', 'relay', 'provider gateway', 'reconcile', 'http'];
     expect(calls).toEqual([...order.map((n) => `start ${n}`), ...order.reverse().map((n) => `stop ${n}`)]);
   });
 
@@ -42,10 +42,10 @@ describe('lifecycle', () => {
     const { calls, part } = recorder();
     const lifecycle = new Lifecycle();
     lifecycle.register(part('prisma', 'database'));
-    lifecycle.register(part('door', 'gateways', 'start'));
+    lifecycle.register(part('gateway', 'gateways', 'start'));
     lifecycle.register(part('http', 'http'));
-    await expect(lifecycle.start()).rejects.toThrow('start door');
-    expect(calls).toEqual(['start prisma', 'start door', 'stop door', 'stop prisma']);
+    await expect(lifecycle.start()).rejects.toThrow('start gateway');
+    expect(calls).toEqual(['start prisma', 'start gateway', 'stop gateway', 'stop prisma']);
   });
 
   it('goes on stopping past a part that fails, and only once', async () => {

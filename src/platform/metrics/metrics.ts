@@ -15,22 +15,21 @@ const FAST = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5
 export class Metrics {
   readonly registry = new Registry();
 
-  private readonly passes = this.counter('reconcile_total', 'Reconcile passes by result.', [
-    'kind',
-    'result',
-  ]);
-  private readonly passSeconds = this.histogram('reconcile_duration_seconds', 'Time of one reconcile pass.', [
+  private readonly passes = this.counter('reconcile_total', 'Reconciles by result.', ['kind', 'result']);
+  private readonly passSeconds = this.histogram('reconcile_duration_seconds', 'Duration of a reconcile.', [
     'kind',
   ]);
-  private readonly fencedOut = this.counter('fenced_out_total', 'Passes that lost their lease.', ['kind']);
-  private readonly steps = this.counter('reconcile_steps_total', 'Steps taken by outcome.', [
+  private readonly fencedOut = this.counter('fenced_out_total', 'Reconciles that lost their lease.', [
+    'kind',
+  ]);
+  private readonly steps = this.counter('reconcile_steps_total', 'Executed steps by outcome.', [
     'type',
     'outcome',
   ]);
-  private readonly stepSeconds = this.histogram('reconcile_step_duration_seconds', 'Time of one step.', [
+  private readonly stepSeconds = this.histogram('reconcile_step_duration_seconds', 'Duration of a step.', [
     'type',
   ]);
-  private readonly hints = this.counter('queue_hints_total', 'Hints sent to the queue by their source.', [
+  private readonly hints = this.counter('queue_hints_total', 'Reconcile hints enqueued, by source.', [
     'source',
   ]);
   private readonly lag = this.gauge(

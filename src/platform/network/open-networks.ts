@@ -1,4 +1,5 @@
 import { BlockList, isIP } from 'node:net';
+import { LINK_NETWORK } from '../../domain/link/link-addresses';
 
 /** Where this installation, its neighbors and its cloud's own services are at home (Azure's at a public address); and what maps into there. */
 const INSIDE =
@@ -6,21 +7,32 @@ const INSIDE =
   '0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.168.0.0/16 198.18.0.0/15 ' +
   '224.0.0.0/4 240.0.0.0/4 ::/127 64:ff9b::/96 64:ff9b:1::/48 2002::/16 fc00::/7 fe80::/10 ff00::/8';
 
+/** Never open, whatever the settings say: it leads to the machines of every tenant. */
+const TUNNEL = listOf([LINK_NETWORK]);
+const NOT_PUBLIC = listOf(INSIDE.split(' '));
+
 /** Addresses that tenants may make this installation dial: those that the operator opened, or all public ones. */
 export class OpenNetworks {
   private readonly listed: BlockList;
-  private readonly opened: boolean;
+  private readonly allowsPublic: boolean;
 
-  /** @param networks `10.9.0.0/16`; none = every public address. */
+  /** @param networks `10.9.0.0/16`, or `public` for every public address, which is the default. */
   constructor(networks: readonly string[]) {
-    this.opened = networks.length > 0;
-    this.listed = listOf(this.opened ? networks : INSIDE.split(' '));
+    this.allowsPublic = networks.length === 0 || networks.includes('public');
+    this.listed = listOf(networks.filter((network) => network !== 'public'));
   }
 
   /** A name is never one: it could lead elsewhere at each look. */
   holds(address: string): boolean {
     const family = isIP(address);
-    return family !== 0 && this.listed.check(address, family === 6 ? 'ipv6' : 'ipv4') === this.opened;
+    if (family === 6 && TUNNEL.check(address, 'ipv6')) {
+      return false;
+    }
+    const type = family === 6 ? 'ipv6' : 'ipv4';
+    return (
+      family !== 0 &&
+      (this.listed.check(address, type) || (this.allowsPublic && !NOT_PUBLIC.check(address, type)))
+    );
   }
 }
 

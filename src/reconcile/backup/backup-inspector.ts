@@ -1,5 +1,5 @@
 /** Looks at what is stored again: reads it back, and starts an etcd from a sample. One at a time, beside the backups. */
-import { damageOf } from '../../domain/backup/judge-damage';
+import { damageOf } from '../../domain/backup/evaluate-damage';
 import { AGAIN_MS, DRILL_EVERY_MS, READ_EVERY_MS } from '../../domain/backup/schedule-inspection';
 import type { RestoreDrill } from '../ports/restore-drill';
 import { reasonOf } from '../runtime/reason-of';
@@ -11,7 +11,7 @@ const LOOK_MS = 60_000;
 
 export type InspectionOutcome = 'whole' | 'broken' | 'unread' | 'restores' | 'does-not-restore';
 
-export interface BackupInspectorParts extends Pick<BackupTools, 'book' | 'archive' | 'keys' | 'now'> {
+export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | 'archive' | 'keys' | 'now'> {
   /** Absent: this host has no etcd. */
   readonly drill?: RestoreDrill;
   readonly log: ReconcileLog;
@@ -29,7 +29,7 @@ export class BackupInspector {
     this.timer = setTimeout(() => {
       this.looking = this.look()
         .catch((error: unknown) =>
-          this.parts.log.warn({ error: reasonOf(error) }, 'no look at stored backups'),
+          this.parts.log.warn({ error: reasonOf(error) }, 'cannot check stored backups'),
         )
         .finally(() => (this.ending.signal.aborted ? undefined : this.start()));
     }, LOOK_MS);
@@ -57,15 +57,15 @@ export class BackupInspector {
   }
 
   private async readOne(): Promise<boolean> {
-    const { book, archive, keys, now, ended } = this.parts;
-    const backup = await book.claimReading(now(), this.later(AGAIN_MS));
+    const { repository, archive, keys, now, ended } = this.parts;
+    const backup = await repository.claimReading(now(), this.later(AGAIN_MS));
     if (backup === undefined) {
       return false;
     }
     try {
       const sha256 = await archive.verify(backup, await keys.load(backup.clusterId), this.ending.signal);
-      const broken = sha256 === backup.sha256 ? undefined : 'its content is another one';
-      await book.endReading(backup, now(), this.later(READ_EVERY_MS), broken);
+      const broken = sha256 === backup.sha256 ? undefined : 'checksum mismatch';
+      await repository.endReading(backup, now(), this.later(READ_EVERY_MS), broken);
       ended(broken === undefined ? 'whole' : 'broken');
     } catch (error) {
       const broken = damageOf(error);
@@ -76,7 +76,7 @@ export class BackupInspector {
         return this.unread(backup, error);
       }
       // Soon again: a store that was mounted elsewhere has lost nothing.
-      await book.endReading(backup, now(), this.later(AGAIN_MS), broken);
+      await repository.endReading(backup, now(), this.later(AGAIN_MS), broken);
       ended('broken');
     }
     return true;
@@ -84,8 +84,8 @@ export class BackupInspector {
 
   /** What fails is told, and not held against the backup: its bytes are whole, and a restore may be all that is left. */
   private async drillOne(drill: RestoreDrill): Promise<boolean> {
-    const { book, now, ended, log } = this.parts;
-    const backup = await book.claimDrill(now(), this.later(AGAIN_MS));
+    const { repository, now, ended, log } = this.parts;
+    const backup = await repository.claimDrill(now(), this.later(AGAIN_MS));
     if (backup === undefined) {
       return false;
     }
@@ -93,7 +93,7 @@ export class BackupInspector {
     try {
       const snapshot = this.read(backup, () => (store.isAway = true));
       const found = await drill.run(snapshot, this.ending.signal);
-      await book.endDrill(backup, now(), this.later(DRILL_EVERY_MS), found);
+      await repository.endDrill(backup, now(), this.later(DRILL_EVERY_MS), found);
       ended('restores');
     } catch (error) {
       if (this.ending.signal.aborted) {
@@ -102,8 +102,8 @@ export class BackupInspector {
       if (store.isAway) {
         return this.unread(backup, error);
       }
-      log.warn({ backup: backup.id, error: reasonOf(error) }, 'no etcd could be started from a backup');
-      await book.endDrill(backup, now(), this.later(AGAIN_MS));
+      log.warn({ backup: backup.id, error: reasonOf(error) }, 'restore drill failed');
+      await repository.endDrill(backup, now(), this.later(AGAIN_MS));
       ended('does-not-restore');
     }
     return true;

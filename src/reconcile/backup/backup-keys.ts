@@ -50,7 +50,7 @@ export class BackupKeys {
   private async read(clusterId: string): Promise<Uint8Array> {
     const stored = await this.secrets.get(nameOf(clusterId));
     if (stored === undefined) {
-      throw new DomainError('not-found', 'BACKUP_KEY_MISSING', 'the key of these backups was destroyed');
+      throw new DomainError('not-found', 'BACKUP_KEY_MISSING', 'the backup encryption key was destroyed');
     }
     return stored;
   }

@@ -44,6 +44,9 @@ export class BackupWorker {
   private readonly running = new Map<string, { tenantId: string; away: boolean; done: Promise<void> }>();
   private timer: NodeJS.Timeout | undefined;
   private looking: Promise<void> = Promise.resolve();
+  private claiming: Promise<void> = Promise.resolve();
+  /** More backups are due than there are slots. Each one that ends then starts the next, without waiting for a poll. */
+  private hasBacklog = false;
 
   constructor(
     private readonly parts: BackupWorkerParts,
@@ -52,7 +55,7 @@ export class BackupWorker {
 
   start(): void {
     this.looking = this.look()
-      .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'no look at due backups'))
+      .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'cannot list due backups'))
       .finally(() => {
         if (!this.ending.signal.aborted) {
           this.timer = setTimeout(() => this.start(), this.options.everyMs);
@@ -64,22 +67,44 @@ export class BackupWorker {
     this.ending.abort(INTERRUPTED);
     clearTimeout(this.timer);
     await this.looking;
+    await this.claiming;
+    this.hasBacklog = false;
     await Promise.all([...this.running.values()].map(({ done }) => done));
   }
 
   /** Begins what is due, and waits for none of it. */
   async look(): Promise<void> {
-    const { book, now } = this.parts;
-    await book.keepSchedules(now());
-    const due = (await book.listDue(now())).filter(({ clusterId }) => !this.running.has(clusterId));
-    for (const { clusterId, away } of [...this.choose(due, false), ...this.choose(due, true)]) {
-      const task = await book.claim(clusterId, now(), this.claimedUntil());
+    const { repository, now } = this.parts;
+    await repository.keepSchedules(now());
+    await this.fillSlots('poll');
+    await this.sweep();
+  }
+
+  /** One call runs at a time, so that two never take the same slot. */
+  private fillSlots(cause: 'poll' | 'free-slot'): Promise<void> {
+    const filled = this.claiming.then(() =>
+      cause === 'poll' || this.hasBacklog ? this.claimDue() : undefined,
+    );
+    this.claiming = filled.catch(() => undefined);
+    return filled;
+  }
+
+  private async claimDue(): Promise<void> {
+    const { repository, now } = this.parts;
+    const due = (await repository.listDue(now())).filter(({ clusterId }) => !this.running.has(clusterId));
+    const chosen = this.ending.signal.aborted ? [] : [...this.choose(due, false), ...this.choose(due, true)];
+    this.hasBacklog = due.length > chosen.length;
+    for (const { clusterId, away } of chosen) {
+      const task = await repository.claim(clusterId, now(), this.claimedUntil());
       if (task !== undefined) {
-        const done = this.run(task).finally(() => this.running.delete(clusterId));
+        const done = this.run(task).finally(() => {
+          this.running.delete(clusterId);
+          // The next poll retries after a failure, and reports it.
+          this.fillSlots('free-slot').catch(() => undefined);
+        });
         this.running.set(clusterId, { tenantId: task.tenantId, away, done });
       }
     }
-    await this.sweep();
   }
 
   private choose(due: readonly DueTurn[], away: boolean): DueTurn[] {
@@ -96,13 +121,13 @@ export class BackupWorker {
   }
 
   private async run(task: BackupTask): Promise<void> {
-    const { book, log, now, ended } = this.parts;
+    const { repository, log, now, ended } = this.parts;
     const startedAt = now().getTime();
     const lost = new AbortController();
     const limit = AbortSignal.timeout(this.options.limitMs);
     const heartbeat = setInterval(() => {
-      book.extend(task, this.claimedUntil()).then(
-        (mine) => (mine ? undefined : lost.abort(new Error('another worker has taken the turn'))),
+      repository.extend(task, this.claimedUntil()).then(
+        (mine) => (mine ? undefined : lost.abort(new Error('another worker claimed the backup'))),
         () => undefined, // the claim lasts for two more attempts
       );
     }, this.options.claimMs / 3);
@@ -111,10 +136,13 @@ export class BackupWorker {
       const outcome = await takeBackup(this.parts, task, signal);
       ended(outcome, (now().getTime() - startedAt) / 1000);
       if (outcome === 'taken') {
-        await book.retire(expiredBackups(await book.listKept(task.clusterId), DEFAULT_RETENTION), now());
+        await repository.retire(
+          expiredBackups(await repository.listKept(task.clusterId), DEFAULT_RETENTION),
+          now(),
+        );
       }
     } catch (error) {
-      log.warn({ cluster: task.clusterId, error: reasonOf(error) }, 'a backup could not be written down');
+      log.warn({ cluster: task.clusterId, error: reasonOf(error) }, 'cannot record a backup');
     } finally {
       clearInterval(heartbeat);
     }
@@ -122,27 +150,27 @@ export class BackupWorker {
 
   /** The row goes after what it stands for: what is in the store has a row as long as it is there. */
   private async sweep(): Promise<void> {
-    const { book, archive, keys, now, log } = this.parts;
+    const { repository, archive, keys, now, log } = this.parts;
     const goneBefore = new Date(now().getTime() - KEPT_AFTER_DELETION_MS);
-    for (const clusterId of await book.listForgotten(goneBefore)) {
-      const left = await book.listKept(clusterId);
-      await book.retire(
+    for (const clusterId of await repository.listForgotten(goneBefore)) {
+      const left = await repository.listKept(clusterId);
+      await repository.retire(
         left.map(({ id }) => id),
         now(),
       );
       await keys.destroy(clusterId);
-      await book.forgetCluster(clusterId);
+      await repository.forgetCluster(clusterId);
     }
     const again = new Date(now().getTime() + DELETED_AGAIN_MS);
-    const retired = await book.listRetired(now());
+    const retired = await repository.listRetired(now());
     for (const name of retired) {
-      await book.retire([name.id], again);
+      await repository.retire([name.id], again);
       try {
         await archive.delete(name);
       } catch (error) {
         // Postpone the cluster's others too, and stop: a store that hangs must not delay due backups again.
         const others = retired.filter(({ clusterId }) => clusterId === name.clusterId);
-        await book.retire(
+        await repository.retire(
           others.map(({ id }) => id),
           again,
         );
@@ -152,7 +180,7 @@ export class BackupWorker {
         );
         return;
       }
-      await book.forget(name.id);
+      await repository.forget(name.id);
     }
   }
 }

@@ -34,15 +34,15 @@ export async function* checkSnapshot(
     yield chunk;
   }
   if (seen.bytes <= HASH_BYTES || seen.bytes % BLOCK !== HASH_BYTES) {
-    throw broken(`it ends after ${seen.bytes} bytes, which is no whole etcd database`);
+    throw broken(`truncated after ${seen.bytes} bytes`);
   }
   // The hash of all of it goes on from that of its content: nothing is hashed twice.
   const whole = content.copy().update(tail);
   if (!content.digest().equals(tail)) {
-    throw broken('its own hash does not agree with its content');
+    throw broken('its hash does not match its content');
   }
   seen.sha256 = whole.digest('hex');
 }
 
 const broken = (why: string): DomainError =>
-  new DomainError('refused', 'SNAPSHOT_BROKEN', `the etcd snapshot is broken: ${why}`);
+  new DomainError('refused', 'SNAPSHOT_BROKEN', `the etcd snapshot is corrupt: ${why}`);

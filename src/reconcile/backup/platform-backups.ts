@@ -78,9 +78,7 @@ export class PlatformBackupWorker {
   private lookIn(ms: number): void {
     this.timer = setTimeout(() => {
       this.looking = this.look()
-        .catch((error: unknown) =>
-          this.parts.log.warn({ error: reasonOf(error) }, 'the platform could not be backed up'),
-        )
+        .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'platform backup failed'))
         .finally(() =>
           this.ending.signal.aborted ? undefined : this.lookIn(LOOK_MS * (0.9 + 0.2 * this.parts.jitter())),
         );

@@ -68,6 +68,6 @@ function openWith(head: Buffer, key: Uint8Array, context: string) {
 }
 
 export const changed = (cause?: unknown): DomainError =>
-  new DomainError('refused', 'BACKUP_CHANGED', 'the backup was changed, or cut, since it was stored', {
+  new DomainError('refused', 'BACKUP_CHANGED', 'the stored backup was modified or truncated', {
     cause,
   });

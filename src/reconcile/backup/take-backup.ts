@@ -10,7 +10,7 @@ import type { BackupScheduleRepository, BackupTask } from './backup-schedule.rep
 import type { BackupKeys } from './backup-keys';
 
 export interface BackupTools {
-  readonly book: BackupScheduleRepository;
+  readonly repository: BackupScheduleRepository;
   readonly archive: BackupArchive;
   readonly keys: BackupKeys;
   readonly secrets: ClusterSecrets;
@@ -20,7 +20,7 @@ export interface BackupTools {
 }
 
 /** Reason of a signal that ends backups because their worker stops. */
-export const INTERRUPTED = new Error('the worker stops');
+export const INTERRUPTED = new Error('the worker is stopping');
 
 export type BackupOutcome = 'taken' | 'failed' | 'lost';
 
@@ -30,18 +30,18 @@ export async function takeBackup(
   task: BackupTask,
   signal: AbortSignal,
 ): Promise<BackupOutcome> {
-  const { book, archive, now } = tools;
+  const { repository, archive, now } = tools;
   const turn = { intervalMs: task.intervalMs, spread: spreadOf(task.clusterId) };
   const name = { clusterId: task.clusterId, id: tools.newId() };
   let mayBeListed = false;
   try {
-    await book.begin(task, name.id);
+    await repository.begin(task, name.id);
     const takenAt = now();
     const stored = await store(tools, task, name.id, signal);
     const taken = { ...stored, id: name.id, takenAt, verifiedAt: now() };
     const dueAt = nextBackupAt({ ...turn, now: now(), failures: 0 });
     mayBeListed = true;
-    if (!(await book.succeed(task, taken, dueAt))) {
+    if (!(await repository.succeed(task, taken, dueAt))) {
       await archive.delete(name);
       return 'lost';
     }
@@ -57,7 +57,7 @@ export async function takeBackup(
       // If this fails, the next attempt retires it: the schedule holds its ID.
       await archive.delete(name).catch(() => undefined);
     }
-    await book.fail(task, { error: reasonOf(error), failures, dueAt: next ?? now() });
+    await repository.fail(task, { error: reasonOf(error), failures, dueAt: next ?? now() });
     return 'failed';
   }
 }
@@ -79,7 +79,7 @@ async function store(
     try {
       const stored = await archive.write({ clusterId, id }, key, snapshots.take(target, signal), signal);
       if ((await archive.verify({ clusterId, id }, key, signal)) !== stored.sha256) {
-        throw new DomainError('refused', 'BACKUP_CHANGED', 'the store gave back something else');
+        throw new DomainError('refused', 'BACKUP_CHANGED', 'the stored backup does not match the upload');
       }
       return stored;
     } catch (error) {

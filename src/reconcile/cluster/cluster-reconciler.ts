@@ -43,7 +43,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     if (seen.length > 0) {
       await store.writeFacts(lease, seen);
     }
-    const rows = withImages(withFacts(loaded, seen), around.imageFactory);
+    const rows = withImages(withFacts(loaded, seen), around.imageFactory, around.linkArgs);
     return { rows, snapshot: buildSnapshot(rows, around, now()) };
   }
 
@@ -77,7 +77,6 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     );
     return {
       isWell: async () => (await Promise.all(all.map((one) => one.isWell()))).every(Boolean),
-      end: () => all.forEach((one) => one.end()),
     };
   }
 

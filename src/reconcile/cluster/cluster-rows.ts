@@ -17,7 +17,6 @@ import type {
   MachineRequestView,
   MachineSetView,
   MembershipChange,
-  RecoveryView,
   RemediationView,
   Removal,
   RestoreView,
@@ -33,6 +32,9 @@ import type { Hold } from '../../domain/shared/hold';
 import type { YamlVersion } from '../../domain/manifest/manifest-json';
 import type { ObjectRef } from '../../domain/manifest/read-manifest';
 import type { ManifestView } from '../../domain/planner/model/manifest-view';
+import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
+import type { RecoveryView } from '../../domain/planner/model/recovery-view';
+import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 
 export interface ClusterRow {
   readonly id: string;
@@ -41,6 +43,8 @@ export interface ClusterRow {
   readonly managed: boolean;
   /** Control-plane kubelets do not register as Nodes. */
   readonly hiddenNodes: boolean;
+  readonly konnectivityDefault: boolean;
+  readonly embeddedDiscovery: boolean;
   /** Without the `v` prefix. */
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
@@ -77,9 +81,11 @@ export interface ClusterRow {
   readonly schematics: Readonly<Record<string, SchematicAnswer>>;
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
+  readonly etcdUpkeep?: EtcdUpkeep;
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;
+  readonly healthChecks?: HealthCheckRound | undefined;
   /** The tenant's patches before its last change. */
   readonly goodPatches?: readonly PatchRow[];
   /** By set id. `hash` is of the patches that failed. */
@@ -117,6 +123,11 @@ export interface MachineRow extends Presence {
   readonly firstSeenAt: Date;
   readonly repair?: Repair;
   readonly remediationPaused?: true;
+  readonly linked?: true;
+  /** The kernel arguments that keep it linked without a config. Set by `withImages`. */
+  readonly linkArgs?: readonly string[];
+  /** When it last reported a status change. */
+  readonly eventAt?: Date;
   readonly removal?: Removal;
   readonly drain?: Drain;
 }

@@ -32,6 +32,8 @@ import type {
   OperationRow,
   ProjectionRow,
 } from './cluster-rows';
+import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
+import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 
 /** An event for the tenant's timeline. It must not name hidden objects. */
 export interface ClusterEvent {
@@ -145,6 +147,7 @@ export abstract class ClusterStateRepository {
   abstract recordConfig(lease: Lease, machineId: string, configHash: string, at: Date): Promise<void>;
   abstract recordConfigState(lease: Lease, machineId: string, state: ConfigState): Promise<void>;
   abstract recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void>;
+  abstract recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void>;
   /** Writes only if the current pin is `insteadOf`. */
   abstract pinBootstrap(
     lease: Lease,
@@ -237,6 +240,7 @@ export abstract class ClusterStateRepository {
     record?: ManifestRecord,
   ): Promise<void>;
   abstract recordBootstrapManifests(lease: Lease, clusterId: string, made: BootstrapManifests): Promise<void>;
+  abstract recordHealthChecks(lease: Lease, clusterId: string, round: HealthCheckRound): Promise<void>;
   abstract recordReset(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Call before sending the upgrade. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;

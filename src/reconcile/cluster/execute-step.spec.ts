@@ -80,12 +80,12 @@ test.each([
 
 test.each([
   ['is tried again for an hour', 59, []],
-  ['then keeps no restore from its end', 60, ['; still there: Node old']],
+  ['then keeps no restore from its end', 60, ['; not removed: Node old']],
 ])('a Node that the Kubernetes API does not let go %s', async (_what, minutes, expected) => {
   const told: (string | undefined)[] = [];
   const store = {
     withEvent: ({ message }: { message: string }) => ({
-      endRestore: async () => void told.push(/is lost(.*)/.exec(message)?.[1]),
+      endRestore: async () => void told.push(/are lost(.*)/.exec(message)?.[1]),
     }),
   };
   const refused = new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', 'the Kubernetes API answers 500');

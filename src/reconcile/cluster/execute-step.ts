@@ -31,6 +31,7 @@ import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-
 import { beginRestore, createSecrets, endRestore, recover } from './backups/execute-restore';
 import { repairMachine } from './remediation/execute-repair';
 import { rollBackConfig } from './config/execute-rollback';
+import { runHealthChecks } from './upgrades/execute-health-checks';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { endpointUrl } from './config/machine-config-inputs';
@@ -38,6 +39,13 @@ import { patchesHash } from './config/reverted-patches';
 import { findMachine, findSet, targetOf } from './step-target';
 import { outdatedSchematics } from './provision/wanted-image';
 import type { StepTools } from './step-tools';
+import {
+  beginEtcdUpkeep,
+  compactEtcd,
+  defragmentEtcd,
+  disarmEtcdAlarm,
+  endEtcdUpkeep,
+} from './etcd/execute-etcd-upkeep';
 
 /** Partitions that hold a machine's identity and data; without them it comes back in maintenance mode. */
 const WIPED_PARTITIONS = ['STATE', 'EPHEMERAL'];
@@ -103,9 +111,7 @@ export async function executeStep(
       return restartSystemWorkloads(tools, step, rows, lease);
     case 'EndCaRotation':
       return store
-        .withEvent(
-          normal('AuthoritiesReplaced', 'whatever the old certificate authorities signed is refused'),
-        )
+        .withEvent(normal('AuthoritiesReplaced', 'certificates signed by the old CAs are now rejected'))
         .endCaRotation(lease, cluster.id);
     case 'RequestDeprovision':
       return store.requestDeprovision(lease, step.requestId, now());
@@ -119,6 +125,16 @@ export async function executeStep(
       return removeMember(tools, step, rows, lease);
     case 'RecordLeft':
       return store.recordLeft(lease, step.machineId, now());
+    case 'BeginEtcdUpkeep':
+      return beginEtcdUpkeep(tools, step, lease);
+    case 'CompactEtcd':
+      return compactEtcd(tools, step, rows, lease);
+    case 'DefragmentEtcd':
+      return defragmentEtcd(tools, step, rows, lease);
+    case 'DisarmEtcdAlarm':
+      return disarmEtcdAlarm(tools, step, rows, lease);
+    case 'EndEtcdUpkeep':
+      return endEtcdUpkeep(tools, step, rows, lease);
     case 'CheckPower':
       return store.checkPower(lease, step.requestId, now());
     case 'RepairMachine':
@@ -151,6 +167,8 @@ export async function executeStep(
       return rebootIntoConfig(tools, step, rows, lease);
     case 'EndUpgrade':
       return endUpgrade(tools, step, rows, lease);
+    case 'RunHealthChecks':
+      return runHealthChecks(tools, step, rows, lease);
     case 'PullImages':
       return pullImages(tools, step, rows, lease);
     case 'UpgradeComponent':
@@ -215,6 +233,6 @@ async function reset(tools: StepTools, machineId: string, rows: ClusterRows, lea
     reboot: true,
   });
   await tools.store
-    .withEvent(normal('MachineReset', `${machine.hostname}: it is being wiped`))
+    .withEvent(normal('MachineReset', `${machine.hostname}: wiping the machine`))
     .recordReset(lease, machineId, tools.now());
 }

@@ -11,12 +11,13 @@ import type { Schematics } from '../ports/schematics';
 import type { TalosMachines } from '../ports/talos-machines';
 import type { ClusterStateRepository } from './cluster-state.repository';
 import type { ConfigSurroundings } from './config/machine-config-inputs';
+import type { EtcdMaintenance } from '../ports/etcd-maintenance';
 
 export interface RestoreTools {
   /** Absent if the installation has no backup store. */
   readonly backups?: {
     readonly archive: BackupArchive;
-    readonly book: Pick<BackupScheduleRepository, 'listKept'>;
+    readonly repository: Pick<BackupScheduleRepository, 'listKept'>;
     readonly keys: BackupKeys;
     readonly snapshots: EtcdSnapshots;
   };
@@ -26,8 +27,10 @@ export interface StepTools extends RestoreTools {
   readonly store: ClusterStateRepository;
   readonly secrets: ClusterSecrets;
   readonly talos: TalosMachines;
+  readonly etcd: EtcdMaintenance;
   readonly nodes: ClusterNodes;
   readonly discovery: Discovery;
+  readonly embeddedDiscovery?: Discovery;
   readonly schematics: Schematics;
   readonly kubernetes: KubernetesObjects;
   readonly around: ConfigSurroundings;

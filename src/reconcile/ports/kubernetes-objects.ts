@@ -9,6 +9,8 @@ export interface Renewal {
   readonly failures: readonly string[];
 }
 
+export type JobState = 'running' | 'passed' | 'failed';
+
 /** Objects in the Kubernetes of a cluster, through the API of one of its control-plane machines. */
 export abstract class KubernetesObjects {
   /**
@@ -27,6 +29,9 @@ export abstract class KubernetesObjects {
    * not made: Talos does that itself. A failure of one holds up none of the others.
    */
   abstract renew(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<Renewal>;
+
+  /** Creates the Job once per `run`, replacing that of another run, and returns its state. @throws as `apply`. */
+  abstract runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState>;
 
   /**
    * Starts a rolling restart of every DaemonSet, Deployment and StatefulSet in kube-system; once per `stamp`.

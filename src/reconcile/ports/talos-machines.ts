@@ -13,6 +13,10 @@ export interface TalosTarget {
   readonly machineId?: string;
   /** Absent: the cluster has none yet, so the machine can only be waiting in maintenance mode. */
   readonly secrets?: SecretsBundle;
+  /** A probe also counts the konnectivity agents. */
+  readonly konnectivity?: boolean;
+  /** A hint that makes a probe cheaper when it is right. */
+  readonly expectsMaintenance?: boolean;
 }
 
 /** Its own cluster's certificates are needed; only a first config is sent to a machine without them. */

@@ -6,6 +6,8 @@
  * nothing has come from the queue for a moment although slots were free. Parking is memory only: a process that dies with parked keys loses nothing, they are due in their
  * rows and the next sweep brings them back.
  */
+import type { BurstLimit } from './burst-limit';
+
 const PARKED_LIMIT = 10_000;
 /** A worker with a free slot has its next job within a few milliseconds, if there is one; a busy database is slower. */
 const QUIET_MS = 50;
@@ -32,6 +34,7 @@ export class FairShare {
     private readonly slots: number,
     private readonly runKey: (key: string) => Promise<void>,
     private readonly quietMs: number = QUIET_MS,
+    private readonly bursts?: BurstLimit,
   ) {}
 
   get share(): number {
@@ -43,11 +46,13 @@ export class FairShare {
     this.othersMayWait = true;
     this.lastOfferAt = performance.now();
     const entry = { key, tenantId };
-    if (this.parkedCount > 0) {
-      this.armQuietTimer();
-    }
-    if (this.activeOf(tenantId) >= this.share && this.parkedCount < PARKED_LIMIT) {
+    // A new key queues behind its tenant's parked ones, or a steady stream would starve them.
+    const parks = (this.parked.has(tenantId) || this.mustYield(tenantId)) && this.parkedCount < PARKED_LIMIT;
+    if (parks) {
       this.park(entry);
+    }
+    this.fill();
+    if (parks) {
       return;
     }
     if (this.total >= this.slots) {
@@ -65,6 +70,12 @@ export class FairShare {
     this.parked.clear();
     this.parkedCount = 0;
     await Promise.allSettled(this.running);
+  }
+
+  private mustYield(tenantId: string): boolean {
+    return (
+      (this.othersMayWait && this.activeOf(tenantId) >= this.share) || this.bursts?.admits(tenantId) === false
+    );
   }
 
   private activeOf(tenantId: string): number {
@@ -88,7 +99,8 @@ export class FairShare {
 
   private async runEntered({ key, tenantId }: Entry): Promise<void> {
     try {
-      await this.runKey(key);
+      const run = (): Promise<void> => this.runKey(key);
+      await (this.bursts?.track(tenantId, run) ?? run());
     } finally {
       this.leave(tenantId);
       this.fill();
@@ -105,6 +117,10 @@ export class FairShare {
       }
       const entry = this.unpark();
       if (entry === undefined) {
+        // The burst limit lifts with time, even if no reconcile ends.
+        if (this.parkedCount > 0) {
+          this.armQuietTimer();
+        }
         return;
       }
       this.enter(entry.tenantId);
@@ -144,7 +160,7 @@ export class FairShare {
   private unpark(): Entry | undefined {
     for (const [tenantId, keys] of this.parked) {
       const [key] = keys;
-      if (key === undefined || (this.othersMayWait && this.activeOf(tenantId) >= this.share)) {
+      if (key === undefined || this.mustYield(tenantId)) {
         continue;
       }
       keys.delete(key);

@@ -20,18 +20,13 @@ function idle() {
   const log = { debug() {}, info() {}, warn() {}, error() {} };
   const watch = new IdleWatch({ keys, queue, log, clock: () => now });
   const ill = new Set<string>();
-  const ended: string[] = [];
   const keep = (key: string, forMs = 3_600_000) =>
-    watch.keep(
-      lease(key),
-      { isWell: () => Promise.resolve(!ill.has(key)), end: () => void ended.push(key) },
-      forMs,
-    );
+    watch.keep(lease(key), { isWell: () => Promise.resolve(!ill.has(key)) }, forMs);
   const after = (ms: number) => {
     now += ms;
     return watch.look();
   };
-  return { watch, keep, after, ill, hinted, postponed, passes, ended };
+  return { watch, keep, after, ill, hinted, postponed, passes };
 }
 
 describe('settled objects', () => {
@@ -51,13 +46,12 @@ describe('settled objects', () => {
   });
 
   test('that are not well have a pass within the minute, and are watched no more', async () => {
-    const { watch, keep, after, ill, passes, ended } = idle();
+    const { watch, keep, after, ill, passes } = idle();
     keep('a');
     keep('b');
     ill.add('b');
     await after(60_000);
     expect(passes).toEqual(['b']);
-    expect(ended).toEqual(['b']);
     expect(watch.size).toBe(1);
   });
 

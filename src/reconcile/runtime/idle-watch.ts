@@ -13,7 +13,6 @@ import { reasonOf } from './reason-of';
 export interface ObjectWatch {
   /** Never throws: who does not answer is not well. */
   isWell(): Promise<boolean>;
-  end(): void;
 }
 
 export interface IdleKeys {
@@ -66,12 +65,11 @@ export class IdleWatch {
     clearTimeout(this.timer);
     this.timer = undefined;
     await this.looking;
-    [...this.entries.keys()].forEach((key) => this.drop(key));
+    this.entries.clear();
   }
 
   /** From the pass of that lease on, for so long; in place of what was watched of the key before. */
   keep(lease: Lease, watch: ObjectWatch, forMs: number): void {
-    this.drop(lease.key);
     const now = this.parts.clock();
     this.entries.set(lease.key, { lease, watch, lookAt: now + LOOK_EVERY_MS, passAt: now + forMs });
   }
@@ -98,7 +96,7 @@ export class IdleWatch {
       await this.parts.queue.hint(hinted);
     } catch (error) {
       // Keys that nobody puts off fall due by themselves.
-      this.parts.log.warn({ error: reasonOf(error) }, 'settled objects were not put off');
+      this.parts.log.warn({ error: reasonOf(error) }, 'cannot postpone idle reconciles');
     }
   }
 
@@ -114,12 +112,7 @@ export class IdleWatch {
   /** A pass may have put another in its place meanwhile. */
   private forget(entry: Entry): void {
     if (this.entries.get(entry.lease.key) === entry) {
-      this.drop(entry.lease.key);
+      this.entries.delete(entry.lease.key);
     }
-  }
-
-  private drop(key: string): void {
-    this.entries.get(key)?.watch.end();
-    this.entries.delete(key);
   }
 }

@@ -16,7 +16,7 @@ export interface Lease {
 /** The lease went to somebody else: stop at once and silently; the new owner observes what was done. */
 export class FencedOut extends Error {
   constructor(lease: Pick<Lease, 'key' | 'fence'>) {
-    super(`the lease on ${lease.key} with fence ${lease.fence} is not held any more`);
+    super(`the lease on ${lease.key} with fence ${lease.fence} was lost`);
     this.name = 'FencedOut';
   }
 }

@@ -88,7 +88,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     const { leases, log } = this.parts;
     const heartbeat = setInterval(() => {
       leases.extend(lease, this.options.leaseMs).catch((error: unknown) => {
-        log.warn({ key: lease.key, error: reasonOf(error) }, 'lease was not extended');
+        log.warn({ key: lease.key, error: reasonOf(error) }, 'cannot renew the lease');
       });
     }, this.options.leaseMs / 3);
     try {
@@ -191,7 +191,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     if (acquired.failures + 1 >= SHOWN_FAILURES) {
       await this.parts.reconciler.showFailure(error, acquired.lease).catch((cause: unknown) => {
         // What failed may be the database itself; the log has the failure.
-        this.parts.log.warn({ key: acquired.lease.key, error: reasonOf(cause) }, 'failure was not shown');
+        this.parts.log.warn({ key: acquired.lease.key, error: reasonOf(cause) }, 'cannot record failure');
       });
     }
     return outcome;
@@ -217,13 +217,11 @@ export class ReconcileLoop<Snapshot, S extends Step> {
       return leases.forget(lease);
     }
     const watched = outcome.is === 'settled' && 'watch' in outcome ? outcome : undefined;
-    const released = leases.release(lease, {
+    const dueInMs = await leases.release(lease, {
       dueInMs: watched ? WATCHED_MS : outcome.is === 'settled' ? slowResyncMs(jitter) : outcome.dueInMs,
       failures: outcome.is === 'failed' ? acquired.failures + 1 : 0,
       lastError: outcome.is === 'failed' ? outcome.error : undefined,
     });
-    released.catch(() => watched?.watch.end());
-    const dueInMs = await released;
     if (watched !== undefined) {
       // Also when a hint came in meanwhile: the pass after this one puts another in its place.
       this.parts.idle?.keep(lease, watched.watch, watched.forMs);
@@ -246,7 +244,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
   /** The queue may be away: the sweep finds the key by its `due_at`. */
   private async quietly(key: string, sent: Promise<void>): Promise<void> {
     await sent.catch((error: unknown) => {
-      this.parts.log.warn({ key, error: reasonOf(error) }, 'queue did not take a hint');
+      this.parts.log.warn({ key, error: reasonOf(error) }, 'cannot enqueue a reconcile hint');
     });
   }
 }

@@ -4,12 +4,14 @@ import type { LeaseRepository } from './lease.repository';
 import { reasonOf } from './reason-of';
 import type { ReconcileLog, PassResult } from './reconcile-metrics';
 import type { ReconcileQueue } from './reconcile-queue';
+import type { BurstLimit } from './burst-limit';
 
 interface Parts {
   readonly queue: ReconcileQueue;
   readonly leases: Pick<LeaseRepository, 'tenantOf' | 'bury'>;
   readonly loop: { run(key: string): Promise<PassResult> };
   readonly log: ReconcileLog;
+  readonly bursts?: BurstLimit;
 }
 
 /** A key's tenant never changes, so that what was read once holds. */
@@ -24,7 +26,7 @@ export class ReconcileWorker {
     slots: number,
     quietMs?: number,
   ) {
-    this.shares = new FairShare(slots, (key) => this.run(key), quietMs);
+    this.shares = new FairShare(slots, (key) => this.run(key), quietMs, parts.bursts);
   }
 
   /** `heirOf`: the owner whose earlier process has ended for certain; its work goes on at once. */
@@ -51,7 +53,7 @@ export class ReconcileWorker {
   private async run(key: string): Promise<void> {
     await this.parts.loop.run(key).catch((error: unknown) => {
       // Its row is still due, or its lease runs out: the sweep comes back to it.
-      this.parts.log.error({ key, error: reasonOf(error) }, 'reconcile pass broke off');
+      this.parts.log.error({ key, error: reasonOf(error) }, 'reconcile aborted');
     });
   }
 

@@ -85,6 +85,6 @@ async function takeStep<Snapshot, S extends Step>(
 /** What still runs after the deadline can write nothing more: the lease is given back, and FencedWrites refuses. */
 const withDeadline = (work: Promise<void>, { type, target, deadlineMs }: Step): Promise<void> =>
   within(deadlineMs, work, () => {
-    const message = `step ${type} on ${target} did not end within ${deadlineMs} ms`;
+    const message = `step ${type} on ${target} timed out after ${deadlineMs} ms`;
     return new DomainError('unavailable', 'STEP_TIMED_OUT', message);
   });

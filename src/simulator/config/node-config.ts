@@ -79,6 +79,10 @@ export interface V1Alpha1 {
       readonly extensions?: readonly unknown[];
       readonly grubUseUKICmdline?: boolean;
     };
+    readonly systemDiskEncryption?: Record<
+      string,
+      { readonly keys?: readonly { readonly kms?: { readonly endpoint?: string } }[] } | null
+    >;
     readonly time?: { readonly servers?: readonly string[]; readonly disabled?: boolean };
     readonly registries?: {
       readonly mirrors?: Record<string, { readonly endpoints?: readonly string[] } | null>;
@@ -123,7 +127,7 @@ export interface V1Alpha1 {
     readonly scheduler?: ComponentSection & { readonly config?: Readonly<Record<string, unknown>> };
     readonly proxy?: { readonly image?: string; readonly disabled?: boolean };
     readonly coreDNS?: { readonly disabled?: boolean };
-    readonly etcd?: { readonly ca?: { readonly crt?: string; readonly key?: string } };
+    readonly etcd?: ComponentSection & { readonly ca?: { readonly crt?: string; readonly key?: string } };
     readonly discovery?: {
       readonly enabled?: boolean;
       readonly registries?: {

@@ -23,7 +23,7 @@ export interface Judgement {
 }
 
 /** Throws ConfigRefused with every problem that was found. */
-export function judgeConfig(text: string, talosMinor: number): Judgement {
+export function checkConfig(text: string, talosMinor: number): Judgement {
   const parsed = parseConfig(text, talosMinor);
   const { v1alpha1 } = parsed;
   if (v1alpha1 === undefined) {

@@ -25,12 +25,12 @@ export function validateImages({ machine, cluster }: V1Alpha1, talosMinor: numbe
   ];
   for (const [component, image] of images) {
     if (image !== undefined && image !== '') {
-      judgeImage(component, image, talosMinor, errors);
+      evaluateImage(component, image, talosMinor, errors);
     }
   }
 }
 
-function judgeImage(component: string, image: string, talosMinor: number, errors: string[]): void {
+function evaluateImage(component: string, image: string, talosMinor: number, errors: string[]): void {
   const version = versionOfImage(image);
   if (version === undefined) {
     errors.push(`${component} image "${image}" is not valid: no version in its tag`);

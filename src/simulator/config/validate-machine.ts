@@ -35,7 +35,11 @@ export function validateMachine(
   validateInstall(machine, documents, errors, warnings);
   validateNetwork(machine, role, errors);
   const { features } = machine;
-  if (features?.hostDNS?.forwardKubeDNSToHost === true && features.hostDNS.enabled !== true) {
+  if (
+    talosMinor >= 13 &&
+    features?.hostDNS?.forwardKubeDNSToHost === true &&
+    features.hostDNS.enabled !== true
+  ) {
     errors.push('feature hostDNS.forwardKubeDNSToHost requires hostDNS.enabled to be true');
   }
   const access = features?.kubernetesTalosAPIAccess;

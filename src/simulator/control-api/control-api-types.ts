@@ -31,6 +31,8 @@ export interface PutMachineBody {
   /** With or without a leading v. */
   readonly talosVersion: string;
   readonly schematicId?: string;
+  /** Only the SideroLink arguments have an effect. */
+  readonly kernelArgs?: readonly string[];
 }
 
 /** POST /machines/{ref}/power with `{action}`. */
@@ -67,6 +69,8 @@ export interface MachineView {
   readonly kubernetesEndpoint: string;
   /** Absent until the machine is part of a bootstrapped cluster. */
   readonly kubernetes?: BackendChoice;
+  /** It was booted with `siderolink.api`. */
+  readonly linked?: boolean;
   readonly fault: Fault;
   readonly simulated: true;
 }

@@ -6,10 +6,10 @@ import { z } from 'zod';
 import { FAULT_KINDS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
 import { POWER_SWITCHES } from './control-api-types';
-import type { DataCenter } from './data-center';
+import { UnsupportedMachineError, type DataCenter } from './data-center';
 
 const MAX_BODY = 64 * 1024;
-/** The Image Factory has its door here. */
+/** The Image Factory has its endpoint here. */
 export const FACTORY_PATH = '/image-factory/';
 
 const text = z.string().min(1).max(256);
@@ -34,6 +34,7 @@ const MachineBody = z.strictObject({
   disks: z.array(Disk).optional(),
   talosVersion: z.string().regex(/^v?1\.\d+\.\d+/),
   schematicId: text.optional(),
+  kernelArgs: z.array(z.string()).optional(),
 });
 const FaultBody = z.strictObject({
   machine: text.optional(),
@@ -104,6 +105,9 @@ async function respond(
   } catch (error) {
     if (error instanceof z.ZodError) {
       return problem(400, z.prettifyError(error));
+    }
+    if (error instanceof UnsupportedMachineError) {
+      return problem(400, error.message);
     }
     if (error instanceof SyntaxError) {
       return problem(400, 'the body is not JSON');

@@ -21,3 +21,6 @@ export interface DataCenter {
   remove(ref: string, terms: RemovalTerms): Promise<boolean>;
   setFault(ref: string | undefined, fault: Fault): Promise<boolean>;
 }
+
+/** This simulator cannot run the requested machine. */
+export class UnsupportedMachineError extends Error {}

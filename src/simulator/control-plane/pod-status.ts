@@ -1,6 +1,7 @@
-/** The status that a simulated kubelet reports for a pod. No container runs: services are Ready and jobs succeed at once. */
+/** The status that a simulated kubelet reports for a pod. No container runs: services are Ready and jobs end at once. */
 import { addressIn } from '../config/cluster-network';
 import { fieldAt, listAt, textAt, type JsonObject, type KubeObject } from '../kubernetes/kube-object';
+import { failsAtOnce } from '../kubernetes/job-outcome';
 
 const HOST_IP = '127.0.0.1';
 
@@ -47,6 +48,7 @@ export function assignAddresses(pod: KubeObject, node: KubeObject, used: Set<str
 
 export function podStatus(pod: KubeObject, addresses: readonly string[], at: string): JsonObject {
   const running = textAt(pod, 'spec.restartPolicy') === 'Always';
+  const fails = !running && failsAtOnce(listAt(pod, 'spec.containers'));
   const container = ({ name, image }: JsonObject, started: boolean): JsonObject => ({
     name,
     image,
@@ -56,11 +58,18 @@ export function podStatus(pod: KubeObject, addresses: readonly string[], at: str
     restartCount: 0,
     state: started
       ? { running: { startedAt: at } }
-      : { terminated: { exitCode: 0, reason: 'Completed', startedAt: at, finishedAt: at } },
+      : {
+          terminated: {
+            exitCode: Number(fails),
+            reason: fails ? 'Error' : 'Completed',
+            startedAt: at,
+            finishedAt: at,
+          },
+        },
   });
   const conditions = { Initialized: true, ContainersReady: running, Ready: running && passesGates(pod) };
   return {
-    phase: running ? 'Running' : 'Succeeded',
+    phase: running ? 'Running' : fails ? 'Failed' : 'Succeeded',
     message: 'This node is simulated and runs no containers.',
     startTime: textAt(pod, 'status.startTime') ?? at,
     hostIP: HOST_IP,

@@ -13,6 +13,7 @@ export interface EtcdMemberInfo {
 export interface EtcdMemberStatus {
   readonly version: string;
   readonly dbSize: bigint;
+  readonly dbSizeInUse: bigint;
   /** 0 without a leader. */
   readonly leader: bigint;
   readonly raftIndex: bigint;
@@ -22,12 +23,19 @@ export interface EtcdMemberStatus {
   readonly errors: readonly string[];
 }
 
+export interface EtcdAlarmInfo {
+  readonly memberId: bigint;
+  readonly alarm: 'NOSPACE' | 'CORRUPT';
+}
+
 /** Where a member lives; the same for its whole life. */
 export interface EtcdSeat {
   readonly name: string;
   readonly dataDir: string;
   readonly clientPort: number;
   readonly peerPort: number;
+  /** From the machine config at boot. 0 or absent is etcd's default. */
+  readonly quotaBytes?: number;
 }
 
 export interface RunningEtcdMember {
@@ -42,6 +50,9 @@ export interface RunningEtcdMember {
   promote(id: bigint): Promise<void>;
   remove(id: bigint): Promise<void>;
   moveLeader(to: bigint): Promise<void>;
+  listAlarms(): Promise<EtcdAlarmInfo[]>;
+  disarm(alarm: EtcdAlarmInfo): Promise<void>;
+  defragment(): Promise<void>;
   /** All of its data, with the SHA-256 of what came before as the last 32 bytes. */
   snapshot(): AsyncIterable<Buffer>;
   stop(how: 'graceful' | 'kill'): Promise<void>;

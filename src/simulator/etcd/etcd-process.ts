@@ -28,6 +28,7 @@ function etcdArgs(seat: EtcdSeat, initialCluster: string | undefined, joins: boo
     'listen-peer-urls': peerUrl(seat),
     'initial-advertise-peer-urls': peerUrl(seat),
     'log-level': 'warn',
+    'quota-backend-bytes': String(seat.quotaBytes ?? 0),
     // Many members share one loaded machine: slower heartbeats avoid needless elections.
     'heartbeat-interval': '250',
     'election-timeout': '2500',

@@ -12,6 +12,7 @@ import {
   type EtcdMemberStatus,
   type EtcdSeat,
   type RunningEtcdMember,
+  type EtcdAlarmInfo,
 } from './etcd-engine';
 import { EtcdUnavailableError, type EtcdStore } from './etcd-store';
 import { ModelledCluster, newEtcdId } from './modelled-cluster';
@@ -120,6 +121,7 @@ class ModelledMember implements RunningEtcdMember {
     return {
       version: '3.6.0-simulated',
       dbSize: BigInt(history.bytes),
+      dbSizeInUse: BigInt(history.bytes),
       leader,
       raftIndex: BigInt(history.revision),
       raftTerm: BigInt(this.cluster.term),
@@ -143,6 +145,19 @@ class ModelledMember implements RunningEtcdMember {
 
   async moveLeader(to: bigint): Promise<void> {
     this.change(() => this.cluster.moveLeader(to));
+  }
+
+  /** The model has no quota and no unused space. */
+  async listAlarms(): Promise<EtcdAlarmInfo[]> {
+    return [];
+  }
+
+  async disarm(): Promise<void> {
+    this.requireService();
+  }
+
+  async defragment(): Promise<void> {
+    this.requireService();
   }
 
   /** The journal, filled up to whole blocks as etcd's file is. */

@@ -11,6 +11,7 @@ import {
   type EtcdMemberStatus,
   type EtcdSeat,
   type RunningEtcdMember,
+  type EtcdAlarmInfo,
 } from './etcd-engine';
 import type { SupervisedProcess } from '../../platform/supervised-process';
 import { startEtcd } from './etcd-process';
@@ -21,6 +22,7 @@ import { replaceData } from './replace-data';
 import { restoreSnapshot } from './restore-snapshot';
 
 const START_DEADLINE_MS = 30_000;
+const DEFRAGMENT_MS = 5 * 60_000;
 const POLL_MS = 100;
 
 /** The etcd binary to use: ETCD_BIN, or `etcd` on the PATH. */
@@ -156,6 +158,7 @@ class RealMember implements RunningEtcdMember {
     return {
       version: textOf(answer.version),
       dbSize: bigintOf(answer.dbSize),
+      dbSizeInUse: bigintOf(answer.dbSizeInUse),
       leader: bigintOf(answer.leader),
       raftIndex: bigintOf(answer.raftIndex),
       raftTerm: bigintOf(answer.raftTerm),
@@ -181,6 +184,26 @@ class RealMember implements RunningEtcdMember {
   /** Only the leader accepts this. */
   async moveLeader(to: bigint): Promise<void> {
     await this.client.call('/v3/maintenance/transfer-leadership', { targetID: to.toString() });
+  }
+
+  async listAlarms(): Promise<EtcdAlarmInfo[]> {
+    const { alarms = [] } = await this.client.call('/v3/maintenance/alarm', { action: 'GET' });
+    return (alarms as Json[]).map(({ memberID, alarm }) => ({
+      memberId: bigintOf(memberID),
+      alarm: alarm as EtcdAlarmInfo['alarm'],
+    }));
+  }
+
+  async disarm({ memberId, alarm }: EtcdAlarmInfo): Promise<void> {
+    await this.client.call('/v3/maintenance/alarm', {
+      action: 'DEACTIVATE',
+      memberID: memberId.toString(),
+      alarm,
+    });
+  }
+
+  async defragment(): Promise<void> {
+    await this.client.call('/v3/maintenance/defragment', {}, DEFRAGMENT_MS);
   }
 
   async *snapshot(): AsyncIterable<Buffer> {

@@ -68,7 +68,7 @@ export class StoreOfMembers implements EtcdStore {
   }
 
   private async onAny<T>(call: (store: EtcdStore) => Promise<T>): Promise<T> {
-    let last: unknown = new EtcdUnavailableError();
+    let last: Error | undefined;
     for (const member of await this.members()) {
       try {
         return await call(member.store);
@@ -76,9 +76,9 @@ export class StoreOfMembers implements EtcdStore {
         if (error instanceof EtcdConflictError) {
           throw error;
         }
-        last = error;
+        last = error as Error;
       }
     }
-    throw last;
+    throw last ?? new EtcdUnavailableError();
   }
 }

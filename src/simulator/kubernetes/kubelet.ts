@@ -128,7 +128,7 @@ class SimulatedKubelet implements Kubelet {
   }
 }
 
-/** Taken over from before: what people did to the Node (labels, cordon). Told anew: what the kubelet knows. */
+/** Taken over from before: what people did to the Node (labels, cordon). Refreshed: what the kubelet knows. */
 function rejoined(current: KubeObject, fresh: KubeObject): KubeObject {
   const labels = { ...current.metadata.labels, ...fresh.metadata.labels };
   return { ...current, metadata: { ...current.metadata, labels }, status: fresh['status'] };

@@ -109,8 +109,8 @@ afterAll(async () => {
 
 describe('who may come in', () => {
   test('a client certificate of another CA, or none, gets 401 and a Status', async () => {
-    const stranger = await (await FakeClusterCa.create()).client('admin', ['system:masters']);
-    for (const identity of [stranger, undefined]) {
+    const otherCaller = await (await FakeClusterCa.create()).client('admin', ['system:masters']);
+    for (const identity of [otherCaller, undefined]) {
       const { code, body } = await call(identity, 'GET', '/api/v1/nodes');
       expect([code, body['kind'], body['reason']]).toEqual([401, 'Status', 'Unauthorized']);
     }

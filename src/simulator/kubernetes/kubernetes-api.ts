@@ -14,6 +14,7 @@ import { resourceKind } from './resource-kinds';
 import { seedCluster } from './seed-cluster';
 import { issueServingCertificate } from '../pki/kubernetes-certificates';
 import { StatusError } from './status-error';
+import { RequestMetrics } from './request-metrics';
 
 export interface KubernetesApiOptions {
   readonly host: string;
@@ -44,6 +45,8 @@ export interface KubernetesApi {
 
 const HEALTH_PATHS: readonly string[] = ['/healthz', '/livez', '/readyz'];
 
+type Served = KubernetesApiOptions & { readonly metrics: RequestMetrics };
+
 function statusOf(error: unknown): StatusError {
   if (error instanceof StatusError) {
     return error;
@@ -66,8 +69,12 @@ async function sendHealth(response: ServerResponse, path: string, registry: Regi
   }
 }
 
-async function answer(call: KubeCall, registry: Registry, options: KubernetesApiOptions): Promise<void> {
+async function answer(call: KubeCall, registry: Registry, options: Served): Promise<void> {
   const path = call.url.pathname;
+  if (path === '/metrics') {
+    sendText(call.response, 200, await options.metrics.text());
+    return;
+  }
   if (HEALTH_PATHS.includes(path)) {
     return sendHealth(call.response, path, registry);
   }
@@ -88,8 +95,9 @@ async function handle(
   request: IncomingMessage,
   response: ServerResponse,
   registry: Registry,
-  options: KubernetesApiOptions,
+  options: Served,
 ): Promise<void> {
+  options.metrics.observe(request, response);
   try {
     await latency(options.latencyMs);
     const user = authenticate(request);
@@ -127,11 +135,12 @@ export async function startKubernetesApi(options: KubernetesApiOptions): Promise
     key: serving.keyPem,
     ca: [options.caCertPem, ...(options.acceptedCas ?? [])],
     requestCert: true,
-    rejectUnauthorized: false, // a stranger gets 401 and a Status, as from the real server, and not a broken handshake
+    rejectUnauthorized: false, // an unauthenticated client gets 401 and a Status, as from the real server, and not a broken handshake
     minVersion: 'TLSv1.2' as const,
   };
+  const served = { ...options, metrics: new RequestMetrics() };
   const server = createServer(tls, (request, response) => {
-    void handle(request, response, registry, options);
+    void handle(request, response, registry, served);
   });
   const port = await listen(server, options.host, options.port);
   const closing = new AbortController();

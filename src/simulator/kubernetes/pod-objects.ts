@@ -11,7 +11,7 @@ interface PodDraft {
   readonly image: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Its DaemonSet would make it anew: a drain leaves it alone. */
+  /** Its DaemonSet would recreate it: a drain leaves it alone. */
   readonly ownedByDaemonSet?: true;
   /** Absent for pods on the host's network. */
   readonly podIp?: string;

@@ -7,6 +7,7 @@ import { timestamp, type Registry } from './registry';
 import { resourceKind } from './resource-kinds';
 import { applyConfiguration, keepAccount, type Write } from './server-side-apply';
 import { invalid, StatusError } from './status-error';
+import { withJobStatus } from './job-outcome';
 
 const SUBDOMAIN = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 /** Names of roles and bindings may hold colons: `system:node`. */
@@ -75,7 +76,7 @@ async function createObject(call: KubeCall, target: ResourceRequest, draft: Kube
   if (isDryRun(call)) {
     return { ...object, metadata: { ...object.metadata, creationTimestamp: timestamp(registry.now()) } };
   }
-  return registry.create(target.kind, object);
+  return registry.create(target.kind, withJobStatus(object));
 }
 
 export async function postObject(

@@ -1,28 +1,30 @@
 /**
- * The door of a machine: TLS on its port, then gRPC. TLS is terminated here and the connection handed to grpc-js,
+ * The listener of a machine: TLS on its port, then gRPC. TLS is terminated here and the connection handed to grpc-js,
  * because only so can the certificate change without a new server, and a wrong client fail in the handshake.
  */
 import { ServerCredentials, type Server } from '@grpc/grpc-js';
-import { createServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
+import { createServer, type PeerCertificate, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import type { KeyPairPem } from '../pki/certificates';
 
 export const DRAIN_MS = 250;
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
-export interface DoorKeys extends KeyPairPem {
+export interface ProxyKeys extends KeyPairPem {
   /** Absent in maintenance mode: no client certificate is asked for. */
   readonly clientCas?: readonly string[];
 }
 
-interface Door {
+interface Listener {
   readonly tls: TlsServer;
   /** One for each opening: what it drains, it ends after a while, and with it whatever came in since. */
   readonly injector: ReturnType<Server['createConnectionInjector']>;
 }
 
 export class Apid {
-  private door: Door | undefined;
+  private listener: Listener | undefined;
   private readonly sockets = new Set<TLSSocket>();
+  /** By the client's `address:port`. Reading a certificate costs more than answering a call. */
+  private readonly certificates = new Map<string, PeerCertificate>();
 
   constructor(
     readonly port: number,
@@ -30,10 +32,14 @@ export class Apid {
   ) {}
 
   get isOpen(): boolean {
-    return this.door !== undefined;
+    return this.listener !== undefined;
   }
 
-  async open(keys: DoorKeys): Promise<void> {
+  certificateOf(peer: string): PeerCertificate | undefined {
+    return this.certificates.get(peer);
+  }
+
+  async open(keys: ProxyKeys): Promise<void> {
     await this.close('kill');
     const injector = this.server.createConnectionInjector(ServerCredentials.createInsecure());
     const tls = createServer(
@@ -51,22 +57,22 @@ export class Apid {
       tls.once('error', reject);
       tls.listen(this.port, '127.0.0.1', () => resolve());
     });
-    this.door = { tls, injector };
+    this.listener = { tls, injector };
   }
 
   /** New keys for new connections; those that are open stay. */
-  renew(keys: DoorKeys): void {
-    this.door?.tls.setSecureContext(secureContext(keys));
+  renew(keys: ProxyKeys): void {
+    this.listener?.tls.setSecureContext(secureContext(keys));
   }
 
   /** Graceful: calls that are being answered get their answer first, for a moment. */
   async close(how: 'graceful' | 'kill'): Promise<void> {
-    const { door } = this;
-    this.door = undefined;
-    if (door === undefined) {
+    const { listener } = this;
+    this.listener = undefined;
+    if (listener === undefined) {
       return;
     }
-    const { tls, injector } = door;
+    const { tls, injector } = listener;
     const closed = new Promise<void>((resolve) => tls.close(() => resolve()));
     if (how === 'graceful') {
       // Answers are written by turns of the event loop: those of the call that takes the machine down come first.
@@ -88,24 +94,29 @@ export class Apid {
     this.server.forceShutdown();
   }
 
-  private accept(socket: TLSSocket, injector: Door['injector'], withClientCertificate: boolean): void {
+  private accept(socket: TLSSocket, injector: Listener['injector'], withClientCertificate: boolean): void {
     socket.on('error', () => undefined);
-    if (withClientCertificate && !isClientOnly(socket)) {
+    const certificate = socket.getPeerCertificate();
+    if (withClientCertificate && !isClientOnly(certificate)) {
       return void socket.destroy();
     }
     this.sockets.add(socket);
-    socket.once('close', () => this.sockets.delete(socket));
+    const peer = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`;
+    this.certificates.set(peer, certificate);
+    socket.once('close', () => {
+      this.sockets.delete(socket);
+      this.certificates.delete(peer);
+    });
     injector.injectConnection(socket);
   }
 }
 
 /** Talos refuses a certificate that may do anything besides client authentication. */
-function isClientOnly(socket: TLSSocket): boolean {
-  const { ext_key_usage: usages } = socket.getPeerCertificate();
+function isClientOnly({ ext_key_usage: usages }: PeerCertificate): boolean {
   return usages?.length === 1 && usages[0] === CLIENT_AUTH;
 }
 
-function secureContext(keys: DoorKeys): { cert: string; key: string; ca?: string[] } {
+function secureContext(keys: ProxyKeys): { cert: string; key: string; ca?: string[] } {
   return {
     cert: keys.certPem,
     key: keys.keyPem,

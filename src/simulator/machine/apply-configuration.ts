@@ -1,7 +1,7 @@
 /** ApplyConfiguration: judged first, then installed, taken over live, or taken over by a reboot. */
 import { createPatch } from 'diff';
 import { ConfigRefused } from '../config/parse-config';
-import { judgeConfig, type Judgement } from '../config/validate-config';
+import { checkConfig, type Judgement } from '../config/validate-config';
 import {
   ApplyConfigurationRequest_Mode as Mode,
   type ApplyConfigurationRequest,
@@ -35,7 +35,7 @@ function judge(machine: Machine, { data }: ApplyConfigurationRequest): Judgement
     throw invalidArgument('configuration is too large');
   }
   try {
-    return judgeConfig(data.toString('utf8'), machine.talosMinor);
+    return checkConfig(data.toString('utf8'), machine.talosMinor);
   } catch (error) {
     if (error instanceof ConfigRefused) {
       throw invalidArgument(error.message);

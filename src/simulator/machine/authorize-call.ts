@@ -14,6 +14,9 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ServiceList: READERS,
   Logs: READERS,
   Dmesg: READERS,
+  Memory: READERS,
+  Mounts: READERS,
+  SystemStat: READERS,
   Events: READERS,
   Get: READERS,
   List: READERS,
@@ -21,6 +24,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   EtcdStatus: BACKUP,
   EtcdAlarmList: BACKUP,
   EtcdSnapshot: ['os:admin', 'os:operator', 'os:etcd:backup'],
+  EtcdAlarmDisarm: OPERATORS,
+  EtcdDefragment: OPERATORS,
   ImagePull: OPERATORS,
   Reboot: OPERATORS,
   Shutdown: OPERATORS,
@@ -29,8 +34,11 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
 /** In maintenance mode up to 1.12 nothing else exists. */
 const OLD_MAINTENANCE = ['ApplyConfiguration', 'Get', 'List'];
 
+/** A caller in the SideroLink tunnel is an administrator. */
+const OLD_LINK_MAINTENANCE = [...OLD_MAINTENANCE, 'Version', 'Upgrade', 'Reset', 'MetaWrite'];
+
 export type Caller =
-  | { readonly kind: 'maintenance' }
+  | { readonly kind: 'maintenance'; readonly viaLink?: boolean }
   | { readonly kind: 'certificate'; readonly roles: readonly string[] };
 
 export function callerOf(certificate: PeerCertificate | undefined, metadata: Metadata): Caller {
@@ -43,12 +51,12 @@ export function callerOf(certificate: PeerCertificate | undefined, metadata: Met
 export function authorizeCall(caller: Caller, method: string, talosMinor: number): void {
   if (caller.kind === 'maintenance') {
     if (talosMinor <= 12) {
-      if (OLD_MAINTENANCE.includes(method)) {
+      if ((caller.viaLink === true ? OLD_LINK_MAINTENANCE : OLD_MAINTENANCE).includes(method)) {
         return;
       }
       throw unimplemented('API is not implemented in maintenance mode');
     }
-    if (method === 'ApplyConfiguration') {
+    if (method === 'ApplyConfiguration' || caller.viaLink === true) {
       return;
     }
   }

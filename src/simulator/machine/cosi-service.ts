@@ -10,13 +10,18 @@ import type { Machine } from './machine-world';
 import { TalosError } from './talos-error';
 
 export function cosiService(server: Server, machine: Machine): void {
-  const versions = new Map<string, { text: string; version: number; updated: Date }>();
+  const versions = new Map<string, { json: string; text: string; version: number; updated: Date }>();
   const resource = (type: string, { namespace }: ResourceType, view: ResourceView): Resource => {
-    const text = stringify(view.spec ?? {});
+    const json = JSON.stringify(view.spec ?? {});
     const key = `${type}/${view.id}`;
     let known = versions.get(key);
-    if (known?.text !== text) {
-      known = { text, version: (known?.version ?? 0) + 1, updated: new Date() };
+    if (known?.json !== json) {
+      known = {
+        json,
+        text: stringify(view.spec ?? {}),
+        version: (known?.version ?? 0) + 1,
+        updated: new Date(),
+      };
       versions.set(key, known);
     }
     return {
@@ -33,7 +38,7 @@ export function cosiService(server: Server, machine: Machine): void {
         labels: {},
         annotations: {},
       },
-      spec: { protoSpec: Buffer.from(view.proto ?? []), yamlSpec: text },
+      spec: { protoSpec: Buffer.from(view.proto ?? []), yamlSpec: known.text },
     };
   };
   const implementation: StateServer = {

@@ -43,7 +43,7 @@ async function affiliates(machine: Machine): Promise<ResourceView[]> {
   if (machine.config === undefined) {
     return [];
   }
-  return machine.world.affiliates(machine.config).map((affiliate) => ({
+  return machine.world.discovery.affiliates(machine.config).map((affiliate) => ({
     id: affiliate.nodeId,
     spec: describe(affiliate, { nodename: affiliate.nodename }),
   }));
@@ -53,13 +53,13 @@ async function members(machine: Machine): Promise<ResourceView[]> {
   if (machine.config === undefined) {
     return [];
   }
-  return machine.world.affiliates(machine.config).map((affiliate) => ({
+  return machine.world.discovery.affiliates(machine.config).map((affiliate) => ({
     id: affiliate.nodename || affiliate.hostname,
     spec: describe(affiliate, {}),
   }));
 }
 
-type Affiliate = ReturnType<Machine['world']['affiliates']>[number];
+type Affiliate = ReturnType<Machine['world']['discovery']['affiliates']>[number];
 
 function describe(affiliate: Affiliate, more: Record<string, unknown>): Record<string, unknown> {
   const { nodeId, addresses, hostname, machineType, operatingSystem, apiServerPort } = affiliate;
@@ -127,6 +127,16 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
       Object.entries(RESOURCE_TYPES)
         .filter(([, { since = 0 }]) => since <= talosMinor)
         .map(defineResource),
+  },
+  'CPUStats.perf.talos.dev': {
+    namespace: 'perf',
+    view: async ({ record }) => [
+      { id: 'latest', spec: { cpu: Array.from({ length: record.cpus }, () => ({ user: 0, system: 0 })) } },
+    ],
+  },
+  'MemoryStats.perf.talos.dev': {
+    namespace: 'perf',
+    view: async ({ record }) => [{ id: 'latest', spec: { total: Math.floor(record.memoryBytes / 1024) } }],
   },
   'MachineStatuses.runtime.talos.dev': {
     namespace: 'runtime',

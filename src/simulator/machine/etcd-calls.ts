@@ -1,10 +1,16 @@
 /** The calls about etcd: control planes only. */
 import { status } from '@grpc/grpc-js';
-import type { EtcdStatusResponse, MachineServiceServer } from '../../generated/proto/talos/machine/machine';
+import {
+  type EtcdStatusResponse,
+  type MachineServiceServer,
+  type EtcdAlarmListResponse,
+  EtcdMemberAlarm_AlarmType,
+} from '../../generated/proto/talos/machine/machine';
 import { clientStream, serverStream, unary } from './serve-call';
 import type { Machine } from './machine-world';
 import { failedPrecondition, TalosError, unimplemented } from './talos-error';
 import type { MachineEtcd } from './machine-services';
+import type { EtcdAlarmInfo, EtcdMemberInfo } from '../etcd/etcd-engine';
 
 type EtcdCalls = Pick<
   MachineServiceServer,
@@ -14,6 +20,8 @@ type EtcdCalls = Pick<
   | 'etcdLeaveCluster'
   | 'etcdForfeitLeadership'
   | 'etcdAlarmList'
+  | 'etcdAlarmDisarm'
+  | 'etcdDefragment'
   | 'etcdStatus'
   | 'etcdSnapshot'
   | 'etcdRecover'
@@ -46,7 +54,7 @@ export function etcdCalls(machine: Machine): EtcdCalls {
               id: member.id,
               hostname: member.name,
               peerUrls: [...member.peerUrls],
-              clientUrls: [...member.clientUrls],
+              clientUrls: clientUrlsOf(machine, member),
               isLearner: member.isLearner,
             })),
           },
@@ -65,9 +73,18 @@ export function etcdCalls(machine: Machine): EtcdCalls {
     etcdForfeitLeadership: unary(machine, 'EtcdForfeitLeadership', async () =>
       forfeit(etcdOf(machine, 'forfeit leadership')),
     ),
-    etcdAlarmList: unary(machine, 'EtcdAlarmList', () => {
-      etcdOf(machine, 'alarm list').requireMember();
-      return { messages: [{ metadata: undefined, memberAlarms: [] }] };
+    etcdAlarmList: unary(machine, 'EtcdAlarmList', async () =>
+      alarmList(await etcdOf(machine, 'alarm list').requireMember().listAlarms()),
+    ),
+    etcdAlarmDisarm: unary(machine, 'EtcdAlarmDisarm', async () => {
+      const member = etcdOf(machine, 'alarm disarm').requireMember();
+      const alarms = await member.listAlarms();
+      await Promise.all(alarms.map((alarm) => member.disarm(alarm)));
+      return alarmList(alarms);
+    }),
+    etcdDefragment: unary(machine, 'EtcdDefragment', async () => {
+      await etcdOf(machine, 'defragment').requireMember().defragment();
+      return done;
     }),
     etcdSnapshot: serverStream(machine, 'EtcdSnapshot', async () =>
       asData(etcdOf(machine, 'snapshot').requireMember().snapshot()),
@@ -81,6 +98,20 @@ export function etcdCalls(machine: Machine): EtcdCalls {
     }),
     etcdStatus: unary(machine, 'EtcdStatus', async () => etcdStatus(etcdOf(machine, 'status'))),
   };
+}
+
+function clientUrlsOf(machine: Machine, { id, clientUrls }: EtcdMemberInfo): string[] {
+  const port = machine.controlPlanes().find(({ etcd }) => etcd?.member?.memberId === id)?.record
+    .ports.etcdTls;
+  return port === undefined ? [...clientUrls] : [`https://127.0.0.1:${port}`];
+}
+
+function alarmList(alarms: readonly EtcdAlarmInfo[]): EtcdAlarmListResponse {
+  const memberAlarms = alarms.map(({ memberId, alarm }) => ({
+    memberId,
+    alarm: EtcdMemberAlarm_AlarmType[alarm],
+  }));
+  return { messages: [{ metadata: undefined, memberAlarms }] };
 }
 
 function etcdOf(machine: Machine, what: string): MachineEtcd {
@@ -121,7 +152,7 @@ async function etcdStatus(service: MachineEtcd): Promise<EtcdStatusResponse> {
         memberStatus: {
           protocolVersion: report.version,
           dbSize: report.dbSize,
-          dbSizeInUse: report.dbSize,
+          dbSizeInUse: report.dbSizeInUse,
           leader: report.leader,
           raftIndex: report.raftIndex,
           raftTerm: report.raftTerm,

@@ -10,6 +10,7 @@ import { clusterTopic, type MachineWorld, type Machine } from './machine-world';
 import { pause } from './notifier';
 import { failedPrecondition, TalosError, unavailable } from './talos-error';
 import type { EtcdState } from './machine-services';
+import { openEtcdTlsPort } from './etcd-tls-port';
 
 const PROMOTE_RETRY_MS = 500;
 const LEAVE_RETRY_MS = 1_000;
@@ -36,6 +37,9 @@ export class EtcdService {
 
   /** Resolves when this machine's member is a voter. */
   async run(signal: AbortSignal): Promise<void> {
+    if (this.world.engine.kind === 'real') {
+      await openEtcdTlsPort(this.machine, this.config, signal);
+    }
     this.state = 'Preparing';
     this.world.notifier.notify(clusterTopic(this.config));
     const member = await this.obtainMember(signal);

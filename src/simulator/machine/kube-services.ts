@@ -41,8 +41,10 @@ export class KubeServices {
 
   async start(signal: AbortSignal): Promise<void> {
     const { world, machine } = this;
-    const choice = await chooseBackend(machine, this.config, signal);
-    this.backend = choice.kind === 'real' ? new RealBackend(machine) : new SimulatedBackend(machine, choice);
+    const own = world.backendFor?.(machine);
+    const choice = own?.choice ?? (await chooseBackend(machine, this.config, signal));
+    this.backend =
+      own ?? (choice.kind === 'real' ? new RealBackend(machine) : new SimulatedBackend(machine, choice));
     if (choice.kind === 'simulated') {
       world.memory.release(machine.record.ref);
       if (world.kubernetes === 'auto') {

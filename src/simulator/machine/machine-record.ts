@@ -8,6 +8,8 @@ export interface MachinePorts {
   readonly kubernetes: number;
   readonly etcdClient: number;
   readonly etcdPeer: number;
+  /** Chosen when a real etcd first starts. */
+  etcdTls?: number;
 }
 
 export interface MachineRecord {
@@ -26,6 +28,9 @@ export interface MachineRecord {
   /** Of the image it was made from, without v. */
   readonly talosVersion: string;
   readonly schematicId: string;
+  readonly kernelArgs?: readonly string[];
+  /** Of its encrypted volumes, in place of LUKS headers. */
+  keySlots?: readonly Readonly<Record<'volume' | 'endpoint' | 'sealed' | 'digest', string>>[];
   readonly ports: MachinePorts;
   readonly createdAt: string;
   /** What the installer wrote to the disk; absent before. */
@@ -37,6 +42,8 @@ export interface MachineRecord {
   power: 'on' | 'off';
   /** No operating system left on the disk: it does not come back. */
   diskWiped: boolean;
+  /** The META partition, by key. */
+  meta?: Readonly<Record<number, string>>;
   /** Lives on STATE. */
   nodeId?: string;
 }

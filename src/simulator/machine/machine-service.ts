@@ -17,10 +17,12 @@ import { TalosError } from './talos-error';
 import { pullImage } from './pull-image';
 import { statusEvents } from './status-events';
 import { upgradeMachine } from './upgrade-machine';
+import { usageCalls } from './usage-calls';
 
 export function machineService(server: Server, machine: Machine): void {
   const implementation: MachineServiceServer = {
     ...etcdCalls(machine),
+    ...usageCalls(machine),
     ...lifecycleCalls(machine),
     applyConfiguration: unary(machine, 'ApplyConfiguration', (request) =>
       applyConfiguration(machine, request),
@@ -28,6 +30,11 @@ export function machineService(server: Server, machine: Machine): void {
     imagePull: unary(machine, 'ImagePull', async ({ reference, namespace }) => {
       await pullImage(machine, reference, { driver: ContainerDriver.CRI, namespace });
       return { messages: [{ metadata: undefined }] };
+    }),
+    metaWrite: unary(machine, 'MetaWrite', ({ key, value }) => {
+      machine.record.meta = { ...machine.record.meta, [key]: value.toString() };
+      machine.save();
+      return {};
     }),
     read: serverStream(machine, 'Read', async ({ path }) => [
       { metadata: undefined, bytes: readFile(machine, path) },

@@ -1,6 +1,5 @@
 /** What a machine finds around it: the rest of the simulated data centre. */
-import type { Affiliate } from '../discovery/affiliate-codec';
-import type { AffiliateRegistry } from '../discovery/affiliate-registry';
+import type { DiscoveryClients } from '../discovery/discovery-clients';
 import type { EtcdEngine } from '../etcd/etcd-engine';
 import type { NodeConfig } from '../config/node-config';
 import type { BinaryResolver } from '../binaries/binary-resolver';
@@ -12,11 +11,13 @@ import type { Notifier } from './notifier';
 import type { MachineEtcd, MachineKubernetes } from './machine-services';
 import type { Fault } from './faults';
 import type { BootBlocker } from './boot-blocker';
+import type { KubeBackend } from './kube-backend';
+import type { Apid } from './apid';
 
 export interface MachineWorld {
   readonly files: MachineFiles;
   readonly engine: EtcdEngine;
-  readonly discovery: AffiliateRegistry;
+  readonly discovery: DiscoveryClients;
   readonly imageFactory: ImageFactory;
   readonly notifier: Notifier;
   /** How long one stage of a boot takes. 0: no waiting. */
@@ -27,15 +28,13 @@ export interface MachineWorld {
   readonly kubeletAuthCacheMs: number;
   /** The backend of new clusters. `auto` is real where binaries can be found. */
   readonly kubernetes: 'auto' | 'simulated';
+  /** Overrides the choice of backend, for a machine that has a host of its own. */
+  readonly backendFor?: ((machine: Machine) => KubeBackend) | undefined;
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;
   readonly ports: PortChooser;
   /** Shown to the user who runs the installation. Repeats are dropped. */
   warn(text: string): void;
-  /** Whether a machine with this discovery endpoint reaches the simulated discovery service. */
-  reachesDiscovery(endpoint: string): boolean;
-  /** What the other members say of themselves, to who knows the cluster's secret. */
-  affiliates(config: NodeConfig): Affiliate[];
   /** The other running control planes of the same cluster, as its members find them. */
   controlPlanes(config: NodeConfig, self: Machine): Machine[];
   log(machine: string, text: string): void;
@@ -58,6 +57,7 @@ export type Stage =
 
 /** A machine as its own services and its peers use it. `SimulatedMachine` documents the members. */
 export interface Machine {
+  readonly apid: Pick<Apid, 'certificateOf'>;
   readonly world: MachineWorld;
   readonly record: MachineRecord;
   stage: Stage;
@@ -66,6 +66,7 @@ export interface Machine {
   config: NodeConfig | undefined;
   readonly etcd: MachineEtcd | undefined;
   readonly kube: MachineKubernetes | undefined;
+  readonly link: { readonly addresses: ReadonlySet<string> } | undefined;
   readonly bootBlocker: BootBlocker | undefined;
   readonly images: Set<string>;
   readonly leaving: boolean;

@@ -1,18 +1,22 @@
-/** The keys of a node's door: a control plane signs for itself, a worker asks the trustd of one, with its token. */
+/** The keys of a node's listener: a control plane signs for itself, a worker asks the trustd of one, with its token. */
 import type { NodeConfig } from '../config/node-config';
 import { apidCertificate, type Issuer } from '../pki/certificates';
-import type { DoorKeys } from './apid';
+import type { ProxyKeys } from './apid';
 import { clusterTopic, type Machine } from './machine-world';
+import { requestCertificate } from '../link/trustd-client';
 
 /** Waits, on a worker, until a control plane of its cluster is up. */
-export async function obtainDoorKeys(
+export async function obtainProxyKeys(
   machine: Machine,
   config: NodeConfig,
   signal: AbortSignal,
-): Promise<DoorKeys> {
-  const issuer = await findIssuer(machine, config, signal);
-  const names = ['127.0.0.1', 'localhost', machine.hostname, ...config.certSans];
-  const pair = await apidCertificate(issuer, machine.hostname, names);
+): Promise<ProxyKeys> {
+  const { link, hostname } = machine;
+  const names = ['127.0.0.1', 'localhost', hostname, ...config.certSans, ...(link?.addresses ?? [])];
+  const pair =
+    link !== undefined && config.role === 'worker'
+      ? await requestCertificate(machine, config, names)
+      : await apidCertificate(await findIssuer(machine, config, signal), hostname, names);
   return { ...pair, clientCas: [config.osCa.crt, ...config.acceptedCas].filter((crt) => crt !== '') };
 }
 

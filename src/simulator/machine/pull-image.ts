@@ -1,6 +1,6 @@
 /** Images as a registry has them: what looks like no release of anything is not found there. */
 import { status } from '@grpc/grpc-js';
-import { versionOfInstaller } from '../config/judge-installer';
+import { versionOfInstaller } from '../config/check-installer';
 import { versionOfImage } from '../config/node-config';
 import { pause } from './notifier';
 import { pullInstaller } from './pull-installer';

@@ -29,7 +29,10 @@ export class RealBackend implements KubeBackend {
   /** Set while this machine's API server is up. */
   private api: ApiClient | undefined;
 
-  constructor(private readonly machine: Machine) {}
+  constructor(
+    protected readonly machine: Machine,
+    private readonly render: typeof renderComponent = renderComponent,
+  ) {}
 
   async startContainer(request: ContainerRequest): Promise<Container> {
     const { name, config, signal } = request;
@@ -124,7 +127,7 @@ export class RealBackend implements KubeBackend {
     { port, upstreamUrl, onHealthy }: Launch,
   ): Promise<Container> {
     const dir = path.join(this.machine.world.files.kubernetesDir(this.machine.record.ref), name);
-    const args = await renderComponent(name, config, { dir, port, upstreamUrl });
+    const args = await this.render(name, config, { dir, port, upstreamUrl });
     const client = await ApiClient.create(config, port);
     signal.throwIfAborted();
     const child = new SupervisedProcess([program, ...args], output);

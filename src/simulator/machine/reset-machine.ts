@@ -6,7 +6,6 @@ import {
   ResetRequest_WipeMode as WipeMode,
   type ResetRequest,
 } from '../../generated/proto/talos/machine/machine';
-import { withdrawNode } from './announce-node';
 import type { Machine } from './machine-world';
 import { systemVolumes } from './system-volumes';
 import { TalosError } from './talos-error';
@@ -28,7 +27,7 @@ export function resetMachine(machine: Machine, request: ResetRequest): void {
       if (machine.etcd?.member !== undefined) {
         await machine.etcd.leave();
       }
-      withdrawNode(machine);
+      machine.world.discovery.leave(machine.record.ref, 'delete-record');
     },
     async () => {
       await wipe(machine, wholeDisk ? ['STATE', 'EPHEMERAL', 'ETCD'] : labels);
@@ -51,6 +50,7 @@ function wipesDirectories({ record }: Machine, labels: readonly string[]): boole
 
 async function wipe(machine: Machine, labels: readonly string[]): Promise<void> {
   const { record, world } = machine;
+  record.keySlots &&= record.keySlots.filter(({ volume }) => !labels.includes(volume));
   const etcd = systemVolumes(machine.config?.text).find(({ id }) => id === 'ETCD');
   if (labels.includes(etcd?.spec.type === 'partition' ? 'ETCD' : 'EPHEMERAL')) {
     rmSync(world.files.kubernetesDir(record.ref), { recursive: true, force: true });

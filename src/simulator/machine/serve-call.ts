@@ -14,7 +14,7 @@ import { TalosError } from './talos-error';
 
 const DEFAULT_DELAY_MS = 3_000;
 
-type Call = Pick<ServerUnaryCall<unknown, unknown>, 'metadata' | 'getAuthContext'>;
+type Call = Pick<ServerUnaryCall<unknown, unknown>, 'metadata' | 'getPeer'>;
 
 /** Resolves with who calls; never when the machine hangs. */
 async function admit(machine: Machine, method: string, call: Call): Promise<Caller> {
@@ -27,8 +27,8 @@ async function admit(machine: Machine, method: string, call: Call): Promise<Call
   }
   const caller: Caller =
     machine.config === undefined
-      ? { kind: 'maintenance' }
-      : callerOf(call.getAuthContext().sslPeerCertificate, call.metadata);
+      ? { kind: 'maintenance', viaLink: machine.link !== undefined }
+      : callerOf(machine.apid.certificateOf(call.getPeer()), call.metadata);
   authorizeCall(caller, method, machine.talosMinor);
   return caller;
 }

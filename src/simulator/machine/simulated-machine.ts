@@ -5,8 +5,8 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { needsReboot } from '../config/compare-configs';
 import type { NodeConfig } from '../config/node-config';
-import { judgeConfig } from '../config/validate-config';
-import { announceNode, REFRESH_MS } from './announce-node';
+import { checkConfig } from '../config/validate-config';
+import { announceNode } from './announce-node';
 import { maintenanceCertificate } from '../pki/certificates';
 import { Apid } from './apid';
 import { cosiService } from './cosi-service';
@@ -18,11 +18,13 @@ import { machineService } from './machine-service';
 import type { MachineRecord } from './machine-record';
 import { clusterTopic, type MachineWorld, type Stage, type Machine } from './machine-world';
 import { pause } from './notifier';
-import { obtainDoorKeys } from './node-certificates';
+import { obtainProxyKeys } from './node-certificates';
 import { newNodeId, stableHostname } from './node-identity';
 import { bootWritten } from './upgrade-machine';
 import { findBootBlocker, type BootBlocker } from './boot-blocker';
 import { installMachine } from './install-machine';
+import { sealVolumes, unsealVolumes } from '../link/disk-encryption';
+import { MachineLink } from '../link/machine-link';
 
 const CERTIFICATE_RENEWAL_MS = 12 * 3_600_000;
 /** Ports are kept for life, and another program may have taken one since it was chosen: until that has gone. */
@@ -37,14 +39,15 @@ export class SimulatedMachine implements Machine {
   config: NodeConfig | undefined;
   etcd: EtcdService | undefined;
   kube: KubeServices | undefined;
+  link: MachineLink | undefined;
   /** Set while the config holds the machine in the `booting` stage. */
   bootBlocker: BootBlocker | undefined;
   /** What was pulled; an upgrade by the newer service wants its image among them. */
   readonly images = new Set<string>();
   /** A transition that takes the machine down is under way: it accepts no other. */
   leaving = false;
-  private doorOpened = false;
-  private readonly apid: Apid;
+  private listenerStarted = false;
+  readonly apid: Apid;
   private life = new AbortController();
   private timers: NodeJS.Timeout[] = [];
   private work: Promise<void> = Promise.resolve();
@@ -54,6 +57,7 @@ export class SimulatedMachine implements Machine {
     readonly record: MachineRecord,
   ) {
     const server = new Server({
+      'grpc.enable_channelz': 0,
       'grpc.max_receive_message_length': 32 << 20,
       'grpc.max_send_message_length': 32 << 20,
     });
@@ -92,7 +96,10 @@ export class SimulatedMachine implements Machine {
   /** Its own cluster sees it even when the outside does not. */
   get isReachableByPeers(): boolean {
     return (
-      this.record.power === 'on' && this.config !== undefined && !this.life.signal.aborted && this.doorOpened
+      this.record.power === 'on' &&
+      this.config !== undefined &&
+      !this.life.signal.aborted &&
+      this.listenerStarted
     );
   }
 
@@ -111,7 +118,7 @@ export class SimulatedMachine implements Machine {
     bootWritten(this);
     this.bootId = randomUUID();
     this.leaving = false;
-    this.doorOpened = false;
+    this.listenerStarted = false;
     this.stage = 'booting';
     const { signal } = this.life;
     this.work = this.boot(signal).catch((error: unknown) => {
@@ -131,6 +138,7 @@ export class SimulatedMachine implements Machine {
   /** Takes the machine down; `kill` is a power failure. */
   async halt(how: 'graceful' | 'kill'): Promise<void> {
     this.life.abort(new Error('the machine goes down'));
+    this.world.discovery.leave(this.record.ref, 'keep-record');
     for (const timer of this.timers.splice(0)) {
       clearInterval(timer);
     }
@@ -140,6 +148,7 @@ export class SimulatedMachine implements Machine {
     await this.work;
     await this.kube?.stop(how).catch(() => undefined);
     await this.etcd?.stop(how);
+    await this.link?.stop();
     const { config } = this;
     this.etcd = undefined;
     this.kube = undefined;
@@ -222,7 +231,7 @@ export class SimulatedMachine implements Machine {
         [next.certSans, next.osCa, next.acceptedCas],
       )
     ) {
-      const keys = await obtainDoorKeys(this, next, this.life.signal);
+      const keys = await obtainProxyKeys(this, next, this.life.signal);
       this.apid.renew(keys);
     }
     announceNode(this);
@@ -284,6 +293,9 @@ export class SimulatedMachine implements Machine {
 
   private async boot(signal: AbortSignal): Promise<void> {
     await pause(this.world.latencyMs, signal);
+    this.link = MachineLink.of(this);
+    await this.link?.start();
+    await unsealVolumes(this);
     const text = this.world.files.readConfig(this.record.ref);
     if (text === undefined) {
       this.config = undefined;
@@ -293,9 +305,12 @@ export class SimulatedMachine implements Machine {
       return;
     }
     // Judged again: a config that an older Talos accepted may be refused by the version installed since.
-    this.config = judgeConfig(text, this.talosMinor).config;
+    this.config = checkConfig(text, this.talosMinor).config;
     this.record.nodeId ??= newNodeId();
     this.save();
+    if (this.link !== undefined) {
+      await sealVolumes(this, this.config);
+    }
     await this.bootConfigured(this.config, signal);
   }
 
@@ -308,16 +323,14 @@ export class SimulatedMachine implements Machine {
         dataDir: path.join(world.files.etcdDir(record.ref), 'data'),
         clientPort: record.ports.etcdClient,
         peerPort: record.ports.etcdPeer,
+        quotaBytes: Number(config.cluster.etcd?.extraArgs?.['quota-backend-bytes'] ?? 0),
       });
     }
     announceNode(this);
-    if (config.discoveryEndpoint !== undefined) {
-      this.every(REFRESH_MS, () => announceNode(this));
-    }
     await this.openDoor(signal);
     world.notifier.notify(clusterTopic(config)); // workers wait for a control plane that signs their certificate
     this.every(CERTIFICATE_RENEWAL_MS, () => {
-      void obtainDoorKeys(this, this.config ?? config, signal).then((keys) => this.apid.renew(keys));
+      void obtainProxyKeys(this, this.config ?? config, signal).then((keys) => this.apid.renew(keys));
     });
     await this.waitForBootableConfig(config, signal);
     await this.etcd?.run(signal);
@@ -332,12 +345,12 @@ export class SimulatedMachine implements Machine {
     const keys =
       this.config === undefined
         ? await maintenanceCertificate(['127.0.0.1'])
-        : await obtainDoorKeys(this, this.config, signal);
+        : await obtainProxyKeys(this, this.config, signal);
     signal.throwIfAborted();
     if (!this.isCutOff) {
       await this.apid.open(keys);
     }
-    this.doorOpened = true;
+    this.listenerStarted = true;
   }
 
   private async waitForBootableConfig(first: NodeConfig, signal: AbortSignal): Promise<void> {

@@ -22,6 +22,13 @@ export interface StaticPodState {
   readonly status: JsonObject;
 }
 
+/** As the container runtime writes it, and Talos returns it. */
+function criLine(text: string): string {
+  const ms = performance.timeOrigin + performance.now();
+  const micros = String(Math.floor((ms % 1) * 1000)).padStart(3, '0');
+  return `${new Date(ms).toISOString().slice(0, -1)}${micros}Z stderr F ${text}`;
+}
+
 export class StaticPodRunner {
   /** The last lines of the latest container that wrote any. */
   output: string[] = [];
@@ -94,7 +101,7 @@ export class StaticPodRunner {
   private async runOnce(signal: AbortSignal, attempted: () => void): Promise<number> {
     const lines: string[] = [];
     const output = (line: string): void => {
-      if (line !== '' && lines.push(line) > LOG_LINES) {
+      if (line !== '' && lines.push(criLine(line)) > LOG_LINES) {
         lines.shift();
       }
       this.output = lines;

@@ -14,7 +14,7 @@ export interface SystemVolume {
 }
 
 export function systemVolumes(configText = ''): SystemVolume[] {
-  const dedicated = parseAllDocuments(configText)
+  const dedicated = parseAllDocuments(configText.includes('VolumeConfig') ? configText : '')
     .filter((document) => document.get('kind') === 'VolumeConfig' && document.has('provisioning'))
     .map((document) => document.get('name'));
   return ['META', 'STATE', 'EPHEMERAL', ...MOVABLE].map((id, index) => ({

@@ -1,7 +1,7 @@
 /** Upgrade: the image is judged, then etcd, then the machine goes down and comes back with another Talos, or the old one. */
 import { status } from '@grpc/grpc-js';
 import type { UpgradeRequest } from '../../generated/proto/talos/machine/machine';
-import { findInstallerFault, versionOfInstaller } from '../config/judge-installer';
+import { findInstallerFault, versionOfInstaller } from '../config/check-installer';
 import { pullInstaller } from './pull-installer';
 import type { Machine } from './machine-world';
 import { failedPrecondition, invalidArgument, TalosError } from './talos-error';

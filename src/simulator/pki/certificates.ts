@@ -70,6 +70,24 @@ export async function apidCertificate(
   return { certPem: certificate.toString('pem'), keyPem: await exportKey(keys.privateKey) };
 }
 
+/** What a worker sends to trustd. */
+export async function apidCertificateRequest(
+  commonName: string,
+  names: readonly string[],
+): Promise<{ csrPem: string; keyPem: string }> {
+  const keys = (await webcrypto.subtle.generateKey(ED25519, true, [
+    'sign',
+    'verify',
+  ])) as webcrypto.CryptoKeyPair;
+  const request = await x509.Pkcs10CertificateRequestGenerator.create({
+    name: [{ CN: [commonName] }],
+    keys: keys as never,
+    signingAlgorithm: ED25519,
+    extensions: serverExtensions(names),
+  });
+  return { csrPem: request.toString('pem'), keyPem: await exportKey(keys.privateKey) };
+}
+
 function serverExtensions(names: readonly string[]): x509.Extension[] {
   const isAddress = (name: string): boolean => /^[\d.]+$|:/.test(name);
   const unique = [...new Set(names)];

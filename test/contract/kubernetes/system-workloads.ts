@@ -1,5 +1,6 @@
 import { until } from '../../support/simulated-cloud';
 import { doc, objectsOf, type TestCluster } from './test-cluster';
+import { konnectivityManifests } from '../../../src/domain/konnectivity/agent-manifests';
 
 const APPS = '/apis/apps/v1/namespaces/kube-system';
 
@@ -57,6 +58,7 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
       workload('StatefulSet kube-system/manual', 'updateStrategy: {type: OnDelete}') +
       workload('Deployment default/web');
     await cluster.apply(manifest);
+    await cluster.apply(konnectivityManifests('demo.test:8200', true)[0]?.content ?? '');
     await publish('the old CA');
     await expect(restart(0)).rejects.toThrow('has not published the new CA');
     expect(await generation(`${APPS}/daemonsets/proxy`)).toBe(1);
@@ -66,6 +68,7 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
     await cluster.apply(manifest);
     expect(await generation(`${APPS}/daemonsets/proxy`)).toBe(2);
     expect(await generation('/apis/apps/v1/namespaces/default/deployments/web')).toBe(1);
+    expect(await generation(`${APPS}/daemonsets/konnectivity-agent`)).toBe(1);
   });
 
   test('a denied restart does not hold back other workloads', async () => {

@@ -6,7 +6,7 @@ import {
 import { KubernetesNodes } from '../../../src/infrastructure/kubernetes/kubernetes-nodes';
 import { RestKubernetesObjects } from '../../../src/infrastructure/kubernetes/rest-kubernetes-objects';
 import { ClientIdentities } from '../../../src/infrastructure/talos/client-identities';
-import { splitEndpoint } from '../../../src/infrastructure/talos/talos-connection';
+import { splitEndpoint } from '../../../src/platform/network/machine-dialer';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
 import { fieldAt } from '../../../src/simulator/kubernetes/kube-object';
 import {

@@ -43,7 +43,7 @@ export async function freeBasePort(): Promise<number> {
 }
 
 /** Ten ports of its own, below those of simulated machines. The default would overlap other test installations. */
-const clusterPorts = (base: number): string => `${base - 20_000}-${base - 19_991}`;
+export const clusterPorts = (base: number): string => `${base - 20_000}-${base - 19_991}`;
 
 function isFree(port: number): Promise<boolean> {
   return new Promise((answer) => {

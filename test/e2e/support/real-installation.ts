@@ -9,9 +9,9 @@ const root = resolve(__dirname, '../../..');
 /** Only ends what hangs: real control planes are slow on a loaded machine. */
 export const STEP_MS = 15 * 60_000;
 
-export async function startRealInstallation(): Promise<Installation> {
+export async function startRealInstallation(env: NodeJS.ProcessEnv = {}): Promise<Installation> {
   // Unset, so that the default of `npm start` applies.
-  const installation = await Installation.start({ SIMULATOR_KUBERNETES: undefined });
+  const installation = await Installation.start({ SIMULATOR_KUBERNETES: undefined, ...env });
   mkdirSync(join(installation.dir, 'home'));
   symlinkSync(join(root, 'templates'), join(installation.dir, 'home/templates'));
   return installation;

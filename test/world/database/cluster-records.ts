@@ -7,6 +7,7 @@ import type { SystemPrisma } from '../../../src/infrastructure/prisma/prisma-cli
 import type { ClusterRecords } from '../../../src/infrastructure/prisma/clusters/read-cluster-records';
 import { newId } from '../../../src/platform/ids';
 import { FencedOut, type Lease } from '../../../src/reconcile/runtime/lease';
+import { recordEvent } from '../../../src/infrastructure/prisma/clusters/write-cluster-state';
 
 const REMEDIATIONS_KEPT = 50;
 const FINAL = ['Succeeded', 'Failed', 'Superseded'];
@@ -34,6 +35,7 @@ export async function readClusterRecords(
     requests: await prisma.machineRequest.findMany({ where, orderBy: { id: 'asc' } }),
     machines: await prisma.machine.findMany({ where, orderBy: { id: 'asc' } }),
     named: await prisma.machine.findMany({ where: { id, tenantId: cluster.tenantId, goneAt: null } }),
+    matching: [],
     operations: await prisma.operation.findMany({
       where: { ...where, state: { in: ['Pending', 'Running'] } },
       orderBy: { id: 'asc' },
@@ -63,6 +65,18 @@ function held(given: unknown, lease: Lease, write: (tx: Tx) => Promise<void>): P
     await write(tx);
   });
 }
+
+export const writeRowChange: typeof Statements.writeRowChange = (given, lease, change, event) =>
+  held(given, lease, async (tx) => {
+    const { id } = change;
+    const data: object = 'cluster' in change ? change.cluster : change.machine;
+    await ('cluster' in change
+      ? tx.cluster.updateMany({ where: { id }, data })
+      : tx.machine.updateMany({ where: { id, clusterId: lease.id }, data }));
+    if (event !== undefined) {
+      await recordEvent(tx, lease, event);
+    }
+  });
 
 export const writeMachineFacts: typeof Statements.writeMachineFacts = (given, lease, seen) =>
   held(given, lease, async (tx) => {

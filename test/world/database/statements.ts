@@ -92,7 +92,10 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   [
     // Whose turn it is among tenants is no matter here: their order changes when something is made, and not what.
     'SELECT id::text AS "requestId", action FROM ( SELECT id, ? AS action, ? AS claimable, ? AS turn FROM machine_requests',
-    (session, ...[, , , providerId, , , fits, limit]: [Sql, Sql, Sql, string, Sql, Sql, Sql, number]) =>
+    (
+      session,
+      ...[, , , providerId, , , , fits, limit]: [Sql, Sql, Sql, string, Sql, Sql, Sql, Sql, number]
+    ) =>
       session
         .table('machineRequest')
         .find({ where: { providerId }, orderBy: { id: 'asc' } })
@@ -120,7 +123,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
         .map((row) => ({ ...row, machineId: row['id'], ref: row['providerMachineRef'] })),
   ],
   [
-    'SELECT id::text FROM machines WHERE provider_id <> ?',
+    'SELECT id::text FROM machines WHERE provider_id IS DISTINCT FROM ?',
     (session, providerId: string, ids: string[]) =>
       session.table('machine').find({ where: { providerId: { not: providerId }, id: { in: ids } } }),
   ],
@@ -140,7 +143,18 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
       return clusters.change({ id }, { schematics: { ...before, ...(JSON.parse(added) as object) } }).length;
     },
   ],
-  ['WITH event AS ( INSERT INTO events', happen],
+  ['WITH ? SELECT', recordEvent],
+  [
+    'SELECT json_agg(gateway_port) AS ports FROM clusters',
+    (session, id: string) => [
+      {
+        ports: session
+          .table('cluster')
+          .find({ where: { id: { not: id } } })
+          .map((row) => row['gatewayPort']),
+      },
+    ],
+  ],
   ["SELECT DISTINCT cluster_id FROM machine_sets WHERE source_kind = 'machines'", () => []],
 ];
 
@@ -219,11 +233,8 @@ function renew(
     .map((row) => ({ lease_expires_at: row['leaseExpiresAt'] }));
 }
 
-function happen(
-  session: Session,
-  id: string,
-  ...[tenantId, clusterId, type, reason, message]: string[]
-): number {
+function recordEvent(session: Session, { values }: Sql): number {
+  const [id, tenantId, clusterId, type, reason, message] = values;
   const events = session.table('event');
   const same = { tenantId, clusterId, type, reason, message };
   const [again] = events.change(same, { count: { increment: 1 }, lastAt: new Date() });

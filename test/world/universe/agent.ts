@@ -8,7 +8,7 @@ import type { ProviderAgent } from '../../../src/modules/providers/provider-agen
 import { newId } from '../../../src/platform/ids';
 import type { Actor } from './clock';
 import { Machine } from './machine';
-import type { Surroundings } from './talos-door';
+import type { Surroundings } from './talos-api';
 
 /** How a provider misbehaves at the moment. */
 export interface Mood {
@@ -30,7 +30,7 @@ const INVENTORY_MS = 60_000;
 const RENEW_MS = 20_000;
 const nobodyLeaves = new AbortController().signal;
 
-export interface ServerDoors {
+export interface ServerPorts {
   readonly work: AgentWork;
   readonly reports: AgentReports;
   readonly power: AgentPower;
@@ -44,7 +44,7 @@ export class Agent {
     private readonly world: Surroundings,
     readonly actor: Actor,
     private readonly identity: ProviderAgent,
-    private readonly doors: ServerDoors,
+    private readonly serverPorts: ServerPorts,
     private readonly mood: Mood,
   ) {}
 
@@ -78,14 +78,16 @@ export class Agent {
   }
 
   private async poll(): Promise<void> {
-    const { call, doors } = this;
-    doors.heard(this.identity.providerId, call.supportsPower);
-    for (const operation of call.supportsPower ? await doors.power.poll(call, 100, 0, nobodyLeaves) : []) {
+    const { call, serverPorts } = this;
+    serverPorts.heard(this.identity.providerId, call.supportsPower);
+    for (const operation of call.supportsPower
+      ? await serverPorts.power.poll(call, 100, 0, nobodyLeaves)
+      : []) {
       void this.operate(operation).catch(() => undefined);
     }
-    const open = await doors.work.poll(call, 5, 0, nobodyLeaves);
+    const open = await serverPorts.work.poll(call, 5, 0, nobodyLeaves);
     for (const { requestId } of open.filter((one) => !this.inHand.has(one.requestId))) {
-      const claimed = await doors.work.claim(call, requestId);
+      const claimed = await serverPorts.work.claim(call, requestId);
       this.inHand.add(requestId);
       void this.handle(claimed)
         .catch(() => undefined)
@@ -113,7 +115,7 @@ export class Agent {
       machine?.powerOn();
     }
     const report = { requestId, askedAt, state: powerOf(machine) };
-    await this.tell(async () => this.doors.power.report(this.call, report));
+    await this.tell(async () => this.serverPorts.power.report(this.call, report));
   }
 
   private find(requestId: string, ref: string | null): Machine | undefined {
@@ -125,7 +127,7 @@ export class Agent {
     const renewing = setInterval(() => {
       // Who lost its lease finds out by its report.
       void Promise.resolve()
-        .then(() => this.doors.work.renewLease(this.call, held.requestId, held.fencingToken))
+        .then(() => this.serverPorts.work.renewLease(this.call, held.requestId, held.fencingToken))
         .catch(() => undefined);
     }, RENEW_MS);
     try {
@@ -141,7 +143,7 @@ export class Agent {
     await clock.sleep(mood.slow ? dice.between(60_000, 240_000) : dice.between(5_000, 20_000));
     if (clock.now < mood.failingUntil) {
       const failure = { code: 'CAPACITY', message: 'no room', retryable: true, retryAfterSeconds: 0 };
-      return this.tell(() => this.doors.reports.failure(this.call, held, failure));
+      return this.tell(() => this.serverPorts.reports.failure(this.call, held, failure));
     }
     const known = this.machines.find((m) => m.requestId === request.requestId);
     let machine = mood.duplicates ? undefined : known;
@@ -157,11 +159,11 @@ export class Agent {
     }
     const { ref } = machine;
     const step = { name: 'made', index: 1, count: 2, message: '' };
-    await this.tell(() => this.doors.reports.progress(this.call, held, step, ref));
+    await this.tell(() => this.serverPorts.reports.progress(this.call, held, step, ref));
     // Of one that has a config the platform knows whose it is; before that nobody could tell a lie from the truth.
     const isOthers = (m: Machine): boolean => m.requestId !== request.requestId && m.config !== undefined;
     const told = (mood.lies ? machines.find(isOthers) : undefined) ?? machine;
-    await this.tell(() => this.doors.reports.provisioned(this.call, held, itemOf(told), []));
+    await this.tell(() => this.serverPorts.reports.provisioned(this.call, held, itemOf(told), []));
   }
 
   private async destroy(request: ClaimedRequest, held: Held): Promise<void> {
@@ -170,7 +172,7 @@ export class Agent {
     await world.clock.sleep(mood.slow ? 60_000 : 5_000);
     if (isConditional) {
       // Like the SDK, it does nothing once its lease is lost.
-      await this.doors.work.renewLease(this.call, held.requestId, held.fencingToken);
+      await this.serverPorts.work.renewLease(this.call, held.requestId, held.fencingToken);
       if (powerOf(this.find(request.requestId, request.machineRef)) === 'running') {
         const failure = {
           code: 'DEPENDENCY',
@@ -178,13 +180,13 @@ export class Agent {
           retryable: true,
           retryAfterSeconds: 0,
         };
-        return this.tell(async () => this.doors.reports.failure(this.call, held, failure));
+        return this.tell(async () => this.serverPorts.reports.failure(this.call, held, failure));
       }
     }
     for (const machine of this.machines.filter((m) => m.requestId === request.requestId)) {
       world.do({ kind: 'Destroy', machine, by: this.actor }, () => (machine.exists = false));
     }
-    await this.tell(() => this.doors.reports.deprovisioned(this.call, held));
+    await this.tell(() => this.serverPorts.reports.deprovisioned(this.call, held));
   }
 
   /** Reports arrive late and twice. */
@@ -199,7 +201,11 @@ export class Agent {
   private async takeInventory(): Promise<void> {
     const { now } = this.world.clock;
     const listed = this.machines.filter((m) => now >= m.unlistedUntil);
-    await this.doors.reports.inventory(this.call, listed.map(itemOf), this.mood.hasPower ? 0 : undefined);
+    await this.serverPorts.reports.inventory(
+      this.call,
+      listed.map(itemOf),
+      this.mood.hasPower ? 0 : undefined,
+    );
   }
 }
 

@@ -42,6 +42,7 @@ export class Orders {
         ...write,
         endpointHost: `${name}.${tenant.name}.test`,
         hiddenNodes: false,
+        konnectivityDefault: false,
       });
       await this.operations.start(tx, cluster, 'create', 'tenant');
       return cluster.id;
@@ -97,11 +98,13 @@ export class Orders {
     });
   }
 
-  /** Another machine is wanted in the place of one of the control plane. */
-  replace(tenant: Tenant, name: string): Promise<void> {
+  /** Requests the replacement of the named machine, by default one of the control plane. */
+  replace(tenant: Tenant, name: string, hostname?: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       const { items } = await this.clusters.listMachines(tx, cluster.id, { size: 50, after: undefined });
-      const machine = items.find(({ role }) => role === 'control-plane');
+      const machine = items.find((m) =>
+        hostname === undefined ? m.role === 'control-plane' : m.name === hostname,
+      );
       if (machine !== undefined) {
         await this.clusters.mark(tx, machine, 'replace', { by: 'tenant', at: new Date(), reason: 'asked' });
         await this.operations.start(tx, cluster, 'remediate', 'tenant');

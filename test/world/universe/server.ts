@@ -15,8 +15,9 @@ import type { MemoryDatabase } from '../database/memory-database';
 import { MemoryJournal } from '../database/memory-journal';
 import { MemoryLeases } from '../database/memory-leases';
 import type { Actor } from './clock';
-import { KubeDoor } from './kube-door';
-import { TalosDoor, type Surroundings } from './talos-door';
+import { FakeKubernetesApi } from './kubernetes-api';
+import { FakeTalosApi, type Surroundings } from './talos-api';
+import { FakeEtcdMaintenance } from './etcd-maintenance';
 
 /** How likely a process is to break off at each effect. */
 export interface Frailty {
@@ -75,15 +76,17 @@ export class Server {
     const tell = (facts: { readonly error?: string }, message: string): void =>
       world.note(actor.name, message, facts.error ?? '');
     const store = new PrismaClusterStateRepository(system, new PrismaFencedWrites(system));
-    const nodes = new KubeDoor(world);
+    const nodes = new FakeKubernetesApi(world);
     const reconciler = new CheckedReconciler(world, {
       store: this.frail(store),
       secrets: this.frail(secrets),
-      talos: new TalosDoor(world, actor),
+      talos: new FakeTalosApi(world, actor),
+      etcd: this.frail(new FakeEtcdMaintenance(world)),
       nodes,
       // Templates without manifests: nobody calls the others.
       kubernetes: {
         apply: () => FOR_EVER,
+        runJob: () => FOR_EVER,
         delete: () => FOR_EVER,
         renew: (via, made) => nodes.renew(via, made),
         restartSystemWorkloads: (via) => nodes.restartSystemWorkloads(via),

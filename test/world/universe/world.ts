@@ -12,13 +12,13 @@ import { newId } from '../../../src/platform/ids';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { MemoryDatabase } from '../database/memory-database';
 import { MemoryLeases } from '../database/memory-leases';
-import { Agent, type Mood, type ServerDoors } from './agent';
+import { Agent, type Mood, type ServerPorts } from './agent';
 import { Backups } from './backups';
 import { Clock, NATURE, type Actor } from './clock';
 import { DataCenter, LOOK_MS } from './data-center';
 import { Dice } from './dice';
 import { Server, type Frailty } from './server';
-import type { Deed, Surroundings, Weather } from './talos-door';
+import type { Deed, Surroundings, Weather } from './talos-api';
 import { WorldSecrets } from './world-secrets';
 
 export const T0 = Date.UTC(2026, 0, 1);
@@ -139,12 +139,12 @@ export class World implements Surroundings {
     return providerId;
   }
 
-  private get doors(): ServerDoors {
+  private get doors(): ServerPorts {
     const work = new PrismaTenantUnitOfWork(this.database.app);
     const requests = new PrismaMachineRequestRepository();
     const audit = { append: () => Promise.resolve() };
     const machines = new PrismaProviderMachineRepository();
-    const signal = { subscribe: () => () => undefined };
+    const signal = { subscribe: () => () => undefined, mayHaveWork: () => Promise.resolve(true) };
     const places = { admit: () => undefined };
     return {
       work: new AgentWork(work, requests, signal, new AgentLeaseSettings()),

@@ -13,8 +13,8 @@ export function AccessPage() {
       title="Access"
       lead={
         issuers?.items.every(({ realm }) => realm !== 'tenants')
-          ? 'Programs and people get in with a token each: no identity provider is set up.'
-          : 'People sign in through your identity provider; tokens are for programs.'
+          ? 'No identity provider is configured. Users and automation sign in with API tokens.'
+          : 'Users sign in through your identity provider. Use API tokens for automation.'
       }
     >
       <Members tenant={tenant} />

@@ -1,14 +1,14 @@
-/** What a group and a token are given alike: a role, in the tenant or on some of its clusters. */
+/** Role and cluster scope fields, shared by groups and tokens. */
 import { NativeSelect, TextInput } from '@mantine/core';
 import { Tag } from '../../ui/state';
 
-/** From the least to the most. What each may do is the server's to say. */
+/** Ordered from least to most privileged. */
 const ROLES = ['viewer', 'operator', 'admin'] as const;
 type Role = (typeof ROLES)[number];
 
 interface Grant {
   readonly role: Role;
-  /** As somebody writes them, with commas or blanks between. */
+  /** Names separated by commas or spaces. */
   readonly clusters: string;
 }
 export const LEAST: Grant = { role: 'viewer', clusters: '' };
@@ -30,8 +30,8 @@ export function GrantFields({ grant, change }: { grant: Grant; change: (grant: G
         }
       />
       <TextInput
-        label="Only for these clusters"
-        description="Names, with commas between. Empty: all of the tenant."
+        label="Limit to clusters"
+        description="Comma-separated names. Leave empty for all clusters."
         value={grant.clusters}
         onChange={(event) => change({ ...grant, clusters: event.currentTarget.value })}
       />
@@ -46,7 +46,5 @@ interface Granted {
 
 export const GRANT_CELLS = {
   Role: ({ role }: Granted) => <Tag>{role}</Tag>,
-  Reaches: ({ clusters }: Granted) => (
-    <span className="q-dim">{clusters?.join(', ') ?? 'all of the tenant'}</span>
-  ),
+  Scope: ({ clusters }: Granted) => <span className="q-dim">{clusters?.join(', ') ?? 'All clusters'}</span>,
 };

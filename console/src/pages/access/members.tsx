@@ -1,12 +1,12 @@
 import { NativeSelect, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { bindingsQuery, issuersQuery } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Dialog } from '../../ui/dialog';
 import { Listing } from '../../ui/listing';
 import { Empty, Section } from '../../ui/page';
@@ -22,8 +22,8 @@ export function Members({ tenant }: { tenant: string }) {
   const list = useQuery({ ...bindingsQuery(tenant), enabled: mayNotList === undefined });
   const [isAdding, setAdding] = useState(false);
   const [leaving, setLeaving] = useState<Schemas['RoleBinding']>();
-  const remove = useAct(tenant, (binding: string) =>
-    answer(api.DELETE(`${PATH}/{binding}`, { params: { path: { tenant, binding } } })),
+  const remove = useTenantMutation(tenant, (binding: string) =>
+    unwrap(api.DELETE(`${PATH}/{binding}`, { params: { path: { tenant, binding } } })),
   );
   return (
     <Section
@@ -35,21 +35,18 @@ export function Members({ tenant }: { tenant: string }) {
           refused={refused('role-binding', 'create')}
           onClick={() => setAdding(true)}
         >
-          Add a group
+          Add group
         </ActionButton>
       }
     >
       {mayNotList !== undefined ? (
-        <Empty title="Members are not shown to you">{mayNotList}</Empty>
+        <Empty title="You do not have permission to view members">{mayNotList}</Empty>
       ) : (
         <Listing
           query={list}
           empty={
-            <Empty
-              title="No group has a role yet"
-              command="quorate member add corp:developers --role operator"
-            >
-              Everybody in a group of your identity provider gets the role that you give to the group.
+            <Empty title="No groups yet" command="quorate member add corp:developers --role operator">
+              Assign a role to an identity provider group to give its members access.
             </Empty>
           }
         >
@@ -61,7 +58,7 @@ export function Members({ tenant }: { tenant: string }) {
                 Group: ({ group }) => group,
                 'Identity provider': ({ issuer }) => issuer,
                 ...GRANT_CELLS,
-                Since: ({ createdAt, createdBy }) => (
+                Added: ({ createdAt, createdBy }) => (
                   <span className="q-dim">
                     <Age at={createdAt} ago /> by {createdBy}
                   </span>
@@ -83,15 +80,15 @@ export function Members({ tenant }: { tenant: string }) {
       )}
       {isAdding && <AddGroup tenant={tenant} close={() => setAdding(false)} />}
       {leaving !== undefined && (
-        <Ask
+        <ConfirmDialog
           title={`Remove ${leaving.group}`}
           label="Remove"
           isDanger
           act={() => remove.mutateAsync(leaving.id)}
           close={() => setLeaving(undefined)}
         >
-          <p>Everybody who is signed in by this group alone is signed out at once.</p>
-        </Ask>
+          <p>Users who have access only through this group are signed out immediately.</p>
+        </ConfirmDialog>
       )}
     </Section>
   );
@@ -104,19 +101,19 @@ function AddGroup({ tenant, close }: { tenant: string; close: () => void }) {
   const [grant, setGrant] = useState(LEAST);
   const names = (issuers?.items ?? []).filter(({ realm }) => realm === 'tenants').map(({ name }) => name);
   const issuer = chosen ?? names[0];
-  const add = useAct(tenant, (from: string) =>
-    answer(
+  const add = useTenantMutation(tenant, (from: string) =>
+    unwrap(
       api.POST(PATH, { params: { path: { tenant } }, body: { issuer: from, group, ...grantOf(grant) } }),
     ),
   );
   return issuer === undefined ? (
-    <Dialog onClose={close} title="Add a group">
-      <Empty title="No identity provider is set up">
-        Whoever runs this installation adds one; until then, tokens are the way in.
+    <Dialog onClose={close} title="Add group">
+      <Empty title="No identity provider is configured">
+        Ask your platform operator to add one. Until then, use API tokens.
       </Empty>
     </Dialog>
   ) : (
-    <Ask title="Add a group" label="Add" act={() => add.mutateAsync(issuer)} close={close}>
+    <ConfirmDialog title="Add group" label="Add" act={() => add.mutateAsync(issuer)} close={close}>
       <NativeSelect
         label="Identity provider"
         data={names}
@@ -125,12 +122,12 @@ function AddGroup({ tenant, close }: { tenant: string; close: () => void }) {
       />
       <TextInput
         data-autofocus
-        label="Group, as the provider calls it"
+        label="Group name in the identity provider"
         value={group}
         onChange={(event) => setGroup(event.currentTarget.value)}
         required
       />
       <GrantFields grant={grant} change={setGrant} />
-    </Ask>
+    </ConfirmDialog>
   );
 }

@@ -1,11 +1,11 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { tokensQuery } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Listing } from '../../ui/listing';
 import { Empty, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
@@ -24,11 +24,11 @@ export function Tokens({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant);
   const mayNotList = refused('token', 'list');
   const list = useQuery({ ...tokensQuery(tenant), enabled: mayNotList === undefined });
-  const [isMaking, setMaking] = useState(false);
+  const [isCreating, setCreating] = useState(false);
   const [made, setMade] = useState<Schemas['CreatedToken']>();
   const [ending, setEnding] = useState<string>();
-  const revoke = useAct(tenant, (name: string) =>
-    answer(api.DELETE('/api/v1/tenants/{tenant}/tokens/{name}', { params: { path: { tenant, name } } })),
+  const revoke = useTenantMutation(tenant, (name: string) =>
+    unwrap(api.DELETE('/api/v1/tenants/{tenant}/tokens/{name}', { params: { path: { tenant, name } } })),
   );
   return (
     <Section
@@ -38,14 +38,14 @@ export function Tokens({ tenant }: { tenant: string }) {
           size="xs"
           variant="default"
           refused={refused('token', 'create')}
-          onClick={() => setMaking(true)}
+          onClick={() => setCreating(true)}
         >
           New token
         </ActionButton>
       }
     >
       {mayNotList !== undefined ? (
-        <Empty title="Tokens are not shown to you">{mayNotList}</Empty>
+        <Empty title="You do not have permission to view tokens">{mayNotList}</Empty>
       ) : (
         <Listing query={list} empty={<Empty title="No tokens yet" />}>
           {(rows) => (
@@ -61,7 +61,7 @@ export function Tokens({ tenant }: { tenant: string }) {
                 ),
                 ...GRANT_CELLS,
                 'Last used': ({ lastUsedAt }) => <LastTime at={lastUsedAt} />,
-                Ends: (token) => (
+                Expires: (token) => (
                   <span className="q-dim">
                     <End token={token} />
                   </span>
@@ -83,25 +83,25 @@ export function Tokens({ tenant }: { tenant: string }) {
           )}
         </Listing>
       )}
-      {isMaking && <NewToken tenant={tenant} show={setMade} close={() => setMaking(false)} />}
+      {isCreating && <NewToken tenant={tenant} show={setMade} close={() => setCreating(false)} />}
       {made !== undefined && (
         <ShownOnce title={`Token ${made.name}`} secret={made.token} close={() => setMade(undefined)}>
           <p>
-            It signs in at {location.origin}, and on the command line with{' '}
+            Use this token to sign in at {location.origin}, or from the CLI with{' '}
             <code>quorate login {location.origin} --token-stdin</code>.
           </p>
         </ShownOnce>
       )}
       {ending !== undefined && (
-        <Ask
+        <ConfirmDialog
           title={`Revoke ${ending}`}
           label="Revoke"
           isDanger
           act={() => revoke.mutateAsync(ending)}
           close={() => setEnding(undefined)}
         >
-          <p>Whatever uses this token is refused from now on, open connections included.</p>
-        </Ask>
+          <p>The token stops working immediately, including on open connections.</p>
+        </ConfirmDialog>
       )}
     </Section>
   );

@@ -2,10 +2,10 @@ import { Button, NativeSelect, TextInput } from '@mantine/core';
 import { useDebouncedCallback } from '@mantine/hooks';
 import { useInfiniteQuery, useMutation } from '@tanstack/react-query';
 import { useParams } from 'react-router';
-import { answer, api, type Schemas } from '../../api/client';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
-import { auditQuery, type AuditWish } from '../../api/tenant';
+import { auditQuery, type AuditListParams } from '../../api/tenant';
 import { DataTable, moreOf, type Column } from '../../ui/data-table';
 import { Notice } from '../../ui/notice';
 import { Empty, Loading, Page } from '../../ui/page';
@@ -13,45 +13,48 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { State, type Tone } from '../../ui/state';
 import { Moment } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { grouped } from '../../ui/words';
+import { grouped } from '../../ui/format';
 import classes from './audit.module.css';
 
 type Row = Schemas['AuditRow'];
 const TONES: Readonly<Record<Row['outcome'], Tone>> = { allowed: 'ok', denied: 'warn', failed: 'bad' };
 
 const columns: readonly Column<Row>[] = [
-  { title: 'When', width: '212px', cell: ({ at }) => <Moment at={at} /> },
-  { title: 'Who', width: '18%', cell: ({ actor }) => actor },
-  { title: 'Did', width: '22%', cell: ({ action }) => <code className="q-code">{action}</code> },
-  { title: 'To', cell: ({ object }) => object },
+  { title: 'Time', width: '212px', cell: ({ at }) => <Moment at={at} /> },
+  { title: 'Actor', width: '18%', cell: ({ actor }) => actor },
+  { title: 'Action', width: '22%', cell: ({ action }) => <code className="q-code">{action}</code> },
+  { title: 'Resource', cell: ({ object }) => object },
   {
     title: 'Outcome',
     width: '110px',
     cell: ({ outcome }) => <State state={outcome} tone={TONES[outcome]} />,
   },
-  { title: 'Row', width: '70px', room: 'much', cell: ({ seq }) => <span className="q-dim">{seq}</span> },
+  { title: 'Entry', width: '70px', room: 'much', cell: ({ seq }) => <span className="q-dim">{seq}</span> },
 ];
 
-const TEXTS = { actor: 'Who', action: 'Did', object: 'To' } as const;
+const TEXTS = { actor: 'Actor', action: 'Action', object: 'Resource' } as const;
 
 export function AuditPage() {
   const { account = PLATFORM, tenant = account } = useParams();
   const [url, setUrl] = useUrlState(['actor', 'action', 'object', 'outcome'] as const);
   const mayNot = useRefusals(tenant)('audit', 'list');
-  const list = useInfiniteQuery({ ...auditQuery(tenant, url as AuditWish), enabled: mayNot === undefined });
+  const list = useInfiniteQuery({
+    ...auditQuery(tenant, url as AuditListParams),
+    enabled: mayNot === undefined,
+  });
   const change = useDebouncedCallback(setUrl, 250);
   const rows = list.data?.pages.flatMap(({ items }) => items) ?? [];
   if (mayNot !== undefined) {
     return (
       <Page title="Audit">
-        <Empty title="The audit trail is not shown to you">{mayNot}</Empty>
+        <Empty title="You do not have permission to view the audit log">{mayNot}</Empty>
       </Page>
     );
   }
   return (
     <Page
       title="Audit"
-      lead={`Who did what in ${tenant}, refusals included. Each row seals the one before it.`}
+      lead={`Actions in tenant ${tenant}, including denied requests. Entries are hash-chained.`}
       actions={
         <>
           <Verify tenant={tenant} />
@@ -81,12 +84,10 @@ export function AuditPage() {
       {list.isPending && <Loading rows={8} />}
       {list.data !== undefined &&
         (rows.length === 0 ? (
-          <Empty title="Nothing was done that is like this">
-            Names have to be whole, as they stand in a row.
-          </Empty>
+          <Empty title="No entries match the filters">Filters require an exact match.</Empty>
         ) : (
           <DataTable
-            caption="Audit trail, newest first"
+            caption="Audit log, newest first"
             isWide
             columns={columns}
             rows={rows}
@@ -101,7 +102,7 @@ export function AuditPage() {
 function Verify({ tenant }: { tenant: string }) {
   const verify = useMutation({
     mutationFn: () =>
-      answer(api.GET('/api/v1/tenants/{tenant}/audit:verify', { params: { path: { tenant } } })),
+      unwrap(api.GET('/api/v1/tenants/{tenant}/audit:verify', { params: { path: { tenant } } })),
   });
   const { data, error } = verify;
   return (
@@ -110,8 +111,8 @@ function Verify({ tenant }: { tenant: string }) {
       {data !== undefined && (
         <Notice tone={data.intact ? 'ok' : 'bad'}>
           {data.intact
-            ? `All ${grouped(data.rows)} rows fit`
-            : `Broken at row ${data.fault?.seq ?? '?'}: ${data.fault?.reason ?? ''}`}
+            ? `Hash chain verified (${grouped(data.rows)} entries)`
+            : `Verification failed at entry ${data.fault?.seq ?? '?'}: ${data.fault?.reason ?? ''}`}
         </Notice>
       )}
       <Button variant="default" loading={verify.isPending} onClick={() => verify.mutate()}>

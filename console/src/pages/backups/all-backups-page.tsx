@@ -16,11 +16,11 @@ export function AllBackupsPage() {
   return (
     <Page
       title="Backups"
-      lead="Of all clusters, those that are deleted included: a new cluster can begin from any of them."
+      lead="Backups of all clusters, including deleted ones. You can restore any of them to a new cluster."
     >
       {list.error !== null && <ProblemNotice error={list.error} retry={list.refetch} />}
       <BackupSummary tenant={tenant} />
-      <Section title="Backups of etcd">
+      <Section title="etcd backups">
         {list.isPending && <Loading />}
         {list.isSuccess && backups.length === 0 && (
           <Empty title="No backups yet">Managed control planes are backed up every hour.</Empty>
@@ -37,7 +37,7 @@ export function AllBackupsPage() {
                 <>
                   <DownloadBackup tenant={tenant} backup={backup} />
                   <Button component={Link} size="xs" variant="subtle" to={newClusterFrom(tenant, backup)}>
-                    New cluster from it
+                    Restore to new cluster
                   </Button>
                 </>
               )
@@ -46,7 +46,7 @@ export function AllBackupsPage() {
         )}
         {list.hasNextPage && (
           <Button variant="subtle" fullWidth onClick={() => void list.fetchNextPage()}>
-            Earlier
+            Load older
           </Button>
         )}
       </Section>

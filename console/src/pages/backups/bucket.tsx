@@ -1,19 +1,19 @@
-/** Where the backups of a tenant's own control planes go, when not to the platform's store. */
+/** The tenant's S3 bucket for backups of self-hosted control planes. */
 import { Button, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState, type SyntheticEvent } from 'react';
-import { useAct } from '../../api/act';
+import { useTenantMutation } from '../../api/mutation';
 import { bucketQuery } from '../../api/backups';
-import { answer, api, type Schemas } from '../../api/client';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Dialog } from '../../ui/dialog';
 import { Facts } from '../../ui/facts';
 import { Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Age } from '../../ui/time';
-import ask from '../../ui/ask.module.css';
+import ask from '../../ui/confirm-dialog.module.css';
 import list from '../../ui/list.module.css';
 
 const PATH = '/api/v1/tenants/{tenant}/backup-bucket';
@@ -24,12 +24,12 @@ export function OwnBucket({ tenant }: { tenant: string }) {
   const mayNotSee = refused('backup-bucket', 'get');
   const { data, error, refetch } = useQuery({ ...bucketQuery(tenant), enabled: mayNotSee === undefined });
   const [asked, setAsked] = useState<'set' | 'remove'>();
-  const remove = useAct(tenant, () => answer(api.DELETE(PATH, { params: { path: { tenant } } })));
+  const remove = useTenantMutation(tenant, () => unwrap(api.DELETE(PATH, { params: { path: { tenant } } })));
   const bucket = data?.bucket ?? null;
   const close = (): void => setAsked(undefined);
   return (
     <Section
-      title="Bucket of your own"
+      title="Custom S3 bucket"
       aside={
         <div className={ask.buttons}>
           {bucket !== null && (
@@ -48,7 +48,7 @@ export function OwnBucket({ tenant }: { tenant: string }) {
             refused={refused('backup-bucket', 'set')}
             onClick={() => setAsked('set')}
           >
-            {bucket === null ? 'Set…' : 'Change…'}
+            {bucket === null ? 'Configure…' : 'Edit…'}
           </ActionButton>
         </div>
       }
@@ -58,8 +58,8 @@ export function OwnBucket({ tenant }: { tenant: string }) {
       {data === undefined && mayNotSee === undefined && error === null && <Loading rows={1} />}
       {data?.bucket === null && (
         <p className={`${list.line} q-dim`}>
-          None: all backups are in the platform's store. Those of control planes on your own machines can go
-          to an S3 bucket of yours.
+          Not configured. All backups use platform storage. Control planes on your own machines can back up to
+          your S3 bucket.
         </p>
       )}
       {bucket !== null && (
@@ -68,18 +68,18 @@ export function OwnBucket({ tenant }: { tenant: string }) {
             Bucket: `${bucket.bucket} at ${bucket.endpoint}`,
             Region: bucket.region,
             'Access key': bucket.accessKeyId,
-            Since: <Age at={bucket.since} ago />,
+            Configured: <Age at={bucket.since} ago />,
           }}
         />
       )}
       {asked === 'set' && <BucketForm tenant={tenant} bucket={bucket} close={close} />}
       {asked === 'remove' && (
-        <Ask title="Remove the bucket" label="Remove" act={() => remove.mutateAsync()} close={close}>
+        <ConfirmDialog title="Remove bucket" label="Remove" act={() => remove.mutateAsync()} close={close}>
           <p>
-            New backups go to the platform's store. Those in the bucket stay there until they are too old:
-            leave its keys valid until then.
+            New backups will use platform storage. Existing backups stay in the bucket, so keep its
+            credentials valid until they expire.
           </p>
-        </Ask>
+        </ConfirmDialog>
       )}
     </Section>
   );
@@ -92,7 +92,7 @@ const FIELDS = {
   accessKeyId: { label: 'Access key' },
   secretAccessKey: {
     label: 'Secret key',
-    description: 'Kept encrypted, and never shown again.',
+    description: 'Stored encrypted and never shown again.',
     type: 'password',
   },
 } as const;
@@ -101,15 +101,15 @@ type Field = keyof typeof FIELDS;
 function BucketForm({ tenant, bucket, close }: { tenant: string; bucket: Bucket; close: () => void }) {
   const { endpoint = '', region = '', bucket: name = '', accessKeyId = '' } = bucket ?? {};
   const [body, setBody] = useState({ endpoint, region, bucket: name, accessKeyId, secretAccessKey: '' });
-  const set = useAct(tenant, () => answer(api.PUT(PATH, { params: { path: { tenant } }, body })));
+  const set = useTenantMutation(tenant, () => unwrap(api.PUT(PATH, { params: { path: { tenant } }, body })));
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     set.mutate(undefined, { onSuccess: close });
   };
   return (
-    <Dialog onClose={close} title="Bucket for backups">
+    <Dialog onClose={close} title="Configure backup bucket">
       <form className={ask.form} onSubmit={submit}>
-        <p>It is tried first: a small object is written, read and removed.</p>
+        <p>Quorate tests the bucket by writing, reading and deleting a small object.</p>
         {(Object.keys(FIELDS) as Field[]).map((field) => (
           <TextInput
             key={field}
@@ -126,7 +126,7 @@ function BucketForm({ tenant, bucket, close }: { tenant: string; bucket: Bucket;
             Cancel
           </Button>
           <Button type="submit" loading={set.isPending}>
-            Try and set
+            Test and save
           </Button>
         </div>
       </form>

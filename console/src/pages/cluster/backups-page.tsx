@@ -1,9 +1,9 @@
 import { Button } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
+import { useTenantMutation } from '../../api/mutation';
 import { backupsQuery, type Backup } from '../../api/backups';
-import { answer, api } from '../../api/client';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { ActionButton } from '../../ui/action-button';
 import { BackupSummary } from '../../ui/backup-summary';
@@ -17,7 +17,11 @@ import { RestoreWizard } from './restore-wizard';
 
 export function BackupsPage() {
   const refused = useRefusals(useCluster().tenant)('backup', 'list');
-  return refused === undefined ? <Backups /> : <Empty title="Backups are not shown to you">{refused}</Empty>;
+  return refused === undefined ? (
+    <Backups />
+  ) : (
+    <Empty title="You do not have permission to view backups">{refused}</Empty>
+  );
 }
 
 function Backups() {
@@ -26,15 +30,15 @@ function Backups() {
   const refused = useRefusals(tenant);
   const params = { path: { tenant, cluster } };
   const list = useInfiniteQuery(backupsQuery(tenant, cluster));
-  const take = useAct(tenant, () =>
-    answer(api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:back-up', { params })),
+  const take = useTenantMutation(tenant, () =>
+    unwrap(api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:back-up', { params })),
   );
   const backups = list.data?.pages.flatMap(({ items }) => items) ?? [];
   const troubles = found.conditions.filter(
     ({ type, status }) => status === 'False' && ['BackedUp', 'BackupsRestore'].includes(type),
   );
   const asked = take.data?.askedAt;
-  // Why there is none to come is told above.
+  // Stop the spinner if a condition reports a backup failure.
   const isComing = asked !== undefined && (backups[0]?.takenAt ?? '') < asked && troubles.length === 0;
   return (
     <>
@@ -46,7 +50,7 @@ function Backups() {
       {take.error !== null && <ProblemNotice error={take.error} />}
       <BackupSummary tenant={tenant} cluster={cluster} />
       <Section
-        title="Backups of etcd"
+        title="etcd backups"
         aside={
           <ActionButton
             size="xs"
@@ -63,7 +67,7 @@ function Backups() {
         {list.isPending && <Loading />}
         {list.isSuccess && backups.length === 0 && (
           <Empty title="No backups yet" command={`quorate backup create ${cluster} --wait`}>
-            Managed control planes are backed up every hour, your own as often as the template says.
+            Managed control planes are backed up every hour. Others use the interval in their template.
           </Empty>
         )}
         {backups.length > 0 && (
@@ -86,7 +90,7 @@ function Backups() {
         )}
         {list.hasNextPage && (
           <Button variant="subtle" fullWidth onClick={() => void list.fetchNextPage()}>
-            Earlier
+            Load older
           </Button>
         )}
       </Section>

@@ -1,4 +1,4 @@
-/** What every page of one cluster has: its name, how it is, and the way to the others. */
+/** Shared layout of the cluster pages: name, status and tabs. */
 import { useQuery } from '@tanstack/react-query';
 import { Link, NavLink, Outlet, useParams } from 'react-router';
 import type { Cluster } from '../../api/clusters';
@@ -17,6 +17,8 @@ import type { ClusterContext } from './cluster-context';
 const TABS = {
   '': 'Overview',
   machines: 'Machines',
+  monitoring: 'Monitoring',
+  logs: 'Logs',
   config: 'Config',
   upgrades: 'Upgrades',
   backups: 'Backups',
@@ -24,7 +26,7 @@ const TABS = {
   settings: 'Settings',
 } as const;
 
-/** On a phone there is no room for all of them. */
+/** Scrolls the active tab into view on narrow screens. */
 function showCurrent(tabs: HTMLElement | null): void {
   tabs?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
 }
@@ -38,7 +40,7 @@ export function ClusterFrame() {
   const context = found && ({ tenant, cluster, found } satisfies ClusterContext);
   return (
     <Page
-      // What was open, typed or answered belongs to the one before.
+      // Resets dialogs and form state when the cluster changes.
       key={cluster}
       title={cluster}
       back={<Link to={`/t/${tenant}/clusters`}>Clusters</Link>}
@@ -48,7 +50,7 @@ export function ClusterFrame() {
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {found?.pause && context && (
         <Notice tone="warn" action={<ResumeButton context={context} />}>
-          <strong>Paused: nothing is done to this cluster</strong>
+          <strong>Reconciliation is paused</strong>
           <p>
             {found.pause.reason} <span className="q-dim">— {found.pause.by}, </span>
             <Age at={found.pause.at} ago />
@@ -57,7 +59,7 @@ export function ClusterFrame() {
       )}
       {context !== undefined && (
         <>
-          <nav aria-label={`Pages of ${cluster}`} className={classes.tabs} ref={showCurrent}>
+          <nav aria-label={`Cluster ${cluster}`} className={classes.tabs} ref={showCurrent}>
             {Object.entries(TABS).map(([path, label]) => (
               <NavLink key={path} to={path} end relative="route">
                 {label}
@@ -75,11 +77,8 @@ export function ClusterFrame() {
 function Gone({ tenant, cluster }: ClusterRef) {
   return (
     <Page title={cluster} back={<Link to={`/t/${tenant}/clusters`}>Clusters</Link>}>
-      <Empty
-        title={`There is no cluster ${cluster}`}
-        action={<Link to={`/t/${tenant}/backups`}>Backups</Link>}
-      >
-        It was deleted, or never was. A new one can begin from a backup of it, for thirty days.
+      <Empty title={`Cluster ${cluster} not found`} action={<Link to={`/t/${tenant}/backups`}>Backups</Link>}>
+        If the cluster was deleted, you can restore its backups to a new cluster for 30 days.
       </Empty>
     </Page>
   );
@@ -90,9 +89,7 @@ function Lead({ found }: { found: Cluster }) {
   return (
     <span className={classes.lead}>
       <State state={state} />
-      <span>
-        {managed ? `Managed control plane, size ${size ?? ''}` : 'Control plane of your own machines'}
-      </span>
+      <span>{managed ? `Managed control plane, size ${size ?? ''}` : 'Self-hosted control plane'}</span>
       <span>Talos {talosVersion}</span>
       <span>Kubernetes {kubernetesVersion}</span>
       <span>

@@ -4,15 +4,15 @@ import type { Schemas } from '../../api/client';
 import { Section } from '../../ui/page';
 import { Glyph, toneOf } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import classes from './cluster.module.css';
 
 type Condition = Schemas['Condition'];
 
-/** Of a new cluster: nobody has looked yet, which is no trouble. */
+/** Not probed yet, which is normal for a new cluster. */
 const isEarly = ({ reason }: Condition): boolean => reason === 'NotSeenYet';
 
-/** What does not hold comes first; the rest is one line until somebody asks. */
+/** Shows failing conditions and collapses the rest. */
 export function Conditions({ conditions }: { conditions: readonly Condition[] }) {
   const [isOpen, setOpen] = useState(false);
   const held = conditions.filter(({ status }) => status === 'True');
@@ -25,9 +25,9 @@ export function Conditions({ conditions }: { conditions: readonly Condition[] })
         {shown.map((condition) => (
           <li key={condition.type}>
             <Glyph tone={toneOf(condition.status)} />
-            <div className={classes.said}>
+            <div className={classes.description}>
               <strong>
-                {spaced(condition.type)}
+                {displayLabel(condition.type)}
                 <span className="q-hidden">: {condition.status}</span>
               </strong>
               <span className="q-dim">{condition.message}</span>
@@ -41,8 +41,8 @@ export function Conditions({ conditions }: { conditions: readonly Condition[] })
       {held.length + early.length > 0 && (
         <UnstyledButton className={classes.more} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           {isOpen
-            ? 'Show only what does not hold'
-            : `${held.length} of ${conditions.length} conditions hold${early.length === 0 ? '' : `, ${early.length} not looked at yet`}. Show them`}
+            ? 'Show only failing conditions'
+            : `${held.length} of ${conditions.length} conditions met${early.length === 0 ? '' : `, ${early.length} pending`}. Show all`}
         </UnstyledButton>
       )}
     </Section>

@@ -1,9 +1,9 @@
-/** The template that the cluster is made of: change it here, see what it does to each machine, then apply just that. */
+/** Edits the cluster template, previews the effect on each machine and applies it. */
 import { NativeSelect } from '@mantine/core';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useNavigate } from 'react-router';
-import { useAct } from '../../api/act';
+import { useTenantMutation } from '../../api/mutation';
 import type { Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { exportTemplate, revisionsQuery, syncTemplate, type Draft } from '../../api/templates';
@@ -25,14 +25,14 @@ export function ConfigPage() {
   const { tenant, cluster, found } = useCluster();
   const refused = useRefusals(tenant)('template', 'export');
   const exported = useQuery({
-    // With the generation: the text of an older one is not what the cluster is made of.
+    // Keyed by generation, so a spec change refetches the template.
     queryKey: ['template', tenant, cluster, found.generation],
     queryFn: () => exportTemplate(tenant, cluster),
     enabled: refused === undefined,
     placeholderData: keepPreviousData,
   });
   if (refused !== undefined) {
-    return <Empty title="The template is not shown to you">{refused}</Empty>;
+    return <Empty title="You do not have permission to view the template">{refused}</Empty>;
   }
   if (exported.data === undefined) {
     return exported.error === null ? (
@@ -44,16 +44,16 @@ export function ConfigPage() {
   return <Editor synced={exported.data} />;
 }
 
-/** Takes what the cluster was made of before into the editor: as any other change it is shown first, and then applied. */
+/** Loads a previous revision into the editor, to be previewed and applied like any edit. */
 function Earlier({ write }: { write: (draft: Draft) => void }) {
   const { tenant, cluster, found } = useCluster();
   const { data } = useQuery(revisionsQuery(tenant, cluster, found.generation));
-  const take = useAct(tenant, (generation: number) => exportTemplate(tenant, cluster, generation));
+  const take = useTenantMutation(tenant, (generation: number) => exportTemplate(tenant, cluster, generation));
   return data === undefined || data.items.length === 0 ? null : (
     <>
       <NativeSelect
-        label="Go back to"
-        description="What it was made of before; nothing changes until you apply it."
+        label="Previous revisions"
+        description="Loads a revision into the editor. Nothing changes until you apply it."
         value=""
         onChange={({ currentTarget: { value } }) => take.mutate(Number(value), { onSuccess: write })}
       >
@@ -68,7 +68,7 @@ function Earlier({ write }: { write: (draft: Draft) => void }) {
 }
 
 function Revision({ generation, until, changedBy }: Schemas['ClusterRevision']) {
-  return <option value={generation}>{`until ${useMoment(until)}, when ${changedBy} changed it`}</option>;
+  return <option value={generation}>{`Replaced ${useMoment(until)} by ${changedBy}`}</option>;
 }
 
 const isSame = (one: Draft, other: Draft): boolean => JSON.stringify(one) === JSON.stringify(other);
@@ -76,13 +76,13 @@ const isSame = (one: Draft, other: Draft): boolean => JSON.stringify(one) === JS
 function Editor({ synced }: { synced: Draft }) {
   const { tenant, cluster, found } = useCluster();
   const navigate = useNavigate();
-  /** What somebody has written, and what the template was when they began. Until then the page follows the cluster. */
+  /** The edited draft and its base. Until the first edit, the editor follows the live template. */
   const [work, setWork] = useState<{ readonly draft: Draft; readonly from: Draft }>();
   const { draft, from } = work ?? { draft: synced, from: synced };
   const write = (next: Draft): void => setWork(isSame(next, synced) ? undefined : { draft: next, from });
   const isChanged = !isSame(draft, synced);
-  const judged = usePreview(tenant, draft, isChanged, found.generation);
-  const apply = useAct(tenant, (token: string | null) => syncTemplate(tenant, draft, token));
+  const validation = usePreview(tenant, draft, isChanged, found.generation);
+  const apply = useTenantMutation(tenant, (token: string | null) => syncTemplate(tenant, draft, token));
   return (
     <>
       <div className={classes.work}>
@@ -91,40 +91,42 @@ function Editor({ synced }: { synced: Draft }) {
             tenant={tenant}
             text={draft.template}
             setText={(template) => write({ ...draft, template })}
-            violations={judged.violations}
+            violations={validation.violations}
           />
           <Earlier write={write} />
         </div>
-        <TemplateEditor label={`Template of ${cluster}`} draft={draft} write={write} judged={judged} />
+        <TemplateEditor
+          label={`Template for ${cluster}`}
+          draft={draft}
+          write={write}
+          validation={validation}
+        />
       </div>
-      <Missing tenant={tenant} draft={draft} write={write} judged={judged} />
-      <Section title="What the change does">
+      <Missing tenant={tenant} draft={draft} write={write} validation={validation} />
+      <Section title="Preview">
         <div className={classes.outcome}>
           {isChanged && !isSame(from, synced) && (
             <Notice tone="warn">
-              The cluster has been changed since you began. What you wrote is still here, and would undo that
-              change where the two differ.
+              The cluster changed while you were editing. Applying your draft will overwrite those changes.
             </Notice>
           )}
-          {!isChanged && (
-            <p className="q-dim">Change the template, and this shows which machines it touches and how.</p>
-          )}
-          <Outcome judged={judged} failure={apply.error} />
+          {!isChanged && <p className="q-dim">Edit the template to preview the effect on each machine.</p>}
+          <Outcome validation={validation} failure={apply.error} />
           <div className={classes.foot}>
             <ActionButton
-              refused={isChanged ? judged.violations[0]?.reason : 'Nothing is changed yet'}
-              loading={apply.isPending || judged.isPending}
+              refused={isChanged ? validation.violations[0]?.reason : 'No changes to apply'}
+              loading={apply.isPending || validation.isPending}
               onClick={() =>
-                apply.mutate(judged.preview?.token ?? null, {
+                apply.mutate(validation.preview?.token ?? null, {
                   onSuccess: () => void navigate(`/t/${tenant}/clusters/${cluster}`),
                 })
               }
             >
-              Apply this change
+              Apply changes
             </ActionButton>
             {isChanged && (
               <ActionButton variant="subtle" refused={undefined} onClick={() => setWork(undefined)}>
-                Undo
+                Discard changes
               </ActionButton>
             )}
           </div>

@@ -1,9 +1,9 @@
-/** Why it is as it is: what happens next, what is waited for, and what was not done, with the arithmetic. */
+/** The reconciler's next, waiting and blocked steps, with their quorum calculations. */
 import type { Schemas } from '../../api/client';
 import { Section } from '../../ui/page';
 import { Glyph, Tag, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import classes from './cluster.module.css';
 
 export function Explanation({ explain }: { explain: Schemas['Explain'] }) {
@@ -11,33 +11,33 @@ export function Explanation({ explain }: { explain: Schemas['Explain'] }) {
   const lines: readonly { tone: Tone; kind: string; title: string; text: string; numbers?: object }[] = [
     ...refused.map(({ action, target, reason, arithmetic }) => ({
       tone: 'warn' as const,
-      kind: 'not now',
-      title: `${spaced(action)} ${target}`,
-      text: spaced(reason),
+      kind: 'blocked',
+      title: `${displayLabel(action)} ${target}`,
+      text: displayLabel(reason),
       ...(arithmetic && { numbers: arithmetic }),
     })),
     ...waiting.map(({ on, message }) => ({
       tone: 'idle' as const,
-      kind: 'waits',
-      title: spaced(on),
+      kind: 'waiting',
+      title: displayLabel(on),
       text: message,
     })),
     ...next.map(({ type, target, because }) => ({
       tone: 'busy' as const,
       kind: 'next',
-      title: `${spaced(type)} ${target}`,
+      title: `${displayLabel(type)} ${target}`,
       text: because,
     })),
   ];
   return (
-    <Section title="Why it is so">
+    <Section title="Status">
       <p className={classes.summary}>{summary.charAt(0).toUpperCase() + summary.slice(1)}.</p>
       {lines.length > 0 && (
         <ul className={classes.list}>
           {lines.map(({ tone, kind, title, text, numbers }, index) => (
             <li key={index}>
               <Glyph tone={tone} />
-              <div className={classes.said}>
+              <div className={classes.description}>
                 <strong>{title}</strong>
                 <span className="q-dim">{text}</span>
                 {numbers !== undefined && <Arithmetic numbers={numbers} />}
@@ -52,7 +52,7 @@ export function Explanation({ explain }: { explain: Schemas['Explain'] }) {
           {replacements.slice(0, 5).map(({ machine, message, outcome, startedAt }) => (
             <li key={machine + startedAt}>
               <Glyph tone={outcome === 'Replaced' ? 'ok' : outcome === 'Failed' ? 'bad' : 'busy'} />
-              <div className={classes.said}>
+              <div className={classes.description}>
                 <strong>
                   {machine} {outcome === 'Replacing' ? 'is being replaced' : outcome.toLowerCase()}
                 </strong>
@@ -75,7 +75,7 @@ function Arithmetic({ numbers }: { numbers: object }) {
       {Object.entries(numbers)
         .map(
           ([name, value]) =>
-            `${spaced(name)} ${typeof value === 'object' ? JSON.stringify(value) : String(value)}`,
+            `${displayLabel(name)} ${typeof value === 'object' ? JSON.stringify(value) : String(value)}`,
         )
         .join(' · ')}
     </span>

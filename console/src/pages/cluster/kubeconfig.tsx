@@ -1,14 +1,14 @@
 import { Button, Modal, SegmentedControl } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { answer, api } from '../../api/client';
+import { unwrap, api } from '../../api/client';
 import { ActionButton, refusalOf } from '../../ui/action-button';
 import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Moment } from '../../ui/time';
 import type { ClusterContext } from './cluster-context';
-import classes from '../../ui/ask.module.css';
+import classes from '../../ui/confirm-dialog.module.css';
 
 const HOURS = { '1': '1 hour', '8': '8 hours', '24': '1 day' };
 
@@ -17,7 +17,7 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
   const [hours, setHours] = useState('1');
   const issue = useMutation({
     mutationFn: () =>
-      answer(
+      unwrap(
         api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}/kubeconfig', {
           params: { path: { tenant, cluster } },
           body: { ttlSeconds: Number(hours) * 3600 },
@@ -36,16 +36,19 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
           setOpen(false);
           issue.reset();
         }}
-        title={`Kubeconfig of ${cluster}`}
+        title={`Kubeconfig for ${cluster}`}
         size="lg"
       >
         <div className={classes.form}>
           <p>
-            Fetches a certificate by itself whenever the last one runs out, and holds no secret. For your own
-            machine:
+            On your workstation, use a kubeconfig that contains no secrets and renews its certificate
+            automatically:
           </p>
           <Command>{`quorate cluster kubeconfig ${cluster} --exec --file ${cluster}.kubeconfig`}</Command>
-          <p>Or a file that works anywhere, for a while. Whoever has it is an admin of the cluster.</p>
+          <p>
+            Or download a temporary, standalone kubeconfig. It grants cluster admin access to anyone who has
+            it.
+          </p>
           <div className={classes.buttons}>
             <SegmentedControl
               aria-label="Valid for"

@@ -3,18 +3,18 @@ import { useQuery } from '@tanstack/react-query';
 import { IconDots } from '@tabler/icons-react';
 import { useState } from 'react';
 import { Link } from 'react-router';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { machinesQuery, type ClusterMachine } from '../../api/cluster';
 import { ActionItem, refusalOf } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Listing } from '../../ui/listing';
 import { Empty, Section } from '../../ui/page';
 import { Note, PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State, Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import { useCluster } from './cluster-context';
 import { toneOfMachine } from './machine-tone';
 
@@ -24,35 +24,35 @@ const ACTS = {
   lock: {
     label: 'Lock',
     title: 'Lock',
-    text: 'It gets no new config, no upgrade, and is not replaced, until somebody unlocks it.',
+    text: 'The machine is excluded from config changes, upgrades and replacement until you unlock it.',
   },
   unlock: { label: 'Unlock' },
   keep: {
-    label: 'Never replace',
-    title: 'Keep',
-    text: 'It is not replaced by itself, whatever is wrong with it.',
+    label: 'Disable auto-replacement',
+    title: 'Protect',
+    text: 'The machine will not be replaced automatically, even if it is unhealthy.',
   },
-  unkeep: { label: 'Replace when unhealthy' },
+  unkeep: { label: 'Enable auto-replacement' },
   remediate: {
     label: 'Replace now…',
     title: 'Replace',
-    text: 'Another machine takes its place, and this one is wiped and given back. The rules of quorum hold here, too: it waits until it can be done safely.',
+    text: 'The machine is replaced, wiped and released. The replacement waits until it is safe for etcd quorum.',
   },
 } as const;
 type Act = keyof typeof ACTS;
 
 const MARKS: Readonly<Record<string, string>> = {
   lock: 'locked',
-  keep: 'kept',
-  replace: 'to be replaced',
-  end: 'end forced',
+  keep: 'protected',
+  replace: 'replacement pending',
+  end: 'removal forced',
 };
 
 export function MachinesPage() {
   return (
     <Listing
       query={useQuery(machinesQuery(useCluster()))}
-      empty={<Empty title="No machines yet">They appear here as soon as they have been ordered.</Empty>}
+      empty={<Empty title="No machines yet">Machines appear here when provisioning starts.</Empty>}
     >
       {(machines) =>
         [...Map.groupBy(machines, ({ set }) => set)].map(([set, ofSet]) => (
@@ -72,7 +72,7 @@ function MachineSet({ name, machines }: { name: string; machines: readonly Clust
       title={name}
       aside={
         <span className="q-dim">
-          {ready} of {machines.length} ready{isManaged && ' · run by the platform'} ·{' '}
+          {ready} of {machines.length} ready{isManaged && ' · managed'} ·{' '}
           <Link to={`/t/${tenant}/clusters/${cluster}/config`}>Scale</Link>
         </span>
       }
@@ -82,7 +82,7 @@ function MachineSet({ name, machines }: { name: string; machines: readonly Clust
         idOf={({ id }) => id}
         cells={{
           Machine: (machine) => <Name machine={machine} />,
-          State: (machine) => <State state={spaced(machine.state)} tone={toneOfMachine(machine)} />,
+          State: (machine) => <State state={displayLabel(machine.state)} tone={toneOfMachine(machine)} />,
           Talos: ({ talosVersion }) => talosVersion ?? '–',
           Kubernetes: ({ kubernetesVersion }) => kubernetesVersion ?? '–',
           Age: ({ createdAt }) => <Age at={createdAt} />,
@@ -111,9 +111,9 @@ function Name({ machine: { name, marks, message } }: { machine: ClusterMachine }
 function MachineMenu({ machine }: { machine: ClusterMachine }) {
   const { tenant, cluster } = useCluster();
   const [asked, setAsked] = useState<Act>();
-  const act = useAct(tenant, ({ action, reason }: { action: Act; reason?: string }) => {
+  const act = useTenantMutation(tenant, ({ action, reason }: { action: Act; reason?: string }) => {
     const params = { path: { tenant, cluster, machine: machine.name } };
-    return answer(
+    return unwrap(
       action === 'unlock' || action === 'unkeep'
         ? api.POST(`${PATH}:${action}`, { params })
         : api.POST(`${PATH}:${action}`, { params, body: { reason: reason ?? '' } }),
@@ -147,7 +147,7 @@ function MachineMenu({ machine }: { machine: ClusterMachine }) {
         </Menu.Dropdown>
       </Menu>
       {asked !== undefined && question !== undefined && 'text' in question && (
-        <Ask
+        <ConfirmDialog
           title={`${question.title} ${machine.name}`}
           label={question.title}
           needsReason
@@ -155,7 +155,7 @@ function MachineMenu({ machine }: { machine: ClusterMachine }) {
           close={() => setAsked(undefined)}
         >
           <p>{question.text}</p>
-        </Ask>
+        </ConfirmDialog>
       )}
       {act.error !== null && asked === undefined && <ProblemNotice error={act.error} />}
     </>

@@ -2,12 +2,12 @@ import { useQuery } from '@tanstack/react-query';
 import { explainQuery, operationsQuery, type Operation } from '../../api/cluster';
 import { CopyText } from '../../ui/copy';
 import { Facts } from '../../ui/facts';
-import { Ladder } from '../../ui/ladder';
+import { OperationSteps } from '../../ui/operation-steps';
 import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { nameOfOperation } from '../../ui/words';
+import { nameOfOperation } from '../../ui/format';
 import { useCluster } from './cluster-context';
 import { Conditions } from './conditions';
 import { Explanation } from './explanation';
@@ -20,7 +20,7 @@ export function OverviewPage() {
   const operations = useQuery(operationsQuery(tenant, { cluster }));
   const explain = useQuery(explainQuery({ tenant, cluster }));
   const last = operations.data?.items[0];
-  // One that went well tells nothing any more.
+  // Hide the last operation if it succeeded or was superseded.
   const shown =
     last !== undefined && last.state !== 'Succeeded' && last.state !== 'Superseded' ? last : undefined;
   return (
@@ -33,7 +33,7 @@ export function OverviewPage() {
       <div className={classes.column}>
         <QuorumRing tenant={tenant} cluster={cluster} conditions={found.conditions} />
         <Workers tenant={tenant} cluster={cluster} />
-        <Section title="Facts">
+        <Section title="Details">
           <Facts
             facts={{
               'Kubernetes API': <CopyText text={found.endpoint} />,
@@ -66,12 +66,12 @@ function Running({ operation }: { operation: Operation }) {
         <span className={classes.lead}>
           <State state={state} />
           <span className="q-dim">
-            asked for <Age at={createdAt} ago />
+            requested <Age at={createdAt} ago />
           </span>
         </span>
       }
     >
-      <Ladder operation={operation} />
+      <OperationSteps operation={operation} />
       {error !== null && (
         <div className={classes.summary}>
           <Notice tone="bad">

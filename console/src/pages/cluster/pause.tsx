@@ -1,15 +1,15 @@
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { ActionButton, refusalOf } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import type { ClusterContext } from './cluster-context';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}';
 
 export function ResumeButton({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
-  const resume = useAct(tenant, () =>
-    answer(api.POST(`${PATH}:resume`, { params: { path: { tenant, cluster } } })),
+  const resume = useTenantMutation(tenant, () =>
+    unwrap(api.POST(`${PATH}:resume`, { params: { path: { tenant, cluster } } })),
   );
   return (
     <ActionButton
@@ -25,28 +25,28 @@ export function ResumeButton({ context: { tenant, cluster, found } }: { context:
 }
 
 export function PauseButton({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
-  const [isAsking, setAsking] = useState(false);
-  const pause = useAct(tenant, (reason: string) =>
-    answer(api.POST(`${PATH}:pause`, { params: { path: { tenant, cluster } }, body: { reason } })),
+  const [isConfirming, setConfirming] = useState(false);
+  const pause = useTenantMutation(tenant, (reason: string) =>
+    unwrap(api.POST(`${PATH}:pause`, { params: { path: { tenant, cluster } }, body: { reason } })),
   );
   return (
     <>
-      <ActionButton variant="default" refused={refusalOf(found, 'pause')} onClick={() => setAsking(true)}>
+      <ActionButton variant="default" refused={refusalOf(found, 'pause')} onClick={() => setConfirming(true)}>
         Pause
       </ActionButton>
-      {isAsking && (
-        <Ask
+      {isConfirming && (
+        <ConfirmDialog
           title={`Pause ${cluster}`}
           label="Pause"
           needsReason
           act={pause.mutateAsync}
-          close={() => setAsking(false)}
+          close={() => setConfirming(false)}
         >
           <p>
-            The cluster goes on running. Nothing is changed, upgraded, replaced or deleted until somebody
-            resumes it; what a provider was asked for already still comes.
+            The cluster keeps running. Changes, upgrades, replacements and deletion stop until you resume it.
+            Requests already sent to a provider still complete.
           </p>
-        </Ask>
+        </ConfirmDialog>
       )}
     </>
   );

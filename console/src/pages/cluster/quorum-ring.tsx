@@ -1,11 +1,11 @@
-/** The control plane as a ring of its machines: how many may still fail is seen before it is read. */
+/** Draws the control plane as a ring with one segment per machine. */
 import { useQuery } from '@tanstack/react-query';
 import { machinesQuery, type ClusterMachine, type ClusterRef } from '../../api/cluster';
 import type { Schemas } from '../../api/client';
 import { Empty, Loading, Section } from '../../ui/page';
 import { State, Tag, type Tone } from '../../ui/state';
 import { useSpanSince } from '../../ui/time';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import { toneOfMachine } from './machine-tone';
 import classes from './cluster.module.css';
 
@@ -33,7 +33,7 @@ export function QuorumRing({
       {isPending ? (
         <Loading />
       ) : members.length === 0 ? (
-        <Empty title="No machines yet">They appear here as soon as the platform has ordered them.</Empty>
+        <Empty title="No machines yet">Machines appear here when provisioning starts.</Empty>
       ) : (
         <div className={classes.ring}>
           <svg
@@ -71,7 +71,7 @@ export function QuorumRing({
                   {machine.name.replace(`${ref.cluster}-`, '')} <Leads machine={machine} />
                 </span>
                 <span>
-                  <State state={spaced(machine.state)} tone={toneOfMachine(machine)} />
+                  <State state={displayLabel(machine.state)} tone={toneOfMachine(machine)} />
                 </span>
               </li>
             ))}
@@ -96,7 +96,7 @@ function Leader({ since }: { since: string }) {
     <span title={`for ${span}`}>
       <br />
       <Tag>
-        leads etcd<span className="q-hidden"> for {span}</span>
+        etcd leader<span className="q-hidden"> for {span}</span>
       </Tag>
     </span>
   );

@@ -1,12 +1,12 @@
-/** Back to a backup: beside the cluster, where nothing is lost, or, by name and reason, in its place. */
+/** Restores a backup to a new cluster, or in place after confirmation. */
 import { Radio } from '@mantine/core';
 import { useState } from 'react';
 import { useNavigate } from 'react-router';
-import { useAct } from '../../api/act';
+import { useTenantMutation } from '../../api/mutation';
 import { newClusterFrom, type Backup } from '../../api/backups';
-import { answer, api } from '../../api/client';
+import { unwrap, api } from '../../api/client';
 import type { ClusterRef } from '../../api/cluster';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Moment } from '../../ui/time';
 import classes from './restore-wizard.module.css';
 
@@ -18,8 +18,8 @@ export function RestoreWizard({
 }: ClusterRef & { backup: Backup; close: () => void }) {
   const [target, setTarget] = useState('new');
   const navigate = useNavigate();
-  const restore = useAct(tenant, (reason: string) =>
-    answer(
+  const restore = useTenantMutation(tenant, (reason: string) =>
+    unwrap(
       api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:restore', {
         params: { path: { tenant, cluster } },
         body: { backup: backup.id, reason },
@@ -29,35 +29,35 @@ export function RestoreWizard({
   const choice = (
     <>
       <p>
-        From the backup of <Moment at={backup.takenAt} />.
+        Restore the backup taken at <Moment at={backup.takenAt} />.
       </p>
-      <Radio.Group label="Where to" value={target} onChange={setTarget}>
+      <Radio.Group label="Restore target" value={target} onChange={setTarget}>
         <div className={classes.targets}>
           <Radio
             value="new"
             label="A new cluster"
-            description={`${cluster} stays as it is. You see the template before anything is made.`}
+            description={`${cluster} is not changed. You review the template before the new cluster is created.`}
           />
           <Radio
             value="in-place"
-            label={`In place of ${cluster}`}
-            description="Its control plane is wiped. What was written since is lost, and the Kubernetes API is away meanwhile."
+            label={`This cluster (${cluster})`}
+            description="Wipes the control plane. Changes made since the backup are lost, and the Kubernetes API is unavailable during the restore."
           />
         </div>
       </Radio.Group>
     </>
   );
   return target === 'new' ? (
-    <Ask
+    <ConfirmDialog
       title="Restore"
-      label="Go on to its template"
+      label="Review template"
       act={async () => navigate(newClusterFrom(tenant, backup))}
       close={close}
     >
       {choice}
-    </Ask>
+    </ConfirmDialog>
   ) : (
-    <Ask
+    <ConfirmDialog
       title="Restore"
       label="Wipe and restore"
       isDanger
@@ -70,6 +70,6 @@ export function RestoreWizard({
       close={close}
     >
       {choice}
-    </Ask>
+    </ConfirmDialog>
   );
 }

@@ -1,4 +1,4 @@
-/** Machine by machine: which have it, which one is at it, which still wait. */
+/** Upgrade progress per machine. */
 import { useQuery } from '@tanstack/react-query';
 import { machinesQuery } from '../../api/cluster';
 import { PlainTable } from '../../ui/plain-table';
@@ -16,7 +16,7 @@ export function Rollout() {
       idOf={({ id }) => id}
       cells={{
         Machine: ({ name }) => name,
-        Set: ({ set }) => set,
+        'Machine set': ({ set }) => set,
         State: (machine) => <State state={machine.state} tone={toneOfMachine(machine)} />,
         Talos: ({ talosVersion }) => <Towards from={talosVersion} to={found.talosVersion} />,
         Kubernetes: ({ kubernetesVersion }) => (

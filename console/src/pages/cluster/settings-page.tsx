@@ -1,10 +1,10 @@
 import { NativeSelect } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
 import { useNavigate } from 'react-router';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { ActionButton, refusalOf } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Section } from '../../ui/page';
 import { useCluster, type ClusterContext } from './cluster-context';
 import { PauseButton, ResumeButton } from './pause';
@@ -14,10 +14,7 @@ export function SettingsPage() {
   const context = useCluster();
   return (
     <Section title="Danger zone">
-      <Row
-        title="Pause"
-        text="Nothing is done to the cluster until it is resumed: for when you look into something yourself."
-      >
+      <Row title="Pause" text="Stop reconciling the cluster, for example while you troubleshoot it.">
         {context.found.pause === null ? (
           <PauseButton context={context} />
         ) : (
@@ -26,13 +23,13 @@ export function SettingsPage() {
       </Row>
       <Row
         title="Certificate authorities"
-        text="New ones take the place of those that the cluster has, without a pause: when a kubeconfig got into wrong hands."
+        text="Rotate the cluster CAs without downtime, for example after a kubeconfig leaks."
       >
         <RotateButton context={context} />
       </Row>
       <Row
         title="Delete"
-        text="All machines of the cluster go, workers first. Its backups are kept for thirty days, and a new cluster can begin from one."
+        text="Remove all machines, workers first. Backups are kept for 30 days and can be restored to a new cluster."
       >
         <DeleteButton context={context} />
       </Row>
@@ -53,16 +50,16 @@ function Row({ title, text, children }: { title: string; text: string; children:
 }
 
 const GRACES = [
-  { value: '0', label: 'none: whatever was made before breaks at once' },
-  { value: '3600', label: 'an hour' },
-  { value: '86400', label: 'a day' },
+  { value: '0', label: 'None (existing kubeconfigs stop working)' },
+  { value: '3600', label: '1 hour' },
+  { value: '86400', label: '1 day' },
 ];
 
 function RotateButton({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
-  const [isAsking, setAsking] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const [grace, setGrace] = useState('0');
-  const rotate = useAct(tenant, (reason: string) =>
-    answer(
+  const rotate = useTenantMutation(tenant, (reason: string) =>
+    unwrap(
       api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:rotate-ca', {
         params: { path: { tenant, cluster } },
         body: { reason, graceSeconds: Number(grace) },
@@ -75,19 +72,19 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
         color="red"
         variant="outline"
         refused={refusalOf(found, 'rotate-ca')}
-        onClick={() => setAsking(true)}
+        onClick={() => setConfirming(true)}
       >
-        Replace…
+        Rotate…
       </ActionButton>
-      {isAsking && (
-        <Ask
-          title={`New certificate authorities for ${cluster}`}
-          label="Replace them"
+      {isConfirming && (
+        <ConfirmDialog
+          title={`Rotate CAs for ${cluster}`}
+          label="Rotate CAs"
           isDanger
           needsReason
           name={cluster}
           act={(reason) => rotate.mutateAsync(reason)}
-          close={() => setAsking(false)}
+          close={() => setConfirming(false)}
         >
           <p>
             Every kubeconfig has to be fetched again. Quorate restarts the kube-system workloads after the
@@ -99,17 +96,17 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
             value={grace}
             onChange={(event) => setGrace(event.currentTarget.value)}
           />
-        </Ask>
+        </ConfirmDialog>
       )}
     </>
   );
 }
 
 function DeleteButton({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
-  const [isAsking, setAsking] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const navigate = useNavigate();
-  const remove = useAct(tenant, () =>
-    answer(
+  const remove = useTenantMutation(tenant, () =>
+    unwrap(
       api.DELETE('/api/v1/tenants/{tenant}/clusters/{cluster}', { params: { path: { tenant, cluster } } }),
     ),
   );
@@ -119,24 +116,24 @@ function DeleteButton({ context: { tenant, cluster, found } }: { context: Cluste
         color="red"
         variant="outline"
         refused={refusalOf(found, 'delete')}
-        onClick={() => setAsking(true)}
+        onClick={() => setConfirming(true)}
       >
         Delete…
       </ActionButton>
-      {isAsking && (
-        <Ask
+      {isConfirming && (
+        <ConfirmDialog
           title={`Delete ${cluster}`}
-          label="Delete the cluster"
+          label="Delete cluster"
           isDanger
           name={cluster}
           act={async () => {
             await remove.mutateAsync();
             await navigate(`/t/${tenant}/clusters/${cluster}`);
           }}
-          close={() => setAsking(false)}
+          close={() => setConfirming(false)}
         >
-          <p>The cluster and everything that runs in it is gone for good.</p>
-        </Ask>
+          <p>This permanently deletes the cluster and all its workloads.</p>
+        </ConfirmDialog>
       )}
     </>
   );

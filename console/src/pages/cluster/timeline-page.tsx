@@ -4,7 +4,7 @@ import { Listing } from '../../ui/listing';
 import { Empty, Section } from '../../ui/page';
 import { Glyph, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import { useCluster } from './cluster-context';
 import classes from './cluster.module.css';
 
@@ -13,20 +13,20 @@ const toneOfEntry = (type: string, reason: string): Tone =>
 
 export function TimelinePage() {
   return (
-    <Section title="What happened" aside={<span className="q-dim">newest first</span>}>
+    <Section title="Events" aside={<span className="q-dim">newest first</span>}>
       <Listing
         query={useInfiniteQuery(timelineQuery(useCluster()))}
-        empty={<Empty title="Nothing has happened yet" />}
-        more="Earlier"
+        empty={<Empty title="No events yet" />}
+        more="Load older"
       >
         {(entries) => (
           <ol className={classes.list}>
             {entries.map(({ id, at, kind, type, reason, message, count }) => (
               <li key={kind + id + at}>
                 <Glyph tone={toneOfEntry(type, reason)} />
-                <div className={classes.said}>
+                <div className={classes.description}>
                   <strong>
-                    {spaced(reason)}
+                    {displayLabel(reason)}
                     {count > 1 && <span className="q-dim"> ×{count}</span>}
                   </strong>
                   <span className="q-dim">{message}</span>

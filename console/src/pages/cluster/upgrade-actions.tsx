@@ -1,7 +1,7 @@
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { ActionButton, refusalOf } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { useCluster } from './cluster-context';
 import classes from '../../ui/page.module.css';
@@ -9,46 +9,46 @@ import classes from '../../ui/page.module.css';
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade';
 const ASKED = {
   pause: {
-    title: 'Pause the upgrade',
+    title: 'Pause upgrade',
     label: 'Pause',
-    text: 'The machine that is being upgraded finishes. No other begins until somebody resumes it.',
+    text: 'The current machine finishes upgrading. The others wait until you resume.',
   },
   abort: {
-    title: 'Abort the upgrade',
+    title: 'Abort upgrade',
     label: 'Abort',
-    text: 'The machine that is being upgraded finishes. The others stay on their version, and no machine goes back.',
+    text: 'The current machine finishes upgrading. The others keep their version. Nothing is rolled back.',
   },
 } as const;
 
 export type Hold = keyof typeof ASKED;
 
-/** Stays when the upgrade ends meanwhile, and says so: a dialog that vanishes leaves people wondering what they did. */
+/** Stays open with a notice if the upgrade ends before the user confirms. */
 export function HoldUpgrade({ verb, isOver, close }: { verb: Hold; isOver: boolean; close: () => void }) {
   const { tenant, cluster } = useCluster();
-  const hold = useAct(tenant, (reason: string) =>
-    answer(api.POST(`${PATH}:${verb}`, { params: { path: { tenant, cluster } }, body: { reason } })),
+  const hold = useTenantMutation(tenant, (reason: string) =>
+    unwrap(api.POST(`${PATH}:${verb}`, { params: { path: { tenant, cluster } }, body: { reason } })),
   );
   const { title, label, text } = ASKED[verb];
   return (
-    <Ask
+    <ConfirmDialog
       title={title}
       label={label}
       isDanger={verb === 'abort'}
       needsReason
       act={hold.mutateAsync}
       close={close}
-      isOver={isOver ? `The upgrade has ended meanwhile: there is nothing left to ${verb}.` : undefined}
+      isOver={isOver ? `The upgrade has already ended. There is nothing to ${verb}.` : undefined}
     >
       <p>{text}</p>
-    </Ask>
+    </ConfirmDialog>
   );
 }
 
 export function UpgradeActions({ isPaused, ask }: { isPaused: boolean; ask: (verb: Hold) => void }) {
   const { tenant, cluster, found } = useCluster();
   const params = { path: { tenant, cluster } };
-  const goOn = useAct(tenant, (verb: 'resume' | 'retry') =>
-    answer<unknown>(
+  const goOn = useTenantMutation(tenant, (verb: 'resume' | 'retry') =>
+    unwrap<unknown>(
       verb === 'resume' ? api.POST(`${PATH}:resume`, { params }) : api.POST(`${PATH}:retry`, { params }),
     ),
   );

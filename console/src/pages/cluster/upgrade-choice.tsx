@@ -1,17 +1,17 @@
-/** Where the cluster may go, why not elsewhere, and what it would mean, before anything begins. */
+/** Lists target versions, explains blocked ones and previews the upgrade plan. */
 import { Radio } from '@mantine/core';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
-import { upgradePlanQuery, upgradesQuery, type Wish } from '../../api/upgrades';
+import { upgradePlanQuery, upgradesQuery, type UpgradeTarget } from '../../api/upgrades';
 import { ActionButton } from '../../ui/action-button';
 import { Command } from '../../ui/copy';
 import { Loading, Section } from '../../ui/page';
 import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
 import { useUrlState } from '../../ui/use-url-state';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import { useCluster } from './cluster-context';
 import classes from './cluster.module.css';
 import upgrade from './upgrade.module.css';
@@ -23,7 +23,7 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
   if (data === undefined) {
     return error === null ? <Loading /> : <ProblemNotice error={error} retry={refetch} />;
   }
-  const wish: Wish = {
+  const request: UpgradeTarget = {
     ...(talos !== undefined && { talosVersion: talos }),
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
   };
@@ -47,8 +47,8 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
           choose={(version) => choose({ kubernetes: version })}
         />
       </div>
-      {Object.keys(wish).length > 0 && (
-        <Plan wish={wish} done={() => choose({ talos: undefined, kubernetes: undefined })} />
+      {Object.keys(request).length > 0 && (
+        <Plan request={request} done={() => choose({ talos: undefined, kubernetes: undefined })} />
       )}
     </>
   );
@@ -67,7 +67,7 @@ function Path({
   chosen: string | undefined;
   /** Some machines may not have the current version yet. */
   isUnderWay: boolean;
-  /** Another version of the other one is chosen as well: whether the two fit is in the plan, and not in this list. */
+  /** The other component also has a target selected, so the plan decides compatibility. */
   isPaired: boolean;
   choose: (version: string | undefined) => void;
 }) {
@@ -76,10 +76,10 @@ function Path({
       <Radio.Group
         value={chosen}
         onChange={(version) => choose(version || undefined)}
-        aria-label={`Version of ${name}`}
+        aria-label={`${name} version`}
       >
         <div className={upgrade.target}>
-          <Radio value="" label={`${current} – ${isUnderWay ? 'as asked for' : 'as it is'}`} />
+          <Radio value="" label={`${current} (${isUnderWay ? 'target' : 'current'})`} />
         </div>
         {targets.map(({ version, allowed, reason, remedy, warnings }) => (
           <div key={version} className={upgrade.target}>
@@ -97,23 +97,25 @@ function Path({
           </div>
         ))}
       </Radio.Group>
-      {targets.length === 0 && <p className={`${classes.summary ?? ''} q-dim`}>There is nothing newer.</p>}
+      {targets.length === 0 && (
+        <p className={`${classes.summary ?? ''} q-dim`}>No newer version is available.</p>
+      )}
     </Section>
   );
 }
 
-function Plan({ wish, done }: { wish: Wish; done: () => void }) {
+function Plan({ request, done }: { request: UpgradeTarget; done: () => void }) {
   const { tenant, cluster } = useCluster();
   const refused = useRefusals(tenant);
   const plan = useQuery({
-    ...upgradePlanQuery({ tenant, cluster }, wish),
+    ...upgradePlanQuery({ tenant, cluster }, request),
     placeholderData: keepPreviousData,
   });
-  const start = useAct(tenant, () =>
-    answer(
+  const start = useTenantMutation(tenant, () =>
+    unwrap(
       api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade:start', {
         params: { path: { tenant, cluster } },
-        body: wish,
+        body: request,
       }),
     ),
   );
@@ -121,11 +123,11 @@ function Plan({ wish, done }: { wish: Wish; done: () => void }) {
     return plan.error === null ? <Loading /> : <ProblemNotice error={plan.error} retry={plan.refetch} />;
   }
   const { allowed, violations, warnings, checks, machines, consequences } = plan.data;
-  const flags = Object.entries({ talos: wish.talosVersion, kubernetes: wish.kubernetesVersion })
+  const flags = Object.entries({ talos: request.talosVersion, kubernetes: request.kubernetesVersion })
     .filter(([, version]) => version !== undefined)
     .map(([name, version]) => `--${name} ${version ?? ''}`);
   return (
-    <Section title="What it means">
+    <Section title="Upgrade plan">
       <ul className={classes.list}>
         {consequences.map(({ what, destructive }) => (
           <li key={what}>
@@ -137,9 +139,9 @@ function Plan({ wish, done }: { wish: Wish; done: () => void }) {
           <li key={name}>
             <Glyph tone={status === 'passed' ? 'ok' : 'warn'} />
             <span>
-              {spaced(name)} <span className="q-dim">{message}</span>
+              {displayLabel(name)} <span className="q-dim">{message}</span>
             </span>
-            <span className="q-dim">{status === 'waits' ? 'is waited for' : status}</span>
+            <span className="q-dim">{status === 'waits' ? 'waiting' : status}</span>
           </li>
         ))}
       </ul>
@@ -147,9 +149,7 @@ function Plan({ wish, done }: { wish: Wish; done: () => void }) {
         <Violations violations={[...violations, ...warnings]} />
         {machines.length > 0 && (
           <p>
-            <span className="q-dim">
-              In this order, but whichever control-plane machine leads etcd goes last of them:{' '}
-            </span>
+            <span className="q-dim">Upgrade order (the etcd leader goes last in the control plane): </span>
             {machines.map(({ name }) => name).join(', ')}
           </p>
         )}
@@ -157,11 +157,11 @@ function Plan({ wish, done }: { wish: Wish; done: () => void }) {
         {start.error !== null && <ProblemNotice error={start.error} />}
         <ActionButton
           refused={refused('cluster', 'start-upgrade') ?? (allowed ? undefined : violations[0]?.reason)}
-          // Until then, what stands above is of the versions that were chosen before.
+          // Placeholder data is the plan for the previous selection.
           loading={start.isPending || plan.isPlaceholderData}
           onClick={() => start.mutate(undefined, { onSuccess: done })}
         >
-          Start the upgrade
+          Start upgrade
         </ActionButton>
       </div>
     </Section>

@@ -7,7 +7,7 @@ import { Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { nameOfOperation } from '../../ui/words';
+import { nameOfOperation } from '../../ui/format';
 import { useCluster } from './cluster-context';
 import { Rollout } from './rollout';
 import { HoldUpgrade, UpgradeActions, type Hold } from './upgrade-actions';
@@ -23,11 +23,7 @@ const TONES: Readonly<Record<string, Tone>> = {
 };
 
 const titleOf = ([kind, ...others]: readonly string[]): string =>
-  kind === undefined
-    ? 'Upgrade'
-    : others.length > 0
-      ? 'Upgrade of Talos and Kubernetes'
-      : nameOfOperation(kind);
+  kind === undefined ? 'Upgrade' : others.length > 0 ? 'Talos and Kubernetes upgrade' : nameOfOperation(kind);
 
 export function UpgradesPage() {
   const context = useCluster();
@@ -57,7 +53,7 @@ export function UpgradesPage() {
             {conditions
               .filter(({ status }) => status !== 'True')
               .map(({ type, message }) => (
-                // Who holds it stands above.
+                // The notice above already names who paused or aborted the upgrade.
                 <p key={type}>{message.split(`: ${state.toLowerCase()} by `)[0]}</p>
               ))}
             <UpgradeActions isPaused={state === 'Paused'} ask={ask} />

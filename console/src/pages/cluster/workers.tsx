@@ -1,15 +1,15 @@
-/** The workers at a glance, one mark for each machine, by machine set. It is a table: what the marks show, its cells say. */
+/** Worker status by machine set, with one icon per machine. */
 import { useQuery } from '@tanstack/react-query';
 import { machinesQuery, type ClusterMachine, type ClusterRef } from '../../api/cluster';
 import { Section } from '../../ui/page';
 import { Glyph, State } from '../../ui/state';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import { toneOfMachine } from './machine-tone';
 import table from '../../ui/plain-table.module.css';
 import classes from './cluster.module.css';
 
-/** Of more, nobody looks at each: their states are counted. */
-const DRAWN = 25;
+/** Larger sets show counts by state instead of icons. */
+const MAX_ICONS = 25;
 
 export function Workers(ref: ClusterRef) {
   const { data } = useQuery(machinesQuery(ref));
@@ -19,14 +19,14 @@ export function Workers(ref: ClusterRef) {
       title="Workers"
       aside={
         data?.nextPageToken !== '' && (
-          <span className="q-dim">of the first {data?.items.length} machines</span>
+          <span className="q-dim">Showing the first {data?.items.length} machines</span>
         )
       }
     >
       <table className={table.table}>
         <thead>
           <tr>
-            <th>Set</th>
+            <th>Machine set</th>
             <th>Ready</th>
             <th>Machines</th>
           </tr>
@@ -39,7 +39,7 @@ export function Workers(ref: ClusterRef) {
                 {machines.filter(({ ready }) => ready).length}/{machines.length}
               </td>
               <td>
-                {machines.length > DRAWN ? <Counts machines={machines} /> : <Marks machines={machines} />}
+                {machines.length > MAX_ICONS ? <Counts machines={machines} /> : <Marks machines={machines} />}
               </td>
             </tr>
           ))}
@@ -50,14 +50,14 @@ export function Workers(ref: ClusterRef) {
 }
 
 const statesOf = (machines: readonly ClusterMachine[]): [string, ClusterMachine[]][] =>
-  [...Map.groupBy(machines, ({ state }) => spaced(state))].sort(([, a], [, b]) => b.length - a.length);
+  [...Map.groupBy(machines, ({ state }) => displayLabel(state))].sort(([, a], [, b]) => b.length - a.length);
 
 function Marks({ machines }: { machines: readonly ClusterMachine[] }) {
-  const said = statesOf(machines).map(([state, those]) => `${those.length} ${state.toLowerCase()}`);
+  const description = statesOf(machines).map(([state, those]) => `${those.length} ${state.toLowerCase()}`);
   return (
-    <span role="img" aria-label={said.join(', ')} className={classes.marks}>
+    <span role="img" aria-label={description.join(', ')} className={classes.marks}>
       {machines.map((machine) => (
-        <span key={machine.id} title={`${machine.name}: ${spaced(machine.state)}`}>
+        <span key={machine.id} title={`${machine.name}: ${displayLabel(machine.state)}`}>
           <Glyph tone={toneOfMachine(machine)} />
         </span>
       ))}

@@ -2,7 +2,7 @@ import { NativeSelect, UnstyledButton } from '@mantine/core';
 import type { Schemas } from '../../api/client';
 import { Search } from '../../ui/search';
 import { Glyph, toneOf } from '../../ui/state';
-import { grouped } from '../../ui/words';
+import { grouped } from '../../ui/format';
 import classes from './cluster-filter.module.css';
 
 type Filter = 'search' | 'state' | 'talosVersion' | 'kubernetesVersion';
@@ -99,7 +99,7 @@ function Version({
           value: version.value,
           label: `${name} ${version.value} (${version.count})`,
         })),
-        // Nothing has it any more, and the list is still of those that do.
+        // Keep the selected version as an option even if no cluster runs it.
         ...(value === '' || versions.some((version) => version.value === value)
           ? []
           : [{ value, label: `${name} ${value} (0)` }]),

@@ -5,7 +5,7 @@ import {
   CLUSTER_FILTERS,
   clustersQuery,
   clusterSummaryQuery,
-  clusterWish,
+  clusterListParams,
   type Cluster,
 } from '../../api/clusters';
 import { DataTable, moreOf, type Column } from '../../ui/data-table';
@@ -15,7 +15,7 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { State, Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { Views } from '../../ui/views';
+import { SavedViews } from '../../ui/saved-views';
 import { ClusterFilter } from './cluster-filter';
 
 const columns: readonly Column<Cluster>[] = [
@@ -26,20 +26,21 @@ const columns: readonly Column<Cluster>[] = [
     cell: ({ name }) => <Link to={name}>{name}</Link>,
   },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
-  { title: 'What is going on', room: 'some', cell: (cluster) => <Story cluster={cluster} /> },
+  { title: 'Message', room: 'some', cell: (cluster) => <StatusMessage cluster={cluster} /> },
   {
     title: 'Control plane',
     width: '120px',
     room: 'much',
-    cell: ({ managed, size }) => (managed ? <Tag>managed {size}</Tag> : <span className="q-dim">own</span>),
+    cell: ({ managed, size }) =>
+      managed ? <Tag>managed {size}</Tag> : <span className="q-dim">self-hosted</span>,
   },
   { title: 'Talos', width: '90px', room: 'some', cell: ({ talosVersion }) => talosVersion },
   { title: 'Kubernetes', width: '96px', room: 'much', cell: ({ kubernetesVersion }) => kubernetesVersion },
   { title: 'Age', width: '76px', order: '-createdAt', cell: ({ createdAt }) => <Age at={createdAt} /> },
 ];
 
-/** Of a cluster that is as it should be there is nothing to tell. */
-function Story({ cluster: { state, conditions, pause } }: { cluster: Cluster }) {
+/** Explains why a cluster is paused or not ready. */
+function StatusMessage({ cluster: { state, conditions, pause } }: { cluster: Cluster }) {
   if (pause !== null) {
     return (
       <span className="q-dim">
@@ -54,8 +55,8 @@ function Story({ cluster: { state, conditions, pause } }: { cluster: Cluster }) 
 export function ClustersPage() {
   const { tenant = '' } = useParams();
   const [url, setUrl] = useUrlState([...CLUSTER_FILTERS, 'order'] as const);
-  const wish = clusterWish(url);
-  const list = useInfiniteQuery(clustersQuery(tenant, wish));
+  const request = clusterListParams(url);
+  const list = useInfiniteQuery(clustersQuery(tenant, request));
   const { data: summary } = useQuery(clusterSummaryQuery(tenant));
   const rows = list.data?.pages.flatMap(({ items }) => items) ?? [];
   const isFiltered = CLUSTER_FILTERS.some((name) => url[name] !== undefined);
@@ -65,14 +66,14 @@ export function ClustersPage() {
       title="Clusters"
       actions={
         <>
-          <Views />
+          <SavedViews />
           <NewCluster tenant={tenant} />
         </>
       }
     >
       {summary?.total === 0 ? (
-        <Empty title="No clusters yet" command="quorate template sync -f templates/managed-xs.yaml --wait">
-          A cluster is made from a template. The smallest one is up in less than a minute.
+        <Empty title="No clusters yet" command="quorate template init | quorate template sync -f - --wait">
+          Create a cluster from a template to get started.
         </Empty>
       ) : (
         <>
@@ -82,7 +83,7 @@ export function ClustersPage() {
             <Loading rows={8} />
           ) : rows.length === 0 && isFiltered ? (
             <Empty
-              title="No cluster is like that"
+              title="No clusters match the filters"
               action={
                 <Button
                   variant="default"
@@ -99,7 +100,7 @@ export function ClustersPage() {
               rows={rows}
               idOf={({ id }) => id}
               total={isFiltered ? undefined : summary?.total}
-              order={{ by: wish.order ?? 'name', set: (order) => setUrl({ order }) }}
+              order={{ by: request.order ?? 'name', set: (order) => setUrl({ order }) }}
               readMore={moreOf(list)}
             />
           )}

@@ -1,11 +1,11 @@
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
@@ -15,17 +15,17 @@ import { Age } from '../../ui/time';
 
 const breakersQuery = queryOptions({
   queryKey: [PLATFORM, 'RemediationBreaker'],
-  queryFn: ({ signal }) => answer(api.GET('/api/v1/remediation-breakers', { signal })),
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/remediation-breakers', { signal })),
   refetchInterval: 10_000,
 });
 
 /** Shown only while a circuit breaker is open. */
 export function BreakersSection() {
   const { data, error, refetch } = useQuery(breakersQuery);
-  const [isAsking, setAsking] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const refused = useRefusals(PLATFORM);
-  const release = useAct(PLATFORM, (reason: string) =>
-    answer(api.POST('/api/v1/remediation-breakers:release', { body: { reason } })),
+  const release = useTenantMutation(PLATFORM, (reason: string) =>
+    unwrap(api.POST('/api/v1/remediation-breakers:release', { body: { reason } })),
   );
   if (data === undefined || data.breakers.length === 0) {
     return error === null ? null : <ProblemNotice error={error} retry={refetch} />;
@@ -38,7 +38,7 @@ export function BreakersSection() {
           size="xs"
           variant="default"
           refused={refused('remediation-breaker', 'release')}
-          onClick={() => setAsking(true)}
+          onClick={() => setConfirming(true)}
         >
           Resume remediation…
         </ActionButton>
@@ -59,21 +59,21 @@ export function BreakersSection() {
           Opened: ({ openedAt }) => <Age at={openedAt} ago />,
         }}
       />
-      {isAsking && (
-        <Ask
+      {isConfirming && (
+        <ConfirmDialog
           title="Resume automatic remediation"
           label="Resume"
           isDanger
           needsReason
           act={release.mutateAsync}
-          close={() => setAsking(false)}
+          close={() => setConfirming(false)}
         >
           <p>
             The failing machines will be rebooted, power-cycled and replaced. Resume only if they are really
             broken. The last copy of a cluster&apos;s etcd data stays protected.
           </p>
           <Command>quorate platform release-breakers --reason WHY --tenant platform</Command>
-        </Ask>
+        </ConfirmDialog>
       )}
     </Section>
   );

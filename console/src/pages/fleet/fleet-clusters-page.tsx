@@ -1,7 +1,7 @@
 import { Button, NativeSelect } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
-import { fleetClustersQuery, fleetQuery, type FleetCluster, type FleetWish } from '../../api/fleet';
+import { fleetClustersQuery, fleetQuery, type FleetCluster, type FleetListParams } from '../../api/fleet';
 import { DataTable, moreOf, type Column } from '../../ui/data-table';
 import { Empty, Loading, Page } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
@@ -9,7 +9,7 @@ import { Search } from '../../ui/search';
 import { State, Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 import classes from './fleet.module.css';
 import { SIGNAL_NAMES, SIGNALS } from './signals';
 
@@ -28,12 +28,12 @@ const columns: readonly Column<FleetCluster>[] = [
   },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
   {
-    title: 'Waits for',
+    title: 'Waiting for',
     room: 'some',
     cell: ({ waitsFor, message }) =>
       waitsFor !== null && (
         <span title={message}>
-          {spaced(waitsFor)} <span className="q-dim">{message}</span>
+          {displayLabel(waitsFor)} <span className="q-dim">{message}</span>
         </span>
       ),
   },
@@ -50,13 +50,13 @@ const columns: readonly Column<FleetCluster>[] = [
     cell: ({ signals }) =>
       signals.map((signal) => (
         <Tag key={signal} tone={SIGNALS[signal].tone}>
-          {SIGNALS[signal].words}
+          {SIGNALS[signal].label}
         </Tag>
       )),
   },
   { title: 'Talos', width: '84px', room: 'much', cell: ({ talosVersion }) => talosVersion },
   {
-    title: 'Looked at',
+    title: 'Reconciled',
     width: '100px',
     order: 'passedAt',
     room: 'some',
@@ -64,11 +64,11 @@ const columns: readonly Column<FleetCluster>[] = [
   },
 ];
 
-/** What the figures of the fleet count. */
+/** The clusters behind the counts on the fleet page. */
 export function FleetClustersPage() {
   const [url, setUrl] = useUrlState([...FILTERS, 'order'] as const);
-  const wish = { order: 'waitsSince', ...url } as FleetWish;
-  const found = useInfiniteQuery(fleetClustersQuery(wish));
+  const request = { order: 'waitsSince', ...url } as FleetListParams;
+  const found = useInfiniteQuery(fleetClustersQuery(request));
   const { data: fleet } = useQuery(fleetQuery);
   const rows = found.data?.pages.flatMap(({ items }) => items) ?? [];
   const showAll = (): void => setUrl(Object.fromEntries(FILTERS.map((name) => [name, undefined])));
@@ -93,7 +93,7 @@ export function FleetClustersPage() {
     );
   };
   const shares = (values: readonly { value: string; count: number }[] = []) =>
-    values.map(({ value, count }) => ({ value, label: `${spaced(value)} (${count})` }));
+    values.map(({ value, count }) => ({ value, label: `${displayLabel(value)} (${count})` }));
   return (
     <Page title="Clusters" tab="Fleet" back={<Link to="/platform">Fleet</Link>}>
       <div className={classes.filter} role="search">
@@ -104,11 +104,11 @@ export function FleetClustersPage() {
           set={(search) => setUrl({ search })}
         />
         {choice('State', 'state', shares(fleet?.clusters.states))}
-        {choice('Waits for', 'waitsFor', shares(fleet?.waits))}
+        {choice('Waiting for', 'waitsFor', shares(fleet?.waits))}
         {choice(
           'Signal',
           'signal',
-          SIGNAL_NAMES.map((value) => ({ value, label: SIGNALS[value].words })),
+          SIGNAL_NAMES.map((value) => ({ value, label: SIGNALS[value].label })),
         )}
         {choice('Talos', 'talosVersion', shares(fleet?.clusters.talosVersions))}
         {choice('Kubernetes', 'kubernetesVersion', shares(fleet?.clusters.kubernetesVersions))}
@@ -117,7 +117,7 @@ export function FleetClustersPage() {
       {found.isPending && <Loading rows={8} />}
       {found.isSuccess && rows.length === 0 && (
         <Empty
-          title="No cluster is like that"
+          title="No clusters match the filters"
           action={
             <Button variant="default" onClick={showAll}>
               Show all
@@ -132,7 +132,7 @@ export function FleetClustersPage() {
           columns={columns}
           rows={rows}
           idOf={({ id }) => id}
-          order={{ by: wish.order ?? 'waitsSince', set: (order) => setUrl({ order }) }}
+          order={{ by: request.order ?? 'waitsSince', set: (order) => setUrl({ order }) }}
           readMore={moreOf(found)}
         />
       )}

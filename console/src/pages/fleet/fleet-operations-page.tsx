@@ -5,13 +5,13 @@ import { DataTable, moreOf, type Column } from '../../ui/data-table';
 import { Empty, Loading, Page } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State } from '../../ui/state';
-import { Age, spanOf } from '../../ui/time';
+import { Age, formatDuration } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { nameOfOperation } from '../../ui/words';
+import { nameOfOperation } from '../../ui/format';
 
 const columns: readonly Column<FleetOperation>[] = [
-  { title: 'Took', width: '84px', cell: ({ seconds }) => spanOf(seconds * 1000) },
-  { title: 'What', width: '190px', cell: ({ kind }) => nameOfOperation(kind) },
+  { title: 'Duration', width: '84px', cell: ({ seconds }) => formatDuration(seconds * 1000) },
+  { title: 'Operation', width: '190px', cell: ({ kind }) => nameOfOperation(kind) },
   {
     title: 'Cluster',
     width: '24%',
@@ -22,11 +22,11 @@ const columns: readonly Column<FleetOperation>[] = [
     ),
   },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
-  { title: 'What it said last', room: 'some', cell: ({ message }) => message },
+  { title: 'Last message', room: 'some', cell: ({ message }) => message },
   { title: 'Ended', width: '110px', cell: ({ finishedAt }) => <Age at={finishedAt} ago /> },
 ];
 
-/** What the times of the fleet are made of. */
+/** The operations behind the durations on the fleet page. */
 export function FleetOperationsPage() {
   const [{ kind }] = useUrlState(['kind']);
   const found = useInfiniteQuery(fleetOperationsQuery(kind));
@@ -34,12 +34,12 @@ export function FleetOperationsPage() {
   return (
     <Page
       title={kind === undefined ? 'Operations' : nameOfOperation(kind)}
-      lead="Ended within the last day, slowest first"
+      lead="Finished in the last 24 hours, slowest first"
       back={<Link to="/platform">Fleet</Link>}
     >
       {found.error !== null && <ProblemNotice error={found.error} retry={found.refetch} />}
       {found.isPending && <Loading rows={8} />}
-      {found.isSuccess && rows.length === 0 && <Empty title="Nothing ended within the last day" />}
+      {found.isSuccess && rows.length === 0 && <Empty title="No operations finished in the last 24 hours" />}
       {rows.length > 0 && (
         <DataTable
           caption="Operations of all tenants"

@@ -1,4 +1,4 @@
-/** Whether the installation is well. Each figure says since when it is so, and leads to what it counts. */
+/** Fleet health. Each count links to the matching clusters. */
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
@@ -9,8 +9,8 @@ import { Listing } from '../../ui/listing';
 import { Note, PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Glyph, ProviderHealth, type Tone } from '../../ui/state';
-import { Age, LastTime, spanOf } from '../../ui/time';
-import { counted, grouped, nameOfOperation, spaced } from '../../ui/words';
+import { Age, LastTime, formatDuration } from '../../ui/time';
+import { counted, grouped, nameOfOperation, displayLabel } from '../../ui/format';
 import list from '../../ui/list.module.css';
 import { SIGNAL_NAMES, SIGNALS } from './signals';
 import { BreakersSection } from './breakers-section';
@@ -18,7 +18,7 @@ import { BreakersSection } from './breakers-section';
 type Fleet = Schemas['Fleet'];
 
 const CLUSTERS = '/platform/clusters';
-/** A key that is due for longer than a worker takes to come to it. */
+/** A queue backlog older than this is shown as a warning. */
 const LATE_MS = 30_000;
 
 export function FleetPage() {
@@ -26,11 +26,11 @@ export function FleetPage() {
   return (
     <Page
       title="Fleet"
-      lead="Whether the installation is well, over all tenants"
+      lead="Health across all tenants"
       actions={
         fleet !== undefined && (
           <span className="q-dim">
-            counted <Age at={fleet.at} ago />
+            Updated <Age at={fleet.at} ago />
           </span>
         )
       }
@@ -57,16 +57,16 @@ function Signals({ fleet: { signals, at } }: { fleet: Fleet }) {
     <Section title="Signals">
       <ul className={list.list}>
         {SIGNAL_NAMES.map((name) => {
-          const { words, tone } = SIGNALS[name];
+          const { label, tone } = SIGNALS[name];
           const found = signals.find(({ value }) => value === name);
           const isLate = found !== undefined && Date.parse(at) - Date.parse(found.since) > LATE_MS;
           const shown: Tone = found === undefined ? 'ok' : tone === 'idle' && isLate ? 'warn' : tone;
           return (
             <li key={name}>
               <Glyph tone={shown} />
-              <div className={list.said}>
+              <div className={list.description}>
                 <Link to={`${CLUSTERS}?signal=${name}`}>
-                  {found?.count ?? 0} {words}
+                  {label}: {found?.count ?? 0}
                 </Link>
               </div>
               {found !== undefined && (
@@ -84,13 +84,13 @@ function Signals({ fleet: { signals, at } }: { fleet: Fleet }) {
 
 function Waits({ waits }: Pick<Fleet, 'waits'>) {
   return waits.length === 0 ? null : (
-    <Section title="Waited for">
+    <Section title="Waiting clusters">
       <ul className={list.list}>
         {waits.map(({ value, count, since }) => (
           <li key={value}>
             <Glyph tone="warn" />
-            <div className={list.said}>
-              <Link to={`${CLUSTERS}?waitsFor=${encodeURIComponent(value)}`}>{spaced(value)}</Link>
+            <div className={list.description}>
+              <Link to={`${CLUSTERS}?waitsFor=${encodeURIComponent(value)}`}>{displayLabel(value)}</Link>
               <span className="q-dim">{counted(count, 'cluster')}</span>
             </div>
             <span className="q-dim">
@@ -103,21 +103,23 @@ function Waits({ waits }: Pick<Fleet, 'waits'>) {
   );
 }
 
-const took = (seconds: number | null): string => (seconds === null ? '–' : spanOf(seconds * 1000));
+const took = (seconds: number | null): string => (seconds === null ? '–' : formatDuration(seconds * 1000));
 
 function Syncs({ syncs }: Pick<Fleet, 'syncs'>) {
   return (
-    <Section title="Until Ready" aside={<span className="q-dim">of the last day</span>}>
+    <Section title="Operation duration" aside={<span className="q-dim">Last 24 hours</span>}>
       {syncs.length === 0 ? (
-        <Empty title="Nothing ended within the last day" />
+        <Empty title="No operations finished in the last 24 hours" />
       ) : (
         <PlainTable
           rows={syncs}
           idOf={({ kind }) => kind}
           cells={{
-            What: ({ kind }) => <Link to={`/platform/operations?kind=${kind}`}>{nameOfOperation(kind)}</Link>,
-            'Half within': ({ p50Seconds }) => took(p50Seconds),
-            '95 % within': ({ p95Seconds }) => took(p95Seconds),
+            Operation: ({ kind }) => (
+              <Link to={`/platform/operations?kind=${kind}`}>{nameOfOperation(kind)}</Link>
+            ),
+            p50: ({ p50Seconds }) => took(p50Seconds),
+            p95: ({ p95Seconds }) => took(p95Seconds),
             Succeeded: ({ succeeded }) => grouped(succeeded),
             Failed: ({ failed }) => grouped(failed),
           }}
@@ -132,7 +134,7 @@ function Agents() {
     <Section title="Agents" aside={<Link to="/platform/providers">Providers</Link>}>
       <Listing
         query={useInfiniteQuery(fleetAgentsQuery)}
-        empty={<Empty title="No agent has joined" command="quorate provider list --tenant platform" />}
+        empty={<Empty title="No agents registered" command="quorate provider list --tenant platform" />}
       >
         {(rows) => (
           <PlainTable
@@ -146,8 +148,8 @@ function Agents() {
                 </>
               ),
               Health: ({ health }) => <ProviderHealth health={health} />,
-              Heard: ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
-              'Works on': ({ leases }) => counted(leases, 'machine'),
+              'Last heartbeat': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
+              'In progress': ({ leases }) => counted(leases, 'machine'),
               Version: ({ softwareVersion }) => softwareVersion,
             }}
           />
@@ -169,7 +171,7 @@ function Versions({ fleet: { clusters } }: { fleet: Fleet }) {
           shares.map(({ value, count }) => (
             <li key={name + value}>
               <Glyph tone="idle" />
-              <div className={list.said}>
+              <div className={list.description}>
                 <Link to={`${CLUSTERS}?${field}=${value}`}>
                   {name} {value}
                 </Link>

@@ -1,19 +1,19 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link, useParams } from 'react-router';
-import { useAct } from '../../api/act';
+import { useTenantMutation } from '../../api/mutation';
 import type { Schemas } from '../../api/client';
 import {
   fleetUpgradeClustersQuery,
   fleetUpgradeQuery,
-  turnFleetUpgrade,
+  controlFleetUpgrade,
   type FleetUpgrade,
-  type FleetUpgradeTurn,
+  type FleetUpgradeAction,
 } from '../../api/fleet-upgrades';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { DataTable, type Column } from '../../ui/data-table';
 import { Facts } from '../../ui/facts';
 import { HealthBar } from '../../ui/health-bar';
@@ -21,7 +21,7 @@ import { Listing } from '../../ui/listing';
 import { Empty, Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State } from '../../ui/state';
-import { Age, Moment, spanOf } from '../../ui/time';
+import { Age, Moment, formatDuration } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
 import { versionsOf } from './fleet-upgrades-page';
 
@@ -30,7 +30,7 @@ type Cluster = Schemas['FleetUpgradeCluster'];
 const columns: readonly Column<Cluster>[] = [
   { title: 'Cluster', width: '32%', cell: ({ name }) => name },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
-  { title: 'Why', cell: ({ message }) => message },
+  { title: 'Message', cell: ({ message }) => message },
   {
     title: 'Ended',
     width: '110px',
@@ -56,7 +56,7 @@ export function FleetUpgradePage() {
       title={versionsOf(upgrade)}
       lead={upgrade.message}
       back={back}
-      actions={<Turns upgrade={upgrade} />}
+      actions={<Actions upgrade={upgrade} />}
     >
       <HealthBar
         to={`/platform/upgrades/${id}`}
@@ -66,18 +66,18 @@ export function FleetUpgradePage() {
           ...{ talosVersions: [], kubernetesVersions: [] },
         }}
       />
-      <Section title="Asked for">
+      <Section title="Details">
         <Facts
           facts={{
             State: <State state={upgrade.state} />,
             Reason: upgrade.reason,
-            By: upgrade.by,
+            'Started by': upgrade.by,
             Started: <Moment at={upgrade.startedAt} />,
             Ended: endedAt && <Moment at={endedAt} />,
             Tenants: tenants.length === 0 ? 'all' : tenants.join(', '),
             Stages: [...stages, 'all'].join(', '),
-            'Between stages': spanOf(upgrade.soakSeconds * 1000),
-            'At a time': upgrade.atOnce,
+            'Soak time': formatDuration(upgrade.soakSeconds * 1000),
+            Concurrency: upgrade.atOnce,
             'Halts after': `${upgrade.stopAfter} failed`,
           }}
         />
@@ -92,13 +92,13 @@ function Clusters({ id }: { id: string }) {
   const found = useInfiniteQuery(fleetUpgradeClustersQuery(id, state as Cluster['state'] | undefined));
   return (
     <Section
-      title={state === undefined ? 'Clusters, by their turns' : `Clusters: ${state}`}
+      title={state === undefined ? 'Clusters in upgrade order' : `Clusters: ${state}`}
       aside={state !== undefined && <Link to={`/platform/upgrades/${id}`}>Show all</Link>}
     >
-      <Listing query={found} empty={<Empty title="No cluster is like that" />}>
+      <Listing query={found} empty={<Empty title="No clusters match the filters" />}>
         {(rows) => (
           <DataTable
-            caption="Clusters of the upgrade"
+            caption="Clusters in this upgrade"
             columns={columns}
             rows={rows}
             idOf={({ name }) => name}
@@ -109,25 +109,25 @@ function Clusters({ id }: { id: string }) {
   );
 }
 
-const WORDS: Readonly<Record<FleetUpgradeTurn, readonly [string, string]>> = {
-  pause: ['Pause', 'Clusters in flight finish, and no other begins until you resume it.'],
-  resume: ['Resume', 'Failures until now do not halt it again.'],
-  abort: ['Abort', 'Clusters in flight finish. All others stay as they are, and this upgrade is over.'],
+const WORDS: Readonly<Record<FleetUpgradeAction, readonly [string, string]>> = {
+  pause: ['Pause', 'Running cluster upgrades finish. The others wait until you resume.'],
+  resume: ['Resume', 'Earlier failures no longer count toward the failure limit.'],
+  abort: ['Abort', 'Running cluster upgrades finish. The remaining clusters are not upgraded.'],
 };
 
-const TURNS: Readonly<Partial<Record<FleetUpgrade['state'], readonly FleetUpgradeTurn[]>>> = {
+const ACTIONS: Readonly<Partial<Record<FleetUpgrade['state'], readonly FleetUpgradeAction[]>>> = {
   Running: ['pause', 'abort'],
   Paused: ['resume', 'abort'],
   Halted: ['resume', 'abort'],
 };
 
-function Turns({ upgrade: { id, state } }: { upgrade: FleetUpgrade }) {
+function Actions({ upgrade: { id, state } }: { upgrade: FleetUpgrade }) {
   const refused = useRefusals(PLATFORM);
-  const [asked, ask] = useState<FleetUpgradeTurn>();
-  const turn = useAct(PLATFORM, (verb: FleetUpgradeTurn) => turnFleetUpgrade(id, verb));
+  const [asked, ask] = useState<FleetUpgradeAction>();
+  const turn = useTenantMutation(PLATFORM, (verb: FleetUpgradeAction) => controlFleetUpgrade(id, verb));
   return (
     <>
-      {TURNS[state]?.map((verb) => (
+      {ACTIONS[state]?.map((verb) => (
         <ActionButton
           key={verb}
           variant={verb === 'resume' ? 'filled' : 'default'}
@@ -138,15 +138,15 @@ function Turns({ upgrade: { id, state } }: { upgrade: FleetUpgrade }) {
         </ActionButton>
       ))}
       {asked !== undefined && (
-        <Ask
-          title={`${WORDS[asked][0]} the upgrade`}
+        <ConfirmDialog
+          title={`${WORDS[asked][0]} upgrade`}
           label={WORDS[asked][0]}
           isDanger={asked === 'abort'}
           act={() => turn.mutateAsync(asked)}
           close={() => ask(undefined)}
         >
           <p>{WORDS[asked][1]}</p>
-        </Ask>
+        </ConfirmDialog>
       )}
     </>
   );

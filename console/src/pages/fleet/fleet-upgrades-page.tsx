@@ -21,13 +21,13 @@ export const versionsOf = ({ talosVersion, kubernetesVersion }: FleetUpgrade): s
 export function FleetUpgradesPage() {
   const upgrades = useInfiniteQuery(fleetUpgradesQuery);
   const refused = useRefusals(PLATFORM);
-  const [isMaking, setMaking] = useState(false);
+  const [isCreating, setCreating] = useState(false);
   return (
     <Page
       title="Upgrades"
-      lead="Managed clusters of all tenants, a few first"
+      lead="Staged upgrades of managed clusters across tenants"
       actions={
-        <ActionButton refused={refused('fleet-upgrade', 'start')} onClick={() => setMaking(true)}>
+        <ActionButton refused={refused('fleet-upgrade', 'start')} onClick={() => setCreating(true)}>
           New upgrade
         </ActionButton>
       }
@@ -35,8 +35,8 @@ export function FleetUpgradesPage() {
       <Listing
         query={upgrades}
         empty={
-          <Empty title="Nothing was upgraded from here yet">
-            An upgrade begins with one cluster, and goes on with the others when that one has stayed well.
+          <Empty title="No fleet upgrades yet">
+            A fleet upgrade starts with a canary cluster and continues if it stays healthy.
           </Empty>
         }
       >
@@ -60,7 +60,7 @@ export function FleetUpgradesPage() {
           />
         )}
       </Listing>
-      {isMaking && <NewFleetUpgrade close={() => setMaking(false)} />}
+      {isCreating && <NewFleetUpgrade close={() => setCreating(false)} />}
     </Page>
   );
 }

@@ -3,29 +3,47 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useNavigate } from 'react-router';
-import { useAct } from '../../api/act';
-import { foreseenUpgradeQuery, startFleetUpgrade, type FleetUpgradeWish } from '../../api/fleet-upgrades';
+import { useTenantMutation } from '../../api/mutation';
+import { upgradePreviewQuery, startFleetUpgrade, type FleetUpgradeRequest } from '../../api/fleet-upgrades';
 import { PLATFORM } from '../../api/platform';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Consequences } from '../../ui/consequences';
 import { ProblemNotice } from '../../ui/problem-notice';
 
 const FIELDS = {
-  talos: { label: 'Talos', description: 'Empty: it stays as it is.', placeholder: '1.13.9' },
-  kubernetes: { label: 'Kubernetes', description: 'Empty: it stays as it is.', placeholder: '1.36.4' },
-  tenants: { label: 'Only tenants', description: 'By name, with commas. Empty: all.', placeholder: '' },
-  stages: {
-    label: 'Stages',
-    description: 'So many clusters, or such a share of them, before the next ones; then all others.',
+  talos: { label: 'Talos', description: 'Leave empty to keep the current version.', placeholder: '1.13.9' },
+  kubernetes: {
+    label: 'Kubernetes',
+    description: 'Leave empty to keep the current version.',
+    placeholder: '1.36.4',
+  },
+  tenants: {
+    label: 'Limit to tenants',
+    description: 'Comma-separated names. Leave empty for all tenants.',
     placeholder: '',
   },
-  hours: { label: 'Hours between stages', description: 'For what shows late.', placeholder: '' },
+  stages: {
+    label: 'Stages',
+    description: 'Number or percentage of clusters for each stage. A final stage upgrades the rest.',
+    placeholder: '',
+  },
+  hours: {
+    label: 'Hours between stages',
+    description: 'Soak time to detect delayed failures.',
+    placeholder: '',
+  },
 } as const;
 type Field = keyof typeof FIELDS;
 
 const names = (text: string): string[] => text.split(/[\s,]+/).filter((name) => name !== '');
 
-const wishOf = ({ talos, kubernetes, tenants, stages, hours }: Record<Field, string>): FleetUpgradeWish => ({
+const toRequest = ({
+  talos,
+  kubernetes,
+  tenants,
+  stages,
+  hours,
+}: Record<Field, string>): FleetUpgradeRequest => ({
   ...(talos !== '' && { talosVersion: talos }),
   ...(kubernetes !== '' && { kubernetesVersion: kubernetes }),
   tenants: names(tenants),
@@ -40,18 +58,18 @@ export function NewFleetUpgrade({ close }: { close: () => void }) {
     ...{ stages: '1, 10%', hours: '1' },
   });
   const navigate = useNavigate();
-  const start = useAct(PLATFORM, startFleetUpgrade);
+  const start = useTenantMutation(PLATFORM, startFleetUpgrade);
   const [settled] = useDebouncedValue(texts, 400);
   const isComplete = [settled.talos, settled.kubernetes].some((version) => /\d+\.\d+\.\d+$/.test(version));
-  const foreseen = useQuery({ ...foreseenUpgradeQuery(wishOf(settled)), enabled: isComplete });
+  const preview = useQuery({ ...upgradePreviewQuery(toRequest(settled)), enabled: isComplete });
   const isCurrent = isComplete && settled === texts;
   return (
-    <Ask
+    <ConfirmDialog
       title="New upgrade"
       label="Start"
       needsReason
       act={async (reason) => {
-        await navigate(`/platform/upgrades/${await start.mutateAsync({ ...wishOf(texts), reason })}`);
+        await navigate(`/platform/upgrades/${await start.mutateAsync({ ...toRequest(texts), reason })}`);
       }}
       close={close}
     >
@@ -63,8 +81,8 @@ export function NewFleetUpgrade({ close }: { close: () => void }) {
           onChange={({ currentTarget: { value } }) => setTexts({ ...texts, [field]: value })}
         />
       ))}
-      {isCurrent && foreseen.error !== null && <ProblemNotice error={foreseen.error} />}
-      {isCurrent && foreseen.error === null && foreseen.data && <Consequences consequences={foreseen.data} />}
-    </Ask>
+      {isCurrent && preview.error !== null && <ProblemNotice error={preview.error} />}
+      {isCurrent && preview.error === null && preview.data && <Consequences consequences={preview.data} />}
+    </ConfirmDialog>
   );
 }

@@ -3,15 +3,15 @@ import type { Tone } from '../../ui/state';
 
 export type Signal = FleetCluster['signals'][number];
 
-/** In the order in which somebody should look, with what is expected of each. */
-export const SIGNALS: Readonly<Record<Signal, { readonly words: string; readonly tone: Tone }>> = {
-  inquorate: { words: 'not quorate', tone: 'bad' },
-  'not-backed-up': { words: 'backup overdue', tone: 'bad' },
-  stuck: { words: 'stuck', tone: 'warn' },
-  failing: { words: 'reconciling fails', tone: 'warn' },
-  unpublished: { words: 'change not passed on', tone: 'idle' },
-  due: { words: 'waiting for a worker', tone: 'idle' },
-  'in-pass': { words: 'being looked at', tone: 'idle' },
+/** Labels and severities, most urgent first. */
+export const SIGNALS: Readonly<Record<Signal, { readonly label: string; readonly tone: Tone }>> = {
+  inquorate: { label: 'Quorum lost', tone: 'bad' },
+  'not-backed-up': { label: 'Backup overdue', tone: 'bad' },
+  stuck: { label: 'Stuck', tone: 'warn' },
+  failing: { label: 'Reconcile failing', tone: 'warn' },
+  unpublished: { label: 'Outbox backlog', tone: 'idle' },
+  due: { label: 'Queued', tone: 'idle' },
+  'in-pass': { label: 'Reconciling', tone: 'idle' },
 };
 
 export const SIGNAL_NAMES = Object.keys(SIGNALS) as Signal[];

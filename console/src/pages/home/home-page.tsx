@@ -1,4 +1,4 @@
-/** What needs somebody first, then what is going on, then everything else as a number. */
+/** Tenant overview: health, problems, running operations and recent events. */
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link, useParams } from 'react-router';
 import { operationsQuery, type Operation } from '../../api/cluster';
@@ -10,7 +10,7 @@ import { Empty, Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { nameOfOperation, spaced } from '../../ui/words';
+import { nameOfOperation, displayLabel, stageLabel } from '../../ui/format';
 import classes from '../../ui/list.module.css';
 
 export function HomePage() {
@@ -21,8 +21,8 @@ export function HomePage() {
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {summary === undefined && error === null && <Loading />}
       {summary?.total === 0 && (
-        <Empty title="No clusters yet" command="quorate template sync -f templates/managed-xs.yaml --wait">
-          A managed control plane of one machine is up in less than a minute: press New cluster, then Create.
+        <Empty title="No clusters yet" command="quorate template init | quorate template sync -f - --wait">
+          Select New cluster, then Create, to start a single-machine managed control plane.
         </Empty>
       )}
       {summary !== undefined && summary.total > 0 && (
@@ -37,7 +37,7 @@ export function HomePage() {
   );
 }
 
-/** Of each kind: who has more has a list to look at. */
+/** Maximum entries per category. */
 const SHOWN = 6;
 
 function Attention({ tenant }: { tenant: string }) {
@@ -52,14 +52,14 @@ function Attention({ tenant }: { tenant: string }) {
         <Loading rows={2} />
       ) : isQuiet ? (
         <p className={classes.line}>
-          <Glyph tone="ok" /> Nothing does.
+          <Glyph tone="ok" /> No clusters need attention
         </p>
       ) : (
         <ul className={classes.list}>
           {clusters.slice(0, SHOWN).map(({ id, name, conditions }) => (
             <li key={id}>
               <Glyph tone="bad" />
-              <div className={classes.said}>
+              <div className={classes.description}>
                 <Link to={`/t/${tenant}/clusters/${name}`}>{name}</Link>
                 <span className="q-dim">{conditions.find(({ type }) => type === 'Ready')?.message}</span>
               </div>
@@ -68,15 +68,16 @@ function Attention({ tenant }: { tenant: string }) {
           {clusters.length > SHOWN && (
             <li>
               <span />
-              <Link to={`/t/${tenant}/clusters?state=Degraded`}>All that are degraded</Link>
+              <Link to={`/t/${tenant}/clusters?state=Degraded`}>View all degraded</Link>
             </li>
           )}
           {waiting.slice(0, SHOWN).map(({ cluster, kind, name, message, action, since }) => (
             <li key={cluster + kind + name}>
               <Glyph tone="warn" />
-              <div className={classes.said}>
+              <div className={classes.description}>
                 <Link to={`/t/${tenant}/clusters/${cluster}`}>
-                  {kind === 'Cluster' ? cluster : `${cluster}: ${spaced(kind).toLowerCase()} ${name}`} waits
+                  {kind === 'Cluster' ? cluster : `${cluster}: ${displayLabel(kind).toLowerCase()} ${name}`}{' '}
+                  is stuck
                 </Link>
                 <span className="q-dim">{message}</span>
                 <span>{action}</span>
@@ -96,14 +97,14 @@ function Running({ tenant }: { tenant: string }) {
   const { data } = useQuery(operationsQuery(tenant, { state: 'Running' }));
   const running = (data?.items ?? []).filter(({ finishedAt }) => finishedAt === null);
   return running.length === 0 ? null : (
-    <Section title="Going on">
+    <Section title="Running operations">
       <ul className={classes.list}>
         {running.map((operation) => (
           <li key={operation.id}>
             <Glyph tone="busy" />
-            <div className={classes.said}>
+            <div className={classes.description}>
               <Link to={`/t/${tenant}/clusters/${operation.cluster ?? ''}`}>
-                {nameOfOperation(operation.kind)} of {operation.cluster}
+                {nameOfOperation(operation.kind)}: {operation.cluster}
               </Link>
               <span className="q-dim">{progressOf(operation)}</span>
             </div>
@@ -120,21 +121,21 @@ function Running({ tenant }: { tenant: string }) {
 function progressOf({ steps, message }: Operation): string {
   const done = steps.filter(({ state }) => state === 'done').length;
   const current = steps.find(({ state }) => state === 'running');
-  return `${done} of ${steps.length} steps done. ${current?.name ?? message}`;
+  return `${done} of ${steps.length} steps done. ${current === undefined ? message : stageLabel(current.name)}`;
 }
 
 function Recent({ tenant }: { tenant: string }) {
   const { data } = useQuery(eventsQuery(tenant));
   return data === undefined || data.items.length === 0 ? null : (
-    <Section title="Lately">
+    <Section title="Recent events">
       <ul className={classes.list}>
         {data.items.map(({ id, cluster, type, reason, message, lastAt }) => (
           <li key={id}>
             <Glyph tone={type === 'Warning' ? 'warn' : 'idle'} />
-            <div className={classes.said}>
+            <div className={classes.description}>
               <span>
                 {cluster !== null && <Link to={`/t/${tenant}/clusters/${cluster}/timeline`}>{cluster}</Link>}{' '}
-                {spaced(reason)}
+                {displayLabel(reason)}
               </span>
               <span className="q-dim">{message}</span>
             </div>

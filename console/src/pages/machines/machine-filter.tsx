@@ -2,7 +2,7 @@ import { NativeSelect } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { providersQuery } from '../../api/templates';
 import { Search } from '../../ui/search';
-import type { UrlState } from '../../ui/url-state';
+import type { UrlState } from '../../ui/use-url-state';
 import classes from './machine-filter.module.css';
 
 export const MACHINE_FILTERS = ['search', 'free', 'contact', 'provider'] as const;
@@ -10,12 +10,12 @@ type Filter = (typeof MACHINE_FILTERS)[number];
 
 const CHOICES = {
   free: [
-    { value: '', label: 'Free or not' },
-    { value: 'true', label: 'Free' },
+    { value: '', label: 'Allocation: any' },
+    { value: 'true', label: 'Available' },
     { value: 'false', label: 'In a cluster' },
   ],
   contact: [
-    { value: '', label: 'Contact: any' },
+    { value: '', label: 'Status: any' },
     ...['configured', 'maintenance', 'unreachable', 'foreign'].map((value) => ({ value, label: value })),
   ],
 };
@@ -32,15 +32,15 @@ export function MachineFilter({
   const { data: providers } = useQuery(providersQuery(tenant));
   const names = (providers?.items ?? []).map(({ name }) => ({ value: name, label: name }));
   const selects = [
-    { field: 'free', label: 'Free', data: CHOICES.free },
-    { field: 'contact', label: 'Contact', data: CHOICES.contact },
+    { field: 'free', label: 'Allocation', data: CHOICES.free },
+    { field: 'contact', label: 'Status', data: CHOICES.contact },
     { field: 'provider', label: 'Provider', data: [{ value: '', label: 'Provider: any' }, ...names] },
   ] as const;
   return (
     <div className={classes.filter} role="search">
       <Search
-        label="Name of the host, or id"
-        placeholder="Host or id"
+        label="Hostname or ID"
+        placeholder="Hostname or ID"
         text={chosen.search ?? ''}
         set={(search) => choose({ search })}
       />

@@ -1,33 +1,38 @@
-/** The machines of the tenant's own providers. Those of managed control planes are the platform's, and not here. */
+/** The tenant's own machines. Managed control plane machines belong to the platform. */
 import { keepPreviousData, useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { Link, useParams } from 'react-router';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useNavigate, useParams } from 'react-router';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { classesQuery, providersQuery } from '../../api/templates';
-import { ownMachinesQuery, type MachineWish } from '../../api/tenant';
+import { ownMachinesQuery, type MachineListParams } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
 import { Listing } from '../../ui/listing';
 import { Empty, Page, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
-import { ProviderHealth, State, type Tone } from '../../ui/state';
+import { ProviderHealth } from '../../ui/state';
 import { LastTime } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
-import { bytes } from '../../ui/words';
+import { bytes } from '../../ui/format';
 import { MACHINE_FILTERS, MachineFilter } from './machine-filter';
-
-const CONTACT: Readonly<Record<string, Tone>> = {
-  configured: 'ok',
-  maintenance: 'busy',
-  unreachable: 'bad',
-  foreign: 'warn',
-};
+import { labelsText } from './labels';
+import { MachineTable } from './machine-table';
 
 export function OwnMachinesPage() {
   const { tenant = '' } = useParams();
+  const navigate = useNavigate();
+  const refused = useRefusals(tenant)('machine-join-token', 'create');
   return (
-    <Page title="Machines" lead="Of your own providers. The platform runs those of managed control planes.">
+    <Page
+      title="Machines"
+      actions={
+        <ActionButton refused={refused} onClick={() => void navigate('add')}>
+          Add machines
+        </ActionButton>
+      }
+      lead="Your own machines. Managed control plane machines are not listed."
+    >
       <Machines tenant={tenant} />
       <Classes tenant={tenant} />
       <Providers tenant={tenant} />
@@ -43,45 +48,20 @@ function Machines({ tenant }: { tenant: string }) {
       <MachineFilter tenant={tenant} chosen={url} choose={setUrl} />
       <Listing
         query={useInfiniteQuery({
-          ...ownMachinesQuery(tenant, url as MachineWish),
+          ...ownMachinesQuery(tenant, url as MachineListParams),
           placeholderData: keepPreviousData,
         })}
         empty={
           isFiltered ? (
-            <Empty title="No machine is like that" />
+            <Empty title="No machines match the filters" />
           ) : (
-            <Empty title="No machines of your own yet">
-              They come by themselves when a template asks for some of a machine class, or when one of yours
-              boots.
+            <Empty title="No machines yet">
+              Machines appear when they join with a token, or when a provider creates or discovers them.
             </Empty>
           )
         }
       >
-        {(rows) => (
-          <PlainTable
-            rows={rows}
-            idOf={({ id }) => id}
-            cells={{
-              Machine: ({ hostname, id }) => hostname ?? id,
-              Contact: ({ contact }) => (
-                <State
-                  // Only a cluster asks its machines.
-                  state={contact === 'unknown' ? 'not asked yet' : contact}
-                  tone={CONTACT[contact] ?? 'idle'}
-                />
-              ),
-              Cluster: ({ cluster }) =>
-                cluster === null ? (
-                  <span className="q-dim">free</span>
-                ) : (
-                  <Link to={`/t/${tenant}/clusters/${cluster}/machines`}>{cluster}</Link>
-                ),
-              Talos: ({ talosVersion }) => talosVersion ?? '–',
-              Provider: ({ provider }) => provider,
-              Seen: ({ lastSeenAt }) => <LastTime at={lastSeenAt} />,
-            }}
-          />
-        )}
+        {(rows) => <MachineTable tenant={tenant} rows={rows} />}
       </Listing>
     </Section>
   );
@@ -89,8 +69,8 @@ function Machines({ tenant }: { tenant: string }) {
 
 function Classes({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant);
-  const remove = useAct(tenant, (name: string) =>
-    answer(
+  const remove = useTenantMutation(tenant, (name: string) =>
+    unwrap(
       api.DELETE('/api/v1/tenants/{tenant}/machine-classes/{name}', { params: { path: { tenant, name } } }),
     ),
   );
@@ -100,10 +80,11 @@ function Classes({ tenant }: { tenant: string }) {
         query={useQuery(classesQuery(tenant))}
         empty={
           <Empty
-            title="No classes yet"
+            title="No machine classes yet"
             command="quorate machine-class create small --provider simulated --cpus 2 --memory-gib 4"
           >
-            A class is a shape of machines that a provider makes. Templates name it, with a number.
+            A machine class orders machines from a provider, or selects them by label. Templates request
+            machines by class.
           </Empty>
         }
       >
@@ -113,9 +94,11 @@ function Classes({ tenant }: { tenant: string }) {
             idOf={({ name }) => name}
             cells={{
               Class: ({ name }) => name,
-              Shape: ({ cpus, memoryBytes, diskBytes }) =>
-                `${cpus} CPU, ${bytes(memoryBytes)}, ${bytes(diskBytes)} disk`,
-              Provider: ({ provider }) => provider,
+              Resources: ({ cpus, memoryBytes, diskBytes, selector }) =>
+                selector !== null
+                  ? `Machines with ${labelsText(selector) || 'any labels'}`
+                  : `${cpus} CPU, ${bytes(memoryBytes)}, ${bytes(diskBytes)} disk`,
+              Provider: ({ provider }) => provider || '–',
             }}
             actions={({ name }) => (
               <ActionButton
@@ -140,7 +123,7 @@ function Providers({ tenant }: { tenant: string }) {
     <Section title="Providers">
       <Listing
         query={useQuery(providersQuery(tenant))}
-        empty={<Empty title="Your tenant has no providers">Managed control planes need none.</Empty>}
+        empty={<Empty title="No providers">Managed control planes do not need a provider.</Empty>}
       >
         {(rows) => (
           <PlainTable
@@ -149,7 +132,7 @@ function Providers({ tenant }: { tenant: string }) {
             cells={{
               Provider: ({ name }) => name,
               Health: ({ health }) => <ProviderHealth health={health} />,
-              Heard: ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
+              'Last heartbeat': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
             }}
           />
         )}

@@ -1,16 +1,16 @@
-/** One tenant, as the platform's staff see it from outside. */
+/** The operator's view of one tenant. */
 import { Button, NumberInput, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState, type SyntheticEvent } from 'react';
 import { Link, useParams } from 'react-router';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { quotaQuery } from '../../api/platform';
 import { endSupport, enterSupport, type SupportSession } from '../../api/support';
 import { supportSessionsQuery } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Listing } from '../../ui/listing';
 import { Empty, Loading, Page, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
@@ -29,10 +29,10 @@ export function AccountPage() {
     <Page
       title={account}
       back={<Link to="/platform/tenants">Tenants</Link>}
-      lead="From outside. Its clusters are seen in a support session, which the tenant is told of."
+      lead="Open a support session to view clusters. The tenant can see every session."
       actions={
         <Button component={Link} to={`/platform/audit/${account}`} variant="default">
-          Audit trail
+          Audit log
         </Button>
       }
     >
@@ -47,8 +47,8 @@ function OpenSession({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant)('support-session', 'open');
   const [reason, setReason] = useState('');
   const [clusters, setClusters] = useState('');
-  const open = useAct(tenant, () =>
-    answer(
+  const open = useTenantMutation(tenant, () =>
+    unwrap(
       api.POST(SESSIONS, {
         params: { path: { tenant } },
         body: { reason, clusters: clusters.split(/[\s,]+/).filter((name) => name !== '') },
@@ -60,12 +60,12 @@ function OpenSession({ tenant }: { tenant: string }) {
     open.mutate(undefined, { onSuccess: ({ id }) => enterSupport(tenant, id) });
   };
   return (
-    <Section title="Look into clusters">
+    <Section title="New support session">
       <form className={classes.inline} onSubmit={submit}>
         <TextInput
           className={classes.wide}
           label="Reason"
-          description="The tenant reads it."
+          description="Visible to the tenant."
           value={reason}
           onChange={(event) => setReason(event.currentTarget.value)}
           minLength={10}
@@ -74,13 +74,13 @@ function OpenSession({ tenant }: { tenant: string }) {
         />
         <TextInput
           label="Clusters"
-          description="Their names. No others are seen."
+          description="Names of the clusters to access."
           value={clusters}
           onChange={(event) => setClusters(event.currentTarget.value)}
           required
         />
         <ActionButton type="submit" refused={refused} loading={open.isPending}>
-          Open for an hour
+          Open for 1 hour
         </ActionButton>
       </form>
       {open.error !== null && <ProblemNotice error={open.error} />}
@@ -93,11 +93,11 @@ function Sessions({ tenant }: { tenant: string }) {
   useEachMinute();
   const refused = useRefusals(tenant);
   const [chosen, setChosen] = useState<SupportSession>();
-  const end = useAct(tenant, (id: string) => endSupport(tenant, id));
-  const elevate = useAct(
+  const end = useTenantMutation(tenant, (id: string) => endSupport(tenant, id));
+  const elevate = useTenantMutation(
     tenant,
     ({ id, clusters, reason }: Pick<SupportSession, 'id' | 'clusters' | 'reason'>) =>
-      answer(
+      unwrap(
         api.POST(`${SESSIONS}/{session}:elevate`, {
           params: { path: { tenant, session: id } },
           body: { clusters, reason },
@@ -107,24 +107,24 @@ function Sessions({ tenant }: { tenant: string }) {
   return (
     <Section title="Support sessions">
       {end.error !== null && <ProblemNotice error={end.error} />}
-      <Listing query={sessions} empty={<Empty title="Nobody of the platform was here" />}>
+      <Listing query={sessions} empty={<Empty title="No support sessions yet" />}>
         {(rows) => (
           <PlainTable
             rows={rows}
             idOf={({ id }) => id}
             cells={{
-              Who: ({ staff }) => staff,
+              Operator: ({ staff }) => staff,
               Reason: ({ reason }) => reason,
               Clusters: ({ clusters, elevation }) =>
                 clusters.map((name) => (
                   <Tag key={name} tone={elevation?.clusters.includes(name) ? 'warn' : 'idle'}>
                     {name}
-                    {elevation?.clusters.includes(name) && ', may act'}
+                    {elevation?.clusters.includes(name) && ', elevated'}
                   </Tag>
                 )),
               Opened: ({ openedAt }) => <Age at={openedAt} ago />,
               State: (session) =>
-                isOpen(session) ? <State state="Open" tone="warn" /> : <State state="Over" />,
+                isOpen(session) ? <State state="Open" tone="warn" /> : <State state="Ended" />,
             }}
             actions={(session) =>
               isOpen(session) && (
@@ -138,7 +138,7 @@ function Sessions({ tenant }: { tenant: string }) {
                     refused={refused('support-session', 'elevate')}
                     onClick={() => setChosen(session)}
                   >
-                    Let it act…
+                    Elevate…
                   </ActionButton>{' '}
                   <ActionButton
                     size="xs"
@@ -155,17 +155,18 @@ function Sessions({ tenant }: { tenant: string }) {
         )}
       </Listing>
       {chosen !== undefined && (
-        <Ask
-          title="Let the session act"
-          label={`Let it act on ${chosen.clusters.join(', ')}`}
+        <ConfirmDialog
+          title="Elevate support session"
+          label={`Elevate for ${chosen.clusters.join(', ')}`}
           needsReason
           act={(reason) => elevate.mutateAsync({ ...chosen, reason })}
           close={() => setChosen(undefined)}
         >
           <p>
-            It may then pause and resume, retry upgrades, and mark and replace machines of the tenant there.
+            An elevated session can pause and resume these clusters, retry upgrades, and lock, protect or
+            replace machines. It can also read built-in Kubernetes objects other than Secrets.
           </p>
-        </Ask>
+        </ConfirmDialog>
       )}
     </Section>
   );
@@ -179,7 +180,7 @@ function QuotaSection({ tenant }: { tenant: string }) {
     <Section title="Quota">
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {data === undefined && error === null && <Loading rows={1} />}
-      {/* How much is in use changes while somebody types. */}
+      {/* Keyed by limits only, so a usage change does not reset the form. */}
       {data !== undefined && (
         <QuotaForm key={LIMITS.map((name) => data[name].limit).join()} tenant={tenant} quota={data} />
       )}
@@ -192,8 +193,8 @@ function QuotaForm({ tenant, quota }: { tenant: string; quota: Schemas['Quota'] 
   const [limits, setLimits] = useState(() =>
     Object.fromEntries(LIMITS.map((name) => [name, quota[name].limit])),
   );
-  const write = useAct(tenant, () =>
-    answer(api.PUT('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, body: limits })),
+  const write = useTenantMutation(tenant, () =>
+    unwrap(api.PUT('/api/v1/tenants/{tenant}/quota', { params: { path: { tenant } }, body: limits })),
   );
   return (
     <div className={classes.inline}>
@@ -214,7 +215,7 @@ function QuotaForm({ tenant, quota }: { tenant: string; quota: Schemas['Quota'] 
         loading={write.isPending}
         onClick={() => write.mutate()}
       >
-        Set
+        Save
       </ActionButton>
       {write.error !== null && <ProblemNotice error={write.error} />}
     </div>

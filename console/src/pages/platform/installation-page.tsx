@@ -1,12 +1,12 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { freezeQuery } from '../../api/freeze';
 import { useRefusals } from '../../api/permissions';
 import { installationQuery, PLATFORM } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Command } from '../../ui/copy';
 import { Facts } from '../../ui/facts';
 import { Notice } from '../../ui/notice';
@@ -15,14 +15,13 @@ import { PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State, type Tone } from '../../ui/state';
 import { Age, Moment } from '../../ui/time';
-import { grouped } from '../../ui/words';
+import { grouped } from '../../ui/format';
 
-/** The installation as a whole, and not what is in it. */
 export function InstallationPage() {
   return (
-    <Page title="Platform" lead="The installation as a whole">
+    <Page title="Platform" lead="Change freeze, backups, encryption and settings">
       <Changes />
-      <Standing />
+      <PlatformStatus />
     </Page>
   );
 }
@@ -31,10 +30,10 @@ const BACKUPS: Readonly<Record<Schemas['Installation']['backups']['standing'], [
   Fresh: ['Current', 'ok'],
   Due: ['Due', 'ok'],
   Missed: ['Overdue', 'bad'],
-  Off: ['No store', 'warn'],
+  Off: ['Not configured', 'warn'],
 };
 
-function Standing() {
+function PlatformStatus() {
   const { data, error, refetch } = useQuery(installationQuery);
   if (data === undefined) {
     return error === null ? <Loading rows={6} /> : <ProblemNotice error={error} retry={refetch} />;
@@ -43,44 +42,44 @@ function Standing() {
   const [state, tone] = BACKUPS[backups.standing];
   return (
     <>
-      <Section title="Backups of the platform">
+      <Section title="Platform backups">
         <Facts
           facts={{
             State: <State state={state} tone={tone} />,
-            Newest: backups.newestAt && <Age at={backups.newestAt} ago />,
-            Kept: backups.kept,
+            Latest: backups.newestAt && <Age at={backups.newestAt} ago />,
+            Retained: backups.kept,
           }}
         />
         {backups.standing === 'Missed' && (
-          <Notice tone="bad">Two turns have failed: the log of the workers says why.</Notice>
+          <Notice tone="bad">Two scheduled backups were missed. Check the worker logs.</Notice>
         )}
         <Command>quorate-admin platform backup</Command>
       </Section>
-      <Section title="Key of the secrets">
+      <Section title="Secret encryption">
         <Facts
           facts={{
             Key: key.keyId,
             'In use since': key.since && <Moment at={key.since} />,
             Secrets: grouped(key.secrets),
-            'Under another key': grouped(key.behind),
+            'Using another key': grouped(key.behind),
           }}
         />
         {key.behind > 0 && (
           <Notice tone="warn">
-            Keep the other key until these are encrypted anew.
+            Keep the previous key until these secrets are re-encrypted.
             <Command>node dist/app/rotate-secrets.js</Command>
           </Notice>
         )}
       </Section>
-      <Section title="Settings in force">
+      <Section title="Effective settings">
         <PlainTable
           rows={settings}
           idOf={({ name }) => name}
           cells={{
             Setting: ({ name }) => <code>{name}</code>,
             Value: ({ value, withheld }) =>
-              withheld ? <span className="q-dim">set, not shown</span> : (value ?? '–'),
-            From: ({ source }) => <span className="q-dim">{source}</span>,
+              withheld ? <span className="q-dim">redacted</span> : (value ?? '–'),
+            Source: ({ source }) => <span className="q-dim">{source}</span>,
           }}
         />
       </Section>
@@ -90,16 +89,18 @@ function Standing() {
 
 function Changes() {
   const { data: freeze, error, refetch } = useQuery(freezeQuery);
-  const [isAsking, setAsking] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const refused = useRefusals(PLATFORM);
-  const set = useAct(PLATFORM, (reason: string) => answer(api.PUT('/api/v1/freeze', { body: { reason } })));
-  const end = useAct(PLATFORM, () => answer(api.DELETE('/api/v1/freeze')));
+  const set = useTenantMutation(PLATFORM, (reason: string) =>
+    unwrap(api.PUT('/api/v1/freeze', { body: { reason } })),
+  );
+  const end = useTenantMutation(PLATFORM, () => unwrap(api.DELETE('/api/v1/freeze')));
   if (freeze === undefined) {
     return error === null ? <Loading rows={2} /> : <ProblemNotice error={error} retry={refetch} />;
   }
   return (
     <Section
-      title="Changes"
+      title="Change freeze"
       aside={
         freeze.frozen ? (
           <ActionButton
@@ -108,14 +109,14 @@ function Changes() {
             loading={end.isPending}
             onClick={() => end.mutate()}
           >
-            Let changes go on
+            Unfreeze changes
           </ActionButton>
         ) : (
           <ActionButton
             size="xs"
             variant="default"
             refused={refused('freeze', 'set')}
-            onClick={() => setAsking(true)}
+            onClick={() => setConfirming(true)}
           >
             Freeze changes…
           </ActionButton>
@@ -125,27 +126,31 @@ function Changes() {
       {end.error !== null && <ProblemNotice error={end.error} />}
       <Facts
         facts={{
-          State: freeze.frozen ? <State state="Frozen" tone="warn" /> : <State state="Going on" tone="ok" />,
+          State: freeze.frozen ? (
+            <State state="Frozen" tone="warn" />
+          ) : (
+            <State state="Not frozen" tone="ok" />
+          ),
           Since: freeze.since && <Moment at={freeze.since} />,
           Reason: freeze.reason,
-          By: freeze.by,
+          'Frozen by': freeze.by,
         }}
       />
-      {isAsking && (
-        <Ask
+      {isConfirming && (
+        <ConfirmDialog
           title="Freeze all changes"
           label="Freeze"
           isDanger
           needsReason
           act={set.mutateAsync}
-          close={() => setAsking(false)}
+          close={() => setConfirming(false)}
         >
           <p>
-            No tenant changes anything, and no step begins on any cluster, until you end it; what runs
-            finishes. Clusters serve, and are looked at and backed up. Every tenant reads the reason.
+            Blocks tenant changes and new reconcile steps until you unfreeze. Running steps finish. Clusters
+            keep serving, and health checks and backups continue. All tenants can see the reason.
           </p>
           <Command>quorate platform freeze --reason WHY --tenant platform</Command>
-        </Ask>
+        </ConfirmDialog>
       )}
     </Section>
   );

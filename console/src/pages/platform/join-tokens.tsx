@@ -1,11 +1,11 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { joinTokensQuery, PLATFORM } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Listing } from '../../ui/listing';
 import { Empty, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
@@ -14,15 +14,15 @@ import { Moment } from '../../ui/time';
 export function JoinTokens({ provider }: { provider: string }) {
   const refused = useRefusals(PLATFORM)('join-token', 'revoke');
   const [revoking, setRevoking] = useState<string>();
-  const revoke = useAct(PLATFORM, (joinToken: string) =>
-    answer(
+  const revoke = useTenantMutation(PLATFORM, (joinToken: string) =>
+    unwrap(
       api.DELETE('/api/v1/tenants/{tenant}/providers/{name}/join-tokens/{joinToken}', {
         params: { path: { tenant: PLATFORM, name: provider, joinToken } },
       }),
     ),
   );
   return (
-    <Section title={`Join tokens of ${provider}`}>
+    <Section title={`Join tokens for ${provider}`}>
       <Listing query={useInfiniteQuery(joinTokensQuery(provider))} empty={<Empty title="No join tokens" />}>
         {(rows) => (
           <PlainTable
@@ -45,7 +45,7 @@ export function JoinTokens({ provider }: { provider: string }) {
         )}
       </Listing>
       {revoking !== undefined && (
-        <Ask
+        <ConfirmDialog
           title="Revoke join token"
           label="Revoke"
           isDanger
@@ -56,7 +56,7 @@ export function JoinTokens({ provider }: { provider: string }) {
             Agents can no longer register with <code>{revoking}</code>. Agents that already registered keep
             their access.
           </p>
-        </Ask>
+        </ConfirmDialog>
       )}
     </Section>
   );

@@ -1,6 +1,6 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, providersQuery } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
@@ -16,8 +16,8 @@ import { JoinTokens } from './join-tokens';
 export function ProvidersPage() {
   const refused = useRefusals(PLATFORM);
   const providers = useInfiniteQuery(providersQuery);
-  const join = useAct(PLATFORM, (name: string) =>
-    answer(
+  const join = useTenantMutation(PLATFORM, (name: string) =>
+    unwrap(
       api.POST('/api/v1/tenants/{tenant}/providers/{name}/join-tokens', {
         params: { path: { tenant: PLATFORM, name } },
         body: {},
@@ -25,9 +25,9 @@ export function ProvidersPage() {
     ),
   );
   return (
-    <Page title="Providers" lead="Where the machines of managed control planes come from">
+    <Page title="Providers" lead="Infrastructure providers for managed control planes">
       {join.error !== null && <ProblemNotice error={join.error} />}
-      <Section title="Of the platform">
+      <Section title="Platform providers">
         <Listing
           query={providers}
           empty={<Empty title="No providers" command="quorate provider list --tenant platform" />}
@@ -39,8 +39,8 @@ export function ProvidersPage() {
               cells={{
                 Name: ({ name }) => name,
                 Health: ({ health }) => <ProviderHealth health={health} />,
-                'Agent heard': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
-                'Tenants see it as': ({ hidden, alias, name }) =>
+                'Last heartbeat': ({ lastHeartbeatAt }) => <LastTime at={lastHeartbeatAt} />,
+                'Name shown to tenants': ({ hidden, alias, name }) =>
                   hidden ? <Tag>{alias ?? 'hidden'}</Tag> : name,
               }}
               actions={({ name }) => (
@@ -51,7 +51,7 @@ export function ProvidersPage() {
                   loading={join.isPending && join.variables === name}
                   onClick={() => join.mutate(name)}
                 >
-                  Add an agent
+                  Add agent
                 </ActionButton>
               )}
             />
@@ -63,9 +63,9 @@ export function ProvidersPage() {
           .flatMap(({ items }) => items)
           .map(({ name }) => <JoinTokens key={name} provider={name} />)}
       {join.data !== undefined && (
-        <ShownOnce title="A token for one agent" secret={join.data.token} close={join.reset}>
+        <ShownOnce title="Agent join token" secret={join.data.token} close={join.reset}>
           <p>
-            Give it to the agent as <code>AGENT_JOIN_TOKEN</code>. It is good until{' '}
+            Pass this token to the agent as <code>AGENT_JOIN_TOKEN</code>. It expires at{' '}
             <Moment at={join.data.expiresAt} />.
           </p>
         </ShownOnce>

@@ -1,11 +1,11 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, stuckQuery } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Consequences } from '../../ui/consequences';
 import { Command } from '../../ui/copy';
 import { Listing } from '../../ui/listing';
@@ -14,23 +14,23 @@ import { Note, PlainTable } from '../../ui/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { spaced } from '../../ui/words';
+import { displayLabel } from '../../ui/format';
 
 type Stuck = Schemas['StuckAnywhere'];
 const FORCE_END = '/api/v1/tenants/{tenant}/clusters/{cluster}/machines/{machine}:force-end';
 
-/** Everywhere at once: what waits for longer than it should, and what can safely be done. */
+/** Stuck resources across tenants, with suggested actions. */
 export function StuckPage() {
   const [chosen, setChosen] = useState<Stuck>();
   const refused = useRefusals(PLATFORM);
   return (
-    <Page title="Stuck" lead="What waits for longer than it should, in all tenants">
-      <Section title="Waiting" aside={<span className="q-dim">oldest ones first in each tenant</span>}>
+    <Page title="Stuck" lead="Resources that have waited longer than expected, across all tenants">
+      <Section title="Waiting" aside={<span className="q-dim">Oldest first within each tenant</span>}>
         <Listing
           query={useInfiniteQuery(stuckQuery)}
           empty={
-            <Empty title="Nothing is stuck" command="quorate stuck --all --tenant platform">
-              What does not come on is listed here with its reason, from a few minutes on.
+            <Empty title="No stuck resources" command="quorate stuck --all --tenant platform">
+              Resources appear here after several minutes without progress.
             </Empty>
           }
         >
@@ -41,22 +41,22 @@ export function StuckPage() {
                 [tenant, cluster, kind, name, waitsFor].join(' ')
               }
               cells={{
-                What: ({ name, kind }) => (
+                Resource: ({ name, kind }) => (
                   <>
                     {name}
-                    <Note>{spaced(kind)}</Note>
+                    <Note>{displayLabel(kind)}</Note>
                   </>
                 ),
-                Where: ({ tenant, cluster }) =>
+                Cluster: ({ tenant, cluster }) =>
                   tenant === null ? 'no tenant' : `${tenant} / ${cluster ?? ''}`,
-                'Waits for': ({ waitsFor, message }) => (
+                'Waiting for': ({ waitsFor, message }) => (
                   <>
-                    <Tag tone="warn">{spaced(waitsFor)}</Tag>
+                    <Tag tone="warn">{displayLabel(waitsFor)}</Tag>
                     <Note>{message}</Note>
                   </>
                 ),
                 Since: ({ since }) => <Age at={since} />,
-                'What can be done': ({ action }) => action,
+                'Suggested action': ({ action }) => action,
               }}
               actions={(row) =>
                 row.forceable && (
@@ -66,7 +66,7 @@ export function StuckPage() {
                     refused={refused('cluster-machine', 'force-end')}
                     onClick={() => setChosen(row)}
                   >
-                    Force its end…
+                    Force removal…
                   </ActionButton>
                 )
               }
@@ -82,14 +82,14 @@ export function StuckPage() {
 function ForceEnd({ row, close }: { row: Stuck; close: () => void }) {
   const { tenant, cluster, name: machine } = row;
   const path = { tenant: tenant ?? '', cluster: cluster ?? '', machine };
-  const end = useAct(PLATFORM, (reason: string) =>
-    answer(api.POST(FORCE_END, { params: { path }, body: { reason } })),
+  const end = useTenantMutation(PLATFORM, (reason: string) =>
+    unwrap(api.POST(FORCE_END, { params: { path }, body: { reason } })),
   );
-  const foreseen = useQuery({
-    queryKey: [PLATFORM, 'Stuck', 'foreseen', path],
-    // A reason belongs to the call; nothing is done, and nobody reads it.
+  const preview = useQuery({
+    queryKey: [PLATFORM, 'Stuck', 'preview', path],
+    // The API requires a reason, even for a dry run.
     queryFn: ({ signal }) =>
-      answer(
+      unwrap(
         api.POST(FORCE_END, {
           params: { path, query: { dryRun: 'true' } },
           body: { reason: 'dry run' },
@@ -100,21 +100,21 @@ function ForceEnd({ row, close }: { row: Stuck; close: () => void }) {
     retry: false,
   });
   return (
-    <Ask
-      title={`Force the end of ${machine}`}
-      label="Force its end"
+    <ConfirmDialog
+      title={`Force removal of ${machine}`}
+      label="Force removal"
       isDanger
       needsReason
       name={machine}
       act={end.mutateAsync}
       close={close}
     >
-      {foreseen.isPending && <Loading rows={2} />}
-      {foreseen.error !== null && <ProblemNotice error={foreseen.error} />}
-      {foreseen.data !== undefined && 'consequences' in foreseen.data && (
-        <Consequences consequences={foreseen.data.consequences} />
+      {preview.isPending && <Loading rows={2} />}
+      {preview.error !== null && <ProblemNotice error={preview.error} />}
+      {preview.data !== undefined && 'consequences' in preview.data && (
+        <Consequences consequences={preview.data.consequences} />
       )}
       <Command>{`quorate cluster force-end ${cluster} ${machine} --tenant ${tenant} --reason WHY`}</Command>
-    </Ask>
+    </ConfirmDialog>
   );
 }

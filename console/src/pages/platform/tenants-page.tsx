@@ -2,12 +2,12 @@ import { TextInput } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link, useNavigate } from 'react-router';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, tenantsQuery } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { DataTable, moreOf } from '../../ui/data-table';
 import { Loading, Page } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
@@ -16,12 +16,12 @@ import { Age } from '../../ui/time';
 export function TenantsPage() {
   const tenants = useInfiniteQuery(tenantsQuery);
   const refused = useRefusals(PLATFORM);
-  const [isMaking, setMaking] = useState(false);
+  const [isCreating, setCreating] = useState(false);
   return (
     <Page
       title="Tenants"
       actions={
-        <ActionButton refused={refused('tenant', 'create')} onClick={() => setMaking(true)}>
+        <ActionButton refused={refused('tenant', 'create')} onClick={() => setCreating(true)}>
           New tenant
         </ActionButton>
       }
@@ -36,12 +36,12 @@ export function TenantsPage() {
           readMore={moreOf(tenants)}
           columns={[
             { title: 'Name', cell: ({ name }) => <Link to={`/platform/tenants/${name}`}>{name}</Link> },
-            { title: 'Called', cell: ({ displayName }) => displayName },
+            { title: 'Display name', cell: ({ displayName }) => displayName },
             { title: 'Age', width: '110px', cell: ({ createdAt }) => <Age at={createdAt} /> },
           ]}
         />
       )}
-      {isMaking && <NewTenant close={() => setMaking(false)} />}
+      {isCreating && <NewTenant close={() => setCreating(false)} />}
     </Page>
   );
 }
@@ -49,9 +49,9 @@ export function TenantsPage() {
 function NewTenant({ close }: { close: () => void }) {
   const [name, setName] = useState('');
   const navigate = useNavigate();
-  const create = useAct(PLATFORM, () => answer(api.POST('/api/v1/tenants', { body: { name } })));
+  const create = useTenantMutation(PLATFORM, () => unwrap(api.POST('/api/v1/tenants', { body: { name } })));
   return (
-    <Ask
+    <ConfirmDialog
       title="New tenant"
       label="Create"
       act={async () => {
@@ -63,11 +63,11 @@ function NewTenant({ close }: { close: () => void }) {
       <TextInput
         data-autofocus
         label="Name"
-        description="Small letters, digits and hyphens. It stays as it is."
+        description="Lowercase letters, digits and hyphens. Cannot be changed later."
         value={name}
         onChange={(event) => setName(event.currentTarget.value)}
         required
       />
-    </Ask>
+    </ConfirmDialog>
   );
 }

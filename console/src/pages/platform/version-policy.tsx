@@ -2,12 +2,12 @@
 import { NativeSelect, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, policyQuery } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Facts } from '../../ui/facts';
 import { Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
@@ -18,43 +18,43 @@ type Rules = Schemas['VersionPolicyPart'];
 export function VersionPolicy() {
   const { data: policy, error } = useQuery(policyQuery);
   const refused = useRefusals(PLATFORM)('version-policy', 'write');
-  const [isAsking, setAsking] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   if (policy === undefined) {
     return error && <ProblemNotice error={error} />;
   }
   const rules = policy.effective;
   return (
     <Section
-      title="Policy of the installation"
+      title="Version policy"
       aside={
-        <ActionButton size="xs" variant="default" refused={refused} onClick={() => setAsking(true)}>
-          Change…
+        <ActionButton size="xs" variant="default" refused={refused} onClick={() => setConfirming(true)}>
+          Edit…
         </ActionButton>
       }
     >
       <Facts
         facts={{
-          'Managed control planes from': rules.managedMinimum,
-          'Other clusters from': rules.generalMinimum,
-          Prereleases: rules.allowPrereleases ? 'allowed' : 'refused',
-          'Out of support': `${rules.endOfSupport === 'refuse' ? 'refused' : 'answered with a warning'}, after ${rules.supportGraceDays} days of grace`,
-          'Only these': rules.talosVersions?.join(', '),
+          'Minimum Talos (managed)': rules.managedMinimum,
+          'Minimum Talos (self-hosted)': rules.generalMinimum,
+          Prereleases: rules.allowPrereleases ? 'Allowed' : 'Rejected',
+          'Unsupported versions': `${rules.endOfSupport === 'refuse' ? 'Reject' : 'Warn'} after a ${rules.supportGraceDays}-day grace period`,
+          'Allowed Talos versions': rules.talosVersions?.join(', '),
         }}
       />
-      {isAsking && <ChangePolicy policy={policy} close={() => setAsking(false)} />}
+      {isConfirming && <ChangePolicy policy={policy} close={() => setConfirming(false)} />}
     </Section>
   );
 }
 
-/** What is left empty is as Quorate was shipped. */
+/** Empty fields use the defaults. */
 function ChangePolicy({ policy: current, close }: { policy: Policy; close: () => void }) {
   const [{ policy, version }] = useState(current);
   const [rules, setRules] = useState<Rules>(policy);
   const [only, setOnly] = useState(policy.talosVersions?.join(', ') ?? '');
-  const put = useAct(PLATFORM, () => {
+  const put = useTenantMutation(PLATFORM, () => {
     const { talosVersions: _, ...others } = rules;
     const talosVersions = only.split(/[\s,]+/).filter((text) => text !== '');
-    return answer(
+    return unwrap(
       api.PUT('/api/v1/version-policies/installation', {
         params: { header: { 'If-Match': `"${version}"` } },
         body: { ...others, ...(talosVersions.length > 0 && { talosVersions }) },
@@ -66,38 +66,38 @@ function ChangePolicy({ policy: current, close }: { policy: Policy; close: () =>
     setRules(value === undefined ? others : { ...others, [field]: value });
   };
   return (
-    <Ask
-      title="Policy of versions"
-      label="Change"
+    <ConfirmDialog
+      title="Edit version policy"
+      label="Save"
       act={() => put.mutateAsync()}
       close={close}
       isOver={
         current.version === version
           ? undefined
-          : 'Somebody else has changed the policy meanwhile, and nothing was changed here. Look at it, and begin again.'
+          : 'Another user changed the policy, so your changes were not saved. Review the policy and try again.'
       }
     >
       <p>
-        It holds for what is asked for from now on. Clusters stay as they are. What is empty is as shipped.
+        The policy applies to new requests. Existing clusters are not changed. Empty fields use the defaults.
       </p>
       <TextInput
-        label="Managed control planes from"
+        label="Minimum Talos (managed)"
         placeholder="1.13.0"
         value={rules.managedMinimum ?? ''}
         onChange={({ currentTarget: { value } }) => set('managedMinimum', value || undefined)}
       />
       <TextInput
-        label="Other clusters from"
+        label="Minimum Talos (self-hosted)"
         placeholder="1.12.0"
         value={rules.generalMinimum ?? ''}
         onChange={({ currentTarget: { value } }) => set('generalMinimum', value || undefined)}
       />
       <NativeSelect
-        label="Out of support"
+        label="Unsupported versions"
         data={[
-          { value: '', label: 'as shipped' },
-          { value: 'warn', label: 'answered with a warning' },
-          { value: 'refuse', label: 'refused' },
+          { value: '', label: 'Default' },
+          { value: 'warn', label: 'Warn' },
+          { value: 'refuse', label: 'Reject' },
         ]}
         value={rules.endOfSupport ?? ''}
         onChange={({ currentTarget: { value } }) =>
@@ -105,8 +105,8 @@ function ChangePolicy({ policy: current, close }: { policy: Policy; close: () =>
         }
       />
       <TextInput
-        label="Days of grace"
-        description="After the release of the next minor."
+        label="Grace period (days)"
+        description="Counted from the next minor release."
         inputMode="numeric"
         value={rules.supportGraceDays ?? ''}
         onChange={({ currentTarget: { value } }) => {
@@ -115,11 +115,11 @@ function ChangePolicy({ policy: current, close }: { policy: Policy; close: () =>
         }}
       />
       <TextInput
-        label="Only these"
-        description="Releases of Talos, with commas. Empty: all that are not withdrawn."
+        label="Allowed Talos versions"
+        description="Comma-separated. Leave empty to allow all releases that are not withdrawn."
         value={only}
         onChange={(event) => setOnly(event.currentTarget.value)}
       />
-    </Ask>
+    </ConfirmDialog>
   );
 }

@@ -1,12 +1,12 @@
 import { TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, releasesQuery } from '../../api/platform';
 import { ActionButton } from '../../ui/action-button';
-import { Ask } from '../../ui/ask';
+import { ConfirmDialog } from '../../ui/confirm-dialog';
 import { Listing } from '../../ui/listing';
 import { Empty, Page, Section } from '../../ui/page';
 import { PlainTable } from '../../ui/plain-table';
@@ -22,24 +22,24 @@ export function VersionsPage() {
   const releases = useQuery(releasesQuery);
   const refusals = useRefusals(PLATFORM);
   const [chosen, setChosen] = useState<Release>();
-  const restore = useAct(PLATFORM, (version: string) =>
-    answer(api.POST('/api/v1/releases/{version}:restore', { params: { path: { version } } })),
+  const restore = useTenantMutation(PLATFORM, (version: string) =>
+    unwrap(api.POST('/api/v1/releases/{version}:restore', { params: { path: { version } } })),
   );
   return (
-    <Page title="Versions" lead="What tenants may install, and go up to">
+    <Page title="Versions" lead="Versions that tenants can install or upgrade to">
       {restore.error !== null && <ProblemNotice error={restore.error} />}
       <VersionPolicy />
       <Section
-        title="Releases of Talos"
+        title="Talos releases"
         aside={
           releases.data?.refreshedAt && (
             <span className="q-dim">
-              read <Age at={releases.data.refreshedAt} ago />
+              Updated <Age at={releases.data.refreshedAt} ago />
             </span>
           )
         }
       >
-        <Listing query={releases} empty={<Empty title="No release is known" />}>
+        <Listing query={releases} empty={<Empty title="No releases found" />}>
           {(rows) => (
             <PlainTable
               rows={rows}
@@ -47,7 +47,7 @@ export function VersionsPage() {
               cells={{
                 Talos: ({ version }) => <span className={classes.whole}>{version}</span>,
                 Kubernetes: ({ kubernetes }) =>
-                  kubernetes === null ? 'not known' : `${kubernetes.min}\u00a0to\u00a0${kubernetes.max}`,
+                  kubernetes === null ? 'unknown' : `${kubernetes.min}\u00a0to\u00a0${kubernetes.max}`,
                 Support: ({ supportEndedOn }) => (
                   <span className={classes.whole}>
                     {supportEndedOn === null ? 'yes' : `ended ${supportEndedOn}`}
@@ -73,7 +73,7 @@ export function VersionsPage() {
                     release.withdrawn === null ? setChosen(release) : restore.mutate(release.version)
                   }
                 >
-                  {release.withdrawn === null ? 'Withdraw…' : 'Allow again'}
+                  {release.withdrawn === null ? 'Withdraw…' : 'Restore'}
                 </ActionButton>
               )}
             />
@@ -87,8 +87,8 @@ export function VersionsPage() {
 
 function Withdraw({ release: { version }, close }: { release: Release; close: () => void }) {
   const [use, setUse] = useState('');
-  const withdraw = useAct(PLATFORM, (reason: string) =>
-    answer(
+  const withdraw = useTenantMutation(PLATFORM, (reason: string) =>
+    unwrap(
       api.POST('/api/v1/releases/{version}:withdraw', {
         params: { path: { version } },
         body: { reason, use },
@@ -96,7 +96,7 @@ function Withdraw({ release: { version }, close }: { release: Release; close: ()
     ),
   );
   return (
-    <Ask
+    <ConfirmDialog
       title={`Withdraw Talos ${version}`}
       label="Withdraw"
       isDanger
@@ -104,14 +104,16 @@ function Withdraw({ release: { version }, close }: { release: Release; close: ()
       act={withdraw.mutateAsync}
       close={close}
     >
-      <p>Nobody installs it or goes up to it from now on. Machines that run it keep it.</p>
+      <p>
+        Blocks new installs of this version and upgrades to it. Machines that already run it are not changed.
+      </p>
       <TextInput
-        label="Use instead"
+        label="Replacement version"
         placeholder="1.13.9"
         value={use}
         onChange={(event) => setUse(event.currentTarget.value)}
         required
       />
-    </Ask>
+    </ConfirmDialog>
   );
 }

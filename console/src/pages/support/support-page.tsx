@@ -1,8 +1,8 @@
-/** Who of the platform's staff is in this account, what for, and the door. */
+/** The tenant's support sessions and consent setting. */
 import { useQuery } from '@tanstack/react-query';
 import { useParams } from 'react-router';
-import { useAct } from '../../api/act';
-import { answer, api, type Schemas } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { consentQuery, supportSessionsQuery } from '../../api/tenant';
 import { ActionButton } from '../../ui/action-button';
@@ -25,22 +25,22 @@ export function SupportPage() {
   return (
     <Page
       title="Support access"
-      lead="The platform's staff see your clusters only in a session with a reason and an end. All they do in it is in your audit trail."
+      lead="Platform operators need a time-limited support session to access your clusters. Their reason and actions are recorded in your audit log."
     >
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      <Section title="In your account now">
+      <Section title="Active sessions">
         {data === undefined ? (
           error === null && <Loading rows={2} />
         ) : open.length === 0 ? (
-          <p className={list.line}>Nobody.</p>
+          <p className={list.line}>No active sessions</p>
         ) : (
           <Sessions tenant={tenant} sessions={open} />
         )}
       </Section>
       <Consent tenant={tenant} />
-      <Section title="Before">
+      <Section title="Past sessions">
         {over.length === 0 ? (
-          <Empty title="Nobody was in your account yet" />
+          <Empty title="No past sessions" />
         ) : (
           <Sessions tenant={tenant} sessions={over} />
         )}
@@ -51,8 +51,8 @@ export function SupportPage() {
 
 function Sessions({ tenant, sessions }: { tenant: string; sessions: readonly Schemas['SupportSession'][] }) {
   const refused = useRefusals(tenant);
-  const end = useAct(tenant, (session: string) =>
-    answer(api.DELETE(`${PATH}/support-sessions/{session}`, { params: { path: { tenant, session } } })),
+  const end = useTenantMutation(tenant, (session: string) =>
+    unwrap(api.DELETE(`${PATH}/support-sessions/{session}`, { params: { path: { tenant, session } } })),
   );
   return (
     <>
@@ -60,12 +60,12 @@ function Sessions({ tenant, sessions }: { tenant: string; sessions: readonly Sch
         rows={sessions}
         idOf={({ id }) => id}
         cells={{
-          Who: ({ staff }) => staff,
-          Why: ({ reason }) => reason,
-          Sees: ({ clusters }) => clusters.join(', '),
-          'May act on': ({ elevation }) =>
-            elevation?.clusters.join(', ') ?? <span className="q-dim">nothing</span>,
-          From: ({ openedAt }) => (
+          Operator: ({ staff }) => staff,
+          Reason: ({ reason }) => reason,
+          Clusters: ({ clusters }) => clusters.join(', '),
+          'Elevated for': ({ elevation }) =>
+            elevation?.clusters.join(', ') ?? <span className="q-dim">none</span>,
+          Started: ({ openedAt }) => (
             <span className="q-dim">
               <Age at={openedAt} ago />
             </span>
@@ -87,7 +87,7 @@ function Sessions({ tenant, sessions }: { tenant: string; sessions: readonly Sch
               loading={end.isPending}
               onClick={() => end.mutate(session.id)}
             >
-              End now
+              End session
             </ActionButton>
           )
         }
@@ -101,8 +101,8 @@ function Consent({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant);
   const { data } = useQuery(consentQuery(tenant));
   const params = { path: { tenant } };
-  const change = useAct(tenant, (give: boolean) =>
-    answer<unknown>(
+  const change = useTenantMutation(tenant, (give: boolean) =>
+    unwrap<unknown>(
       give
         ? api.PUT(`${PATH}/support-consent`, { params, body: {} })
         : api.DELETE(`${PATH}/support-consent`, { params }),
@@ -127,8 +127,8 @@ function Consent({ tenant }: { tenant: string }) {
         <State state={data.given ? 'Given' : 'Not given'} tone={data.given ? 'ok' : 'idle'} />{' '}
         <span className="q-dim">
           {data.given
-            ? `by ${data.by ?? 'an admin'}: support may look into all your clusters, each time with a reason. Withdrawing ends every open session.`
-            : 'Support may look into clusters whose control plane the platform runs, and into no others.'}
+            ? `by ${data.by ?? 'an admin'}. Support can open sessions for all your clusters. Withdrawing consent ends all active sessions.`
+            : 'Support can open sessions only for clusters with a managed control plane.'}
         </span>
       </p>
       {change.error !== null && <ProblemNotice error={change.error} />}

@@ -1,4 +1,4 @@
-/** The backup that a new cluster begins from. */
+/** Selects the backup to restore into a new cluster. */
 import { NativeSelect } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
@@ -9,7 +9,7 @@ import { readField, writeField, type Place } from './template-text';
 const of = (kind: Place['kind'], ...path: string[]): Place => ({ kind, path });
 export const BACKUP = of('ControlPlane', 'bootstrapSpec', 'snapshot');
 
-/** With the versions that the cluster had: its etcd knows no older ones. */
+/** Also sets the backup's versions, because older versions may not read its etcd data. */
 export const beginFrom = (text: string, { id, clusterId, talosVersion, kubernetesVersion }: Origin): string =>
   (
     [
@@ -39,14 +39,14 @@ export function BackupField({
   if (list.isSuccess && backups.length === 0) {
     return (
       <p>
-        There is no backup to begin from yet. Managed control planes are backed up every hour; “Back up now”
-        is on the page of <Link to={`/t/${tenant}/clusters`}>each cluster</Link>.
+        No backups to restore yet. Managed control planes are backed up every hour. You can also select “Back
+        up now” on the Backups tab of <Link to={`/t/${tenant}/clusters`}>a cluster</Link>.
       </p>
     );
   }
   return (
     <NativeSelect
-      label="Begins from the backup"
+      label="Backup to restore"
       value={chosen?.id ?? ''}
       onChange={({ currentTarget: { value } }) => {
         const backup = backups.find(({ id }) => id === value);
@@ -54,7 +54,7 @@ export function BackupField({
       }}
       error={error}
     >
-      {chosen === undefined && <option value="">Choose one</option>}
+      {chosen === undefined && <option value="">Select a backup</option>}
       {backups.map((backup) => (
         <Choice key={backup.id} backup={backup} />
       ))}

@@ -2,7 +2,7 @@ import { UnstyledButton } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';
-import { useAct } from '../../api/act';
+import { useTenantMutation } from '../../api/mutation';
 import { ORIGIN, type Origin } from '../../api/backups';
 import { useRefusals } from '../../api/permissions';
 import type { Violation } from '../../api/problem';
@@ -22,7 +22,7 @@ import { TemplateForm } from './template-form';
 import { usePreview } from './use-preview';
 import classes from './template.module.css';
 
-/** Somebody came from a backup. */
+/** True if the URL specifies a backup to restore. */
 const isOrigin = (url: Partial<Origin>): url is Origin => ORIGIN.every((name) => url[name] !== undefined);
 
 const NAME = { kind: 'Cluster', path: ['name'] } as const;
@@ -34,14 +34,14 @@ const nextName = (name: string): string =>
 const taken = (name: string): Violation => ({
   code: 'NAME_TAKEN',
   path: 'Cluster.name',
-  reason: `There is a cluster ${name} already.`,
-  remedy: 'Choose another name, or change that cluster on its own page.',
+  reason: `Cluster ${name} already exists.`,
+  remedy: 'Choose another name, or edit the existing cluster on its Config tab.',
 });
 
 export function CreatePage() {
   const { tenant = '' } = useParams();
   const refused = useRefusals(tenant)('template', 'sync');
-  // Whoever may not make one may not read either what the form offers.
+  // Roles that cannot create clusters cannot load the form's options either.
   return refused === undefined ? (
     <CreateCluster tenant={tenant} />
   ) : (
@@ -69,17 +69,17 @@ function CreateCluster({ tenant }: { tenant: string }) {
   };
   const answered = usePreview(tenant, draft, true);
   const { preview } = answered;
-  const create = useAct(tenant, (token: string | null) => syncTemplate(tenant, draft, token));
+  const create = useTenantMutation(tenant, (token: string | null) => syncTemplate(tenant, draft, token));
   const { data: quota } = useQuery(quotaQuery(tenant));
   const name = preview?.cluster ?? '';
   const exists = preview?.exists === true;
-  // The name is nobody's choice yet: the next one that is free keeps it at two clicks.
+  // If the default name is taken and the draft is unedited, try the next name.
   if (exists && draft === begun && create.isIdle) {
     begin(writeField(draft.template, NAME, nextName(name)));
   }
-  // What would become of the cluster that has the name is not what somebody asks here.
-  const judged = exists ? { ...answered, preview: undefined, violations: [taken(name)] } : answered;
-  const { violations } = judged;
+  // Report a name conflict instead of previewing changes to the existing cluster.
+  const validation = exists ? { ...answered, preview: undefined, violations: [taken(name)] } : answered;
+  const { violations } = validation;
 
   return (
     <Page
@@ -87,8 +87,8 @@ function CreateCluster({ tenant }: { tenant: string }) {
       back={<Back tenant={tenant} />}
       actions={
         <ActionButton
-          refused={violations[0]?.reason ?? judged.error?.message}
-          loading={create.isPending || judged.isPending}
+          refused={violations[0]?.reason ?? validation.error?.message}
+          loading={create.isPending || validation.isPending}
           onClick={() =>
             create.mutate(preview?.token ?? null, {
               onSuccess: () => void navigate(`/t/${tenant}/clusters/${name}`),
@@ -99,7 +99,7 @@ function CreateCluster({ tenant }: { tenant: string }) {
         </ActionButton>
       }
     >
-      <div className={classes.starters} role="group" aria-label="Begin with">
+      <div className={classes.starters} role="group" aria-label="Starter templates">
         {STARTERS.map((one) => (
           <UnstyledButton
             key={one.name}
@@ -112,7 +112,7 @@ function CreateCluster({ tenant }: { tenant: string }) {
           >
             <strong>{one.name}</strong>
             <span>{one.about}</span>
-            {one.first !== undefined && <span className="q-dim">Needs {one.first}</span>}
+            {one.first !== undefined && <span className="q-dim">Requires {one.first}</span>}
           </UnstyledButton>
         ))}
       </div>
@@ -123,16 +123,16 @@ function CreateCluster({ tenant }: { tenant: string }) {
           setText={(template) => write({ ...draft, template })}
           violations={violations}
         />
-        <TemplateEditor label="Template" draft={draft} write={write} judged={judged} />
+        <TemplateEditor label="Template" draft={draft} write={write} validation={validation} />
       </div>
-      <Missing tenant={tenant} draft={draft} write={write} judged={judged} />
-      <Section title="What it makes">
+      <Missing tenant={tenant} draft={draft} write={write} validation={validation} />
+      <Section title="Preview">
         <div className={classes.outcome}>
-          <Outcome judged={judged} failure={create.error} />
+          <Outcome validation={validation} failure={create.error} />
           {quota !== undefined && (
             <p className="q-dim q-number">
-              {quota.clusters.used} of {quota.clusters.limit} clusters, {quota.machines.used} of{' '}
-              {quota.machines.limit} machines of your own are in use
+              Quota used: {quota.clusters.used} of {quota.clusters.limit} clusters, {quota.machines.used} of{' '}
+              {quota.machines.limit} machines
             </p>
           )}
           <Command>{`quorate template sync -f ${name || 'cluster'}.yaml --wait`}</Command>

@@ -1,4 +1,4 @@
-/** What a template would do to machines, before it does. */
+/** Previews a template's effect on machines. */
 import { lazy, Suspense } from 'react';
 import type { Preview } from '../../api/templates';
 import { Consequences } from '../../ui/consequences';
@@ -6,13 +6,13 @@ import { Loading } from '../../ui/page';
 import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Tag, type Tone } from '../../ui/state';
 import { splitDiff } from './split-diff';
-import { counted } from '../../ui/words';
-import type { Judged } from './use-preview';
+import { counted } from '../../ui/format';
+import type { Validation } from './use-preview';
 import classes from './template.module.css';
-import { loadPart } from '../../ui/load-part';
+import { loadChunk } from '../../ui/load-chunk';
 
 const SideBySide = lazy(() =>
-  loadPart(import('../../ui/yaml-editor').then((m) => ({ default: m.SideBySide }))),
+  loadChunk(import('../../ui/yaml-editor').then((m) => ({ default: m.SideBySide }))),
 );
 
 type Group = Preview['groups'][number];
@@ -24,9 +24,9 @@ const EFFECTS: Readonly<Record<Group['effect'], { text: string; tone: Tone }>> =
   remove: { text: 'removed', tone: 'bad' },
 };
 
-/** What the server says of a draft, and why it was not taken when it was sent. */
-export function Outcome({ judged, failure }: { judged: Judged; failure: Error | null }) {
-  const { preview, violations, warnings, error } = judged;
+/** Shows a draft's validation results, preview and sync error. */
+export function Outcome({ validation, failure }: { validation: Validation; failure: Error | null }) {
+  const { preview, violations, warnings, error } = validation;
   return (
     <>
       {error !== null && <ProblemNotice error={error} />}
@@ -41,7 +41,7 @@ function Effects({ preview }: { preview: Preview }) {
   return (
     <>
       <Consequences consequences={preview.consequences}>
-        {preview.action === 'none' && <li className="q-dim">Nothing would change.</li>}
+        {preview.action === 'none' && <li className="q-dim">No changes.</li>}
       </Consequences>
       {preview.groups
         .filter(({ diff }) => diff !== '')
@@ -57,7 +57,7 @@ function GroupDiff({ group: { machineSet, machine, machines, effect, reboot, dif
     <details className={classes.group} open>
       <summary>
         <strong>{machine ?? machineSet}</strong>
-        <span className="q-dim">{counted(machines, 'machine')}: the same change</span>
+        <span className="q-dim">{counted(machines, 'machine')}</span>
         <Tag tone={EFFECTS[effect].tone}>{EFFECTS[effect].text}</Tag>
         {reboot.length > 0 && <span className="q-dim">for {reboot.join(', ')}</span>}
       </summary>

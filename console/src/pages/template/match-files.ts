@@ -4,7 +4,7 @@ interface Named {
 
 const baseOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
-/** Which chosen file is which that a template names: browsers tell no folders. One for one needs no name. */
+/** Matches uploads to template paths by base name, since browsers omit folders. A single upload matches a single path. */
 export function matchFiles<F extends Named>(
   wanted: readonly string[],
   chosen: readonly F[],
@@ -16,7 +16,7 @@ export function matchFiles<F extends Named>(
   }
   const found = chosen.flatMap((file) => {
     const paths = wanted.filter((one) => baseOf(one) === file.name);
-    // Of two in different folders nobody can tell which it is.
+    // Skip ambiguous base names.
     return paths.length === 1 ? paths.map((one) => [one, file] as const) : [];
   });
   return { found, others: chosen.filter((file) => !found.some(([, taken]) => taken === file)) };

@@ -1,9 +1,9 @@
-/** A template may name a machine class that nobody has made yet: it can be made here. */
+/** Creates a missing machine class that the template references. */
 import { Button, NativeSelect, NumberInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useAct } from '../../api/act';
-import { answer, api } from '../../api/client';
+import { useTenantMutation } from '../../api/mutation';
+import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { providersQuery } from '../../api/templates';
 import { ActionButton } from '../../ui/action-button';
@@ -19,8 +19,8 @@ export function MissingClass({ tenant, name }: { tenant: string; name: string })
   const [chosen, choose] = useState<string>();
   const [shape, setShape] = useState({ cpus: 2, memory: 4, disk: 20 });
   const provider = chosen ?? providers?.items[0]?.name;
-  const create = useAct(tenant, (from: string) =>
-    answer(
+  const create = useTenantMutation(tenant, (from: string) =>
+    unwrap(
       api.POST('/api/v1/tenants/{tenant}/machine-classes', {
         params: { path: { tenant } },
         body: {
@@ -43,10 +43,10 @@ export function MissingClass({ tenant, name }: { tenant: string; name: string })
   );
   return (
     <Notice tone="warn">
-      <strong>There is no machine class {name} yet</strong>
-      <p>A class is a shape of machines that one of your providers makes.</p>
+      <strong>Machine class {name} does not exist</strong>
+      <p>A machine class defines a provider, CPUs, memory and disk.</p>
       {providers?.items.length === 0 ? (
-        <p>Your tenant has no provider that could. Whoever runs Quorate can give it one.</p>
+        <p>Your tenant has no providers. Ask your platform operator to add one.</p>
       ) : (
         <div className={classes.shape}>
           <NativeSelect
@@ -56,17 +56,17 @@ export function MissingClass({ tenant, name }: { tenant: string; name: string })
             data={(providers?.items ?? []).map((one) => one.name)}
           />
           {number('CPUs', 'cpus')}
-          {number('Memory, GiB', 'memory')}
-          {number('Disk, GiB', 'disk')}
+          {number('Memory (GiB)', 'memory')}
+          {number('Disk (GiB)', 'disk')}
           {provider === undefined ? (
-            <Button loading>Create the class</Button>
+            <Button loading>Create machine class</Button>
           ) : (
             <ActionButton
               refused={refused('machine-class', 'create')}
               loading={create.isPending}
               onClick={() => create.mutate(provider)}
             >
-              Create the class
+              Create machine class
             </ActionButton>
           )}
         </div>

@@ -1,4 +1,4 @@
-/** What a template asks for and what is not there yet, each with the way to it. */
+/** Prompts for the missing files, machine classes and machines that a template references. */
 import { Button, FileButton, NativeSelect } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -9,25 +9,25 @@ import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
 import { matchFiles } from './match-files';
 import { MissingClass } from './missing-class';
-import type { Judged } from './use-preview';
+import type { Validation } from './use-preview';
 import classes from './template.module.css';
 
 interface MissingProps {
   readonly tenant: string;
   readonly draft: Draft;
   readonly write: (draft: Draft) => void;
-  readonly judged: Judged;
+  readonly validation: Validation;
 }
 
-export function Missing({ tenant, draft, write, judged }: MissingProps) {
-  const files = missingOf(judged.violations, 'FILE_MISSING');
-  const machines = missingOf(judged.warnings, 'MACHINE_AWAITED');
+export function Missing({ tenant, draft, write, validation }: MissingProps) {
+  const files = missingOf(validation.violations, 'FILE_MISSING');
+  const machines = missingOf(validation.warnings, 'MACHINE_AWAITED');
   return (
     <>
       {files.length > 0 && (
         <MissingFiles names={files} add={(more) => write({ ...draft, files: { ...draft.files, ...more } })} />
       )}
-      {missingOf(judged.violations, 'MACHINE_CLASS_UNKNOWN').map((name) => (
+      {missingOf(validation.violations, 'MACHINE_CLASS_UNKNOWN').map((name) => (
         <MissingClass key={name} tenant={tenant} name={name} />
       ))}
       {machines.length > 0 && (
@@ -35,7 +35,7 @@ export function Missing({ tenant, draft, write, judged }: MissingProps) {
           tenant={tenant}
           ids={machines}
           isNamed={(id) => draft.template.includes(id)}
-          // Wherever it is named: a machine can have a document of its own.
+          // Replace every occurrence: the ID may also appear in a Machine document.
           replace={(id, by) => write({ ...draft, template: draft.template.replaceAll(id, by) })}
         />
       )}
@@ -43,12 +43,12 @@ export function Missing({ tenant, draft, write, judged }: MissingProps) {
   );
 }
 
-/** The server opens no files: they are brought from where the template was written, or written here. */
+/** The server does not read `file:` paths, so the user uploads or types the contents. */
 function MissingFiles({ names, add }: { names: readonly string[]; add: (files: Draft['files']) => void }) {
-  const [strangers, setStrangers] = useState<readonly string[]>([]);
+  const [unmatched, setUnmatched] = useState<readonly string[]>([]);
   const take = async (chosen: readonly File[]): Promise<void> => {
     const { found, others } = matchFiles(names, chosen);
-    setStrangers(others.map(({ name }) => name));
+    setUnmatched(others.map(({ name }) => name));
     const read = found.map(async ([name, file]) => [name, await file.text()] as const);
     add(Object.fromEntries(await Promise.all(read)));
   };
@@ -61,9 +61,9 @@ function MissingFiles({ names, add }: { names: readonly string[]; add: (files: D
         </FileButton>
       }
     >
-      <strong>The template names files that are not here yet</strong>
-      <p>{names.join(', ')}: choose them, or open them above the template and write them.</p>
-      {strangers.length > 0 && <p>It does not name {strangers.join(', ')}.</p>}
+      <strong>The template references missing files</strong>
+      <p>Upload {names.join(', ')}, or select each file above the editor and enter its contents.</p>
+      {unmatched.length > 0 && <p>Not referenced by the template: {unmatched.join(', ')}.</p>}
     </Notice>
   );
 }
@@ -83,26 +83,26 @@ function MissingMachines({
   const free = (data?.pages ?? []).flatMap(({ items }) => items).filter(({ id }) => !isNamed(id));
   return (
     <Notice tone="warn">
-      <strong>The cluster will wait for machines that are not free</strong>
-      <p>They join when they are. You can also take others.</p>
+      <strong>Some machines are not available</strong>
+      <p>The cluster will wait for them, or you can select other machines.</p>
       {free.length === 0 ? (
         <>
           <p>
-            None is free now. One that boots where your provider looks shows up here by itself; this boots
-            simulated ones:
+            No machines are available. Machines appear here when your provider discovers them. To start
+            simulated machines, run:
           </p>
-          <Command>{`npm run simulator -- machines add --count ${ids.length} --site demo-lab`}</Command>
+          <Command>{`npx quorate-simulator machines add --count ${ids.length} --site demo-lab`}</Command>
         </>
       ) : (
         <div className={classes.pair}>
           {ids.map((id) => (
             <NativeSelect
               key={id}
-              label={`Instead of ${id}`}
+              label={`Replacement for ${id}`}
               value=""
               onChange={(event) => replace(id, event.currentTarget.value)}
               data={[
-                { value: '', label: 'Wait for it' },
+                { value: '', label: 'Wait for this machine' },
                 ...free.map((machine) => ({ value: machine.id, label: machine.hostname ?? machine.id })),
               ]}
             />

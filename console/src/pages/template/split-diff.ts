@@ -1,4 +1,4 @@
-/** A unified diff as the two texts that it compares, as far as it shows them. */
+/** Splits a unified diff into its before and after texts. */
 export function splitDiff(diff: string): { before: string; after: string } {
   const before: string[] = [];
   const after: string[] = [];

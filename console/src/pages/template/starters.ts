@@ -1,4 +1,4 @@
-/** The templates of the repository, as they are there. */
+/** Starter templates, bundled from templates/. */
 const files = import.meta.glob<string>('../../../../templates/*.yaml', {
   query: '?raw',
   import: 'default',
@@ -7,9 +7,9 @@ const files = import.meta.glob<string>('../../../../templates/*.yaml', {
 
 interface Starter {
   readonly name: string;
-  /** What it is for: the beginning of its first comment. */
+  /** The first phrase of the template's opening comment. */
   readonly about: string;
-  /** What has to be there before it: its comment that begins so. */
+  /** The prerequisite in the template's `# First:` comment. */
   readonly first: string | undefined;
   readonly text: string;
 }

@@ -1,26 +1,26 @@
-/** The template, and the files that it names: a text each. */
+/** Edits the template and the files it references. */
 import { UnstyledButton } from '@mantine/core';
 import { lazy, Suspense, useState } from 'react';
 import { fileOf, missingOf, type Violation } from '../../api/problem';
 import type { Draft } from '../../api/templates';
 import { Loading, Section } from '../../ui/page';
-import type { Judged } from './use-preview';
+import type { Validation } from './use-preview';
 import classes from './template.module.css';
-import { loadPart } from '../../ui/load-part';
+import { loadChunk } from '../../ui/load-chunk';
 
 const YamlEditor = lazy(() =>
-  loadPart(import('../../ui/yaml-editor').then((m) => ({ default: m.YamlEditor }))),
+  loadChunk(import('../../ui/yaml-editor').then((m) => ({ default: m.YamlEditor }))),
 );
 
 interface EditorProps {
   readonly label: string;
   readonly draft: Draft;
   readonly write: (draft: Draft) => void;
-  readonly judged: Judged;
+  readonly validation: Validation;
 }
 
-export function TemplateEditor({ label, draft, write, judged }: EditorProps) {
-  const { violations, warnings } = judged;
+export function TemplateEditor({ label, draft, write, validation }: EditorProps) {
+  const { violations, warnings } = validation;
   const { template, files } = draft;
   const [chosen, choose] = useState<string>();
   const names = [...new Set([...Object.keys(files), ...missingOf(violations, 'FILE_MISSING')])];
@@ -39,7 +39,7 @@ export function TemplateEditor({ label, draft, write, judged }: EditorProps) {
       title="Template"
       aside={
         names.length > 0 && (
-          <div className={classes.texts} role="group" aria-label="Texts">
+          <div className={classes.texts} role="group" aria-label="Files">
             {[undefined, ...names].map((name) => (
               <UnstyledButton
                 key={name ?? ''}

@@ -1,10 +1,10 @@
-/** The fields that nearly every cluster begins with. All others are in the text beside it. */
+/** Form for common template fields. The rest are edited as YAML. */
 import { Button, NativeSelect, NumberInput, Radio, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../api/client';
-import { sentencesOf, type Violation } from '../../api/problem';
+import { formatViolation, type Violation } from '../../api/problem';
 import { classesQuery, optionsQuery } from '../../api/templates';
-import { bytes, counted } from '../../ui/words';
+import { bytes, counted } from '../../ui/format';
 import { BACKUP, BackupField } from './backup-field';
 import { addWorkers, hasField, readField, workersIn, writeField, type Place } from './template-text';
 import classes from './template.module.css';
@@ -18,7 +18,7 @@ interface FormProps extends TextProps {
   readonly violations: readonly Violation[];
 }
 interface FieldsProps extends TextProps {
-  /** What is wrong with the field of this path. */
+  /** Returns the validation error for a field path. */
   readonly fault: (path: string) => string | undefined;
 }
 
@@ -32,7 +32,7 @@ const faultIn =
   (violations: readonly Violation[]) =>
   (path: string): string | undefined => {
     const found = violations.find((one) => one.path.startsWith(path));
-    return found && sentencesOf(found);
+    return found && formatViolation(found);
   };
 
 export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
@@ -62,7 +62,7 @@ export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
         />
         <TextInput
           label="Kubernetes"
-          description={minors && `${minors.min} to ${minors.max} with this Talos`}
+          description={minors && `This Talos version supports ${minors.min} to ${minors.max}`}
           inputWrapperOrder={['label', 'input', 'description', 'error']}
           value={read(KUBERNETES)}
           onChange={(event) => write(KUBERNETES)(event.currentTarget.value)}
@@ -82,7 +82,7 @@ export function TemplateForm({ tenant, text, setText, violations }: FormProps) {
   );
 }
 
-/** How many machines, of which shape: what changes again and again in the life of a cluster. */
+/** Machine counts and sizes, shared by the create and config pages. */
 export function MachineFields({ tenant, text, setText, violations }: FormProps) {
   const { data: options } = useQuery(optionsQuery);
   const fault = faultIn(violations);
@@ -106,9 +106,7 @@ export function MachineFields({ tenant, text, setText, violations }: FormProps) 
             name="the control plane"
             fault={fault}
           />
-          <p className="q-dim">
-            1, 3 or 5 machines: an even number fails no later than the odd one below it.
-          </p>
+          <p className="q-dim">Use 1, 3 or 5 machines. An even number adds no fault tolerance.</p>
         </fieldset>
       )}
       <Workers tenant={tenant} text={text} setText={setText} fault={fault} />
@@ -128,7 +126,7 @@ function Sizes({
   error: string | undefined;
 }) {
   return (
-    <Radio.Group label="Control plane, run by the platform" value={value} onChange={choose} error={error}>
+    <Radio.Group label="Managed control plane size" value={value} onChange={choose} error={error}>
       <div className={classes.sizes}>
         {sizes.map(({ name, machines, cpus, memoryBytes }) => (
           <Radio.Card key={name} value={name} className={classes.size}>
@@ -152,7 +150,7 @@ function Workers({ tenant, text, setText, fault }: FieldsProps) {
   return (
     <fieldset className={classes.sets}>
       <legend>Workers</legend>
-      {sets.length === 0 && <p className="q-dim">None yet. They can join at any time.</p>}
+      {sets.length === 0 && <p className="q-dim">No workers. You can add them later.</p>}
       {sets.map((index) => {
         const set = { kind: 'Workers', index } as const;
         const name = readField(text, { ...set, path: ['name'] }) ?? 'workers';
@@ -175,7 +173,7 @@ function Workers({ tenant, text, setText, fault }: FieldsProps) {
   );
 }
 
-/** Machines of the tenant: as many as asked for of a class, or those that are named. */
+/** A set of tenant machines, selected by class and count or by ID. */
 function OwnSet({
   tenant,
   text,
@@ -190,13 +188,13 @@ function OwnSet({
   const size: Place = { ...set, path: ['machineClass', 'size'] };
   const chosen = readField(text, className);
   if (chosen === undefined) {
-    return <p>Machines of {name} are named one by one: see the text.</p>;
+    return <p>Machines for {name} are listed by ID. Edit them in the template.</p>;
   }
   const document = set.kind === 'Workers' ? `Workers[${name}]` : set.kind;
   return (
     <div className={classes.pair}>
       <NativeSelect
-        label={set.kind === 'Workers' ? `Machine class of ${name}` : 'Machine class'}
+        label={set.kind === 'Workers' ? `Machine class for ${name}` : 'Machine class'}
         value={chosen}
         data={known.includes(chosen) ? known : [chosen, ...known]}
         onChange={(event) => setText(writeField(text, className, event.currentTarget.value))}

@@ -1,9 +1,9 @@
-/** Form and text are one: a field of the form is read from the YAML, and written into it where it stands. */
+/** Reads and writes form fields directly in the YAML text. */
 import { isCollection, isScalar, parseAllDocuments, type Document } from 'yaml';
 
 export interface Place {
   readonly kind: 'Cluster' | 'ControlPlane' | 'Workers';
-  /** Of the documents of that kind, which one. */
+  /** Index among the documents of this kind. */
   readonly index?: number;
   readonly path: readonly string[];
 }
@@ -17,7 +17,7 @@ function find(text: string, { kind, index = 0 }: Place): Document | undefined {
   return documents(text).filter((one) => isCollection(one.contents) && one.get('kind') === kind)[index];
 }
 
-/** As it is written; undefined when it is not there, or no single value. */
+/** Undefined unless the field is a string or number. */
 export function readField(text: string, place: Place): string | undefined {
   const value: unknown = find(text, place)?.getIn(place.path);
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
@@ -26,7 +26,7 @@ export function readField(text: string, place: Place): string | undefined {
 export const hasField = (text: string, place: Place): boolean =>
   find(text, place)?.hasIn(place.path) === true;
 
-/** Only the value changes: comments, order and indents stay as somebody wrote them. */
+/** Preserves comments, key order and indentation. */
 export function writeField(text: string, place: Place, value: string | number): string {
   const found = find(text, place);
   if (found === undefined) {

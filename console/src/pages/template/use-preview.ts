@@ -3,20 +3,26 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { asProblem, type Violation } from '../../api/problem';
 import { previewQuery, type Draft, type Preview } from '../../api/templates';
 
-export interface Judged {
-  /** Of the text as it is; undefined while it is being judged, or when it is no template. */
+export interface Validation {
+  /** Undefined while loading, or if the template is invalid. */
   readonly preview: Preview | undefined;
   readonly isPending: boolean;
   readonly violations: readonly Violation[];
   readonly warnings: readonly Violation[];
-  /** That is not about the text. */
+  /** An error other than a validation failure. */
   readonly error: Error | null;
 }
 
-const NOTHING: Judged = { preview: undefined, isPending: false, violations: [], warnings: [], error: null };
+const NOTHING: Validation = {
+  preview: undefined,
+  isPending: false,
+  violations: [],
+  warnings: [],
+  error: null,
+};
 
-/** The server judges while somebody types, and once more when the cluster has another generation by then. */
-export function usePreview(tenant: string, draft: Draft, enabled: boolean, generation = 0): Judged {
+/** Validates the draft on the server as the user types, and when the cluster's generation changes. */
+export function usePreview(tenant: string, draft: Draft, enabled: boolean, generation = 0): Validation {
   const [settled] = useDebouncedValue(draft, 300);
   const { data, error, isPlaceholderData } = useQuery({
     ...previewQuery(tenant, settled, generation),

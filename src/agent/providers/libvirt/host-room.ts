@@ -19,20 +19,20 @@ export function requireRoom({ cpus, memoryBytes, diskBytes }: MachineShape, host
   if (cpus > host.cpus || memoryBytes > room) {
     throw new ProviderError(
       'INVALID_CONFIG',
-      `the machine needs ${cpus} CPUs and ${gib(memoryBytes)}; the whole host has ${host.cpus} CPUs, and ${gib(room)} for machines`,
+      `the machine needs ${cpus} CPUs and ${gib(memoryBytes)}; host capacity is ${host.cpus} CPUs and ${gib(room)}`,
       { retryable: false },
     );
   }
   if (memoryBytes > room - host.promisedMemoryBytes) {
     throw new ProviderError(
       'CAPACITY_DEPLETED',
-      `the machine needs ${gib(memoryBytes)}; the host has ${gib(room)} for machines, and ${gib(host.promisedMemoryBytes)} of it are taken`,
+      `the machine needs ${gib(memoryBytes)}; host capacity is ${gib(room)}, with ${gib(host.promisedMemoryBytes)} already allocated`,
     );
   }
   if (diskBytes > host.freeDiskBytes) {
     throw new ProviderError(
       'CAPACITY_DEPLETED',
-      `the machine needs ${gib(diskBytes)} of disk; the host has ${gib(Math.max(0, host.freeDiskBytes))} that no other machine was promised`,
+      `the machine needs ${gib(diskBytes)} of disk; the host has ${gib(Math.max(0, host.freeDiskBytes))} unallocated`,
     );
   }
 }

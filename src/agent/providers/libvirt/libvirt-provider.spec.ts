@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Work, WorkRequest } from '../../sdk/infra-provider';
 import { LibvirtProvider, type LibvirtProviderOptions } from './libvirt-provider';
 import { FakeVirsh } from '../../../../test/fakes/virsh';
+import { startFakeTalos } from '../../../../test/fakes/talos-server';
 
 const GIB = 2 ** 30;
 const ID = '0192f0c1-5a0f-7b1c-9a57-0d8a0c3a1f01';
@@ -278,6 +279,24 @@ describe('an existing machine', () => {
     expect(left()).toEqual({ ...NOTHING, files: [expect.stringContaining(`${ID}.raw.kept-until-`)] });
     jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_602_000);
     await agent().removeExpiredDisks();
+    expect(left()).toEqual(NOTHING);
+  });
+});
+
+describe('with AGENT_LINK', () => {
+  it('sends the join documents to the booted machine, also on a second attempt', async () => {
+    const machine = await startFakeTalos({ answers: { applyConfiguration: { messages: [] } } });
+    const provider = agent({ link: true, talosPort: machine.port });
+    const work = workOf({ join: { kernelArgs: [], configDocuments: 'kind: SideroLinkConfig' } });
+    await provider.provision(work);
+    expect(await provider.provision(work).finally(() => machine.close())).toMatchObject({ linked: true });
+    const sent = { request: { data: Buffer.from('kind: SideroLinkConfig') } };
+    expect(machine.received).toMatchObject([sent, sent]);
+    expect(left()).toEqual(ONE_MACHINE);
+  });
+
+  it('creates nothing if the server has no link', async () => {
+    await expect(agent({ link: true }).provision(workOf())).rejects.toThrow('LINK_URL');
     expect(left()).toEqual(NOTHING);
   });
 });

@@ -21,6 +21,8 @@ import { LibvirtPower } from './libvirt-power';
 import { MachineFiles } from './machine-files';
 import type { TalosImages } from './talos-images';
 import type { Virsh } from './virsh';
+import { requireJoin } from '../../sdk/require-join';
+import { sendJoin } from './send-join';
 
 const STEPS = 3;
 const LOOK_EVERY_MS = 1_000;
@@ -37,6 +39,8 @@ export interface LibvirtProviderOptions {
   readonly network: string;
   /** For the disks. */
   readonly directory: string;
+  /** New machines connect by SideroLink. */
+  readonly link?: boolean;
   readonly talosPort?: number;
   readonly lookEveryMs?: number;
   readonly bootLimitMs?: number;
@@ -57,8 +61,9 @@ export class LibvirtProvider implements InfraProvider {
 
   async provision({ request, signal, progress }: Work): Promise<ProvisionedMachine> {
     const ref = this.refOf(request);
+    const join = this.options.link === true ? requireJoin(request) : undefined;
     await this.refuseElsewhere(request, signal);
-    await progress('fetch-image', 1, STEPS, `Fetching the image of Talos ${request.talosVersion}`);
+    await progress('fetch-image', 1, STEPS, `Downloading the Talos ${request.talosVersion} image`);
     const imageFile = await this.options.images.take(request.schematicId, request.talosVersion);
     throwIfAborted(signal);
     await progress('create-machine', 2, STEPS, 'Creating the machine', ref);
@@ -68,7 +73,10 @@ export class LibvirtProvider implements InfraProvider {
     await progress('boot', 3, STEPS, 'Waiting for the machine to boot', ref);
     const address = await this.waitForBoot(ref, request.id, signal);
     await this.keepAddress(request.id, address, signal);
-    return toMachine(ref, request.id, address);
+    if (join !== undefined) {
+      await sendJoin(`${address}:${this.options.talosPort ?? TALOS_PORT}`, join);
+    }
+    return this.toMachine(ref, request.id, address);
   }
 
   async deprovision({ request, signal }: Work): Promise<void> {
@@ -103,7 +111,7 @@ export class LibvirtProvider implements InfraProvider {
     const addresses = await this.addresses(signal);
     return [...domains]
       .filter(([, name]) => name.startsWith(`${this.options.site}.`))
-      .map(([id, name]) => toMachine(name, id, addresses.get(macOf(id))));
+      .map(([id, name]) => this.toMachine(name, id, addresses.get(macOf(id))));
   }
 
   removeExpiredDisks(): Promise<void> {
@@ -120,7 +128,7 @@ export class LibvirtProvider implements InfraProvider {
     const domains = await this.host.domains(signal);
     if (!domains.has(id)) {
       if ([...domains.values()].includes(ref)) {
-        const message = `a machine ${ref} exists already and belongs to somebody else`;
+        const message = `machine ${ref} already exists and has a different owner`;
         throw new ProviderError('INVALID_CONFIG', message, { retryable: false });
       }
       const memory = await this.host.memory(signal);
@@ -133,6 +141,10 @@ export class LibvirtProvider implements InfraProvider {
       await this.host.run(signal, 'define', await this.files.writeDefinition(id, xml));
     }
     await this.files.removeDefinition(id);
+    // After an earlier attempt it may listen only in its tunnel. It has no config yet, so a restart undoes that.
+    if (this.options.link === true && (await this.host.isOn(id, signal))) {
+      await this.host.run(signal, 'destroy', id);
+    }
     if (!(await this.host.isOn(id, signal))) {
       // After a restart of the host as well.
       await this.host.run(signal, 'autostart', id);
@@ -151,7 +163,7 @@ export class LibvirtProvider implements InfraProvider {
       await pause(lookEveryMs, signal);
       throwIfAborted(signal);
     }
-    const message = `${ref} did not boot in time; \`virsh screenshot ${ref}\` on the host shows how far it came`;
+    const message = `${ref} did not boot in time; run \`virsh screenshot ${ref}\` on the host to see its console`;
     throw new ProviderError('DEPENDENCY', message);
   }
 
@@ -171,22 +183,25 @@ export class LibvirtProvider implements InfraProvider {
   private async refuseElsewhere({ id, machineRef }: WorkRequest, signal: AbortSignal): Promise<void> {
     const isOurs = machineRef === undefined || machineRef.startsWith(`${this.options.site}.`);
     if (!isOurs && !(await this.host.domains(signal)).has(id)) {
-      const message = `${machineRef} was made by an agent with another AGENT_SITE, and is not on this host`;
+      const message = `${machineRef} was created with a different AGENT_SITE and is not on this host`;
       throw new ProviderError('DEPENDENCY', message);
     }
+  }
+
+  private toMachine(machineRef: string, id: string, address: string | undefined): InventoryMachine {
+    return {
+      machineRef,
+      machineId: id,
+      requestId: id,
+      addresses: address === undefined ? [] : [address],
+      ...(this.options.link === true && { linked: true }),
+    };
   }
 
   private refOf({ name }: WorkRequest): string {
     return `${this.options.site}.${name}`;
   }
 }
-
-const toMachine = (machineRef: string, id: string, address: string | undefined): InventoryMachine => ({
-  machineRef,
-  machineId: id,
-  requestId: id,
-  addresses: address === undefined ? [] : [address],
-});
 
 function answers(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {

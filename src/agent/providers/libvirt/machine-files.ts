@@ -78,7 +78,7 @@ export class MachineFiles {
     try {
       return await work();
     } catch (error) {
-      const message = `${wordsOf(error)}; LIBVIRT_IMAGES_DIR of the agent says where disks are`;
+      const message = `${wordsOf(error)}; check LIBVIRT_IMAGES_DIR on the agent`;
       throw new ProviderError('DEPENDENCY', message);
     }
   }

@@ -37,13 +37,13 @@ it('fetches an image once, also when several machines ask at the same moment', a
 });
 
 it.each<[string, RequestListener, string]>([
-  ['is refused', (_request, response) => response.writeHead(404).end(), 'answers 404'],
+  ['is refused', (_request, response) => response.writeHead(404).end(), 'returned HTTP 404'],
   [
     'ends half-way',
     (_request, response) => {
       response.writeHead(200, { 'content-length': 1_000 }).write('half an ISO', () => response.destroy());
     },
-    'cannot be fetched',
+    'cannot download',
   ],
 ])('leaves no image that %s, and tries again', async (_what, fails, words) => {
   const works = answer;

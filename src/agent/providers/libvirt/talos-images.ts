@@ -50,7 +50,7 @@ export class TalosImages {
     try {
       const response = await fetch(url, { signal: AbortSignal.timeout(LIMIT_MS) });
       if (!response.ok || response.body === null) {
-        throw new ProviderError('IMAGE_UNAVAILABLE', `${url} answers ${response.status}`);
+        throw new ProviderError('IMAGE_UNAVAILABLE', `${url} returned HTTP ${response.status}`);
       }
       await pipeline(Readable.fromWeb(response.body), createWriteStream(part));
       await rename(part, file);
@@ -59,7 +59,7 @@ export class TalosImages {
       await rm(part, { force: true });
       throw error instanceof ProviderError
         ? error
-        : new ProviderError('IMAGE_UNAVAILABLE', `${url} cannot be fetched: ${wordsOf(error)}`);
+        : new ProviderError('IMAGE_UNAVAILABLE', `cannot download ${url}: ${wordsOf(error)}`);
     }
   }
 }

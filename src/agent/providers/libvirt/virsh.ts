@@ -38,11 +38,11 @@ export class VirshCommand implements Virsh {
 
 function failureOf(command: string, error: Error & { code?: unknown }, complaint: string): ProviderError {
   if (error.code === 'ENOENT') {
-    return new ProviderError('INVALID_CONFIG', 'there is no virsh beside the agent: install libvirt-clients');
+    return new ProviderError('INVALID_CONFIG', 'virsh not found on the agent host: install libvirt-clients');
   }
   const words = complaint
     .replace(/^error: /gm, '')
     .trim()
     .replace(/\s*\n\s*/g, ': ');
-  return new ProviderError('DEPENDENCY', `virsh ${command}: ${words || 'no answer in time'}`);
+  return new ProviderError('DEPENDENCY', `virsh ${command}: ${words || 'timed out'}`);
 }

@@ -44,7 +44,7 @@ export class ControlApiClient {
   async expect<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T> {
     const answer = await this.call<T>(method, path, signal, body);
     if (answer === undefined) {
-      throw new ProviderError('DEPENDENCY', 'the simulated cloud does not know this call');
+      throw new ProviderError('DEPENDENCY', 'the simulated cloud does not support this call');
     }
     return answer;
   }
@@ -54,23 +54,27 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    throw new ProviderError('DEPENDENCY', 'the simulated cloud answers with something that is not JSON');
+    throw new ProviderError('DEPENDENCY', 'the simulated cloud returned invalid JSON');
   }
 }
 
 function problemOf(code: number, text: string): ProviderError {
   switch (code) {
     case 400:
-      return new ProviderError('INVALID_CONFIG', `the simulated cloud refuses: ${detailOf(text)}`, {
-        retryable: false,
-      });
+      return new ProviderError(
+        'INVALID_CONFIG',
+        `the simulated cloud rejected the request: ${detailOf(text)}`,
+        {
+          retryable: false,
+        },
+      );
     case 401:
     case 403:
-      return new ProviderError('DEPENDENCY', 'the simulated cloud does not accept the token of the agent');
+      return new ProviderError('DEPENDENCY', 'the simulated cloud rejected the agent token');
     case 409:
-      return new ProviderError('DEPENDENCY', `the simulated cloud refuses: ${detailOf(text)}`);
+      return new ProviderError('DEPENDENCY', `the simulated cloud rejected the request: ${detailOf(text)}`);
     case 429:
-      return new ProviderError('RATE_LIMITED', 'the simulated cloud asks for fewer calls');
+      return new ProviderError('RATE_LIMITED', 'the simulated cloud rate limit was exceeded');
     default:
       return new ProviderError('DEPENDENCY', `the simulated cloud failed (HTTP ${code})`);
   }
@@ -80,6 +84,6 @@ function detailOf(text: string): string {
   try {
     return (JSON.parse(text) as ControlApiProblem).error;
   } catch {
-    return 'without saying why';
+    return 'no reason given';
   }
 }

@@ -133,7 +133,7 @@ describe('power', () => {
   it('does not report absent when the agent is misconfigured', async () => {
     expect(await state(at('elsewhere'))).toBe('unknown');
     const misdirected = new SimulatedProvider({ url: `${cloud.url}/v2`, token: 'token', site: 'lab' });
-    await expect(state(misdirected)).rejects.toThrow('does not know this call');
+    await expect(state(misdirected)).rejects.toThrow('does not support this call');
   });
 
   it('destroys only a stopped machine, and keeps its disk until it expires', async () => {
@@ -148,4 +148,12 @@ describe('power', () => {
     await provider.removeExpiredDisks(signal);
     expect(readdirSync(path.join(dir, 'kept-disks'))).toEqual([]);
   });
+});
+
+test('a simulator that shares its host refuses a SideroLink machine', async () => {
+  const linked = new SimulatedProvider({ url: cloud.url, token: 'token', site: 'lab', link: true });
+  const join = { kernelArgs: ['siderolink.api=grpc://127.0.0.1:1'], configDocuments: '' };
+  await expect(linked.provision(workOf({ join }))).rejects.toThrow('SIMULATOR_LINK=true');
+  await expect(linked.provision(workOf())).rejects.toThrow('LINK_URL');
+  expect(cloud.list()).toEqual([]);
 });

@@ -17,6 +17,7 @@ import {
 } from '../../sdk/infra-provider';
 import { pause, throwIfAborted } from '../../sdk/wait';
 import { ControlApiClient } from './control-api-client';
+import { requireJoin } from '../../sdk/require-join';
 
 const STEPS = 2;
 const LOOK_EVERY_MS = 250;
@@ -27,6 +28,8 @@ export interface SimulatedProviderOptions {
   readonly token: string;
   /** Separates the fleets of several providers in one simulated cloud. */
   readonly site: string;
+  /** New machines connect by SideroLink. */
+  readonly link?: boolean;
   readonly lookEveryMs?: number;
   readonly bootLimitMs?: number;
 }
@@ -101,7 +104,7 @@ export class SimulatedProvider implements InfraProvider {
     while (performance.now() < until) {
       const machine = await this.api.call<MachineView>('GET', path(ref), signal);
       if (machine === undefined) {
-        throw new ProviderError('DEPENDENCY', 'the machine vanished while it booted');
+        throw new ProviderError('DEPENDENCY', 'the machine disappeared during boot');
       }
       if (machine.state === 'maintenance' || machine.state === 'configured') {
         return machine;
@@ -114,7 +117,7 @@ export class SimulatedProvider implements InfraProvider {
 
   private requireOurs(machine: MachineView, request: WorkRequest): void {
     if (!this.isOurs(machine, request)) {
-      const message = `a machine ${machine.ref} exists already and belongs to somebody else`;
+      const message = `machine ${machine.ref} already exists and has a different owner`;
       throw new ProviderError('INVALID_CONFIG', message, { retryable: false });
     }
   }
@@ -126,8 +129,10 @@ export class SimulatedProvider implements InfraProvider {
     );
   }
 
-  private bodyOf({ id, shape, talosVersion, schematicId }: WorkRequest): PutMachineBody {
+  private bodyOf(request: WorkRequest): PutMachineBody {
+    const { id, shape, talosVersion, schematicId } = request;
     return {
+      ...(this.options.link === true && { kernelArgs: requireJoin(request).kernelArgs }),
       requestId: id,
       site: this.options.site,
       ...(shape.cpus > 0 ? { cpus: shape.cpus } : {}),
@@ -150,5 +155,9 @@ function path(ref: string): string {
 function toInventory(machine: MachineView): InventoryMachine {
   const { ref, machineId, addresses, talosEndpoint, kubernetesEndpoint, requestId } = machine;
   const asked = requestId === '' ? {} : { requestId };
-  return { machineRef: ref, machineId, addresses, talosEndpoint, kubernetesEndpoint, ...asked };
+  const reach =
+    machine.linked === true
+      ? { linked: true, addresses: [] }
+      : { addresses, talosEndpoint, kubernetesEndpoint };
+  return { machineRef: ref, machineId, ...reach, ...asked };
 }

@@ -36,7 +36,7 @@ export async function logInByBrowser(
       throw new CliError('the login was refused', {
         exitCode: EXIT.denied,
         why: [back.get('error_description') ?? '', back.get('error') ?? ''].filter((text) => text !== ''),
-        next: 'quorate login --help shows --issuer and --tenant; a role is given by: quorate member add',
+        next: 'check --issuer and --tenant, or ask an admin to grant you a role with quorate member add',
       });
     }
     const api = new ApiClient({ endpoint, token: '', tenant: '', source: 'login' });
@@ -62,7 +62,7 @@ async function openPort(): Promise<Port> {
     address: `http://127.0.0.1:${port}/`,
     received: (state) =>
       new Promise((resolve, reject) => {
-        const late = new CliError('nobody logged in within ten minutes', { exitCode: EXIT.denied });
+        const late = new CliError('login timed out after 10 minutes', { exitCode: EXIT.denied });
         const timer = setTimeout(() => reject(late), PATIENCE_MS);
         server.on('request', (request, response) => {
           const query = new URL(request.url ?? '/', 'http://127.0.0.1').searchParams;
@@ -70,9 +70,7 @@ async function openPort(): Promise<Port> {
           const text = query.has('code') ? 'You are logged in' : 'The login was refused';
           response
             .writeHead(isOurs ? 200 : 404, { 'content-type': 'text/plain', connection: 'close' })
-            .end(
-              isOurs ? `${text}: the command line says more. You can close this page.\n` : 'Nothing here.\n',
-            );
+            .end(isOurs ? `${text}. You can close this page and return to the terminal.\n` : 'Not found.\n');
           if (isOurs) {
             clearTimeout(timer);
             resolve(query);

@@ -25,9 +25,9 @@ async function readToken(terminal: Terminal, fromStdin: boolean): Promise<string
   if (!fromStdin && !terminal.stdinIsTty) {
     throw usageError('login needs a token', 'pipe it in: quorate login <url> --token-stdin < token.txt');
   }
-  const token = (fromStdin ? await terminal.readStdin() : await terminal.ask('Token: ', true)).trim();
+  const token = (fromStdin ? String(await terminal.readStdin()) : await terminal.ask('Token: ', true)).trim();
   if (token === '' || /\s/.test(token)) {
-    throw usageError(token === '' ? 'the token is empty' : 'the token holds blanks or several lines');
+    throw usageError(token === '' ? 'the token is empty' : 'the token contains spaces or line breaks');
   }
   return token;
 }
@@ -64,9 +64,9 @@ export async function login(terminal: Terminal, url: string, flags: LoginFlags):
   const context: Context = { name, endpoint, tenant, token };
   const others = contexts.filter((other) => other.name !== name);
   const file = await writeConfigFile(terminal, { currentContext: name, contexts: [...others, context] });
-  const where = tenant === '' ? 'no tenant chosen: add --tenant NAME to commands' : `tenant ${tenant}`;
+  const where = tenant === '' ? 'no tenant selected: add --tenant NAME to commands' : `tenant ${tenant}`;
   terminal.err(
-    `Logged in to ${endpoint} (${where}) as context ${name}, kept in ${file}\nNext: quorate cluster list\n`,
+    `Logged in to ${endpoint} (${where}) as context ${name}, saved in ${file}\nNext: quorate cluster list\n`,
   );
 }
 
@@ -90,7 +90,7 @@ export async function whoami(terminal: Terminal, flags: SessionFlags): Promise<v
   const shape = { noun: 'tenant', name: () => tenant ?? '', columns: [] };
   const text = [
     `endpoint  ${endpoint}`,
-    `tenant    ${tenant ?? 'none chosen'}`,
+    `tenant    ${tenant ?? 'none selected'}`,
     `role      ${caller.role} (token ${caller.name} of tenant ${caller.tenant})`,
     ...(support === null ? [] : [`support   ${supportText(support)}`]),
     `from      ${source}`,
@@ -104,18 +104,18 @@ export async function printConsoleLink(terminal: Terminal, flags: SessionFlags):
   try {
     const { url, expiresAt } = await api.post<{ url: string; expiresAt: string }>('sign-in-links', {});
     terminal.out(`${url}\n`);
-    terminal.err(`It signs one browser in, until ${expiresAt}.\n`);
+    terminal.err(`This sign-in link works once and expires at ${expiresAt}.\n`);
   } catch (error) {
     if (!(error instanceof ApiError) || error.problem.code !== 'SIGN_IN_LINKS_DISABLED') {
       throw error;
     }
     terminal.out(`${api.target.endpoint}/\n`);
-    terminal.err('Sign in there: this server makes no links that do it.\n');
+    terminal.err('This server does not issue sign-in links. Open the URL and sign in.\n');
   }
 }
 
 const supportText = ({ reason, expiresAt, clusters }: NonNullable<Caller['support']>): string => {
-  const seen = clusters.map(({ name, elevated }) => (elevated ? `${name} (may act)` : name));
+  const seen = clusters.map(({ name, elevated }) => (elevated ? `${name} (write access)` : name));
   return `in ${seen.join(', ')} until ${expiresAt}: ${reason}`;
 };
 
@@ -130,7 +130,7 @@ export async function getContexts(terminal: Terminal, flags: { readonly output?:
   await printList(terminal, formatOf(flags.output), shown, {
     noun: 'context',
     name: (c) => c.name,
-    none: 'No contexts. Make one: quorate login <url> --token-stdin',
+    none: 'No contexts. Create one: quorate login <url> --token-stdin',
     columns: [
       { title: 'CURRENT', cell: (c) => (c.current ? '*' : ' ') },
       { title: 'NAME', cell: (c) => c.name },
@@ -143,7 +143,7 @@ export async function getContexts(terminal: Terminal, flags: { readonly output?:
 export async function useContext(terminal: Terminal, name: string): Promise<void> {
   const config = await readConfigFile(terminal);
   if (!config.contexts.some((context) => context.name === name)) {
-    throw new CliError(`there is no context "${name}"`, {
+    throw new CliError(`context "${name}" not found`, {
       exitCode: EXIT.notFound,
       next: 'quorate context get-contexts',
     });
@@ -155,7 +155,7 @@ export async function useContext(terminal: Terminal, name: string): Promise<void
 export async function deleteContext(terminal: Terminal, name: string): Promise<void> {
   const { contexts, currentContext } = await readConfigFile(terminal);
   if (!contexts.some((context) => context.name === name)) {
-    throw new CliError(`there is no context "${name}"`, {
+    throw new CliError(`context "${name}" not found`, {
       exitCode: EXIT.notFound,
       next: 'quorate context get-contexts',
     });
@@ -200,7 +200,7 @@ async function serverVersion(terminal: Terminal, flags: SessionFlags): Promise<s
     return info?.version;
   } catch (error) {
     terminal.err(
-      `The server's version is not known: ${error instanceof Error ? error.message : String(error)}\n`,
+      `Cannot get the server version: ${error instanceof Error ? error.message : String(error)}\n`,
     );
     return undefined;
   }

@@ -37,5 +37,5 @@ export async function logInByDevice(
     }
     wait += slowDown ? 5 : 0;
   }
-  throw new CliError('nobody confirmed the login in time', { exitCode: EXIT.denied });
+  throw new CliError('the login was not confirmed in time', { exitCode: EXIT.denied });
 }

@@ -21,7 +21,7 @@ export async function add(
 ): Promise<void> {
   const at = member.indexOf(':');
   if (at < 1 || at === member.length - 1) {
-    throw usageError(`${member} names no group of an issuer`, 'write it as corp:developers');
+    throw usageError(`${member} is not in ISSUER:GROUP format`, 'use a value such as corp:developers');
   }
   const { api, format, now } = await openSession(terminal, flags);
   const { role, cluster } = flags;
@@ -39,11 +39,11 @@ export async function remove(terminal: Terminal, member: string, flags: SessionF
   const session = await openSession(terminal, flags);
   const found = (await read(session)).find(({ issuer, group }) => `${issuer}:${group}` === member);
   if (found === undefined) {
-    throw new CliError(`${member} has no role here`, {
+    throw new CliError(`${member} has no role in this tenant`, {
       exitCode: EXIT.notFound,
       next: 'quorate member list',
     });
   }
   await session.api.delete(session.api.inTenant(`role-bindings/${found.id}`));
-  terminal.err(`${member} has no role any more; their logins have ended\n`);
+  terminal.err(`Removed the role of ${member} and ended the logins that used it\n`);
 }

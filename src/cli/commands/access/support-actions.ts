@@ -39,8 +39,7 @@ export async function open(
   });
   await printOne(terminal, format, session, supportSessionShape(now));
   terminal.err(
-    `The tenant sees this session, and each of its requests in the audit trail.\n` +
-      `Next: quorate cluster list --context ${name}\n`,
+    `The tenant can see this session, and its requests are recorded in the audit log.\nNext: quorate cluster list --context ${name}\n`,
   );
 }
 
@@ -70,7 +69,10 @@ export async function allow(
   const until =
     flags.for === undefined ? undefined : new Date(terminal.now() + durationFlag('--for', flags.for));
   if (until !== undefined && Number.isNaN(until.getTime())) {
-    throw usageError(`--for ${flags.for ?? ''} is too long`, 'leave it out to allow it until disallow');
+    throw usageError(
+      `--for ${flags.for ?? ''} is too long`,
+      'omit --for to allow access until you run quorate support disallow',
+    );
   }
   const { api, format } = await openSession(terminal, flags);
   const body = until === undefined ? {} : { until: until.toISOString() };
@@ -82,6 +84,6 @@ export async function disallow(terminal: Terminal, flags: SessionFlags): Promise
   const { api } = await openSession(terminal, flags);
   await api.delete(api.inTenant('support-consent'));
   terminal.err(
-    'Support has no consent any more, and no open session. Clusters with a managed control plane can still be named.\n',
+    'Revoked support consent and ended all sessions. Support can still open sessions for managed clusters.\n',
   );
 }

@@ -60,7 +60,7 @@ export async function quota(terminal: Terminal, flags: QuotaFlags): Promise<void
 
 const quotaText = (found: Quota): string =>
   renderTable(COUNTED, [
-    { title: 'OF', cell: (what) => what },
+    { title: 'RESOURCE', cell: (what) => what },
     { title: 'USED', cell: (what) => String(found[what].used) },
     { title: 'LIMIT', cell: (what) => String(found[what].limit) },
   ]);
@@ -93,8 +93,8 @@ export async function createToken(
   const created = await api.post<Token & { token: string }>(api.inTenant('tokens'), body);
   await printOne(terminal, format, created, tokenShape(now), ({ token }) => `${token}\n`);
   const { validFrom } = created;
-  const begins = validFrom === null ? '' : ` It works from ${validFrom} on, unless the tenant revokes it.`;
-  terminal.err(`Token ${name} (${reachText(created)}). It is not shown again.${begins}\n`);
+  const begins = validFrom === null ? '' : ` It becomes valid at ${validFrom} unless the tenant revokes it.`;
+  terminal.err(`Token ${name} (${reachText(created)}). It will not be shown again.${begins}\n`);
 }
 
 const reachText = ({ role, clusters }: Token): string =>
@@ -112,8 +112,10 @@ export async function rotateToken(
   const path = api.inTenant(`tokens/${encodeURIComponent(name)}:rotate`);
   const rotated = await api.post<Token & { token: string }>(path, body);
   await printOne(terminal, format, rotated, tokenShape(now), ({ token }) => `${token}\n`);
-  const former = keepFormer === undefined ? 'is over' : `works for another ${keepFormer}`;
-  terminal.err(`A new secret for the token ${name}. It is not shown again; the one before it ${former}.\n`);
+  const former = keepFormer === undefined ? 'is no longer valid' : `stays valid for ${keepFormer}`;
+  terminal.err(
+    `Rotated token ${name}. The new secret will not be shown again; the previous secret ${former}.\n`,
+  );
 }
 
 export async function revokeToken(terminal: Terminal, name: string, flags: SessionFlags): Promise<void> {

@@ -75,11 +75,11 @@ describe('quorate audit', () => {
     { what: 'a flipped hash', text: whole.replace(/"hash":"./, '"hash":"x'), why: 'row 1 was changed' },
     { what: 'a missing first row', text: without(0), why: 'line 1: row 1 is missing' },
     { what: 'a missing row', text: without(1), why: 'line 2: row 2 is missing' },
-    { what: 'a missing last row', text: without(2), why: 'line 3: the export ends at row 3, the rows at 2' },
-    { what: 'a missing end', text: without(3), why: 'line 4: the end is missing' },
-    { what: 'a row behind the end', text: `${whole}${lines[0] ?? ''}\n`, why: 'line 5: something follows' },
-    { what: 'half a line', text: whole.slice(0, 40), why: 'line 1: it is not JSON' },
-    { what: 'no line at all', text: '', why: 'the end is missing' },
+    { what: 'a missing last row', text: without(2), why: 'line 3: rows are missing: expected 3, found 2' },
+    { what: 'a missing end', text: without(3), why: 'line 4: the export is truncated' },
+    { what: 'a row behind the end', text: `${whole}${lines[0] ?? ''}\n`, why: 'line 5: unexpected data' },
+    { what: 'half a line', text: whole.slice(0, 40), why: 'line 1: invalid JSON' },
+    { what: 'no line at all', text: '', why: 'the export is truncated' },
   ])('$what shows offline', async ({ text, why }) => {
     expect(await offline(text)).toBe(1);
     expect(terminal.stderr).toContain(why);
@@ -102,7 +102,7 @@ describe('quorate audit', () => {
     const fault = { seq: 3, reason: 'AnchorNotFound' };
     server.on('GET tenants/acme/audit:verify', { body: { intact: false, rows: 2, fault } });
     expect(await terminal.run('audit', 'verify', '--file', file)).toBe(1);
-    expect(terminal.stderr).toContain('not intact at row 3');
+    expect(terminal.stderr).toContain('verification failed at row 3');
     expect(server.asked.at(-1)?.path).toMatch(/audit:verify\?seq=3&hash=[0-9a-f]{64}$/);
     server.on('GET tenants/acme/audit:verify', { body: { intact: true, rows: 9, fault: null } });
     expect(await terminal.run('audit', 'verify')).toBe(0);
@@ -142,7 +142,7 @@ describe('quorate audit', () => {
     });
     expect(await terminal.run('audit', 'list', '--follow', '-o', format)).toBe(0);
     expect(terminal.stdout).toMatch(lines);
-    expect(terminal.stderr.match(/trying again/g)).toHaveLength(1);
+    expect(terminal.stderr.match(/retrying/g)).toHaveLength(1);
   });
 
   test('list asks with its filter, and refuses what is no time', async () => {

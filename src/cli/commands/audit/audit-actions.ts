@@ -1,5 +1,5 @@
 import type { AuditRow, AuditVerdict } from '../../api/api-types';
-import { mayPass } from '../../api/may-pass';
+import { isTransient } from '../../api/is-transient';
 import { CliError, usageError } from '../../cli-error';
 import { documentOf, isTable, printList, printOne } from '../../output/print-result';
 import { auditShape, auditVerdictShape } from '../../output/shapes';
@@ -23,7 +23,7 @@ const FOLLOW_MS = 2_000;
 export async function list(terminal: Terminal, flags: AuditListFlags): Promise<void> {
   const limit = Number(flags.limit);
   if (!Number.isInteger(limit) || limit < 1) {
-    throw usageError(`--limit ${flags.limit} is not a number of rows`, 'write it as 50');
+    throw usageError(`--limit ${flags.limit} is not a valid row count`, 'use a number such as 50');
   }
   const { api, format, now } = await openSession(terminal, flags);
   const { actor, action, object, outcome } = flags;
@@ -61,10 +61,10 @@ export async function list(terminal: Terminal, flags: AuditListFlags): Promise<v
       isLost = false;
       await print(later);
     } catch (error) {
-      if (!mayPass(error)) {
+      if (!isTransient(error)) {
         throw error;
       }
-      terminal.err(isLost ? '' : `${error.message}; trying again\n`);
+      terminal.err(isLost ? '' : `${error.message}; retrying\n`);
       isLost = true;
     }
   }
@@ -100,9 +100,9 @@ export async function verify(
   const verdict = await api.get<AuditVerdict>(api.inTenant('audit:verify'), { query, timeoutMs: 600_000 });
   await printOne(terminal, format, verdict, auditVerdictShape);
   if (verdict.fault !== null) {
-    throw new CliError(`the audit trail is not intact at row ${String(verdict.fault.seq)}`, {
+    throw new CliError(`audit log verification failed at row ${String(verdict.fault.seq)}`, {
       why: [verdict.fault.reason],
-      next: 'keep the exports that you have, and tell whoever runs the installation',
+      next: 'keep your existing exports and contact the platform operator',
     });
   }
 }
@@ -112,9 +112,9 @@ async function endOf(file: string): Promise<ExportEnd> {
     throw usageError(`${file} cannot be read`, error instanceof Error ? error.message : String(error));
   });
   if (!verdict.intact) {
-    throw new CliError(`${file} is not intact`, {
+    throw new CliError(`${file} failed verification`, {
       why: [`line ${String(verdict.line)}: ${verdict.reason}`],
-      next: 'take another export: quorate audit export > trail.jsonl',
+      next: 'export it again: quorate audit export > trail.jsonl',
     });
   }
   return verdict.end;
@@ -122,7 +122,7 @@ async function endOf(file: string): Promise<ExportEnd> {
 
 function timeFlag(flag: string, text: string | undefined): string | undefined {
   if (text !== undefined && Number.isNaN(Date.parse(text))) {
-    throw usageError(`${flag} ${text} is not a time`, 'write it as 2026-12-01T08:00:00Z');
+    throw usageError(`${flag} ${text} is not a valid timestamp`, 'use a value such as 2026-12-01T08:00:00Z');
   }
   return text === undefined ? undefined : new Date(text).toISOString();
 }

@@ -74,25 +74,23 @@ export async function verifyExport(file: string): Promise<ExportVerdict> {
     line += 1;
     const row = parse(text);
     if (row === undefined) {
-      return wrong('it is not JSON');
+      return wrong('invalid JSON');
     }
     if (end !== undefined) {
-      return wrong('something follows the end');
+      return wrong('unexpected data after the end marker');
     }
     if (row.end !== undefined) {
       end = row.end;
       if (end.seq !== seq || end.hash !== hash || end.tenantId !== (tenantId ?? end.tenantId)) {
-        return wrong(
-          `the export ends at row ${String(end.seq)}, the rows at ${String(seq)}: some are missing`,
-        );
+        return wrong(`rows are missing: expected ${String(end.seq)}, found ${String(seq)}`);
       }
       continue;
     }
     if (row.seq !== seq + 1 || row.prevHash !== hash) {
-      return wrong(`row ${String(seq + 1)} is missing, or the one before it was changed`);
+      return wrong(`row ${String(seq + 1)} is missing, or the previous row was changed`);
     }
     if (row.tenantId !== (tenantId ?? row.tenantId)) {
-      return wrong('the row is of another tenant');
+      return wrong('the row belongs to another tenant');
     }
     if (row.hash !== hashOf(hash, row as Line)) {
       return wrong(`row ${String(row.seq)} was changed`);
@@ -100,5 +98,5 @@ export async function verifyExport(file: string): Promise<ExportVerdict> {
     [seq, hash, tenantId] = [row.seq, row.hash, row.tenantId];
   }
   line += 1;
-  return end === undefined ? wrong('the end is missing: the export was cut off') : { intact: true, end };
+  return end === undefined ? wrong('the export is truncated: no end marker') : { intact: true, end };
 }

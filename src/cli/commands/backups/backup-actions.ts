@@ -35,7 +35,7 @@ export async function create(
   const { api, format, now } = session;
   const asked = await api.post<{ askedAt: string }>(clusterPath(session, cluster, ':back-up'), {});
   if (flags.wait !== true) {
-    terminal.err(`Asked for. Next: quorate backup list --cluster ${cluster}\n`);
+    terminal.err(`Backup requested. Next: quorate backup list --cluster ${cluster}\n`);
     return printForPrograms(terminal, format, asked);
   }
   const read = async (): Promise<Backup | undefined> => {
@@ -51,8 +51,8 @@ export async function create(
       show: () => undefined,
       note: (text) => terminal.err(`${text}\n`),
       late: () => ({
-        message: `there is no new backup of ${cluster} after ${duration(timeoutMs)}`,
-        why: 'its machines or the store do not answer',
+        message: `no new backup of ${cluster} after ${duration(timeoutMs)}`,
+        why: 'the control plane or the backup store may be unreachable',
       }),
       resume: `quorate cluster explain ${cluster}`,
     },
@@ -71,7 +71,7 @@ export async function restore(
   durationFlag('--timeout', flags.timeout);
   await confirmName(terminal, cluster, flags, {
     doing: 'restoring',
-    danger: `This wipes the control plane of ${cluster}. What was written since the backup is lost.`,
+    danger: `This wipes the control plane of ${cluster}. Changes made since the backup are lost.`,
   });
   const session = await openSession(terminal, flags);
   const path = clusterPath(session, cluster, ':restore');
@@ -84,7 +84,10 @@ export async function download(
   { file, link, ...flags }: SessionFlags & { readonly file?: string; readonly link?: boolean },
 ): Promise<void> {
   if (file !== undefined && link === true) {
-    throw usageError('--file and --link exclude each other', 'the link is for another machine to follow');
+    throw usageError(
+      '--file and --link are mutually exclusive',
+      'use --file to download here, or --link to download on another machine',
+    );
   }
   const { api } = await openSession(terminal, flags);
   const path = api.inTenant(`backups/${encodeURIComponent(backup)}:download`);

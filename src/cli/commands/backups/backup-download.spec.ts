@@ -36,7 +36,7 @@ test('writes a file that nobody else reads, and sends the token to no link', asy
   expect(readFileSync(fileOf(MADE.fileName), 'utf8')).toBe(SNAPSHOT);
   expect(statSync(fileOf(MADE.fileName)).mode & 0o777).toBe(0o600);
   expect(server.asked.map(({ token }) => token)).toEqual(['t0ken', '']);
-  expect([await download(), terminal.stderr]).toEqual([5, expect.stringContaining('not overwritten')]);
+  expect([await download(), terminal.stderr]).toEqual([5, expect.stringContaining('already exists')]);
 });
 
 test.each([

@@ -41,7 +41,7 @@ test('without one nothing is sent', async () => {
 test('no bucket is an answer', async () => {
   server.on('GET tenants/acme/backup-bucket', { body: { bucket: null } });
   expect(await terminal.run('backup', 'bucket', 'show')).toBe(0);
-  expect(terminal.stderr).toContain('The tenant has no bucket');
+  expect(terminal.stderr).toContain('No bucket configured');
   expect([await terminal.run('backup', 'bucket', 'show', '-o', 'json'), terminal.stdout]).toEqual([
     0,
     'null\n',

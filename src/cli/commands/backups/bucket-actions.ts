@@ -23,7 +23,7 @@ export async function show(terminal: Terminal, flags: SessionFlags): Promise<voi
   const { api, format } = await openSession(terminal, flags);
   const { bucket } = await api.get<Answer>(api.inTenant(PATH));
   if (bucket === null) {
-    terminal.err("The tenant has no bucket: its backups are in the platform's store\n");
+    terminal.err('No bucket configured; backups use platform storage\n');
     return printForPrograms(terminal, format, null);
   }
   await printOne(terminal, format, bucket, backupBucketShape);
@@ -47,17 +47,17 @@ export async function remove(terminal: Terminal, flags: SessionFlags): Promise<v
   const { api } = await openSession(terminal, flags);
   await api.delete(api.inTenant(PATH));
   terminal.err(
-    "New backups go to the platform's store. Keep the keys of the bucket valid while backups in it are listed\n",
+    "New backups use platform storage. Keep the bucket's credentials valid until its backups expire\n",
   );
 }
 
 /** The secret is never a flag, because flags show in the process list and shell history. */
 async function readSecret(terminal: Terminal, fromStdin: boolean): Promise<string> {
   if (!fromStdin && !terminal.stdinIsTty) {
-    throw usageError('the bucket needs its secret key', 'pipe it in: --secret-stdin < secret.txt');
+    throw usageError("the bucket's secret key is required", 'pipe it in: --secret-stdin < secret.txt');
   }
   const secret = (
-    fromStdin ? await terminal.readStdin() : await terminal.ask('Secret access key: ', true)
+    fromStdin ? String(await terminal.readStdin()) : await terminal.ask('Secret access key: ', true)
   ).trim();
   if (secret === '') {
     throw usageError('the secret key is empty');

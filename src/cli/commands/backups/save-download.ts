@@ -22,7 +22,7 @@ export async function saveDownload(
 ): Promise<void> {
   const file = path.resolve(terminal.cwd, target);
   if (existsSync(file)) {
-    throw new CliError(`${target} is there already, and is not overwritten`, {
+    throw new CliError(`${target} already exists`, {
       exitCode: EXIT.conflict,
       next: 'choose another --file',
     });
@@ -43,7 +43,7 @@ export async function saveDownload(
       await handle.close();
     }
     if (written !== bytes || hash.digest('hex') !== sha256) {
-      throw new CliError('what came is not what was backed up', { next: 'download it again' });
+      throw new CliError('the downloaded data does not match the backup', { next: 'download it again' });
     }
     await rename(part, file);
   } catch (error) {
@@ -54,8 +54,8 @@ export async function saveDownload(
 }
 
 const brokeOff = (written: number, bytes: number): CliError =>
-  new CliError(`the download broke off after ${written} of ${bytes} bytes`, {
+  new CliError(`the download was interrupted after ${written} of ${bytes} bytes`, {
     exitCode: EXIT.unreachable,
-    why: ['the connection was lost, or the server found the backup damaged while it sent it'],
-    next: 'download it again, or another one of quorate backup list',
+    why: ['the connection was lost, or the server detected a corrupt backup'],
+    next: 'retry, or choose another backup from quorate backup list',
   });

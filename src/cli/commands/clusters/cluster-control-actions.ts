@@ -7,7 +7,7 @@ import type { Terminal } from '../../terminal/terminal';
 import { clusterPath } from './cluster-path';
 import { holdWords, upgradeRunText } from './cluster-texts';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
-import { foresee, type DryRunFlags } from '../foresee';
+import { showDryRun, type DryRunFlags } from '../dry-run';
 import { durationFlag, openSession, secondsFlag, type SessionFlags } from '../session';
 
 export interface ReasonFlags extends SessionFlags {
@@ -34,11 +34,11 @@ export async function resume(
 ): Promise<void> {
   const session = await openSession(terminal, flags);
   if (dryRun === true) {
-    return foresee(session, clusterPath(session, name, ':resume'));
+    return showDryRun(session, clusterPath(session, name, ':resume'));
   }
   const cluster = await session.api.post<Cluster>(clusterPath(session, name, ':resume'), {});
   const shape = clusterShape(session.now);
-  await printOne(terminal, session.format, cluster, shape, () => `${name}: goes on\n`);
+  await printOne(terminal, session.format, cluster, shape, () => `${name}: resumed\n`);
 }
 
 export async function rotateCa(
@@ -51,8 +51,8 @@ export async function rotateCa(
   const session = await openSession(terminal, flags);
   await session.api.get<Cluster>(clusterPath(session, name)); // fail before prompting if the cluster does not exist
   await confirmName(terminal, name, flags, {
-    doing: 'replacing the certificate authorities of',
-    danger: `Every kubeconfig of ${name} has to be fetched again, and its pods that talk to the Kubernetes API restarted.`,
+    doing: 'rotating the CAs of',
+    danger: `You will need to download new kubeconfigs for ${name} and restart pods that use the Kubernetes API.`,
   });
   const operation = await session.api.post<Operation>(clusterPath(session, name, ':rotate-ca'), wish);
   return finishOperation(session, operation, flags);

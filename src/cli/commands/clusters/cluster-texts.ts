@@ -57,7 +57,7 @@ export function upgradeRunText(run: UpgradeRun, now: number): string {
   const { cluster, state, talosVersion, kubernetesVersion, hold, conditions } = run;
   const lines = [
     `${cluster}: ${state}${hold === null ? '' : ` ${holdWords(hold, now)}`}`,
-    `To Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
+    `Target: Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
     // After a resume, conditions still say Paused until the next reconcile.
     ...conditionLines(conditions.filter(({ reason }) => hold !== null || reason !== 'Paused')),
   ];
@@ -132,7 +132,7 @@ export function upgradesText({ talos, kubernetes }: ClusterUpgrades): string {
 }
 
 function upgradeLines(what: string, { current, targets }: ClusterUpgrades['talos']): string[] {
-  const none = targets.length === 0 ? ['  nothing newer is known'] : [];
+  const none = targets.length === 0 ? ['  no newer versions'] : [];
   return [`${what} ${current}`, ...none, ...targets.map((target) => `  ${targetLine(target)}`)];
 }
 

@@ -4,7 +4,7 @@ import { quickstartPath } from '../../config/quickstart';
 import type { Terminal } from '../../terminal/terminal';
 import { clusterPath } from '../clusters/cluster-path';
 import { execKubeconfig } from './exec-kubeconfig';
-import { writeCredentialFile } from './write-credential-file';
+import { writeCredentialFile, type HandedOut } from './write-credential-file';
 import type { IssuedKubeconfig } from './kubernetes-credential';
 import { openSession, secondsFlag, type SessionFlags } from '../session';
 
@@ -16,6 +16,20 @@ export interface CredentialFlags extends SessionFlags {
 const LONGEST = '24h';
 /** The shortest credential lifetime that the server allows. */
 const UNUSED_SECONDS = 60;
+
+const FILES = {
+  kubeconfig: {
+    kind: 'kubeconfig',
+    namesIn: (document) =>
+      ((document as { clusters?: { name: string }[] }).clusters ?? []).map((cluster) => cluster.name),
+    next: (file) => `kubectl --kubeconfig ${file} get nodes`,
+  },
+  talosconfig: {
+    kind: 'talosconfig',
+    namesIn: (document) => Object.keys((document as { contexts?: object }).contexts ?? {}),
+    next: (file) => `talosctl --talosconfig ${file} --nodes MACHINE version`,
+  },
+} satisfies Record<string, Omit<HandedOut, 'text' | 'expiresAt'>>;
 
 export async function kubeconfig(
   terminal: Terminal,
@@ -36,10 +50,7 @@ export async function kubeconfig(
           expiresAt: undefined,
         }
       : { text: issued.kubeconfig, expiresAt: issued.expiresAt }),
-    kind: 'kubeconfig',
-    namesIn: (document) =>
-      ((document as { clusters?: { name: string }[] }).clusters ?? []).map((cluster) => cluster.name),
-    next: (file) => `kubectl --kubeconfig ${file} get nodes`,
+    ...FILES.kubeconfig,
   });
 }
 
@@ -53,8 +64,24 @@ export async function talosconfig(terminal: Terminal, name: string, flags: Crede
   await writeCredentialFile(terminal, flags.file, {
     text: issued.talosconfig,
     expiresAt: issued.expiresAt,
-    kind: 'talosconfig',
-    namesIn: (document) => Object.keys((document as { contexts?: object }).contexts ?? {}),
-    next: (file) => `talosctl --talosconfig ${file} --nodes MACHINE version`,
+    ...FILES.talosconfig,
+  });
+}
+
+export async function forSupport(
+  terminal: Terminal,
+  kind: keyof typeof FILES,
+  name: string,
+  flags: Omit<CredentialFlags, 'ttl'>,
+): Promise<void> {
+  const session = await openSession(terminal, flags);
+  const issued = await session.api.post<Record<typeof kind | 'expiresAt', string>>(
+    clusterPath(session, name, `/support/${kind}`),
+    {},
+  );
+  await writeCredentialFile(terminal, flags.file, {
+    ...FILES[kind],
+    text: issued[kind],
+    expiresAt: issued.expiresAt,
   });
 }

@@ -34,7 +34,7 @@ export async function execKubeconfig(
     ],
     env: [{ name: 'QUORATE_DATA_DIR', value: dataDir }],
     installHint:
-      'This kubeconfig works where it was written: make another one with quorate cluster kubeconfig.',
+      'This kubeconfig only works on the machine that created it. Create another with quorate cluster kubeconfig.',
   };
   const users = config.users.map(({ name }) => ({ name, user: { exec } }));
   return stringify({ ...config, users }, { lineWidth: 0 });

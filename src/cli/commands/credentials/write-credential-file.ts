@@ -60,9 +60,9 @@ async function refuseForeignFile(
   const before = readFileSync(file, 'utf8');
   const others = namesOf(before).filter((name) => !ours.includes(name));
   if (others.length > 0 || (before.trim() !== '' && namesOf(before).length === 0)) {
-    throw new CliError(`${file} holds something else and is not overwritten`, {
+    throw new CliError(`refusing to overwrite ${file}: it has unrelated content`, {
       exitCode: EXIT.conflict,
-      why: others.length > 0 ? [`clusters in it: ${others.join(', ')}`] : [`it is no ${kind}`],
+      why: others.length > 0 ? [`it contains these clusters: ${others.join(', ')}`] : [`it is not a ${kind}`],
       next: 'choose another --file, or remove this one first',
     });
   }

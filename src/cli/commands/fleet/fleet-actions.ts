@@ -61,14 +61,14 @@ function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): str
     `  ${value}: ${count}, for ${relativeAge(since, now)}`;
   const lines = [
     `${clusters.total === 1 ? '1 cluster' : `${clusters.total} clusters`}: ${clusters.states.map(({ value, count }) => `${count} ${value}`).join(', ') || 'none'}`,
-    ...(waits.length === 0 ? ['Nothing is waited for'] : ['Waited for', ...waits.map(counted)]),
+    ...(waits.length === 0 ? ['No clusters are waiting'] : ['Wait reasons', ...waits.map(counted)]),
     ...(signals.length === 0
       ? []
       : ['Signals (quorate fleet clusters --signal NAME)', ...signals.map(counted)]),
-    ...(syncs.length === 0 ? [] : ['Of the last day, until Ready']),
+    ...(syncs.length === 0 ? [] : ['Time to Ready (last 24 hours)']),
     ...syncs.map(
       (s) =>
-        `  ${s.kind}: half within ${took(s.p50Seconds)}, 95 % within ${took(s.p95Seconds)}; ${s.succeeded} succeeded, ${s.failed} failed`,
+        `  ${s.kind}: p50 ${took(s.p50Seconds)}, p95 ${took(s.p95Seconds)}; ${s.succeeded} succeeded, ${s.failed} failed`,
     ),
   ];
   return `${lines.join('\n')}\n`;
@@ -83,13 +83,13 @@ export async function status(terminal: Terminal, flags: SessionFlags): Promise<v
 const clusterShape = (now: number): ListShape<FleetCluster> => ({
   noun: 'cluster',
   name: (c) => `${c.tenant}/${c.name}`,
-  none: 'No cluster is like that.',
+  none: 'No matching clusters.',
   columns: [
     { title: 'CLUSTER', cell: (c) => `${c.tenant}/${c.name}` },
     { title: 'STATE', cell: (c) => c.state },
-    { title: 'WAITS FOR', cell: (c) => c.waitsFor },
+    { title: 'WAITING FOR', cell: (c) => c.waitsFor },
     { title: 'SINCE', cell: (c) => relativeAge(c.waitsSince, now) },
-    { title: 'LAST PASS', cell: (c) => relativeAge(c.passedAt, now) },
+    { title: 'LAST RECONCILE', cell: (c) => relativeAge(c.passedAt, now) },
     { title: 'SIGNALS', cell: (c) => c.signals.join(', ') },
     { title: 'MESSAGE', cell: (c) => c.message },
   ],
@@ -113,9 +113,9 @@ export async function clusters(terminal: Terminal, flags: ClusterFlags): Promise
 const operationShape = (now: number): ListShape<FleetOperation> => ({
   noun: 'operation',
   name: (o) => o.id,
-  none: 'No operation ended within the last day.',
+  none: 'No operations ended in the last 24 hours.',
   columns: [
-    { title: 'TOOK', cell: (o) => took(o.seconds) },
+    { title: 'DURATION', cell: (o) => took(o.seconds) },
     { title: 'KIND', cell: (o) => o.kind },
     { title: 'CLUSTER', cell: (o) => `${o.tenant}/${o.cluster ?? ''}` },
     { title: 'STATE', cell: (o) => o.state },
@@ -136,12 +136,12 @@ export async function operations(
 const agentShape = (now: number): ListShape<FleetAgent> => ({
   noun: 'agent',
   name: (a) => a.name,
-  none: 'No agent has joined.',
+  none: 'No agents registered.',
   columns: [
     { title: 'PROVIDER', cell: (a) => a.provider },
     { title: 'AGENT', cell: (a) => a.name },
     { title: 'HEALTH', cell: (a) => a.health },
-    { title: 'HEARD', cell: (a) => relativeAge(a.lastHeartbeatAt, now) },
+    { title: 'LAST HEARTBEAT', cell: (a) => relativeAge(a.lastHeartbeatAt, now) },
     { title: 'VERSION', cell: (a) => a.softwareVersion },
     { title: 'LEASES', cell: (a) => a.leases },
   ],

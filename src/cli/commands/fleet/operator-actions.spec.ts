@@ -28,7 +28,7 @@ test('tenant quota shows what there may be, and is', async () => {
   server.on('GET tenants/acme/quota', { body: quota(5) });
   expect(await terminal.run('tenant', 'quota')).toBe(0);
   expect(terminal.stdout).toBe(
-    'OF         USED   LIMIT\nclusters   3      5\nmachines   0      50\ntokens     1      10\n',
+    'RESOURCE   USED   LIMIT\nclusters   3      5\nmachines   0      50\ntokens     1      10\n',
   );
 });
 
@@ -101,8 +101,8 @@ test('fleet says what waits, for how long, and which clusters are behind a signa
     },
   });
   expect(await terminal.run('fleet', 'status')).toBe(0);
-  expect(terminal.stdout).toContain('12 clusters: 12 Ready\nWaited for\n  QuorumLost: 2, for 5m\n');
-  expect(terminal.stdout).toContain('create: half within 42s, 95 % within 5m; 9 succeeded, 1 failed');
+  expect(terminal.stdout).toContain('12 clusters: 12 Ready\nWait reasons\n  QuorumLost: 2, for 5m\n');
+  expect(terminal.stdout).toContain('create: p50 42s, p95 5m; 9 succeeded, 1 failed');
   expect(await terminal.run('fleet', 'clusters', '--signal', 'inquorate')).toBe(0);
   expect(server.asked.at(-1)?.path).toBe('fleet/clusters?signal=inquorate&order=waitsSince&pageSize=500');
   expect(terminal.stdout).toContain('globex/shop');

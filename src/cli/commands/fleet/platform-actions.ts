@@ -19,8 +19,8 @@ const shape: Shape<Freeze> = {
 
 const textOf = ({ frozen, since, reason, by }: Freeze, now: number): string =>
   frozen
-    ? `Changes are frozen for ${relativeAge(since, now)}${by === null ? '' : ` by ${by}`}: ${reason}\n`
-    : 'Changes go on.\n';
+    ? `Changes were frozen ${relativeAge(since, now)} ago${by === null ? '' : ` by ${by}`}: ${reason}\n`
+    : 'Changes are not frozen.\n';
 
 /** Available to every user, so that tenants can see why changes are frozen. */
 export async function status(terminal: Terminal, flags: SessionFlags): Promise<void> {
@@ -40,7 +40,7 @@ export async function freeze(
 export async function unfreeze(terminal: Terminal, flags: SessionFlags): Promise<void> {
   const { api } = await openSession(terminal, flags);
   await api.delete('freeze');
-  terminal.err('Changes go on.\n');
+  terminal.err('Changes are not frozen.\n');
 }
 
 interface Installation {
@@ -68,24 +68,24 @@ const INSTALLATION: Shape<Installation> = { noun: 'platform', name: () => 'insta
 const BACKUPS: Readonly<Record<Installation['backups']['standing'], string>> = {
   Fresh: 'current',
   Due: 'due',
-  Missed: 'overdue, the log of the workers says why',
-  Off: 'none, since there is no store for them',
+  Missed: 'overdue, see the worker logs',
+  Off: 'disabled, no backup store is configured',
 };
 
 function installationText({ settings, key, backups }: Installation, now: number): string {
   const table = renderTable(settings, [
     { title: 'SETTING', cell: ({ name }) => name },
     { title: 'VALUE', cell: ({ value, withheld }) => (withheld ? '(set, not shown)' : value) },
-    { title: 'FROM', cell: ({ source }) => source },
+    { title: 'SOURCE', cell: ({ source }) => source },
   ]);
   const since = key.since === null ? '' : `, in use for ${relativeAge(key.since, now)}`;
   const newest =
     backups.newestAt === null
       ? ''
-      : `; the newest is ${relativeAge(backups.newestAt, now)} old, and ${backups.kept} are kept`;
+      : `; latest ${relativeAge(backups.newestAt, now)} ago, ${backups.kept} retained`;
   return [
-    `Key of the secrets: ${key.keyId}${since}; ${key.behind} of ${key.secrets} secrets are under another one`,
-    `Backups of the platform: ${BACKUPS[backups.standing]}${newest}`,
+    `Encryption key: ${key.keyId}${since}; ${key.behind} of ${key.secrets} secrets use another key`,
+    `Platform backups: ${BACKUPS[backups.standing]}${newest}`,
     '',
     table,
   ].join('\n');

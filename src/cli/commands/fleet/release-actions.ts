@@ -21,8 +21,8 @@ const releaseShape: Shape<TalosRelease> = {
   columns: [
     { title: 'TALOS', cell: (r) => r.version },
     { title: 'OFFERED', cell: (r) => (r.withdrawn === null ? 'yes' : 'no') },
-    { title: 'WHY', cell: (r) => r.withdrawn?.reason ?? '' },
-    { title: 'INSTEAD', cell: (r) => r.withdrawn?.use ?? '' },
+    { title: 'REASON', cell: (r) => r.withdrawn?.reason ?? '' },
+    { title: 'REPLACEMENT', cell: (r) => r.withdrawn?.use ?? '' },
   ],
 };
 
@@ -48,10 +48,10 @@ export async function restore(terminal: Terminal, version: string, flags: Sessio
 const knownShape: ListShape<KnownRelease> = {
   noun: 'release',
   name: ({ version }) => version,
-  none: 'No release is known.',
+  none: 'No releases.',
   columns: [
     { title: 'TALOS', cell: ({ version }) => version },
-    { title: 'KUBERNETES', cell: ({ kubernetes: k }) => (k === null ? 'not known' : `${k.min} to ${k.max}`) },
+    { title: 'KUBERNETES', cell: ({ kubernetes: k }) => (k === null ? 'unknown' : `${k.min} to ${k.max}`) },
     { title: 'SUPPORT', cell: ({ supportEndedOn: on }) => (on === null ? 'yes' : `ended ${on}`) },
     {
       title: 'NOTES',
@@ -92,7 +92,7 @@ const policyPath = (scope: string): string => {
   const [, kind, name] = /^(tier|tenant)\/(.+)$/.exec(scope) ?? [];
   if (kind === undefined || name === undefined) {
     if (scope !== 'installation') {
-      throw usageError(`"${scope}" has no policy`, 'name installation, tier/NAME or tenant/NAME');
+      throw usageError(`invalid policy scope "${scope}"`, 'use installation, tier/NAME or tenant/NAME');
     }
     return 'version-policies/installation';
   }

@@ -6,6 +6,7 @@ import { machineClassShape, machineShape, providerAgentShape, providerShape } fr
 import type { Terminal } from '../../terminal/terminal';
 import { showList, type WatchFlags } from '../../watch/show';
 import { openSession, secondsFlag, type SessionFlags } from '../session';
+import { parseLabels } from '../../output/labels';
 
 const GIB = 1024 ** 3;
 
@@ -27,7 +28,7 @@ export async function listMachines(
   const isFiltered = Object.values(wish).some((value) => value !== undefined);
   const shape = (now: number) => ({
     ...machineShape(now),
-    ...(isFiltered && { none: 'No machine is like that.' }),
+    ...(isFiltered && { none: 'No matching machines.' }),
   });
   await showList(session, { kinds: ['Machine'], read, shape }, flags);
 }
@@ -41,26 +42,33 @@ export async function listClasses(terminal: Terminal, flags: SessionFlags): Prom
 function numberFlag(flag: string, text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) {
-    throw usageError(`${flag} ${text} is not a whole number above zero`);
+    throw usageError(`${flag} ${text} is not a positive integer`);
   }
   return value;
 }
 
 export interface ClassFlags extends SessionFlags {
-  readonly provider: string;
+  readonly provider?: string;
+  readonly selector?: string;
   readonly cpus: string;
   readonly memoryGib: string;
   readonly diskGib: string;
 }
 
 export async function createClass(terminal: Terminal, name: string, flags: ClassFlags): Promise<void> {
-  const body = {
-    name,
-    provider: flags.provider,
-    cpus: numberFlag('--cpus', flags.cpus),
-    memoryBytes: numberFlag('--memory-gib', flags.memoryGib) * GIB,
-    diskBytes: numberFlag('--disk-gib', flags.diskGib) * GIB,
-  };
+  if ((flags.provider === undefined) === (flags.selector === undefined)) {
+    throw usageError('specify either --provider or --selector');
+  }
+  const body =
+    flags.selector !== undefined
+      ? { name, selector: parseLabels([flags.selector]) }
+      : {
+          name,
+          provider: flags.provider,
+          cpus: numberFlag('--cpus', flags.cpus),
+          memoryBytes: numberFlag('--memory-gib', flags.memoryGib) * GIB,
+          diskBytes: numberFlag('--disk-gib', flags.diskGib) * GIB,
+        };
   const { api, format, now } = await openSession(terminal, flags);
   const created = await api.post<MachineClass>(api.inTenant('machine-classes'), body);
   await printOne(terminal, format, created, machineClassShape(now));
@@ -120,7 +128,7 @@ export async function createJoinToken(
   const created = await api.post<{ token: string; expiresAt: string }>(path, { ttlSeconds });
   const shape = { noun: 'provider', name: () => name, columns: [] };
   await printOne(terminal, format, created, shape, ({ token }) => `${token}\n`);
-  terminal.err(`Agents of ${name} join with it until ${created.expiresAt}. It is not shown again.\n`);
+  terminal.err(`Join token for ${name}, valid until ${created.expiresAt}. It will not be shown again.\n`);
 }
 
 const joinTokenShape = (now: number): ListShape<JoinToken> => ({

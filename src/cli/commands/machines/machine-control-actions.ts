@@ -5,7 +5,7 @@ import { clusterMachineShape } from '../../output/shapes';
 import type { Terminal } from '../../terminal/terminal';
 import { clusterPath } from '../clusters/cluster-path';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
-import { foresee, type DryRunFlags } from '../foresee';
+import { showDryRun, type DryRunFlags } from '../dry-run';
 import { durationFlag, openSession } from '../session';
 
 export type MarkVerb = 'lock' | 'unlock' | 'keep' | 'unkeep' | 'force-end';
@@ -24,7 +24,7 @@ export async function mark(
   const path = clusterPath(session, cluster, verbPath(machine, verb));
   const body = reason === undefined ? {} : { reason };
   if (dryRun === true) {
-    return foresee(session, path, body);
+    return showDryRun(session, path, body);
   }
   const marked = await session.api.post<ClusterMachine>(path, body);
   await printOne(terminal, session.format, marked, clusterMachineShape(session.now));
@@ -39,6 +39,6 @@ export async function remediate(
   const session = await openSession(terminal, flags);
   const path = clusterPath(session, cluster, verbPath(machine, 'remediate'));
   return dryRun === true
-    ? foresee(session, path, { reason })
+    ? showDryRun(session, path, { reason })
     : finishOperation(session, await session.api.post<Operation>(path, { reason }), flags);
 }

@@ -1,6 +1,6 @@
 /** After a command that started an operation: wait for it or say how to, then print it. */
 import { isFinal, type Cluster, type Operation } from '../../api/api-types';
-import { headline } from '../../operation/operation-ladder';
+import { headline } from '../../operation/operation-progress';
 import { waitForOperation } from '../../operation/wait-for-operation';
 import { isReady, waitForReady } from '../../operation/wait-for-ready';
 import { isTable, printOne } from '../../output/print-result';
@@ -53,7 +53,7 @@ export async function finishUnchanged(session: Session, latest: Operation, flags
   const { terminal, api, format, now } = session;
   const name = latest.cluster ?? '';
   if (!isFinal(latest)) {
-    terminal.err(`Unchanged: ${name} is being made what the template says\n`);
+    terminal.err(`Unchanged: the template is already being applied to ${name}\n`);
     return finishOperation(session, latest, flags);
   }
   const timeoutMs = durationFlag('--timeout', flags.timeout);

@@ -1,7 +1,7 @@
 import type { Event, Operation, Options, StuckObject, TimelineEntry } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { waitForOperation } from '../../operation/wait-for-operation';
-import { headline } from '../../operation/operation-ladder';
+import { headline } from '../../operation/operation-progress';
 import { printList, printOne } from '../../output/print-result';
 import { bytes } from '../../output/relative-age';
 import { eventShape, operationShape, stuckShape, timelineShape } from '../../output/shapes';
@@ -19,7 +19,7 @@ interface ListFlags extends WatchFlags {
 function limitOf({ limit }: ListFlags): number {
   const count = Number(limit);
   if (!Number.isInteger(count) || count < 1) {
-    throw usageError(`--limit ${limit} is not a number of rows`);
+    throw usageError(`--limit ${limit} is not a valid row count`);
   }
   return count;
 }
@@ -42,7 +42,7 @@ export async function stuck(
   { cluster, all, ...flags }: SessionFlags & { readonly cluster?: string; readonly all?: boolean },
 ): Promise<void> {
   if (all === true && cluster !== undefined) {
-    throw usageError('--all and --cluster do not go together');
+    throw usageError('--all and --cluster are mutually exclusive');
   }
   const { api, format, now } = await openSession(terminal, flags);
   const found = await (all === true
@@ -114,17 +114,17 @@ function talosLines({ managedControlPlanes, talosVersions }: Options): string[] 
       const [newest, ...older] = newestFirst.filter((v) => minorOf(v.version) === minor);
       const { min = '', max = '' } =
         (managedControlPlanes ? newest?.managed : undefined) ?? newest?.kubernetes ?? {};
-      const more = older.length === 0 ? '' : `, and ${older.length} older of ${minor}`;
+      const more = older.length === 0 ? '' : `, and ${older.length} older in ${minor}`;
       return `  ${newest?.version ?? minor}  (Kubernetes ${min} to ${max}${more})`;
     }),
-    ...(ownOnly.length === 0 ? [] : [`  ${ownOnly.join(', ')}  (for machines of your own only)`]),
+    ...(ownOnly.length === 0 ? [] : [`  ${ownOnly.join(', ')}  (own machines only)`]),
   ];
 }
 
 function optionsText(options: Options): string {
   const lines = [
     `Managed control planes: ${options.managedControlPlanes ? 'on' : 'off'}`,
-    `Providers for them: ${options.providers.join(', ') || 'none'}`,
+    `Managed providers: ${options.providers.join(', ') || 'none'}`,
     'Sizes',
     ...options.sizes.map(
       (s) =>

@@ -16,7 +16,7 @@ export function previewText(preview: SyncPreview, terminal: Terminal): Verbatim 
   const { managed, action, changes, groups, consequences } = preview;
   const kind = managed ? 'managed cluster' : 'cluster';
   if (action === 'none') {
-    return { verbatim: `${kind} ${cluster} is already what the template says\n` };
+    return { verbatim: `${kind} ${cluster} already matches the template\n` };
   }
   const fields = changes.map((change) => `  ${fieldLine(change, colors)}`);
   const steps = consequenceLines(consequences, colors);
@@ -28,7 +28,7 @@ export function previewText(preview: SyncPreview, terminal: Terminal): Verbatim 
       ...fields,
     ],
     ...groups.filter(({ diff }) => diff !== '').map((group) => groupLines(group, colors)),
-    steps.length === 0 ? [] : ['what happens:', ...steps],
+    steps.length === 0 ? [] : ['impact:', ...steps],
   ];
   const text = blocks
     .filter((lines) => lines.length > 0)
@@ -43,9 +43,9 @@ const consequenceLines = (consequences: SyncPreview['consequences'], colors: Col
     return destructive ? colors.red(line) : line;
   });
 
-export function foreseenText({ consequences }: Foreseen, terminal: Terminal): Verbatim {
+export function dryRunText({ consequences }: Foreseen, terminal: Terminal): Verbatim {
   const colors = createColors(wantsColor(terminal, terminal.stdoutIsTty));
-  return { verbatim: `${['what would happen:', ...consequenceLines(consequences, colors)].join('\n')}\n` };
+  return { verbatim: `${['expected impact:', ...consequenceLines(consequences, colors)].join('\n')}\n` };
 }
 
 function fieldLine(
@@ -62,7 +62,7 @@ function groupLines(
   colors: Colors,
 ): string[] {
   const who = machine ?? `${machines === 1 ? '1 machine' : `${machines} machines`} of set ${machineSet}`;
-  const cost = effect === 'reboot' ? `with a reboot, for ${reboot.join(', ')}` : 'without a reboot';
+  const cost = effect === 'reboot' ? `reboot required for ${reboot.join(', ')}` : 'without a reboot';
   return [colors.bold(plain(`config of ${who}, ${cost}`)), ...diffLines(diff, colors)];
 }
 

@@ -2,7 +2,7 @@
 import type { SyncPreview } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import type { Terminal } from '../../terminal/terminal';
-import { carryOut, type ChangeFlags } from '../carry-out';
+import { runAction, type ChangeFlags } from '../run-action';
 import { clusterPath } from '../clusters/cluster-path';
 import { openSession, type SessionFlags } from '../session';
 
@@ -23,8 +23,8 @@ export async function resize(terminal: Terminal, name: string, size: string, fla
 function readCount(text: string): [string, number] {
   const [, set, count] = /^([^=]+)=(\d{1,4})$/.exec(text) ?? [];
   if (set === undefined) {
-    const next = 'write set=number: gpu=3; a managed control plane has sizes: quorate cluster resize';
-    throw usageError(`${JSON.stringify(text)} is no machine set with its number`, next);
+    const next = 'use a value such as gpu=3; for a managed control plane, use quorate cluster resize';
+    throw usageError(`${JSON.stringify(text)} is not in SET=COUNT format`, next);
   }
   return [set, Number(count)];
 }
@@ -33,5 +33,5 @@ async function change(terminal: Terminal, name: string, body: object, flags: Fla
   const session = await openSession(terminal, flags);
   const path = clusterPath(session, name, ':scale');
   const look = (): Promise<SyncPreview> => session.api.post(path, body, { query: { dryRun: 'true' } });
-  return carryOut(session, { path, body, query: {}, look }, flags);
+  return runAction(session, { path, body, query: {}, look }, flags);
 }

@@ -13,7 +13,7 @@ import { readTemplate, type TemplateBody } from '../../template/read-template';
 import { clusterNameOf } from '../../template/referenced-files';
 import { confirmName, type Confirmation } from '../../terminal/confirm-name';
 import type { Terminal } from '../../terminal/terminal';
-import { carryOut, type ChangeFlags } from '../carry-out';
+import { runAction, type ChangeFlags } from '../run-action';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { durationFlag, openSession, type Session } from '../session';
 import { termsQuery, warn, type FileFlags, type TermFlags } from './template-views';
@@ -36,7 +36,7 @@ export async function sync(terminal: Terminal, flags: FileFlags & TermFlags & Ch
   const query = termsQuery(flags);
   const { api } = session;
   const look = (): Promise<SyncPreview> => api.post(api.inTenant('templates:preview'), body, { query });
-  return carryOut(session, { path: api.inTenant('templates:sync'), body, query, look }, flags);
+  return runAction(session, { path: api.inTenant('templates:sync'), body, query, look }, flags);
 }
 
 type StatusTree = TemplateStatus & { readonly machines: readonly ClusterMachine[] };
@@ -48,7 +48,7 @@ function statusText({ cluster, exists, inSync, status, operation, machines }: St
   }
   const sets = [...new Set(machines.map(({ set }) => set))];
   const lines = [
-    `${cluster}: ${status.state}, ${inSync ? 'in sync with the template' : 'not what the template says'}`,
+    `${cluster}: ${status.state}, ${inSync ? 'in sync with the template' : 'out of sync with the template'}`,
     ...status.conditions
       .filter((c) => c.status !== 'True')
       .map((c) => `  ${c.type} ${c.status} ${c.reason}: ${c.message}`),
@@ -100,7 +100,7 @@ export async function remove(terminal: Terminal, flags: FileFlags & WaitFlags & 
   const name = clusterNameOf(body.template);
   if (name === undefined) {
     throw usageError(
-      `${body.fileName} does not name exactly one cluster`,
+      `${body.fileName} must define exactly one cluster`,
       `quorate template validate -f ${flags.file}`,
     );
   }

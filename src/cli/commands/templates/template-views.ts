@@ -50,7 +50,7 @@ export async function diff(
   if (preview.action === 'refused') {
     throw new CliError('a sync would be refused', {
       why: preview.violations.map(violationLine),
-      next: 'correct what is named above',
+      next: 'fix the errors above',
     });
   }
   if (flags.exitCode === true && preview.action !== 'none') {
@@ -110,7 +110,7 @@ interface Revision {
 const revisionShape = (now: number): ListShape<Revision> => ({
   noun: 'revision',
   name: ({ generation }) => String(generation),
-  none: 'It was not changed yet.',
+  none: 'No earlier revisions.',
   columns: [
     { title: 'GENERATION', cell: ({ generation }) => String(generation) },
     { title: 'CHANGED', cell: ({ until }) => relativeAge(until, now) },
@@ -135,14 +135,14 @@ function writeFiles(
   const targets = all.map(([file, text]) => ({ file: path.resolve(root, file), text }));
   // The server is not trusted to choose where files go.
   if (targets.some(({ file }) => !file.startsWith(root + path.sep))) {
-    throw new CliError('the server named a file outside of the folder; nothing was written');
+    throw new CliError('the server returned a path outside the directory; nothing was written');
   }
   const taken = targets.filter(({ file }) => !overwrite && existsSync(file));
   if (taken.length > 0) {
-    throw new CliError('files are there already; nothing was written', {
+    throw new CliError('files already exist; nothing was written', {
       exitCode: EXIT.conflict,
       why: taken.map(({ file }) => path.relative(terminal.cwd, file)),
-      next: 'choose another --dir, or repeat with --overwrite',
+      next: 'choose another --dir, or add --overwrite',
     });
   }
   for (const { file, text } of targets) {

@@ -3,7 +3,7 @@ import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import type { Terminal } from '../../terminal/terminal';
-import { foresee, type DryRunFlags } from '../foresee';
+import { showDryRun, type DryRunFlags } from '../dry-run';
 import { namesFlag, openSession, secondsFlag, type SessionFlags } from '../session';
 
 interface FleetUpgrade {
@@ -26,7 +26,7 @@ interface FleetUpgradeCluster {
 const shape = (now: number): ListShape<FleetUpgrade> => ({
   noun: 'fleet-upgrade',
   name: ({ id }) => id,
-  none: 'No fleet upgrade was started.',
+  none: 'No fleet upgrades.',
   columns: [
     { title: 'ID', cell: ({ id }) => id },
     { title: 'STATE', cell: ({ state }) => state },
@@ -62,11 +62,11 @@ export async function start(
   { talos, kubernetes, only, stages, soak, atOnce, stopAfter, reason, dryRun, ...flags }: StartFlags,
 ): Promise<void> {
   if (talos === undefined && kubernetes === undefined) {
-    throw usageError('no version is given', 'add --talos VERSION, --kubernetes VERSION or both');
+    throw usageError('no version specified', 'add --talos VERSION, --kubernetes VERSION or both');
   }
   // The server reads an empty list as all tenants, which an unset shell variable must not trigger.
   if (only !== undefined && namesFlag(only).length === 0) {
-    throw usageError('--only names no tenant', 'leave it out to upgrade clusters of all tenants');
+    throw usageError('--only requires at least one tenant', 'omit it to upgrade the clusters of all tenants');
   }
   const body = {
     ...(talos !== undefined && { talosVersion: talos }),
@@ -80,7 +80,7 @@ export async function start(
   };
   const session = await openSession(terminal, flags);
   if (dryRun === true) {
-    return foresee(session, 'fleet/upgrades', body);
+    return showDryRun(session, 'fleet/upgrades', body);
   }
   const started = await session.api.post<FleetUpgrade>('fleet/upgrades', body);
   await printOne(terminal, session.format, started, shape(session.now));
@@ -101,7 +101,7 @@ export async function get(terminal: Terminal, id: string, flags: SessionFlags): 
 const clusterShape = (now: number): ListShape<FleetUpgradeCluster> => ({
   noun: 'cluster',
   name: ({ name }) => name,
-  none: 'No cluster of it is like that.',
+  none: 'No matching clusters.',
   columns: [
     { title: 'CLUSTER', cell: ({ name }) => name },
     { title: 'STATE', cell: ({ state }) => state },

@@ -35,7 +35,7 @@ export async function startUpgrade(
   flags: VersionFlags & WaitFlags,
 ): Promise<void> {
   if (flags.talos === undefined && flags.kubernetes === undefined) {
-    throw usageError('say which version: --talos, --kubernetes, or both');
+    throw usageError('specify --talos, --kubernetes or both');
   }
   durationFlag('--timeout', flags.timeout);
   const session = await openSession(terminal, flags);
@@ -46,12 +46,12 @@ export async function startUpgrade(
   return finish(session, operation, flags);
 }
 
-const SIGNS = { passed: 'ok     ', waits: 'waits  ', warning: 'warning' } as const;
+const SIGNS = { passed: 'ok     ', waits: 'waiting', warning: 'warning' } as const;
 
 function planText(plan: UpgradePlan): string {
   const { cluster, allowed, operations, violations, warnings, checks, consequences, machines } = plan;
   if (allowed && operations.length === 0) {
-    return `${plain(cluster)}: nothing to do, it is on these versions already\n`;
+    return `${plain(cluster)}: already on these versions\n`;
   }
   const order = machines.map((m) => `${m.name}${m.reboots ? ', reboots' : ''}`);
   const section = (title: string, lines: readonly string[]): string[] =>
@@ -59,7 +59,7 @@ function planText(plan: UpgradePlan): string {
   const lines = [
     `${cluster}: ${allowed ? 'allowed' : 'refused'}`,
     ...section(
-      'Why not',
+      'Errors',
       violations.map((v) => `${v.reason} ${v.remedy}`),
     ),
     ...section(
@@ -67,14 +67,14 @@ function planText(plan: UpgradePlan): string {
       warnings.map((w) => `${w.reason} ${w.remedy}`),
     ),
     ...section(
-      'Before it begins',
+      'Preflight checks',
       checks.map((check) => `${SIGNS[check.status]} ${check.name}: ${check.message}`),
     ),
     ...section(
-      'What happens',
+      'Impact',
       consequences.map((one, index) => `${index + 1}. ${one.what}`),
     ),
-    ...section('Machines, in their order', order),
+    ...section('Rollout order', order),
   ];
   return `${lines.map(plain).join('\n')}\n`;
 }

@@ -6,6 +6,7 @@ import { isMap, type ConfigMap } from '../config-document';
 import { applyJsonPatch } from './json-patch';
 import { mergeDocuments } from './strategic-merge';
 import { toConfigValue } from '../to-config-value';
+import { memoizeText } from '../../shared/memoize-text';
 
 /**
  * Uses the same parser as validation, so aliases, merge keys and numbers mean the same in both. @throws DomainError
@@ -16,7 +17,15 @@ export function applyPatch(documents: readonly ConfigMap[], text: string): Confi
 }
 
 /** The patch, read once and applied to any number of configs. */
-export function readPatch(text: string): (documents: readonly ConfigMap[]) => ConfigMap[] {
+export const readPatch = memoizeText(20 * 1024 * 1024, parsePatch);
+
+interface Patch {
+  (documents: readonly ConfigMap[]): ConfigMap[];
+  /** The documents of a strategic merge patch. */
+  readonly documents?: readonly ConfigMap[];
+}
+
+function parsePatch(text: string): Patch {
   const report = new Report();
   const nodes = readYaml({ text, file: '' }, report);
   const [fault] = report.violations;
@@ -34,5 +43,7 @@ export function readPatch(text: string): (documents: readonly ConfigMap[]) => Co
     }
     return document;
   });
-  return (documents) => mergeDocuments(documents, patch);
+  return Object.assign((documents: readonly ConfigMap[]) => mergeDocuments(documents, patch), {
+    documents: patch,
+  });
 }

@@ -63,23 +63,23 @@ it.each([
 });
 
 it.each([
-  ['[{op: add, path: /a/b, value: 1}]', 'operation 0 (add /a/b): there is no "a"'],
-  ['[{op: remove, path: /machine/env}]', 'operation 0 (remove /machine/env): there is no "env"'],
-  ['[{op: replace, path: /machine/env, value: 1}]', 'operation 0 (replace /machine/env): there is no "env"'],
+  ['[{op: add, path: /a/b, value: 1}]', 'operation 0 (add /a/b): "a" not found'],
+  ['[{op: remove, path: /machine/env}]', 'operation 0 (remove /machine/env): "env" not found'],
+  ['[{op: replace, path: /machine/env, value: 1}]', 'operation 0 (replace /machine/env): "env" not found'],
   [
     '[{op: add, path: /machine/certSANs/3, value: c}]',
-    'operation 0 (add /machine/certSANs/3): there is no "3"',
+    'operation 0 (add /machine/certSANs/3): "3" not found',
   ],
   [
     '[{op: add, path: /machine/certSANs/01, value: c}]',
-    'operation 0 (add /machine/certSANs/01): "01" is no position in a list',
+    'operation 0 (add /machine/certSANs/01): "01" is not a valid list index',
   ],
   [
     '[{op: add, path: /machine, value: {}}, {op: test, path: /machine, value: 1}]',
     'operation 1 (test /machine)',
   ],
   ['[{op: remove, path: ""}]', 'the whole config cannot be removed'],
-  ['[{op: replace, path: "", value: 1}]', 'it leaves no mapping at the top'],
+  ['[{op: replace, path: "", value: 1}]', 'the result is not a mapping'],
   ['[{op: move, from: /machine, path: /machine/a}]', 'a value cannot move into itself'],
   ['[{op: add, path: /machine/a}]', 'value is missing'],
   ['[{op: add, path: machine, value: 1}]', 'path must be a JSON pointer'],
@@ -88,8 +88,8 @@ it.each([
   ['[{op: copy, path: /machine}]', 'from must be a JSON pointer'],
   ['[text]', 'op must be one of'],
   // Members that JavaScript objects are born with are no members of a config.
-  ['[{op: add, path: /constructor/prototype/x, value: 1}]', 'there is no "constructor"'],
-  ['[{op: test, path: /__proto__, value: {}}]', 'there is no "__proto__"'],
+  ['[{op: add, path: /constructor/prototype/x, value: 1}]', '"constructor" not found'],
+  ['[{op: test, path: /__proto__, value: {}}]', '"__proto__" not found'],
 ])('refuses %s', (patch, expected) => {
   expect(refusal(patch)).toContain(`JSON_PATCH_REFUSED: `);
   expect(refusal(patch)).toContain(expected);

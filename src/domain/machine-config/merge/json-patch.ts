@@ -40,7 +40,7 @@ export function applyJsonPatch(
     .map(readOperation)
     .reduce<ConfigValue>((config, operation) => applyOperation(config, operation, budget), target);
   if (!isMap(result)) {
-    throw refused('it leaves no mapping at the top');
+    throw refused('the result is not a mapping');
   }
   return [result];
 }
@@ -49,7 +49,7 @@ function readOperation(written: ConfigValue, index: number): Operation {
   const entry = (key: string): ConfigValue | undefined =>
     isMap(written) && Object.hasOwn(written, key) ? written[key] : undefined;
   const op = JSON_PATCH_OPS.find((known) => known === entry('op'));
-  const name = `operation ${index} (${op ?? 'no known op'} ${textOf(entry('path'))})`;
+  const name = `operation ${index} (${op ?? 'unknown op'} ${textOf(entry('path'))})`;
   const pointer = (key: string): Pointer => {
     const text = entry(key);
     const parsed = typeof text === 'string' ? parsePointer(text) : undefined;
@@ -102,7 +102,7 @@ function applyOperation(
     }
     case 'test':
       if (!isSame(valueAt(config, path, name), value)) {
-        throw refused(`${name}: the value there is another one`);
+        throw refused(`${name}: the value does not match`);
       }
       return config;
   }
@@ -165,13 +165,13 @@ const withEntry = (map: ConfigMap, key: string, value: ConfigValue): ConfigMap =
 
 function indexOf(step: string, name: string): number {
   if (!/^(?:0|[1-9]\d{0,8})$/.test(step)) {
-    throw refused(`${name}: "${step}" is no position in a list`);
+    throw refused(`${name}: "${step}" is not a valid list index`);
   }
   return Number(step);
 }
 
 function absent(name: string, step: string): never {
-  throw refused(`${name}: there is no "${step}"`);
+  throw refused(`${name}: "${step}" not found`);
 }
 
 function isSame(a: ConfigValue, b: ConfigValue): boolean {

@@ -175,7 +175,7 @@ describe('applyPatch', () => {
       'machine: {}',
     ],
     [
-      'a deleted document can be given anew',
+      'a deleted document can be given again',
       'apiVersion: v1alpha1\nkind: A\nx: 1',
       'apiVersion: v1alpha1\nkind: A\n$patch: delete\n---\napiVersion: v1alpha1\nkind: A\ny: 2',
       'apiVersion: v1alpha1\nkind: A\ny: 2',

@@ -55,13 +55,14 @@ function mergeMaps(left: ConfigMap, right: ConfigMap, at: Place): ConfigMap {
 }
 
 function mergeValues(left: ConfigValue | undefined, right: ConfigValue, at: Place): ConfigValue {
+  const rule = mergeRule(at.kind, at.path);
   if (left === undefined || left === null) {
-    return right;
+    // Elements with one key merge even within a patch.
+    return Array.isArray(right) && rule !== undefined ? mergeLists([], right, rule, at) : right;
   }
   if (right === null) {
     return left;
   }
-  const rule = mergeRule(at.kind, at.path);
   if (Array.isArray(left) && Array.isArray(right)) {
     return mergeLists(left, right, rule, at);
   }
@@ -77,7 +78,7 @@ function mergeValues(left: ConfigValue | undefined, right: ConfigValue, at: Plac
 function mergeMappings(left: ConfigMap, right: ConfigMap, rule: MergeRule | undefined, at: Place): ConfigMap {
   switch (rule?.how) {
     case 'replace':
-      return right;
+      return Object.keys(right).length === 0 ? left : right;
     case 'replace-entries':
       return { ...left, ...right };
     default:
@@ -132,7 +133,9 @@ function isScalar(value: ConfigValue): boolean {
 
 /** Zero values do not override. `false` is not a zero value, nor is `0` in a string field. */
 function isZero(value: ConfigValue, { kind, path }: Place): boolean {
-  const isNought = value === 0 || (value instanceof NumberText && Number(value.text) === 0);
+  // Talos holds these numbers as pointers, so it can tell 0 from unset.
+  const isOptional = kind === 'ZswapConfig' || (kind === 'BondConfig' && path[0] !== 'mtu');
+  const isNought = !isOptional && (value === 0 || (value instanceof NumberText && Number(value.text) === 0));
   return value === '' || (isNought && ['integer', 'any'].includes(shapeAt(kind, path)?.kind ?? 'text'));
 }
 

@@ -1,6 +1,6 @@
 /** Reads the Kubernetes images from a rendered config, where patches may change the registry or pin a version. */
 import { COMPONENTS, type KubernetesComponent } from '../../kubernetes/components';
-import { readVersion } from '../../version/parse-version';
+import { compareVersions, readVersion } from '../../version/parse-version';
 import { isV1Alpha1, parseConfigDocuments, valueAt } from '../config-document';
 
 export interface ComponentImage {
@@ -24,6 +24,13 @@ export function kubernetesImages(config: string): ComponentImage[] {
     const image = valueAt(main, PATHS[component]);
     return typeof image === 'string' ? [{ component, image, version: versionOfImage(image) }] : [];
   });
+}
+
+export function upgradesKubeProxy(before: string, after: string): boolean {
+  const [from, to] = [before, after].map(
+    (config) => kubernetesImages(config).find(({ component }) => component === 'proxy')?.version,
+  );
+  return from !== undefined && to !== undefined && compareVersions(from, to) < 0;
 }
 
 /** Parses `repository:vX.Y.Z`, with an optional suffix such as `-slim` and an optional digest. */

@@ -101,9 +101,7 @@ describe('the layout by Talos contract', () => {
   });
 
   it('refuses a Talos whose layout is not known', () => {
-    expect(() => render({ talosVersion: '1.7.7' })).toThrow(
-      'no machine config layout is known for Talos 1.7.7',
-    );
+    expect(() => render({ talosVersion: '1.7.7' })).toThrow('the machine config format of Talos 1.7.7');
     expect(() => render({ talosVersion: '1.15.0' })).toThrow('1.15.0');
   });
 });

@@ -28,10 +28,45 @@ export function installerOf(input: MachineConfigInput): string {
 
 function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
-  return withOneHostname(
-    withInstallerTag(withEndpoint(documents, input), input.talosVersion),
-    input.hostname,
-  );
+  return settleDocuments(withEndpoint(documents, input), input);
+}
+
+/** The install disk that patches name, if any. */
+export function patchedInstallDisk(input: MachineConfigInput): string | undefined {
+  const main = renderDocuments({ ...input, installDisk: '' }).find(isV1Alpha1) ?? {};
+  const disk = valueAt(main, 'machine.install.disk');
+  return typeof disk === 'string' && disk !== '' ? disk : undefined;
+}
+
+export const installDiskPatch = (disk: string): WeightedPatch => ({
+  name: 'install-disk',
+  weight: 1000,
+  origin: 'managed',
+  content: JSON.stringify({ machine: { install: { disk } } }),
+});
+
+/** Resolves what the platform and the patches both set. */
+export function settleDocuments(
+  documents: ConfigMap[],
+  input: Pick<MachineConfigInput, 'talosVersion' | 'hostname' | 'keepsHostname'>,
+): ConfigMap[] {
+  const tagged = withOneKubeSpan(withInstallerTag(documents, input.talosVersion));
+  return withOneHostname(tagged, input.hostname).map((document) => {
+    const { hostname, ...automatic } = document;
+    const yields = Boolean(document['auto']) && !(input.keepsHostname === true && document['auto'] === 'off');
+    return document['kind'] === 'HostnameConfig' && hostname === input.hostname && yields
+      ? automatic
+      : document;
+  });
+}
+
+/** Talos refuses KubeSpan in both spellings, even if they agree. */
+function withOneKubeSpan(documents: ConfigMap[]): ConfigMap[] {
+  const field = valueAt(documents.find(isV1Alpha1) ?? {}, 'machine.network.kubespan');
+  return JSON.stringify(field) === '{"enabled":true}' &&
+    documents.some((d) => d['kind'] === 'KubeSpanConfig' && d['enabled'] === true)
+    ? mergeDocuments(documents, [{ machine: { network: { kubespan: { $patch: 'delete' } } } }])
+    : documents;
 }
 
 /** The config documents before patches. */
@@ -50,7 +85,7 @@ export function baseDocuments(input: MachineConfigBase): ConfigMap[] {
 }
 
 /** Drops the base HostnameConfig if a patch sets the hostname in v1alpha1, as was usual before Talos 1.12. */
-export function withOneHostname(documents: ConfigMap[], hostname: string): ConfigMap[] {
+function withOneHostname(documents: ConfigMap[], hostname: string): ConfigMap[] {
   const named = documents.some((d) => isV1Alpha1(d) && Boolean(valueAt(d, 'machine.network.hostname')));
   return named
     ? documents.filter((d) => identityOf(d).kind !== 'HostnameConfig' || d['hostname'] !== hostname)

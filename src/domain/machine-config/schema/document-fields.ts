@@ -25,7 +25,9 @@ const FIELDS: Readonly<Record<string, string>> = {
   DHCPv6Config: DHCP,
   DummyLinkConfig: `name hardwareAddr ${LINK}`,
   EnvironmentConfig: 'variables{}',
-  EthernetConfig: 'name features{}:b rings:any channels(rx:i tx:i other:i combined:i) wakeOnLan[]',
+  EthernetConfig:
+    'name features{}:b rings(rx:i tx:i rx-mini:i rx-jumbo:i rx-buf-len:i cqe-size:i tx-push:b rx-push:b ' +
+    'tx-push-buf-len:i tcp-data-split:b) channels(rx:i tx:i other:i combined:i) wakeOnLan[]',
   EventSinkConfig: 'endpoint',
   ExistingVolumeConfig:
     'name discovery(volumeSelector(match)) mount(readOnly:b disableAccessTime:b secure:b)',
@@ -80,7 +82,7 @@ export function shapeAt(kind: string, path: readonly string[]): FieldShape | und
   return path.reduce(shapeBelow, document);
 }
 
-function shapeBelow(shape: FieldShape | undefined, key: string): FieldShape | undefined {
+export function shapeBelow(shape: FieldShape | undefined, key: string): FieldShape | undefined {
   switch (shape?.kind) {
     case 'fields':
       return shape.fields.get(key);

@@ -53,7 +53,7 @@ class ShapeReader {
 
   expectEnd(written: string): void {
     if (this.at < this.tokens.length) {
-      throw new Error(`a bracket too many: ${written}`);
+      throw new Error(`unexpected closing bracket: ${written}`);
     }
   }
 
@@ -69,7 +69,7 @@ class ShapeReader {
         this.at += 1;
         const shape = this.fields();
         if (this.take() !== ')') {
-          throw new Error(`a bracket too few: ${this.tokens.join('')}`);
+          throw new Error(`missing closing bracket: ${this.tokens.join('')}`);
         }
         return shape;
       }
@@ -90,7 +90,7 @@ function plain(type: string): FieldShape {
   }
   const letters = type.slice(1);
   if (!Object.hasOwn(PLAIN, letters)) {
-    throw new Error(`no type of a field: ${type}`);
+    throw new Error(`unknown field type: ${type}`);
   }
   return { kind: PLAIN[letters as keyof typeof PLAIN] };
 }

@@ -2,7 +2,7 @@
 import { readShape } from './field-shape';
 
 const PAIR = '(crt key)';
-const RESOURCES = 'resources:any';
+const RESOURCES = 'resources(requests{}:any limits{}:any)';
 const VOLUMES = 'extraVolumes[](hostPath mountPath readonly:b)';
 const COMPONENT = `image extraArgs{}:f env{} ${VOLUMES} ${RESOURCES}`;
 const ID_MAPPINGS = '[](containerID:i hostID:i size:i)';
@@ -12,9 +12,14 @@ const LINK =
   'addresses[] cidr mtu:i dhcp:b dhcpOptions(routeMetric:i ipv4:b ipv6:b duidv6) ' +
   `vip${VIP} routes[](network gateway source metric:i mtu:i)`;
 const SELECTOR = '(busPath hardwareAddr permanentAddr pciID driver physical:b)';
+const BOND =
+  `interfaces[] deviceSelectors[]${SELECTOR} arpIPTarget[] mode xmitHashPolicy lacpRate adActorSystem ` +
+  'arpValidate arpAllTargets primary primaryReselect failOverMac adSelect miimon:i updelay:i downdelay:i ' +
+  'arpInterval:i resendIgmp:i minLinks:i lpInterval:i packetsPerSlave:i numPeerNotif:i tlbDynamicLb:i ' +
+  'allSlavesActive:i useCarrier:b adActorSysPrio:i adUserPortKey:i peerNotifyDelay:i';
 const INTERFACE =
   `interface deviceSelector${SELECTOR} ${LINK} vlans[](${LINK} vlanId:i) ` +
-  'bond:any bridge:any bridgePort:any ignore:b dummy:b ' +
+  `bond(${BOND}) bridge(interfaces[] stp(enabled:b) vlan(vlanFiltering:b)) bridgePort(master) ignore:b dummy:b ` +
   'wireguard(privateKey listenPort:i firewallMark:i ' +
   'peers[](publicKey presharedKey endpoint persistentKeepaliveInterval:d allowedIPs[]))';
 const NETWORK =

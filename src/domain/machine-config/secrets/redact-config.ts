@@ -17,16 +17,19 @@ import {
 import { parseBounded } from '../../yaml/yaml-limits';
 import { parsePointer } from '../merge/json-pointer';
 import { holdsSecret, isKeyOfKeys, isSecretName } from './secret-names';
+import { splitDocuments } from '../../yaml/split-documents';
 
 export const REDACTED = '**REDACTED**';
 
 /** Quoted, because a plain YAML scalar cannot start with an asterisk. */
 const IN_PLACE = `"${REDACTED}"`;
 
-export function redactConfig(text: string): string {
+export const redactConfig = (text: string): string => splitDocuments(text).map(redactDocuments).join('');
+
+function redactDocuments(text: string): string {
   const documents = readDocuments(text);
   if (documents === undefined) {
-    return `# ${REDACTED}: this is not YAML, so that nothing can be told apart in it\n`;
+    return `# ${REDACTED}: invalid YAML, so secrets cannot be redacted individually\n`;
   }
   const found = documents.flatMap((document) => new SecretFinder(document).find());
   const distinct = [...new Map(found.map((spot) => [spot.start, spot])).values()];

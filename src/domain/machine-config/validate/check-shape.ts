@@ -2,6 +2,7 @@
 import { isMap, NumberText, textOf, type ConfigValue } from '../config-document';
 import type { Finding } from './config-rules';
 import type { FieldShape } from '../schema/field-shape';
+import { parseAddress, parsePrefix } from '../../shared/ip-address';
 
 export interface ShapeOptions {
   /** False if a newer Talos may have fields and enum values that are not listed here. */
@@ -10,20 +11,19 @@ export interface ShapeOptions {
   readonly anyCase?: boolean;
 }
 
-const ADDRESS = /^(?:\d{1,3}(?:\.\d{1,3}){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*(?:%\S+)?)$/;
 const DURATION = /^[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|ms|s|m|h))+$|^0$/;
 const SIZE = /^[-+]?[\d,]+(?:\.\d+)? *(?:[kMGTPE]?i?B?|%) *$/i;
 /** YAML 1.1 booleans, which Talos accepts in boolean fields. */
 const OLD_BOOLEAN = /^(?:[yYnN]|yes|no|on|off)$/;
 
 const WANTED = {
-  text: { is: (value: ConfigValue) => isScalar(value), what: 'a text' },
+  text: { is: (value: ConfigValue) => isScalar(value), what: 'a string' },
   boolean: {
     is: (value: ConfigValue) =>
       typeof value === 'boolean' || (typeof value === 'string' && OLD_BOOLEAN.test(value)),
     what: 'true or false, without quotes',
   },
-  integer: { is: isInteger, what: 'a whole number, without quotes' },
+  integer: { is: isInteger, what: 'an integer, without quotes' },
   duration: {
     is: (value: ConfigValue) => value === 0 || (typeof value === 'string' && DURATION.test(value)),
     what: 'a duration, such as 90s or 1h30m',
@@ -34,26 +34,24 @@ const WANTED = {
   },
   flag: {
     is: (value: ConfigValue) => (Array.isArray(value) ? value : [value]).every(isScalar),
-    what: 'a text, or a list of texts',
+    what: 'a string or a list of strings',
   },
   address: {
-    is: (value: ConfigValue) => typeof value === 'string' && ADDRESS.test(value),
+    is: (value: ConfigValue) => typeof value === 'string' && (value === '' || isAddress(value)),
     what: 'an IP address, such as 192.0.2.1',
   },
   subnet: {
-    is: (value: ConfigValue) => typeof value === 'string' && isSubnet(value),
-    what: 'an address and a prefix length, such as 192.0.2.0/24',
+    is: (value: ConfigValue) => typeof value === 'string' && (value === '' || isSubnet(value)),
+    what: 'a CIDR, such as 192.0.2.0/24',
   },
 } as const;
 
 /** Whether the text is in CIDR notation. */
-export function isSubnet(text: string): boolean {
-  const [address = '', length = '', ...rest] = text.split('/');
-  const bits = address.includes(':') ? 128 : 32;
-  return rest.length === 0 && ADDRESS.test(address) && /^\d{1,3}$/.test(length) && Number(length) <= bits;
-}
+export const isSubnet = (text: string): boolean => parsePrefix(text) !== undefined;
 
-export const isAddress = (text: string): boolean => ADDRESS.test(text);
+/** An IPv6 address may have a zone. */
+export const isAddress = (text: string): boolean =>
+  parseAddress(text.includes(':') ? (text.split('%')[0] ?? '') : text) !== undefined;
 
 export function checkShape(
   value: ConfigValue,
@@ -112,7 +110,7 @@ function isInteger(value: ConfigValue): boolean {
 const unknownKey = (path: readonly string[]): Finding => ({
   path: path.join('.'),
   code: 'CONFIG_KEY_UNKNOWN',
-  reason: 'Talos knows no such key',
+  reason: 'unknown field',
   remedy: 'Remove it or correct its spelling.',
 });
 
@@ -120,5 +118,5 @@ const wrongType = (path: readonly string[], expected: string): Finding => ({
   path: path.join('.'),
   code: 'CONFIG_VALUE_INVALID',
   reason: `must be ${expected}`,
-  remedy: `Write ${expected}.`,
+  remedy: 'Change the value.',
 });

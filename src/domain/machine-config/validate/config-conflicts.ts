@@ -55,8 +55,8 @@ function checkNames(documents: readonly ConfigMap[]): Finding[] {
           {
             path: kind,
             code: 'CONFIG_CONFLICT',
-            reason: `"${name}" has a ${other.kind} already`,
-            remedy: 'Write all of it in one of the two documents.',
+            reason: `"${name}" already has a ${other.kind}`,
+            remedy: 'Merge the settings into one of the two documents.',
           },
         ];
   });
@@ -81,8 +81,8 @@ function checkReplaced(documents: readonly ConfigMap[]): Finding[] {
           {
             path: kind,
             code: 'CONFIG_CONFLICT',
-            reason: `the same is set in ${taken}`,
-            remedy: `Write ${taken} instead of the document.`,
+            reason: `conflicts with ${taken}`,
+            remedy: 'Remove this document and use that field.',
           },
         ];
   });

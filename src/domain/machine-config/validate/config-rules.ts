@@ -1,5 +1,5 @@
 /** What Talos requires of a complete config beyond known keys: each rule says why a machine would refuse it. */
-import { identityOf, isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
+import { identityOf, isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 
 export interface Finding {
   readonly path: string;
@@ -69,7 +69,14 @@ function missing(document: ConfigMap, paths: readonly string[]): Finding[] {
 function checkType(type: ConfigValue | undefined): Finding[] {
   return ['controlplane', 'worker', 'join', 'init', undefined].includes(type as string | undefined)
     ? []
-    : [finding('machine.type', 'CONFIG_VALUE_INVALID', 'is no machine type', 'Use controlplane or worker.')];
+    : [
+        finding(
+          'machine.type',
+          'CONFIG_VALUE_INVALID',
+          'is not a valid machine type',
+          'Use controlplane or worker.',
+        ),
+      ];
 }
 
 function checkControlPlane(document: ConfigMap): Finding[] {
@@ -94,7 +101,7 @@ function checkWorker(document: ConfigMap): Finding[] {
     isFilled(valueAt(document, 'machine.ca.crt')) || isFilled(valueAt(document, 'machine.acceptedCAs'));
   return [
     ...FORBIDDEN_ON_WORKERS.filter((path) => isFilled(valueAt(document, path))).map((path) =>
-      finding(path, 'CONFIG_FIELD_FORBIDDEN', 'must not be on a worker', 'Remove it.'),
+      finding(path, 'CONFIG_FIELD_FORBIDDEN', 'is not allowed on a worker', 'Remove it.'),
     ),
     ...(trust
       ? []
@@ -116,7 +123,7 @@ function checkInstall(document: ConfigMap): Finding[] {
         finding(
           'machine.install.extraKernelArgs',
           'CONFIG_CONFLICT',
-          'excludes grubUseUKICmdline',
+          'cannot be used with grubUseUKICmdline',
           'Put kernel arguments into the schematic.',
         ),
       ]
@@ -132,7 +139,7 @@ function checkEndpoint(endpoint: ConfigValue | undefined): Finding[] {
         finding(
           'cluster.controlPlane.endpoint',
           'CONFIG_VALUE_INVALID',
-          'is no https URL of host and port',
+          'must be an https URL with a host and port',
           'Use https://host:port.',
         ),
       ];
@@ -155,14 +162,7 @@ function checkImage(document: ConfigMap, path: string): Finding[] {
   const image = valueAt(document, path);
   return typeof image !== 'string' || image === '' || /:v\d+\.\d+\.\d+[^@/]*(@|$)/.test(image)
     ? []
-    : [
-        finding(
-          path,
-          'CONFIG_VALUE_INVALID',
-          'carries no version tag',
-          'Name the image with its tag :vX.Y.Z.',
-        ),
-      ];
+    : [finding(path, 'CONFIG_VALUE_INVALID', 'has no version tag', 'Add a tag in the form :vX.Y.Z.')];
 }
 
 function checkPersist(document: ConfigMap): Finding[] {
@@ -179,7 +179,7 @@ export function checkTogether(documents: readonly ConfigMap[]): Finding[] {
     return [];
   }
   const auto = hostname['auto'];
-  const both = isFilled(hostname['hostname']) && isFilled(auto) && auto !== 'off';
+  const both = isFilled(hostname['hostname']) && isFilled(auto) && textOf(auto ?? '').toLowerCase() !== 'off';
   const doubled =
     isFilled(valueAt(v1alpha1, 'machine.network.hostname')) ||
     valueAt(v1alpha1, 'machine.features.stableHostname') === true;
@@ -189,8 +189,8 @@ export function checkTogether(documents: readonly ConfigMap[]): Finding[] {
           finding(
             'HostnameConfig.auto',
             'CONFIG_CONFLICT',
-            'excludes a fixed hostname',
-            'Set auto: off, or leave the hostname out.',
+            'cannot be used with a static hostname',
+            'Set auto: off, or remove the hostname.',
           ),
         ]
       : []),

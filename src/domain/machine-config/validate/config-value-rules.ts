@@ -1,15 +1,16 @@
 /** Finds values that parse but fail Talos's validation of the whole config. */
-import { isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
+import { isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 import type { Finding } from './config-rules';
 import { checkNetworkValues } from './network-value-rules';
 import { checkNodeValues } from './node-value-rules';
+import type { TalosContract } from '../talos-contract';
 
-export function checkValues(document: ConfigMap): Finding[] {
+export function checkValues(document: ConfigMap, contract: TalosContract): Finding[] {
   const type = valueAt(document, 'machine.type');
   return [
     ...checkInlineManifests(document),
     ...checkRegistries(document),
-    ...checkHostDns(document),
+    ...(contract >= 13 ? checkHostDns(document) : []),
     ...checkLogging(document),
     ...checkInterfaces(document),
     ...checkKubeletConfig(document),
@@ -37,18 +38,18 @@ const filled = (value: ConfigValue | undefined): boolean =>
 
 function checkInlineManifests(document: ConfigMap): Finding[] {
   const at = 'cluster.inlineManifests';
-  const names = listAt(document, at).map(({ name }) => (typeof name === 'string' ? name.trim() : ''));
+  const names = listAt(document, at).map(({ name }) => textOf(name ?? '').trim());
   return names.flatMap((name, i) => {
     if (name === '') {
-      return [invalid(`${at}.${i}.name`, 'an inline manifest needs a name', 'Name it.')];
+      return [invalid(`${at}.${i}.name`, 'an inline manifest needs a name', 'Add a name.')];
     }
     return names.indexOf(name) === i
       ? []
       : [
           invalid(
             `${at}.${i}.name`,
-            `there are two inline manifests named "${name}"`,
-            'Rename one of them: lists are appended, so that the second does not replace the first.',
+            `duplicate inline manifest "${name}"`,
+            'Rename one of them. Patches append to lists and do not replace entries.',
           ),
         ];
   });
@@ -63,7 +64,7 @@ function checkCni(document: ConfigMap): Finding[] {
   const { urls } = cni;
   const name = typeof cni['name'] === 'string' ? cni['name'] : '';
   if (!['flannel', 'custom', 'none'].includes(name)) {
-    return [invalid(`${at}.name`, 'is none of flannel, custom and none', 'Use one of them.')];
+    return [invalid(`${at}.name`, 'is not a supported CNI', 'Use flannel, custom or none.')];
   }
   return name !== 'custom' && Array.isArray(urls) && urls.length > 0
     ? [invalid(`${at}.urls`, `must be empty when the CNI is ${name}`, 'Use custom, or remove the URLs.')]
@@ -75,7 +76,7 @@ function checkRegistries(document: ConfigMap): Finding[] {
     const at = `machine.registries.${part}`;
     return Object.entries(mapAt(document, at))
       .filter(([, entry]) => entry === null)
-      .map(([host]) => invalid(`${at}.${host}`, 'says nothing', 'Fill it in, or take it out.'));
+      .map(([host]) => invalid(`${at}.${host}`, 'is empty', 'Set a value or remove it.'));
   });
 }
 
@@ -103,10 +104,10 @@ function checkLogging(document: ConfigMap): Finding[] {
   return listAt(document, at).flatMap(({ endpoint, format }, i) => [
     ...(typeof endpoint === 'string' && /^(?:tcp|udp):\/\/[^/]/.test(endpoint)
       ? []
-      : [invalid(`${at}.${i}.endpoint`, 'is no tcp:// or udp:// address', 'Use tcp://host:port/.')]),
+      : [invalid(`${at}.${i}.endpoint`, 'must be a tcp:// or udp:// address', 'Use tcp://host:port/.')]),
     ...(format === 'json_lines'
       ? []
-      : [invalid(`${at}.${i}.format`, 'is no format that Talos has', 'Use json_lines.')]),
+      : [invalid(`${at}.${i}.format`, 'is not a supported log format', 'Use json_lines.')]),
   ]);
 }
 
@@ -122,7 +123,7 @@ function checkInterfaces(document: ConfigMap): Finding[] {
       invalid(
         `${at}.${i}`,
         named ? 'has both interface and deviceSelector' : 'has neither interface nor deviceSelector',
-        'Give it one of the two.',
+        'Set one of them.',
       ),
     ];
   });
@@ -150,7 +151,7 @@ function checkForWorkers(document: ConfigMap): Finding[] {
   return forbidden.map((path) => ({
     path,
     code: 'CONFIG_FIELD_FORBIDDEN',
-    reason: 'must not be on a worker',
-    remedy: 'Move it to the patches of the control plane.',
+    reason: 'is not allowed on a worker',
+    remedy: 'Move it to the ControlPlane patches.',
   }));
 }

@@ -4,6 +4,7 @@ import { isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../con
 import type { Finding } from './config-rules';
 import type { FieldsShape } from '../schema/field-shape';
 import { checkEncryptionKeys } from './node-value-rules';
+import { numberIn } from './field-rule';
 
 /** `isComplete` means all enum values of this Talos version are known. */
 export function checkDocumentValues(
@@ -33,7 +34,7 @@ function checkEncryption({ encryption }: ConfigMap, kind: string): Finding[] {
     return [];
   }
   return [
-    ...refuseUnless(isNamed, [`${at}.provider`, 'is required', 'Write provider: luks2.']),
+    ...refuseUnless(isNamed, [`${at}.provider`, 'is required', 'Set provider: luks2.']),
     ...checkEncryptionKeys(encryption, at),
   ];
 }
@@ -48,15 +49,15 @@ function checkLink({ addresses, routes }: ConfigMap, kind: string): Finding[] {
     ...items(addresses).flatMap(({ address }, i) =>
       refuseUnless(isFilled(address) && !UNSPECIFIED.test(textOf(address ?? '')), [
         `${kind}.addresses.${i}.address`,
-        'is no address of a machine',
-        'Write an address and a prefix length, such as 192.0.2.5/24.',
+        'is not a valid host address',
+        'Use CIDR notation, such as 192.0.2.5/24.',
       ]),
     ),
     ...items(routes).flatMap(({ destination }, i) =>
       refuseUnless(!isFilled(destination) || !UNSPECIFIED.test(textOf(destination ?? '')), [
         `${kind}.routes.${i}.destination`,
-        'stands for every address',
-        'Leave the destination out: a gateway alone makes the default route.',
+        'must not be the unspecified address',
+        'For a default route, omit the destination and set only the gateway.',
       ]),
     ),
   ];
@@ -81,23 +82,19 @@ function checkVolume(document: ConfigMap, kind: string): Finding[] {
   return [
     ...refuseUnless(!isFilled(name) || /^[A-Za-z0-9-]{1,34}$/.test(textOf(name ?? '')), [
       `${kind}.name`,
-      'is no name of a volume',
+      'is not a valid volume name',
       'Use at most 34 letters, digits and -.',
     ]),
-    ...refuseUnless(type !== 'partition' || sizes.length > 0, [
-      at,
-      'has no size',
-      'Give it minSize or maxSize.',
-    ]),
+    ...refuseUnless(type !== 'partition' || sizes.length > 0, [at, 'has no size', 'Set minSize or maxSize.']),
     ...refuseUnless(type !== 'disk' || (sizes.length === 0 && !isFilled(written['grow'])), [
       at,
-      'has a size, and the volume takes the whole disk',
-      'Leave minSize, maxSize and grow out.',
+      'cannot set a size for a whole-disk volume',
+      'Remove minSize, maxSize and grow.',
     ]),
     ...refuseUnless(type !== 'directory' || Object.keys(written).length === 0, [
       at,
-      'is for volumes that are no directories',
-      'Leave it out.',
+      'is not allowed for directory volumes',
+      'Remove the field.',
     ]),
   ];
 }
@@ -127,20 +124,20 @@ const RULES: Readonly<Record<string, (document: ConfigMap, isComplete: boolean) 
   BlackholeRouteConfig: ({ name }) =>
     refuseUnless(!isFilled(name) || isSubnet(textOf(name ?? '')), [
       'BlackholeRouteConfig.name',
-      'is no subnet',
-      'The name is the subnet, such as 192.0.2.0/24.',
+      'is not a valid subnet',
+      'Use a CIDR as the name, such as 192.0.2.0/24.',
     ]),
   EventSinkConfig: ({ endpoint }) =>
     refuseUnless(matches(endpoint, /^\S+:\d+$/), [
       'EventSinkConfig.endpoint',
-      'is no host and port',
+      'is not a valid endpoint',
       'Use host:port.',
     ]),
   ExtensionServiceConfig: ({ configFiles, environment }) => [
     ...refuseUnless(isFilled(configFiles) || isFilled(environment), [
       'ExtensionServiceConfig',
       'has neither configFiles nor environment',
-      'Give it one of the two.',
+      'Set one of them.',
     ]),
     ...(Array.isArray(configFiles) ? configFiles : []).flatMap((file, i) =>
       ['content', 'mountPath'].flatMap((key) =>
@@ -156,16 +153,16 @@ const RULES: Readonly<Record<string, (document: ConfigMap, isComplete: boolean) 
     refuseUnless(isFilled(auto) || isFilled(hostname), [
       'HostnameConfig',
       'has neither auto nor hostname',
-      'Give it one of the two.',
+      'Set one of them.',
     ]),
   KmsgLogConfig: ({ url }) =>
     refuseUnless(matches(url, /^(?:tcp|udp):\/\/[^/]/), [
       'KmsgLogConfig.url',
-      'is no tcp:// or udp:// address',
+      'must be a tcp:// or udp:// address',
       'Use tcp://host:port/.',
     ]),
   KubeSpanConfig: ({ mtu }) =>
-    refuseUnless(!isFilled(mtu) || Number(mtu) >= 1280, [
+    refuseUnless(!isFilled(mtu) || numberIn(mtu) >= 1280, [
       'KubeSpanConfig.mtu',
       'is below 1280',
       'Use at least 1280.',
@@ -176,7 +173,7 @@ const RULES: Readonly<Record<string, (document: ConfigMap, isComplete: boolean) 
     (Array.isArray(endpoints) ? endpoints : []).flatMap((endpoint, i) =>
       refuseUnless(isMap(endpoint) && matches(endpoint['url'], /^https?:\/\/[^/]/), [
         `RegistryMirrorConfig.endpoints.${i}.url`,
-        'is no http(s) URL',
+        'must be an http(s) URL',
         'Use https://host.',
       ]),
     ),
@@ -193,30 +190,30 @@ const RULES: Readonly<Record<string, (document: ConfigMap, isComplete: boolean) 
       : refuseUnless(isFilled(valueAt(document, 'provisioning.diskSelector.match')), [
           'UserVolumeConfig.provisioning.diskSelector.match',
           'is required',
-          'Say which disks may be used, such as !system_disk.',
+          'Add a disk selector, such as !system_disk.',
         ]),
   VLANConfig: ({ vlanID }) =>
-    refuseUnless(Number(vlanID) >= 1 && Number(vlanID) <= 4094, [
+    refuseUnless(numberIn(vlanID) >= 1 && numberIn(vlanID) <= 4094, [
       'VLANConfig.vlanID',
-      'is not from 1 to 4094',
-      'Write the number of the VLAN.',
+      'must be between 1 and 4094',
+      'Use a valid VLAN ID.',
     ]),
   VolumeConfig: ({ name, provisioning }, isComplete) => [
     ...refuseUnless(!isComplete || !isFilled(name) || SYSTEM_VOLUMES.includes(textOf(name ?? '')), [
       'VolumeConfig.name',
-      `is none of ${SYSTEM_VOLUMES.join(', ')}`,
-      'Use UserVolumeConfig for a volume of your own.',
+      `must be one of ${SYSTEM_VOLUMES.join(', ')}`,
+      'Use UserVolumeConfig for custom volumes.',
     ]),
     ...refuseUnless(name !== 'STATE' || !saysWhere(provisioning), [
       'VolumeConfig.provisioning',
-      'is not for the volume STATE',
-      'Leave it out: Talos decides its size and place.',
+      'is not allowed for the STATE volume',
+      'Remove it; Talos sets the size and location.',
     ]),
   ],
   ZswapConfig: ({ maxPoolPercent }) =>
     refuseUnless(
-      !isFilled(maxPoolPercent) || (Number(maxPoolPercent) >= 0 && Number(maxPoolPercent) <= 100),
-      ['ZswapConfig.maxPoolPercent', 'is not from 0 to 100', 'Write a percentage.'],
+      !isFilled(maxPoolPercent) || (numberIn(maxPoolPercent) >= 0 && numberIn(maxPoolPercent) <= 100),
+      ['ZswapConfig.maxPoolPercent', 'must be between 0 and 100', 'Specify a percentage.'],
     ),
 };
 
@@ -230,8 +227,8 @@ function saysWhere(provisioning: ConfigValue | undefined): boolean {
 const mustBeAddress = (kind: string, name: ConfigValue | undefined): Finding[] =>
   refuseUnless(!isFilled(name) || isAddress(textOf(name ?? '')), [
     `${kind}.name`,
-    'is no IP address',
-    'The name of this kind is an address, such as 192.0.2.1.',
+    'is not a valid IP address',
+    'Use an address as the name, such as 192.0.2.1.',
   ]);
 
 /** Accepts ports and ranges, such as `80` and `8000-8100`. */
@@ -241,8 +238,8 @@ function checkPorts(document: ConfigMap): Finding[] {
     const [, from = '', to = from] = /^(\d+)(?:-(\d+))?$/.exec(textOf(port)) ?? [];
     return refuseUnless(from !== '' && Number(from) <= Number(to) && Number(to) <= 65_535, [
       `NetworkRuleConfig.portSelector.ports.${i}`,
-      'is no port or range of ports',
-      'Write 80, or 8000-8100.',
+      'is not a valid port or port range',
+      'Use a value such as 80 or 8000-8100.',
     ]);
   });
 }

@@ -31,8 +31,8 @@ function checkSubnets(document: ConfigMap, path: string): Finding[] {
       : [
           invalid(
             `${path}.${i}`,
-            `"${text}" is no subnet`,
-            'Write an address and a prefix length, such as 192.0.2.0/24.',
+            `"${text}" is not a valid subnet`,
+            'Use CIDR notation, such as 192.0.2.0/24.',
           ),
         ],
   );
@@ -43,7 +43,7 @@ function checkLinks(document: ConfigMap): Finding[] {
   return listAt(document, at).flatMap((device, i) => [
     ...checkLink(device, `${at}.${i}`),
     ...(isMap(device['deviceSelector']) && Object.keys(device['deviceSelector']).length === 0
-      ? [invalid(`${at}.${i}.deviceSelector`, 'selects nothing', 'Give it at least one field.')]
+      ? [invalid(`${at}.${i}.deviceSelector`, 'is an empty selector', 'Set at least one field.')]
       : []),
     ...listOf(device['vlans']).flatMap((vlan, j) => checkLink(vlan, `${at}.${i}.vlans.${j}`)),
   ]);
@@ -57,15 +57,15 @@ function checkLink(link: ConfigMap, at: string): Finding[] {
       : [
           invalid(
             `${at}.addresses.${i}`,
-            `"${text}" is no IP address`,
-            'Write an address and a prefix length, such as 192.0.2.5/24.',
+            `"${text}" is not a valid IP address`,
+            'Use CIDR notation, such as 192.0.2.5/24.',
           ),
         ],
   );
   return [
     ...addresses,
     ...(isFilled(vip) && !isAddress(textOf(vip ?? ''))
-      ? [invalid(`${at}.vip.ip`, 'is no IP address', 'Write the shared address.')]
+      ? [invalid(`${at}.vip.ip`, 'is not a valid IP address', 'Specify the virtual IP.')]
       : []),
     ...listOf(link['routes']).flatMap((route, i) => checkRoute(route, `${at}.routes.${i}`)),
   ];
@@ -73,14 +73,14 @@ function checkLink(link: ConfigMap, at: string): Finding[] {
 
 function checkRoute({ network, gateway }: ConfigMap, at: string): Finding[] {
   if (!isFilled(network) && !isFilled(gateway)) {
-    return [invalid(at, 'has neither network nor gateway', 'Give it one of the two.')];
+    return [invalid(at, 'has neither network nor gateway', 'Set one of them.')];
   }
   return [
     ...(isFilled(network) && !isSubnet(textOf(network ?? ''))
-      ? [invalid(`${at}.network`, 'is no subnet', 'Write an address and a prefix length, such as 0.0.0.0/0.')]
+      ? [invalid(`${at}.network`, 'is not a valid subnet', 'Use CIDR notation, such as 0.0.0.0/0.')]
       : []),
     ...(isFilled(gateway) && !isAddress(textOf(gateway ?? ''))
-      ? [invalid(`${at}.gateway`, 'is no IP address', 'Write the address of the gateway.')]
+      ? [invalid(`${at}.gateway`, 'is not a valid IP address', 'Specify the gateway address.')]
       : []),
   ];
 }
@@ -99,7 +99,7 @@ function checkBonds(document: ConfigMap): Finding[] {
         ? [invalid(`${at}.${i}`, 'is both a bond and a bridge', 'Keep one of the two.')]
         : []),
       ...taken.map((name) =>
-        invalid(`${at}.${i}`, `"${name}" is part of another link already`, 'Name it in one of them.'),
+        invalid(`${at}.${i}`, `"${name}" already belongs to another link`, 'List it in only one link.'),
       ),
     ];
   });
@@ -109,7 +109,13 @@ function checkDnsDomain(document: ConfigMap): Finding[] {
   const at = 'cluster.network.dnsDomain';
   const domain = valueAt(document, at);
   return isFilled(domain) && !DNS_NAME.test(textOf(domain ?? ''))
-    ? [invalid(at, 'is no DNS name', 'Use lower-case letters, digits, - and dots, such as cluster.local.')]
+    ? [
+        invalid(
+          at,
+          'is not a valid DNS name',
+          'Use lower-case letters, digits, - and dots, such as cluster.local.',
+        ),
+      ]
     : [];
 }
 

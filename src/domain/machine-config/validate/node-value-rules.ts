@@ -30,8 +30,8 @@ function checkKeys(document: ConfigMap, path: string): Finding[] {
       : [
           invalid(
             path,
-            `"${key}" is no key that Kubernetes takes`,
-            'Write a name, or prefix/name: letters, digits, -, _ and dots.',
+            `"${key}" is not a valid Kubernetes key`,
+            'Use name or prefix/name, with letters, digits, -, _ and dots.',
           ),
         ];
   });
@@ -45,7 +45,7 @@ function checkLabelValues(document: ConfigMap): Finding[] {
       : [
           invalid(
             `machine.nodeLabels.${key}`,
-            'is no value of a label',
+            'is not a valid label value',
             'Use at most 63 letters, digits, -, _ and dots.',
           ),
         ];
@@ -62,8 +62,8 @@ function checkTaints(document: ConfigMap): Finding[] {
       : [
           invalid(
             `machine.nodeTaints.${key}`,
-            'names no effect of a taint',
-            `End it in one of ${EFFECTS.join(', ')}.`,
+            'has no valid taint effect',
+            `End the value with one of ${EFFECTS.join(', ')}.`,
           ),
         ],
   );
@@ -81,13 +81,11 @@ export function checkEncryptionKeys({ keys }: ConfigMap, at: string): Finding[] 
   const list = Array.isArray(keys) ? keys.map((key) => (isMap(key) ? key : {})) : [];
   const slots = list.map(({ slot }) => slot ?? 0);
   return [
-    ...(list.length > 0 ? [] : [invalid(`${at}.keys`, 'is required', 'Name at least one key.')]),
+    ...(list.length > 0 ? [] : [invalid(`${at}.keys`, 'is required', 'Add at least one key.')]),
     ...list.flatMap((key, i) => [
       ...(KEY_KINDS.some((kind) => isMap(key[kind]))
         ? []
-        : [
-            invalid(`${at}.keys.${i}`, 'says not what the key is', `Give it one of ${KEY_KINDS.join(', ')}.`),
-          ]),
+        : [invalid(`${at}.keys.${i}`, 'has no key type', `Set one of ${KEY_KINDS.join(', ')}.`)]),
       ...(slots.indexOf(slots[i] ?? 0) === i
         ? []
         : [invalid(`${at}.keys.${i}.slot`, 'is taken by another key', 'Use another slot.')]),

@@ -45,7 +45,7 @@ function checkDocument(document: ConfigMap, contract: TalosContract): Finding[] 
     return [
       ...checkShape(document, V1ALPHA1_FIELDS, [], { isComplete: true }),
       ...checkV1Alpha1(document),
-      ...checkValues(document),
+      ...checkValues(document, contract),
     ];
   }
   const { apiVersion, kind } = identityOf(document);
@@ -54,7 +54,7 @@ function checkDocument(document: ConfigMap, contract: TalosContract): Finding[] 
     return checkFieldsOf(document, kind, contract);
   }
   const reason =
-    since === undefined || apiVersion !== 'v1alpha1' ? 'no Talos knows this kind' : `needs Talos 1.${since}`;
+    since === undefined || apiVersion !== 'v1alpha1' ? 'unknown document kind' : `needs Talos 1.${since}`;
   return [{ path: kind, code: 'CONFIG_KIND_UNKNOWN', reason, remedy: 'Remove the document.' }];
 }
 
@@ -78,7 +78,7 @@ function checkDoubles(documents: readonly ConfigMap[]): Finding[] {
   return [...new Set(names.filter((name, i) => names.indexOf(name) !== i))].map((name) => ({
     path: name,
     code: 'CONFIG_DOCUMENT_DUPLICATE',
-    reason: 'the document is there twice',
+    reason: 'duplicate document',
     remedy: 'Keep one.',
   }));
 }

@@ -1,10 +1,10 @@
 /** The age of a cluster's newest backup, its conditions, and the actions that it permits. */
 import {
   coversLoss,
-  judgeBackupAge,
+  evaluateBackupAge,
   type BackupAge,
   type BackupStanding,
-} from '../../backup/judge-backup-age';
+} from '../../backup/evaluate-backup-age';
 import { TOLD_DRILLS } from '../../backup/schedule-inspection';
 import type { ConditionDraft } from '../../shared/condition';
 import { saidAt } from '../../shared/said-at';
@@ -46,7 +46,7 @@ const REASONS: Readonly<
 
 /** Empty when backups are off. These conditions do not affect Ready. */
 export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
-  const standing = judgeBackupAge(ageOf(snapshot));
+  const standing = evaluateBackupAge(ageOf(snapshot));
   if (standing === 'Off' || snapshot.cluster.bootstrappedAt === undefined) {
     return [];
   }
@@ -54,8 +54,8 @@ export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const [status, reason] = REASONS[standing];
   const message =
     newest === undefined
-      ? 'there is no backup of its etcd yet'
-      : `the newest verified backup of its etcd is of ${saidAt(newest.takenAt)}`;
+      ? 'no etcd backup exists yet'
+      : `the newest verified etcd backup is from ${saidAt(newest.takenAt)}`;
   return [
     { type: 'BackedUp', status: newest === undefined ? 'False' : status, reason, message },
     ...drillConditions(snapshot),
@@ -75,8 +75,8 @@ function drillConditions({ cluster: { backup } }: ClusterSnapshot): ConditionDra
           type,
           status: 'False',
           reason: 'DrillFailed',
-          message: `no etcd could be started from a backup, ${drill.failures} times in a row`,
+          message: `the restore drill failed ${drill.failures} times in a row`,
         },
       ]
-    : [{ type, status: 'True', reason: 'Drilled', message: 'an etcd is started from a backup each week' }];
+    : [{ type, status: 'True', reason: 'Drilled', message: 'a restore drill runs each week' }];
 }

@@ -36,7 +36,7 @@ export function awaitLastSnapshot(snapshot: ClusterSnapshot, since: Date): Contr
 }
 
 /** Only a backup taken after `since` counts. */
-function awaitBackup(
+export function awaitBackup(
   { cluster, now }: ClusterSnapshot,
   occasion: BackupOccasion,
   since: Date,
@@ -49,7 +49,7 @@ function awaitBackup(
   const { askedAt, failures } = backup;
   const wasAsked =
     askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() < ASK_AGAIN_MS;
-  const because = `its etcd is backed up before its ${occasion === 'request' ? 'repair' : occasion}`;
+  const because = `backing up etcd before the ${occasion === 'request' ? 'repair' : occasion}`;
   const tried = failures > 0 ? `; ${counted(failures, 'attempt has', 'attempts have')} failed` : '';
   return {
     steps: wasAsked ? [] : [step('AskForBackup', name, because, { occasion })],

@@ -29,7 +29,7 @@ export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decisi
   if (lost !== undefined) {
     return awaitFence(lost);
   }
-  const because = `its etcd is restored to what it was at ${saidAt(restore.takenAt)}`;
+  const because = `restoring etcd to the backup from ${saidAt(restore.takenAt)}`;
   return { steps: [{ ...step('BeginRestore', name, because, {}), disruptive: true }], waiting: [] };
 }
 
@@ -39,9 +39,9 @@ function awaitFence(lost: MachineView): Decision {
   const isBack = history.silentSince === undefined || confirmedPower(lost) === 'running';
   return {
     steps: [],
-    followUps: isBack ? [step('CancelRebuild', hostname, 'it is running again', {})] : [],
+    followUps: isBack ? [step('CancelRebuild', hostname, 'the machine is running again', {})] : [],
     holds: `${hostname} is being fenced for a rebuild`,
-    waiting: [{ on: hostname, message: 'the rebuild waits for its provider to remove it' }],
+    waiting: [{ on: hostname, message: 'waiting for the provider to remove the machine before the rebuild' }],
   };
 }
 
@@ -87,10 +87,10 @@ export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
   return {
     steps: [],
     followUps: toReset.map((m) =>
-      step('ResetMachine', m.hostname, 'its etcd begins anew from a backup', { machineId: m.id }),
+      step('ResetMachine', m.hostname, 'etcd must be restored from a backup', { machineId: m.id }),
     ),
-    holds: `its etcd is being restored to what it was at ${saidAt(restore.takenAt)}`,
-    waiting: unwiped.map((m) => ({ on: m.hostname, message: 'it is wiped before etcd is restored' })),
+    holds: `etcd is being restored to the backup from ${saidAt(restore.takenAt)}`,
+    waiting: unwiped.map((m) => ({ on: m.hostname, message: 'wiping before the etcd restore' })),
   };
 }
 
@@ -110,6 +110,6 @@ function planRestoreEnd({ machines, cluster }: ClusterSnapshot): Decision {
   const fields = { viaMachineId: via.id, staleNodes };
   return {
     ...NOTHING,
-    followUps: [step('EndRestore', cluster.name, 'its Kubernetes API answers again', fields)],
+    followUps: [step('EndRestore', cluster.name, 'the Kubernetes API is available again', fields)],
   };
 }

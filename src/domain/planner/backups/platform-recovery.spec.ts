@@ -9,42 +9,42 @@ const three = (): SnapshotBuilder =>
     .machine('a', 'ready')
     .machine('b', 'ready')
     .machine('c', 'ready');
-const stranger = { id: 'd', hostname: 'd', isLearner: false };
+const unknownMember = { id: 'd', hostname: 'd', isLearner: false };
 
 test.each<[string, SnapshotBuilder, string[]]>([
   ['its machines are as they were', three(), []],
   [
     'one was replaced since',
-    three().marked('c', { gone: true, facts: undefined }).members(stranger),
-    ['its provider has no machine c', 'etcd has a member d whose machine is not known here'],
+    three().marked('c', { gone: true, facts: undefined }).members(unknownMember),
+    ['the provider has no machine c', 'etcd member d has no known machine'],
   ],
   [
     'one is silent',
     three().seen('c', { contact: 'unreachable', etcd: undefined }),
-    ['c does not answer as a machine of this cluster (unreachable)', 'c is no member of its etcd'],
+    ['c does not respond as a machine of this cluster (unreachable)', 'c is not an etcd member'],
   ],
   [
     'one was not looked at since',
     three().marked('a', { factsAt: later(-2000) }),
-    ['a has not been looked at since'],
+    ['a has not been probed since the restore'],
   ],
   [
     'its Talos was upgraded since',
     three().seen('a', { talosVersion: '1.14.0' }),
-    ['a runs Talos 1.14.0, and its template says 1.13.9'],
+    ['a runs Talos 1.14.0, but the template specifies 1.13.9'],
   ],
   [
     'its Kubernetes was upgraded since',
     three().seen('b', { kubernetesVersions: { kubelet: '1.37.0' } }),
-    ['b runs kubelet 1.37.0, and its template says 1.36.3'],
+    ['b runs kubelet 1.37.0, but the template specifies 1.36.3'],
   ],
   [
     'a machine was on its way out',
     three().leaving('c'),
-    ['c was on its way out then', 'etcd has a member c whose machine is not known here'],
+    ['c was being removed at backup time', 'etcd member c has no known machine'],
   ],
-  ['it was being deleted', three().with({ deleteRequestedAt: T0 }), ['it was being deleted then']],
-  ['it was being made', aCluster(1).with({ recovery }), ['its etcd had not been started then']],
+  ['it was being deleted', three().with({ deleteRequestedAt: T0 }), ['being deleted at backup time']],
+  ['it was being made', aCluster(1).with({ recovery }), ['etcd was not bootstrapped at backup time']],
 ])('%s', (_, given, differences) => {
   expect(compareWithRecords(given.build(), recovery)).toEqual(differences);
 });
@@ -56,5 +56,5 @@ test.each([
 ])('nothing is done to a cluster %s before it is released', (_, given) => {
   const { steps, explain } = planCluster(given.build());
   expect(steps).toEqual([]);
-  expect(explain.summary).toContain('nothing is done to it: the platform was restored');
+  expect(explain.summary).toContain('reconciliation is on hold: the platform was restored');
 });

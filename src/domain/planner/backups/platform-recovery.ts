@@ -6,14 +6,10 @@
 import { compareVersions } from '../../version/parse-version';
 import { saidAt } from '../../shared/said-at';
 import type { ClusterPlan } from '../model/cluster-plan';
-import {
-  livingMachines,
-  type ClusterSnapshot,
-  type MachineView,
-  type RecoveryView,
-} from '../model/cluster-snapshot';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { observeMembership } from '../observe/observe-membership';
 import { standingOf } from '../observe/observe-talos-versions';
+import type { RecoveryView } from '../model/recovery-view';
 
 export const RECOVERED = 'MatchesItsRecords';
 const LOOK_AGAIN_MS = 10_000;
@@ -24,9 +20,9 @@ export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryVi
   const unseen = machines.filter(({ factsAt }) => factsAt === undefined || factsAt <= at);
   return [
     ...intentions(snapshot),
-    ...unseen.map(({ hostname }) => `${hostname} has not been looked at since`),
+    ...unseen.map(({ hostname }) => `${hostname} has not been probed since the restore`),
     ...machines.filter((m) => !unseen.includes(m)).flatMap((m) => complaintsOf(snapshot, m)),
-    ...(snapshot.cluster.bootstrappedAt === undefined ? [] : judgeMembers(snapshot)),
+    ...(snapshot.cluster.bootstrappedAt === undefined ? [] : evaluateMembers(snapshot)),
   ];
 }
 
@@ -34,16 +30,16 @@ export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryVi
 function intentions({ cluster, requests, machines }: ClusterSnapshot): string[] {
   const there = new Set(machines.filter((m) => !m.gone).map((m) => m.requestId));
   return [
-    ...(cluster.deleteRequestedAt === undefined ? [] : ['it was being deleted then']),
-    ...(cluster.bootstrappedAt === undefined ? ['its etcd had not been started then'] : []),
-    ...(cluster.restore === undefined ? [] : ['it was being restored then']),
+    ...(cluster.deleteRequestedAt === undefined ? [] : ['being deleted at backup time']),
+    ...(cluster.bootstrappedAt === undefined ? ['etcd was not bootstrapped at backup time'] : []),
+    ...(cluster.restore === undefined ? [] : ['being restored at backup time']),
     ...requests
       .filter(({ phase }) => phase !== 'Deprovisioned')
       .flatMap(({ id, name, deprovisionRequestedAt }) => {
         if (deprovisionRequestedAt !== undefined) {
-          return [`${name} was on its way out then`];
+          return [`${name} was being removed at backup time`];
         }
-        return there.has(id) ? [] : [`its provider has no machine ${name}`];
+        return there.has(id) ? [] : [`the provider has no machine ${name}`];
       }),
   ];
 }
@@ -51,7 +47,7 @@ function intentions({ cluster, requests, machines }: ClusterSnapshot): string[] 
 function complaintsOf({ cluster: { spec } }: ClusterSnapshot, machine: MachineView): string[] {
   const { hostname, facts } = machine;
   if (facts?.contact !== 'configured') {
-    return [`${hostname} does not answer as a machine of this cluster (${facts?.contact ?? 'unreachable'})`];
+    return [`${hostname} does not respond as a machine of this cluster (${facts?.contact ?? 'unreachable'})`];
   }
   const { kubernetesVersions = {}, talosVersion } = facts;
   const newer = Object.entries(kubernetesVersions).find(
@@ -59,28 +55,26 @@ function complaintsOf({ cluster: { spec } }: ClusterSnapshot, machine: MachineVi
   );
   return [
     ...(standingOf(machine, spec.talosVersion) === 'ahead'
-      ? [`${hostname} runs Talos ${talosVersion}, and its template says ${spec.talosVersion}`]
+      ? [`${hostname} runs Talos ${talosVersion}, but the template specifies ${spec.talosVersion}`]
       : []),
     ...(newer === undefined
       ? []
-      : [`${hostname} runs ${newer[0]} ${newer[1]}, and its template says ${spec.kubernetesVersion}`]),
+      : [`${hostname} runs ${newer[0]} ${newer[1]}, but the template specifies ${spec.kubernetesVersion}`]),
   ];
 }
 
-function judgeMembers(snapshot: ClusterSnapshot): string[] {
+function evaluateMembers(snapshot: ClusterSnapshot): string[] {
   const membership = observeMembership(snapshot);
   if (!membership.known) {
-    return ['its etcd members do not agree, or do not answer'];
+    return ['the etcd members disagree or are unreachable'];
   }
   const living = livingMachines(snapshot).filter(({ role }) => role === 'control-plane');
   const owners = new Set(membership.members.map(({ machineId }) => machineId));
   return [
     ...membership.members
       .filter(({ machineId }) => !living.some(({ id }) => id === machineId))
-      .map(({ name, id }) => `etcd has a member ${name || id} whose machine is not known here`),
-    ...living
-      .filter(({ id }) => !owners.has(id))
-      .map(({ hostname }) => `${hostname} is no member of its etcd`),
+      .map(({ name, id }) => `etcd member ${name || id} has no known machine`),
+    ...living.filter(({ id }) => !owners.has(id)).map(({ hostname }) => `${hostname} is not an etcd member`),
   ];
 }
 
@@ -91,10 +85,10 @@ export function withholdRecovered(
 ): ClusterPlan {
   const differences = compareWithRecords(snapshot, recovery);
   const agrees = differences.length === 0;
-  const since = `the platform was restored to what it knew at ${saidAt(recovery.backupAt)}`;
+  const since = `the platform was restored to the backup from ${saidAt(recovery.backupAt)}`;
   const message = agrees
-    ? 'its machines are what the restored records say; its operator lets it go on'
-    : `its machines are not what the restored records say: ${differences.join('; ')}`;
+    ? 'the machines match the restored records; an operator must release the cluster'
+    : `the machines do not match the restored records: ${differences.join('; ')}`;
   const reason = agrees ? 'AwaitsRelease' : 'Differs';
   return {
     ...plan,
@@ -102,7 +96,7 @@ export function withholdRecovered(
     conditions: [...plan.conditions, { type: RECOVERED, status: agrees ? 'True' : 'False', reason, message }],
     explain: {
       ...plan.explain,
-      summary: `nothing is done to it: ${since}, and ${message}`,
+      summary: `reconciliation is on hold: ${since}, and ${message}`,
       next: [],
       refused: [
         ...plan.explain.refused,

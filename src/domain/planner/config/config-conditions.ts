@@ -22,7 +22,7 @@ export function configAccepted(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'ConfigAccepted';
   const cause = describeRejections(snapshot, livingMachines(snapshot));
   return cause === undefined
-    ? { type, status: 'True', reason: 'NoneRefused', message: 'no machine refuses its config' }
+    ? { type, status: 'True', reason: 'NoneRefused', message: 'no machine has rejected its config' }
     : { type, status: 'False', ...cause };
 }
 
@@ -30,7 +30,7 @@ export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'ConfigUpToDate';
   const cause = rebooting(snapshot) ?? applying(snapshot) ?? halted(snapshot) ?? locked(snapshot);
   return cause === undefined
-    ? { type, status: 'True', reason: 'AllApplied', message: 'every machine has its config' }
+    ? { type, status: 'True', reason: 'AllApplied', message: 'all machine configs are up to date' }
     : { type, status: 'False', ...cause };
 }
 
@@ -70,8 +70,8 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
     reason: away.length > 0 ? 'Rebooting' : 'WaitingForReboot',
     message: counted(
       count,
-      'machine reboots into its changed config',
-      'machines reboot into their changed config, one after another',
+      'machine needs a reboot to apply its config',
+      'machines need a rolling reboot to apply their config',
     ),
   };
 }

@@ -48,7 +48,7 @@ export function describeRejection({ message, rolledBack, failedInstalls }: Confi
   if (rolledBack === true) {
     return `was rolled back to its previous config: ${message}`;
   }
-  return failedInstalls === undefined ? `refuses its config: ${message}` : message;
+  return failedInstalls === undefined ? `rejected its config: ${message}` : message;
 }
 
 /** By set id, the machine at which the set's rollout has halted. A rejected first config halts nothing. */

@@ -88,10 +88,10 @@ it('names the machine that it waits for', () => {
   const plan = planCluster(rotating(2).marked('b', { configHash: 'old', locked: true }).build());
   expect(plan.explain.waiting).toContainEqual({
     on: 'demo',
-    message: 'its new certificate authorities wait for machines to be well with their config, or to leave: b',
+    message: 'CA rotation is waiting for machines to be healthy with their config, or removed: b',
   });
   expect(plan.conditions.find(({ type }) => type === 'AuthoritiesReplaced')?.message).toBe(
-    'new certificate authorities: the new ones are trusted besides the old; it waits for 1 machine',
+    'CA rotation: both old and new CAs are trusted; waiting for 1 machine',
   );
 });
 

@@ -11,15 +11,16 @@ import { livingMachines, type ClusterSnapshot, type MachineView } from '../model
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/find-api-server';
 import { isMachineReady } from '../observe/machine-health';
+import { observeRollout } from '../observe/observe-talos-versions';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
 
 /** Phase descriptions, indexed by the number of phases left. */
 const PHASES = [
-  'the old ones are trusted no more',
-  'the new ones issue',
-  'the new ones are trusted besides the old',
-  'they wait for their first turn',
+  'the old CAs are no longer trusted',
+  'the new CAs sign certificates',
+  'both old and new CAs are trusted',
+  'waiting to start',
 ] as const;
 
 /** The number of phases left just before the new CAs start issuing. */
@@ -52,8 +53,13 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
     return restart;
   }
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
+  // Machines that wait for a Talos upgrade get no config, and only a person resumes a halted upgrade.
+  if (awaited.length > 0 && observeRollout(snapshot).failed.length > 0) {
+    const message = `the CA rotation is blocked by a halted Talos upgrade: run "quorate cluster retry-upgrade ${name}"`;
+    return { steps: [], waiting: [{ on: name, message }] };
+  }
   if (awaited.length > 0) {
-    const message = `its new certificate authorities wait for machines to be well with their config, or to leave: ${firstFew(awaited)}`;
+    const message = `CA rotation is waiting for machines to be healthy with their config, or removed: ${firstFew(awaited)}`;
     return { steps: [], waiting: [{ on: name, message }] };
   }
   const { turnsLeft, issueAfter } = caRotation;
@@ -62,10 +68,10 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
   }
   const [type, because] =
     turnsLeft === undefined
-      ? (['BeginCaRotation', 'new certificate authorities were asked for'] as const)
+      ? (['BeginCaRotation', 'CA rotation was requested'] as const)
       : turnsLeft > 0
-        ? (['TurnAuthorities', `every machine is well: ${PHASES[turnsLeft - 1] ?? ''} from now on`] as const)
-        : (['EndCaRotation', 'no machine trusts the old certificate authorities any more'] as const);
+        ? (['TurnAuthorities', `machines are healthy; next phase: ${PHASES[turnsLeft - 1] ?? ''}`] as const)
+        : (['EndCaRotation', 'no machine trusts the old CAs any more'] as const);
   return { steps: [step(type, name, because, {})], waiting: [] };
 }
 
@@ -102,6 +108,6 @@ export function caRotationConditions(snapshot: ClusterSnapshot): readonly Condit
   }
   const left = behind(snapshot).length;
   const phase = PHASES[caRotation.turnsLeft ?? PHASES.length - 1] ?? '';
-  const message = `new certificate authorities: ${phase}${left === 0 ? '' : `; it waits for ${counted(left, 'machine')}`}`;
+  const message = `CA rotation: ${phase}${left === 0 ? '' : `; waiting for ${counted(left, 'machine')}`}`;
   return [{ type: CA_ROTATION, status: 'False', reason: 'Replacing', message }];
 }

@@ -97,7 +97,7 @@ describe('configs that need a reboot', () => {
     expect(stepsOf(given)).toEqual([]);
     expect(conditionOf(given)).toBe('False Locked');
     const { explain, complete } = planCluster(given.build());
-    expect(explain.waiting).toEqual([{ on: 'g1', message: 'it is locked and keeps its config' }]);
+    expect(explain.waiting).toEqual([{ on: 'g1', message: 'config not applied: the machine is locked' }]);
     expect(complete).toBe(true);
   });
 

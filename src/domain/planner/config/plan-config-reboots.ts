@@ -50,7 +50,7 @@ function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView): Decision 
   if (snapshot.cluster.bootstrappedAt === undefined) {
     return NOTHING;
   }
-  const what = { action: 'RebootIntoConfig', what: 'its changed config needs a reboot, which' };
+  const what = { action: 'RebootIntoConfig', what: 'the reboot for a config change' };
   return whyNotInterrupt(snapshot, next, what) ?? rebootOf(snapshot, next);
 }
 
@@ -73,7 +73,7 @@ function ofWorkers(
           ? rebootOf(snapshot, machine)
           : waitingFor(
               machine,
-              `its changed config needs a reboot, which waits for others of set ${set.name}`,
+              `the reboot for a config change is waiting for other machines in set ${set.name}`,
             ),
       ),
   );
@@ -83,7 +83,7 @@ function rebootOf(snapshot: ClusterSnapshot, machine: MachineView): Decision {
   const { id: machineId, hostname, role, facts } = machine;
   const { bootId, talosVersion: version } = facts ?? {};
   if (bootId === undefined || version === undefined) {
-    return waitingFor(machine, 'its changed config needs a reboot, and it does not tell its boot');
+    return waitingFor(machine, 'the config change needs a reboot, but the boot ID is unknown');
   }
   const drain = drainFirst(snapshot, machine, machine.configRejection?.at ?? snapshot.now);
   if (drain !== undefined) {
@@ -91,6 +91,6 @@ function rebootOf(snapshot: ClusterSnapshot, machine: MachineView): Decision {
   }
   const forfeitLeadership = isLeader(machine) && (controlPlaneSet(snapshot)?.replicas ?? 0) > 1;
   const fields = { machineId, version, bootId, forfeitLeadership };
-  const reboot = step('RebootIntoConfig', hostname, 'its changed config needs a reboot', fields);
+  const reboot = step('RebootIntoConfig', hostname, 'the config change needs a reboot', fields);
   return { steps: [{ ...reboot, disruptive: role === 'control-plane' }], waiting: [] };
 }

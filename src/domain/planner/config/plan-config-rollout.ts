@@ -45,7 +45,7 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
       ...controlPlane.steps.filter(({ disruptive }) => !disruptive),
     ],
     waiting: [...free.waiting, ...controlPlane.waiting],
-    ...(changing && { inFlight: `${changing.hostname}: its new config is being verified` }),
+    ...(changing && { inFlight: `${changing.hostname}: verifying the new config` }),
   };
 }
 
@@ -77,7 +77,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     }
     case 'pending':
     case 'stalled':
-      return waitingFor(hostname, `verifying its config: ${message}`);
+      return waitingFor(hostname, `verifying the config: ${message}`);
   }
 }
 
@@ -98,7 +98,7 @@ function planControlPlane(
   const first =
     down === undefined
       ? { steps: [{ ...applyStep(next), disruptive }], waiting: [] }
-      : waitingFor(next.hostname, `its changed config waits for the API server of ${down.hostname}`);
+      : waitingFor(next.hostname, `the config change is waiting for the API server of ${down.hostname}`);
   return joinContributions([first, ...queued]);
 }
 
@@ -158,14 +158,14 @@ function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
 }
 
 const applyStep = ({ id: machineId, hostname }: MachineView): ClusterStep =>
-  step('ApplyConfig', hostname, 'its config changed', { machineId, mode: 'live', verify: true });
+  step('ApplyConfig', hostname, 'the config changed', { machineId, mode: 'live', verify: true });
 
 function describeWait(snapshot: ClusterSnapshot, { hostname, setId }: MachineView): Contribution {
   const halted = haltedRollouts(snapshot).get(setId);
   return waitingFor(
     hostname,
     halted === undefined
-      ? 'its changed config waits for its turn'
-      : `it keeps its config: the rollout halted at ${halted.hostname}`,
+      ? 'the config change is queued'
+      : `config not applied: the rollout halted at ${halted.hostname}`,
   );
 }

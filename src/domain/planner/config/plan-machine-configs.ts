@@ -2,7 +2,6 @@
  * Sends the configs that disrupt nothing: first configs, and changes to machines that do not serve yet. Changes to a serving
  * cluster go through `plan-config-rollout.ts` and `plan-config-reboots.ts`.
  */
-import { whyNotJoin } from '../../machine/judge-join';
 import { joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   isLiving,
@@ -23,11 +22,13 @@ import {
   waitsForReboot,
 } from './config-status';
 import { awaitsUpgrade } from '../observe/observe-talos-versions';
-import { installStep } from '../provision/plan-install';
+import { installStep, whyNotInstall } from '../provision/plan-install';
 import { isUnfenced } from '../backups/plan-restore';
 
 /** A boot that has not started the machine's main service after this time is taken to be stuck. */
 export const BOOT_STUCK_MS = 2 * 60_000;
+/** Longer than an install or a reboot takes. */
+const RESTART_MS = 15 * 60_000;
 
 export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
   if (!snapshot.cluster.hasSecrets) {
@@ -51,7 +52,7 @@ function joinsLivingControlPlane(snapshot: ClusterSnapshot, machine: MachineView
     machine.role === 'control-plane' &&
     machine.facts?.contact === 'maintenance' &&
     isLiving(snapshot) &&
-    whyNotJoin(machine.facts, snapshot.cluster.spec.talosVersion) === undefined
+    whyNotInstall(snapshot, machine) === undefined
   );
 }
 
@@ -60,25 +61,25 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   const { hostname } = machine;
   const rejection = currentRejection(machine);
   if (rejection !== undefined && !mayTryConfig(snapshot, machine)) {
-    return { steps: [], waiting: [{ on: hostname, message: `it ${describeRejection(rejection)}` }] };
+    return { steps: [], waiting: [{ on: hostname, message: `the machine ${describeRejection(rejection)}` }] };
   }
   if (machine.awaitsImage === true) {
-    return { steps: [], waiting: [{ on: hostname, message: 'its image cannot be made yet' }] };
+    return { steps: [], waiting: [{ on: hostname, message: 'no installer image yet' }] };
   }
-  const unfit = whyNotJoin(machine.facts, snapshot.cluster.spec.talosVersion);
+  const unfit = whyNotInstall(snapshot, machine);
   if (unfit !== undefined) {
-    return { steps: [], waiting: [{ on: hostname, message: `it gets no config: ${unfit}` }] };
+    return { steps: [], waiting: [{ on: hostname, message: `config not applied: ${unfit}` }] };
   }
   if (contact === 'maintenance' && !isSettling(snapshot, machine)) {
     const because =
-      machine.configAppliedAt === undefined ? 'it waits for its config' : 'it still waits for its config';
+      machine.configAppliedAt === undefined ? 'needs its initial config' : 'still has no config';
     return {
       steps: [installStep(snapshot, machine, because)],
       waiting: [],
     };
   }
   if (isHeldByLock(machine)) {
-    return { steps: [], waiting: [{ on: hostname, message: 'it is locked and keeps its config' }] };
+    return { steps: [], waiting: [{ on: hostname, message: 'config not applied: the machine is locked' }] };
   }
   return awaitsUpgrade(snapshot, machine) ? NOTHING : planChange(snapshot, machine);
 }
@@ -91,12 +92,12 @@ function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contributi
   });
   if (waitsForReboot(machine)) {
     return isStuckBooting(snapshot, machine) && !haltedRollouts(snapshot).has(setId)
-      ? apply('reboot', 'it cannot finish booting, and its changed config needs a reboot')
+      ? apply('reboot', 'the machine cannot finish booting, and the config change needs a reboot')
       : NOTHING;
   }
   return !isLiving(snapshot) && needsLiveConfig(snapshot, machine)
-    ? apply('live', 'its config changed')
-    : { steps: [], waiting: waitingFor(machine) };
+    ? apply('live', 'the config changed')
+    : { steps: [], waiting: waitingFor(snapshot, machine) };
 }
 
 /** It runs no etcd, or as a worker no kubelet, so a reboot disrupts nothing. */
@@ -110,22 +111,22 @@ export function isStuckBooting({ now }: ClusterSnapshot, { facts, history, role 
   );
 }
 
-function waitingFor(machine: MachineView): Contribution['waiting'] {
+function waitingFor(snapshot: ClusterSnapshot, machine: MachineView): Contribution['waiting'] {
   const on = machine.hostname;
   switch (machine.facts?.contact) {
     case undefined:
-      return [{ on, message: 'it has not been looked at yet' }];
+      return [{ on, message: 'not probed yet' }];
     case 'foreign':
-      return [{ on, message: 'it answers with the certificates of another cluster; wipe it first' }];
+      return [{ on, message: "the machine has another cluster's certificates; wipe it first" }];
     case 'unreachable':
       return [
         {
           on,
-          message: describeSilence(machine),
+          message: describeSilence(snapshot, machine),
         },
       ];
     case 'maintenance':
-      return [{ on, message: 'it took its config and installs' }];
+      return [{ on, message: 'config applied; installing Talos' }];
     case 'configured':
       return machine.facts.ready === true && machine.facts.stage === 'running'
         ? []
@@ -133,14 +134,20 @@ function waitingFor(machine: MachineView): Contribution['waiting'] {
   }
 }
 
-function describeSilence({ facts, configAppliedAt }: MachineView): string {
+function describeSilence(
+  { now }: ClusterSnapshot,
+  { facts, configAppliedAt, history, upgrade }: MachineView,
+): string {
   if (facts?.answeredBy !== undefined) {
-    return 'another machine answers at its address';
+    return 'a different machine responds at this address';
   }
-  return configAppliedAt === undefined ? 'it does not answer' : 'it is installing or rebooting';
+  const restartedAt = upgrade?.sentAt ?? (history.healthyAt === undefined ? configAppliedAt : undefined);
+  return restartedAt !== undefined && now.getTime() - restartedAt.getTime() < RESTART_MS
+    ? 'installing or rebooting'
+    : 'the machine is unreachable';
 }
 
 function describeStage({ facts }: MachineView): string {
   const unmet = facts?.unmetConditions ?? [];
-  return `it is ${facts?.stage ?? 'unknown'}${unmet.length > 0 ? `, waiting for ${unmet.join(', ')}` : ''}`;
+  return `the machine is ${facts?.stage ?? 'unknown'}${unmet.length > 0 ? `, waiting for ${unmet.join(', ')}` : ''}`;
 }

@@ -1,6 +1,6 @@
 /** Checks whether a control-plane machine may go down: the others must be healthy, and etcd must keep quorum. */
 import { headcount, learnersOf } from '../../quorum/etcd-membership';
-import { mayDisrupt, type Refusal as QuorumRefusal } from '../../quorum/judge-membership-change';
+import { mayDisrupt, type Refusal as QuorumRefusal } from '../../quorum/check-membership-change';
 import type { Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
@@ -22,7 +22,7 @@ export function whyNotInterrupt(
   const { hostname, facts } = machine;
   const waiting = (why: string): Contribution => ({
     steps: [],
-    waiting: [{ on: hostname, message: `${what} waits: ${why}` }],
+    waiting: [{ on: hostname, message: `${what} is blocked: ${why}` }],
   });
   const unfit = whyNotHealthy(snapshot, isRemediable(snapshot, machine) ? machine : undefined);
   if (unfit !== undefined) {
@@ -45,10 +45,9 @@ export function whyNotInterrupt(
 }
 
 const WORDS: Readonly<Partial<Record<QuorumRefusal, string>>> = {
-  BackupRequired:
-    'it holds all of etcd and there is no verified backup; a sync with allowUnprotected does it all the same',
-  TwoMembers: 'of two members none can be spared',
-  QuorumAtRisk: 'without it etcd would lose its quorum',
+  BackupRequired: 'the only etcd member has no verified backup; sync with allowUnprotected to proceed anyway',
+  TwoMembers: 'a two-member etcd needs both members for quorum',
+  QuorumAtRisk: 'etcd would lose quorum',
 };
 
 /** Describes what is unhealthy. Undefined if every etcd member and API server is healthy, ignoring `but`. */
@@ -56,14 +55,14 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
   const membership = observeMembership(snapshot);
   const set = controlPlaneSet(snapshot);
   if (!membership.known || set === undefined) {
-    return 'nobody can tell the etcd members for certain';
+    return 'etcd membership is unknown';
   }
   const { n, healthy } = headcount(membership.members);
   if (learnersOf(membership.members).length > 0) {
     return 'a member is still joining';
   }
   if (n !== set.replicas || healthy !== n) {
-    return `${healthy} of ${n} etcd members are healthy, ${set.replicas} wanted`;
+    return `${healthy} of ${n} etcd members are healthy, ${set.replicas} desired`;
   }
   const unready = livingMachines(snapshot)
     .filter(

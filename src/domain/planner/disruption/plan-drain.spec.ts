@@ -115,7 +115,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['ResetMachine w'],
   },
   {
-    name: 'a machine is drained before it reboots into its config',
+    name: 'a machine is drained before rebooting to apply the config',
     given: living('abc').marked('b', reboot),
     steps: ['DrainNode b'],
   },
@@ -168,6 +168,6 @@ test('who waits for pods names them', () => {
     .leaving('d', leaving);
   expect(planCluster(given.build()).explain.waiting).toContainEqual({
     on: 'd',
-    message: 'a/1, a/2, a/3 and 1 more is still on it',
+    message: 'waiting to evict a/1, a/2, a/3 and 1 more',
   });
 });

@@ -34,18 +34,18 @@ export function drainFirst(
     return undefined;
   }
   if (drain !== undefined && ago(drain.startedAt) >= DRAIN_LIMIT_MS) {
-    const because = `${listed(drain.left)} did not move within ${DRAIN_LIMIT_MS / 60_000} minutes`;
+    const because = `${listed(drain.left)} could not be evicted within ${DRAIN_LIMIT_MS / 60_000} minutes`;
     return { steps: [step('GiveUpDrain', hostname, because, { machineId })], holds, waiting: [] };
   }
   const peer = findApiServer(snapshot, machine);
   if (peer === undefined) {
     const mayReturn = drain !== undefined || (hasPeers(snapshot, machine) && ago(since) < NO_API_LIMIT_MS);
-    return mayReturn ? wait('its pods move when a Kubernetes API answers') : undefined;
+    return mayReturn ? wait('the drain is waiting for the Kubernetes API') : undefined;
   }
   if (drain !== undefined && ago(drain.triedAt) < DRAIN_RETRY_MS) {
-    return wait(`${listed(drain.left)} is still on it`);
+    return wait(`waiting to evict ${listed(drain.left)}`);
   }
-  const because = 'its pods move before it goes down';
+  const because = 'the node must be drained before it goes down';
   const fields = { machineId, viaMachineId: peer.id };
   return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
 }
@@ -57,7 +57,7 @@ export const begunFirst = (a: MachineView, b: MachineView): number =>
 const hasPeers = (snapshot: ClusterSnapshot, { id }: MachineView): boolean =>
   snapshot.machines.some((m) => m.setId === controlPlaneSet(snapshot)?.id && m.id !== id && !m.gone);
 
-const listed = (pods: readonly string[]): string => (pods.length === 0 ? 'what it runs' : firstFew(pods));
+const listed = (pods: readonly string[]): string => (pods.length === 0 ? 'the pods' : firstFew(pods));
 
 /** Drains a worker before the reset step of its teardown. */
 export function withDrain(
@@ -79,7 +79,7 @@ export function planUncordon(snapshot: ClusterSnapshot): Contribution {
     return NOTHING;
   }
   const steps = back.map(({ id: machineId, hostname }) =>
-    step('UncordonNode', hostname, 'it was drained, and stays', { machineId, viaMachineId: peer.id }),
+    step('UncordonNode', hostname, 'the node stays in service', { machineId, viaMachineId: peer.id }),
   );
   return { steps, waiting: [] };
 }

@@ -28,7 +28,7 @@ export function freezePlan(plan: ClusterPlan, { at, reason }: Hold): ClusterPlan
   const since = at.toISOString();
   return plan.steps.length === 0
     ? plan
-    : withhold(plan, `the staff of the platform have frozen changes since ${since}: ${reason}`, {
+    : withhold(plan, `platform operators froze changes at ${since}: ${reason}`, {
         reason: 'PlatformFrozen',
         arithmetic: { at: since, why: reason },
       });
@@ -46,7 +46,7 @@ function withhold(
     steps: [],
     explain: {
       ...plan.explain,
-      summary: `${message}; ${held.length === 0 ? summary : `${counted(held.length, 'step waits', 'steps wait')} for its end`}`,
+      summary: `${message}; ${held.length === 0 ? summary : `${counted(held.length, 'step is', 'steps are')} on hold`}`,
       next: [],
       refused: [...refused, ...held],
     },

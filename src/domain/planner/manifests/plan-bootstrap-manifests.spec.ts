@@ -25,7 +25,7 @@ const given = (...views: Partial<ClusterView>[]): SnapshotBuilder =>
 const SYNC = ['SyncBootstrapManifests'];
 
 test.each<[string, SnapshotBuilder, string[], string, boolean]>([
-  ['they are those of the cluster', given(made()), [], 'UpToDate', true],
+  ['they are up to date for the cluster', given(made()), [], 'UpToDate', true],
   ['of an older Talos', given(old), SYNC, 'Outdated', false],
   ['of an older Kubernetes', given(made({ kubernetesVersion: '1.35.4' })), SYNC, 'Outdated', false],
   ['of a backup', given({ bootstrapManifests: undefined }), SYNC, 'Outdated', false],
@@ -87,7 +87,7 @@ test('the condition names what others have set, and what fails', () => {
     planCluster(given(view).build()).conditions.find(({ type }) => type === 'BootstrapManifestsUpToDate')
       ?.message;
   expect(told(made({ kept: ['Deployment coredns spec.replicas (kubectl)'] }))).toContain(
-    'but for what others have set: Deployment coredns spec.replicas (kubectl)',
+    'except for fields with other managers: Deployment coredns spec.replicas (kubectl)',
   );
   expect(told(failing(0, 0))).toBe('ConfigMap coredns: denied');
 });

@@ -18,7 +18,7 @@ export const SOONEST_AGAIN_MS = 10_000;
 export const LATEST_AGAIN_MS = 10 * 60_000;
 
 export const BOOTSTRAP_MANIFESTS = 'BootstrapManifestsUpToDate';
-const WHAT = 'the manifests of Talos';
+const WHAT = 'the bootstrap manifests';
 
 /** True if the manifests were applied for other versions, or came from a backup and have unknown versions. */
 function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }: ClusterSnapshot): boolean {
@@ -49,7 +49,7 @@ export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution 
   if (via === undefined || !controlPlane.every((machine) => isUpToDate(snapshot, machine))) {
     return NOTHING;
   }
-  const because = isOld ? 'the control plane has its versions' : 'some of them failed';
+  const because = isOld ? 'the control plane is up to date' : 'some manifests failed';
   return {
     steps: [step('SyncBootstrapManifests', cluster.name, because, { viaMachineId: via.id })],
     waiting: [],
@@ -82,7 +82,7 @@ export function bootstrapManifestConditions(snapshot: ClusterSnapshot): Conditio
   }
   const versions = `Talos ${spec.talosVersion} and Kubernetes ${spec.kubernetesVersion}`;
   if (areOld(snapshot)) {
-    const message = `${WHAT} are not yet those of ${versions}`;
+    const message = `${WHAT} are not yet updated for ${versions}`;
     const hold = upgradeHoldOf(snapshot);
     return hold === undefined
       ? draft('False', 'Outdated', message)
@@ -92,6 +92,6 @@ export function bootstrapManifestConditions(snapshot: ClusterSnapshot): Conditio
     return draft('False', 'ManifestFailed', made.failure.message);
   }
   const kept = made?.kept ?? [];
-  const others = kept.length === 0 ? '' : `, but for what others have set: ${firstFew(kept)}`;
-  return draft('True', 'UpToDate', `${WHAT} are those of ${versions}${others}`);
+  const others = kept.length === 0 ? '' : `, except for fields with other managers: ${firstFew(kept)}`;
+  return draft('True', 'UpToDate', `${WHAT} are up to date for ${versions}${others}`);
 }

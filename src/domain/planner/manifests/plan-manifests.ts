@@ -5,6 +5,8 @@ import { NOTHING, type Contribution } from '../model/cluster-plan';
 import { controlPlaneSet, livingMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import type { ManifestView } from '../model/manifest-view';
 import { step } from '../model/cluster-step';
+import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST } from '../../konnectivity/agent-manifests';
+import { isUpgrading } from '../observe/observe-talos-versions';
 
 /**
  * A rejected manifest is retried, because another may add the CRD it needs. These bound the delay, which otherwise
@@ -27,6 +29,17 @@ function pauseOf({ failure }: ManifestView): number {
   return Math.min(longest, Math.max(MANIFEST_RETRY_MS, at.getTime() - since.getTime()));
 }
 
+/** An API server without konnectivity overwrites the endpoints, and one with it still needs the agents. */
+function awaitsControlPlane(snapshot: ClusterSnapshot, { name, need }: ManifestView): boolean {
+  return (
+    ((name === ENDPOINTS_MANIFEST && need !== 'nothing') ||
+      (name === AGENTS_MANIFEST && need === 'removal')) &&
+    livingMachines(snapshot)
+      .filter(({ role, configAppliedAt }) => role === 'control-plane' && configAppliedAt !== undefined)
+      .some((m) => m.configHash !== m.desiredConfigHash || m.configChange !== undefined || isUpgrading(m))
+  );
+}
+
 export function planManifests(snapshot: ClusterSnapshot): Contribution {
   const { now, manifests } = snapshot;
   const set = controlPlaneSet(snapshot);
@@ -37,6 +50,7 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
   const age = (since: Date | undefined): number =>
     since === undefined ? Infinity : now.getTime() - since.getTime();
   const isDue = (manifest: ManifestView): boolean =>
+    !awaitsControlPlane(snapshot, manifest) &&
     age(manifest.failure?.at) >= pauseOf(manifest) &&
     (manifest.need !== 'nothing' ||
       (manifest.mode === 'full' && age(manifest.appliedAt) >= MANIFEST_STEP_MS));
@@ -45,8 +59,8 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
       .filter(isDue)
       .map(({ name, need }) =>
         need === 'removal'
-          ? step('RemoveManifest', name, 'the template no longer has it', { name, viaMachineId: via.id })
-          : step('ApplyManifest', name, 'the template has it', { name, viaMachineId: via.id }),
+          ? step('RemoveManifest', name, 'removed from the template', { name, viaMachineId: via.id })
+          : step('ApplyManifest', name, 'listed in the template', { name, viaMachineId: via.id }),
       ),
     waiting: manifests
       .filter((manifest) => isFailing(manifest) && !isDue(manifest))

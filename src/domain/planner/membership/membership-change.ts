@@ -1,6 +1,6 @@
 /** Shared by all etcd membership changes: detects a pending change and picks the peer to call. */
 import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
-import type { Refusal as QuorumRefusal, Verdict } from '../../quorum/judge-membership-change';
+import type { Refusal as QuorumRefusal, Verdict } from '../../quorum/check-membership-change';
 import type { ClusterSnapshot, MachineView, MembershipChange } from '../model/cluster-snapshot';
 import { isLeader } from '../observe/machine-health';
 import type { Refusal } from '../model/plan';
@@ -36,17 +36,17 @@ export function findPeer(
 }
 
 export const QUORUM_MESSAGES: Readonly<Record<QuorumRefusal, string>> = {
-  MembershipUnknown: 'nobody can tell the etcd members for certain',
-  MembershipStale: 'the etcd members were not looked at just now',
-  ChangeInFlight: 'another change of the etcd members is not confirmed yet',
-  MemberNotFound: 'its etcd member is not in the list',
-  LastVoter: 'it is the last voter of etcd',
+  MembershipUnknown: 'etcd membership is unknown',
+  MembershipStale: 'the etcd member list is stale',
+  ChangeInFlight: 'another etcd membership change is not confirmed yet',
+  MemberNotFound: 'the machine is not in the etcd member list',
+  LastVoter: 'the machine is the last etcd voter',
   LearnerPending: 'another member is still joining',
-  QuorumLost: 'etcd has no quorum; only a restore can help',
-  QuorumAtRisk: 'without it etcd would lose its quorum',
-  TwoMembers: 'of two members none can be spared',
-  VoterAway: 'etcd takes nobody while one of its voters is away',
-  BackupRequired: 'it holds all of etcd and there is no verified backup',
+  QuorumLost: 'etcd has lost quorum; restore from a backup',
+  QuorumAtRisk: 'etcd would lose quorum',
+  TwoMembers: 'a two-member etcd needs both members for quorum',
+  VoterAway: 'etcd cannot add a member while a voter is down',
+  BackupRequired: 'the only etcd member has no verified backup',
   SpaceAlarm: 'etcd is out of space',
 };
 

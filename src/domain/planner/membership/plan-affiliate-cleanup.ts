@@ -20,7 +20,7 @@ export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {
     return NOTHING;
   }
   if (discovery === undefined || now.getTime() - discovery.lookedAt.getTime() >= DISCOVERY_CHECK_MS) {
-    const because = 'its discovery records were not compared with its machines lately';
+    const because = 'a discovery record check is due';
     return { steps: [step('LookAtAffiliates', cluster.name, because, {})], waiting: [] };
   }
   const ripe = discovery.stale.filter(
@@ -29,7 +29,7 @@ export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {
   if (ripe.length === 0) {
     return NOTHING;
   }
-  const because = `${counted(ripe.length, 'discovery record belongs', 'discovery records belong')} to no machine of it`;
+  const because = `${counted(ripe.length, 'discovery record belongs', 'discovery records belong')} to no machine in the cluster`;
   const affiliateIds = ripe.map((s) => s.affiliateId);
   return { steps: [step('DeleteAffiliates', cluster.name, because, { affiliateIds })], waiting: [] };
 }
@@ -47,21 +47,17 @@ export function discoveryCondition({ cluster: { discovery } }: ClusterSnapshot):
     message,
   });
   if (discovery === undefined) {
-    return draft(
-      'Unknown',
-      'NotSeenYet',
-      'not looked at yet: its discovery records are compared with its machines within a minute',
-    );
+    return draft('Unknown', 'NotSeenYet', 'discovery records will be checked within a minute');
   }
   const { failure, stale } = discovery;
   if (failure !== undefined) {
     return draft('Unknown', 'DiscoveryUnavailable', failure);
   }
   return stale.length === 0
-    ? draft('True', 'NoneStale', 'every discovery record belongs to a machine of it')
+    ? draft('True', 'NoneStale', 'no stale discovery records')
     : draft(
         'False',
         'StaleRecords',
-        `${counted(stale.length, 'discovery record belongs', 'discovery records belong')} to no machine of it`,
+        `${counted(stale.length, 'discovery record belongs', 'discovery records belong')} to no machine in the cluster`,
       );
 }

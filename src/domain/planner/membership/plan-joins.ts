@@ -2,8 +2,7 @@
  * Adds machines to a running control plane one at a time: each gets its config once the previous one is a voter.
  * During creation all configs go out together, and Talos serializes the joins.
  */
-import { whyNotJoin } from '../../machine/judge-join';
-import { mayAdd } from '../../quorum/judge-membership-change';
+import { mayAdd } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import { isLiving, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { QUORUM_MESSAGES, refusalOf } from './membership-change';
@@ -11,7 +10,7 @@ import { isVoter, stayingMachines } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
 import { currentRejection, isSettling, mayTryConfig } from '../config/config-status';
 import { STARTUP_LIMIT_MS } from '../remediation/unhealthy-machines';
-import { installStep } from '../provision/plan-install';
+import { installStep, whyNotInstall } from '../provision/plan-install';
 
 /** Configured machines that are not voters yet and are still within the startup limit. */
 export function joiningMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
@@ -40,13 +39,13 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
         m.facts?.contact === 'maintenance' &&
         !isSettling(snapshot, m) &&
         mayTryConfig(snapshot, m) &&
-        whyNotJoin(m.facts, snapshot.cluster.spec.talosVersion) === undefined,
+        whyNotInstall(snapshot, m) === undefined,
     )
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
   const again = waiting.find((m) => m.id === joining?.id);
   const next = again ?? waiting[0];
   if (joining !== undefined && again === undefined) {
-    const others = waiting.map((m) => ({ on: m.hostname, message: `it joins after ${joining.hostname}` }));
+    const others = waiting.map((m) => ({ on: m.hostname, message: `${joining.hostname} joins first` }));
     return { steps: [], holds: `${joining.hostname} is joining the control plane`, waiting: others };
   }
   if (next === undefined) {
@@ -54,9 +53,9 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
   }
   const { hostname } = next;
   const verdict = mayAdd(observeMembership(snapshot), { now: snapshot.now, changeInFlight: false });
-  const holds = `${hostname} is to join the control plane`;
+  const holds = `${hostname} is about to join the control plane`;
   if (!verdict.allowed) {
-    const message = `it does not join: ${QUORUM_MESSAGES[verdict.reason]}`;
+    const message = `cannot join: ${QUORUM_MESSAGES[verdict.reason]}`;
     return {
       steps: [],
       holds,
@@ -64,6 +63,6 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
       refused: [refusalOf('ApplyConfig', hostname, verdict)],
     };
   }
-  const config = installStep(snapshot, next, 'it joins the control plane; one machine at a time');
+  const config = installStep(snapshot, next, 'joining the control plane, one machine at a time');
   return { steps: [{ ...config, disruptive: true }], holds, waiting: [] };
 }

@@ -3,7 +3,7 @@
  * reset, deprovisioned and forgotten. Resumable at any point, and never removes two members at once.
  */
 import type { Membership } from '../../quorum/etcd-membership';
-import { mayRemove, type Verdict } from '../../quorum/judge-membership-change';
+import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
@@ -20,6 +20,7 @@ import { planMachineTeardown, planRequestTeardown } from '../teardown/plan-machi
 import { drainFirst } from '../disruption/plan-drain';
 import { planScaleDown } from './plan-scale-down';
 import { withNodeCleanup } from '../teardown/plan-node-cleanup';
+import { isBootstrapAbandoned } from '../provision/plan-bootstrap';
 
 /** How long a machine may try to leave etcd by itself before a peer removes its member. */
 export const LEAVE_LIMIT_MS = 2 * 60_000;
@@ -51,13 +52,15 @@ export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
 
 /** Whether the machine may still be an etcd member. With no member list, true unless it was seen to leave. */
 function isStillIn(
-  { cluster }: ClusterSnapshot,
+  snapshot: ClusterSnapshot,
   membership: Membership,
   { machine, handedOver }: Departure,
 ): boolean {
+  const { cluster } = snapshot;
   // etcd may exist as soon as the bootstrap call is sent, before its success is recorded.
   const hasEtcd =
-    cluster.bootstrappedAt !== undefined || (cluster.bootstrapSentAt !== undefined && !machine.gone);
+    cluster.bootstrappedAt !== undefined ||
+    (cluster.bootstrapSentAt !== undefined && !machine.gone && !isBootstrapAbandoned(snapshot));
   if (handedOver || !hasEtcd || !hasConfig(machine)) {
     return false;
   }
@@ -73,7 +76,7 @@ function isStillIn(
 function endOf(snapshot: ClusterSnapshot, { machine, request, requestedAt }: Departure): Contribution {
   const { id: machineId, hostname, removal } = machine;
   if (removal?.leftAt === undefined && hasConfig(machine) && request?.gateOpenedAt === undefined) {
-    const because = 'no member of etcd is on it any more';
+    const because = 'the machine is no longer an etcd member';
     return { steps: [step('RecordLeft', hostname, because, { machineId })], waiting: [] };
   }
   const ofMachine = planMachineTeardown(snapshot, machine, request, removal?.leftAt ?? requestedAt);
@@ -106,7 +109,7 @@ function nextToLeave(
     return NOTHING;
   }
   if (!membership.known) {
-    const message = `it does not leave etcd: ${QUORUM_MESSAGES.MembershipUnknown}`;
+    const message = `cannot leave etcd: ${QUORUM_MESSAGES.MembershipUnknown}`;
     return { steps: [], waiting: [{ on: first.machine.hostname, message }] };
   }
   const change = pendingChange(snapshot, membership);
@@ -120,7 +123,7 @@ function nextToLeave(
   const flying = candidates.find((c) => c.memberId === change?.memberId);
   if (flying !== undefined) {
     const inFlight = `${flying.machine.hostname} is leaving etcd`;
-    return { steps: [], inFlight, waiting: [{ on: flying.machine.hostname, message: 'it is leaving etcd' }] };
+    return { steps: [], inFlight, waiting: [{ on: flying.machine.hostname, message: 'leaving etcd' }] };
   }
   const next = candidates.find((c) => c.verdict.allowed);
   const others = candidates.filter((c) => c !== next);
@@ -128,8 +131,8 @@ function nextToLeave(
   const queue = others.map(({ machine, verdict }) => ({
     on: machine.hostname,
     message: verdict.allowed
-      ? 'it leaves etcd after the other one has left'
-      : `it does not leave etcd: ${QUORUM_MESSAGES[verdict.reason]}`,
+      ? 'waiting for another member to leave etcd first'
+      : `cannot leave etcd: ${QUORUM_MESSAGES[verdict.reason]}`,
   }));
   return {
     ...leaving,
@@ -158,24 +161,24 @@ function leave(
       return drain;
     }
     const fields = { machineId, memberId, forfeitLeadership: isLeader(machine) };
-    const leaving = step('LeaveEtcd', hostname, 'it is on its way out, and etcd can spare it', fields);
+    const leaving = step('LeaveEtcd', hostname, 'being removed; etcd keeps its quorum', fields);
     return { steps: [{ ...leaving, disruptive: true }], waiting: [] };
   }
   const silentSince = history.unhealthySince ?? now;
   if (!machine.gone && !answers && now.getTime() - silentSince.getTime() < SILENCE_MS) {
     return {
       steps: [],
-      waiting: [{ on: hostname, message: 'it does not answer, and cannot leave etcd by itself' }],
+      waiting: [{ on: hostname, message: 'the machine is unreachable and cannot leave etcd gracefully' }],
     };
   }
   const peer = findPeer(snapshot, membership.members, memberId);
   if (peer === undefined) {
     return {
       steps: [],
-      waiting: [{ on: hostname, message: 'no other member answers that could remove its own' }],
+      waiting: [{ on: hostname, message: 'no other etcd member is reachable to remove this one' }],
     };
   }
-  const because = isLearner ? 'it never became a voter' : 'it cannot leave etcd by itself';
+  const because = isLearner ? 'the learner was never promoted' : 'the machine cannot leave etcd gracefully';
   const removing = step('RemoveMember', hostname, because, { memberId, viaMachineId: peer.id });
   return { steps: [{ ...removing, disruptive: true }], waiting: [] };
 }

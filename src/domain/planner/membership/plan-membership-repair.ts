@@ -2,7 +2,7 @@
  * Removes stray etcd members, which count as unhealthy voters: those of lost or wiped machines, and those that never
  * started. They are removed one at a time, by ID, through a healthy peer, after a second observation.
  */
-import { mayRemove } from '../../quorum/judge-membership-change';
+import { mayRemove } from '../../quorum/check-membership-change';
 import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
 import { counted } from '../../shared/counted';
 import { type Decision, NOTHING } from '../model/cluster-plan';
@@ -63,7 +63,7 @@ function remark({ cluster }: ClusterSnapshot, strays: readonly EtcdMember[]): re
   return known.join() === seen.join()
     ? []
     : [
-        step('MarkStrays', cluster.name, 'what is seen of members without a machine changed', {
+        step('MarkStrays', cluster.name, 'the set of orphaned etcd members changed', {
           memberIds: seen,
         }),
       ];
@@ -86,18 +86,18 @@ function removal(
   const limit = mayBeJoining(stray, memberless) ? UNSTARTED_AFTER_MS : STRAY_AFTER_MS;
   if (now.getTime() - since.getTime() < limit) {
     const after = counted(limit / 60_000, 'minute');
-    return wait(`it has no machine; it is removed when that is still so after ${after}`);
+    return wait(`orphaned member; it will be removed if it still has no machine after ${after}`);
   }
   const doubtful = unaccounted(stray, memberless);
   if (doubtful !== undefined) {
-    return wait(`it may be the member of ${doubtful.hostname}, which does not tell its own`);
+    return wait(`it may belong to ${doubtful.hostname}, whose member ID is unknown`);
   }
   const verdict = mayRemove(membership, stray.id, { now, changeInFlight: false });
   const peer = findPeer(snapshot, membership.members, stray.id);
   if (!verdict.allowed || peer === undefined) {
-    const words = verdict.allowed ? 'no healthy member answers' : QUORUM_MESSAGES[verdict.reason];
+    const words = verdict.allowed ? 'no healthy member is reachable' : QUORUM_MESSAGES[verdict.reason];
     const refused = verdict.allowed ? [] : [refusalOf('RemoveMember', stray.id, verdict)];
-    return { ...wait(`it has no machine and is not removed: ${words}`), refused };
+    return { ...wait(`cannot remove the orphaned member: ${words}`), refused };
   }
   const fields = { memberId: stray.id, viaMachineId: peer.id };
   const remove = step('RemoveMember', stray.name || stray.id, 'no machine owns this etcd member', fields);

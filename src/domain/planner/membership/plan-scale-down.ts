@@ -3,7 +3,7 @@
  * time, never the last, and only if etcd keeps quorum.
  */
 import type { Membership } from '../../quorum/etcd-membership';
-import { mayRemove } from '../../quorum/judge-membership-change';
+import { mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
 import { scaleDownOrder } from './scale-down-order';
 import { type Decision, NOTHING } from '../model/cluster-plan';
@@ -55,8 +55,8 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
   const outdated = alive.filter((r) => r.outdated);
   const because =
     outdated.length > 0
-      ? 'it has another shape than its set asks for now'
-      : `the set has ${counted(count, 'machine')} more than the ${set.replicas} it asks for`;
+      ? "the machine no longer matches its set's machine spec"
+      : `the set has ${counted(count, 'machine')} more than the desired ${set.replicas}`;
   const pool = [...(outdated.length > 0 ? outdated : alive)].sort(scaleDownOrder(snapshot)).map(
     (r): Surplus => ({
       machine: machines.get(r.id),
@@ -90,7 +90,7 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
       (machine): Surplus => ({
         machine,
         name: machine.hostname,
-        giveUp: step('MarkRemoval', machine.hostname, 'the template no longer names it', {
+        giveUp: step('MarkRemoval', machine.hostname, 'removed from the template', {
           machineId: machine.id,
         }),
       }),
@@ -130,25 +130,26 @@ function give(
   const wait = (message: string): Decision => ({ steps: [], waiting: [{ on: first.name, message }] });
   const isBroken = first.machine !== undefined && !isVoter(membership, first.machine.id);
   if (unready.length > 0 && !isBroken) {
-    return wait(`it goes when ${unready.join(', ')} has taken its place`);
+    return wait(`removal is waiting for ${unready.join(', ')} to be ready`);
   }
-  const judged = pool.map((s) => ({ ...s, verdict: judge(snapshot, membership, s) }));
-  const next = judged.find((s) => s.verdict === undefined || s.verdict.allowed);
+  const checked = pool.map((s) => ({ ...s, verdict: checkRemoval(snapshot, membership, s) }));
+  const next = checked.find((s) => s.verdict === undefined || s.verdict.allowed);
   if (next !== undefined) {
     return { steps: [next.giveUp], waiting: [] };
   }
-  const verdict = judged[0]?.verdict;
+  const verdict = checked[0]?.verdict;
   return verdict === undefined || verdict.allowed
     ? NOTHING
     : {
-        ...wait(`it is not given up: ${QUORUM_MESSAGES[verdict.reason]}`),
-        holds: `${first.name} is to leave the control plane`,
+        ...wait(`cannot scale down: ${QUORUM_MESSAGES[verdict.reason]}`),
+        // Without a member list only a repair or a rebuild can help, so they must not wait for this removal.
+        ...(membership.known && { holds: `${first.name} is waiting to leave the control plane` }),
         refused: [refusalOf(first.giveUp.type, first.name, verdict)],
       };
 }
 
 /** Undefined if the machine is not an etcd member. */
-function judge(
+function checkRemoval(
   { now }: ClusterSnapshot,
   membership: Membership,
   { machine }: Surplus,

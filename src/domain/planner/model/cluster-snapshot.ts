@@ -7,15 +7,19 @@ import type { ConfigChange } from '../../machine/config-change';
 import type { MachineFacts } from '../../machine/machine-facts';
 import type { Presence } from '../../machine/machine-presence';
 import type { Repair } from '../../machine/repair';
-import type { ProviderHealth } from '../../provider/judge-heartbeat';
+import type { ProviderHealth } from '../../provider/evaluate-heartbeat';
 import type { Hold } from '../../shared/hold';
 import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
+import type { EtcdUpkeep } from './etcd-upkeep-view';
+import type { RecoveryView } from './recovery-view';
+import type { HealthCheckRound } from './health-check-round';
 
 export interface ClusterView {
   readonly id: string;
   readonly name: string;
   readonly managed: boolean;
+  readonly konnectivity?: boolean;
   readonly generation: number;
   readonly spec: ClusterSpec;
   readonly deleteRequestedAt?: Date;
@@ -49,18 +53,13 @@ export interface ClusterView {
   /** Absent until the first backup attempt, since the installation may have no backup store. */
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
+  readonly etcdUpkeep?: EtcdUpkeep;
   /** Set from a platform restore until an operator releases the cluster. */
   readonly recovery?: RecoveryView;
-  /** Set during a CA rotation. */
   readonly caRotation?: CaRotationView;
   /** Absent when the manifests' versions are unknown. */
   readonly bootstrapManifests?: BootstrapManifests;
-}
-
-export interface RecoveryView {
-  readonly at: Date;
-  /** The time of the platform backup that the records come from. */
-  readonly backupAt: Date;
+  readonly healthChecks?: HealthCheckRound | undefined;
 }
 
 export interface BackupView {
@@ -250,6 +249,8 @@ export interface MachineView extends Presence {
   readonly repair?: Repair;
   /** An open circuit breaker covers it. */
   readonly remediationPaused?: true;
+  /** It is reached through SideroLink. */
+  readonly linked?: true;
   readonly removal?: Removal;
   readonly drain?: Drain;
 }

@@ -5,6 +5,7 @@ import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { ComponentFailure } from './cluster-snapshot';
 import type { Step } from './plan';
+import type { EtcdUpkeep } from './etcd-upkeep-view';
 
 type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fields;
 
@@ -71,6 +72,13 @@ export type ClusterStep =
   /** Asks a peer to remove a member that cannot leave by itself. */
   | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string }>
   | Of<'RecordLeft', { readonly machineId: string }>
+  | Of<'BeginEtcdUpkeep', { readonly cause: EtcdUpkeep['cause'] }>
+  /** Discards etcd's history before the current revision. */
+  | Of<'CompactEtcd', { readonly machineId: string }>
+  | Of<'DefragmentEtcd', { readonly machineId: string; readonly memberId: string }>
+  /** Also ends the round. */
+  | Of<'DisarmEtcdAlarm', { readonly machineId: string }>
+  | Of<'EndEtcdUpkeep', { readonly outcome: NonNullable<EtcdUpkeep['outcome']> }>
   | Of<'CheckPower', { readonly requestId: string }>
   | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction }>
   /** The lost machine is back before its provider destroyed it. */
@@ -136,6 +144,11 @@ export type ClusterStep =
   | Of<
       'EndUpgrade',
       { readonly machineId: string; readonly failure: 'RolledBack' | 'UpgradeTimedOut' | null }
+    >
+  /** Starts the Jobs of these checks, or reads their status. */
+  | Of<
+      'RunHealthChecks',
+      { readonly round: string; readonly names: readonly string[]; readonly viaMachineId: string }
     >
   /** Pulls the images of the target Kubernetes version without restarting anything. */
   | Of<'PullImages', { readonly machineId: string; readonly version: string }>
@@ -224,6 +237,11 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   LeaveEtcd: 5 * MINUTE,
   RemoveMember: 2 * MINUTE,
   RecordLeft: 10 * SECOND,
+  BeginEtcdUpkeep: 10 * SECOND,
+  CompactEtcd: 6 * MINUTE,
+  DefragmentEtcd: 6 * MINUTE,
+  DisarmEtcdAlarm: 60 * SECOND,
+  EndEtcdUpkeep: 10 * SECOND,
   CheckPower: 10 * SECOND,
   RepairMachine: 4 * MINUTE,
   CancelRebuild: 10 * SECOND,
@@ -240,6 +258,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   UpgradeTalos: 15 * MINUTE,
   RebootIntoConfig: 5 * MINUTE,
   EndUpgrade: 10 * SECOND,
+  RunHealthChecks: 60 * SECOND,
   PullImages: 12 * MINUTE,
   UpgradeComponent: 3 * MINUTE,
   UpgradeKubeProxy: 10 * SECOND,

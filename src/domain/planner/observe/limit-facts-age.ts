@@ -2,7 +2,7 @@
  * How old a machine's facts may be before it is probed again. A changing cluster is reconciled often while most
  * machines stay the same, and probing all of them each time would dominate a large upgrade.
  */
-import { judgeMachineHealth } from '../../machine/judge-machine-health';
+import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import type { MachineView } from '../model/cluster-snapshot';
 
 /** Short, because the next machine waits for the one that reboots. */
@@ -53,5 +53,5 @@ function isSteady({ facts, ...machine }: Known, role: MachineView['role']): bool
     machine.removal,
     machine.configChange,
   ].some((mark) => mark !== undefined);
-  return !isTouched && facts !== undefined && judgeMachineHealth(facts, role).status === 'True';
+  return !isTouched && facts !== undefined && evaluateMachineHealth(facts, role).status === 'True';
 }

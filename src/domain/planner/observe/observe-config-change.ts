@@ -33,7 +33,7 @@ export function observeConfigChange(
     return { outcome: 'over', message: 'the machine is being reinstalled' };
   }
   if (facts?.contact !== 'configured') {
-    return { outcome: 'stalled', message: 'the Talos API does not answer' };
+    return { outcome: 'stalled', message: 'the Talos API is unreachable' };
   }
   if (
     isUpgrading(machine) &&
@@ -81,7 +81,12 @@ function isOverdue(
 
 /** A timeout is blamed on the config only when no wider outage explains it. */
 const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.role === 'worker' ? isAvailable(snapshot) : unreadyApiServer(snapshot, machine) === undefined;
+  machine.role === 'worker'
+    ? isAvailable(snapshot)
+    : unreadyApiServer(snapshot, machine) === undefined && !snapshot.machines.some(isLostMember);
+
+const isLostMember = ({ role, gone, destroyed, removal }: MachineView): boolean =>
+  role === 'control-plane' && gone && destroyed !== true && removal?.leftAt === undefined;
 
 /** Another control-plane machine whose API server is not ready. */
 export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView): MachineView | undefined =>

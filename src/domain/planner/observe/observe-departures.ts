@@ -1,6 +1,6 @@
 /** Tracks the control-plane machines that are being removed. */
 import { headcount, type EtcdMember, type Membership } from '../../quorum/etcd-membership';
-import { mayRemove } from '../../quorum/judge-membership-change';
+import { mayRemove } from '../../quorum/check-membership-change';
 import { oncePer } from '../../shared/once-per';
 import {
   controlPlaneSet,

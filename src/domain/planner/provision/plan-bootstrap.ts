@@ -12,6 +12,8 @@ import {
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { unwipedMachines } from '../backups/plan-restore';
+import { whyKeepData } from '../remediation/last-copy';
+import { LOST_AFTER_MS } from '../remediation/quorum-loss';
 
 /** The shortest time between two calls. */
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
@@ -25,6 +27,22 @@ export function awaitsBootstrap({ facts }: MachineView): boolean {
   );
 }
 
+/**
+ * The bootstrap call has produced no etcd that a machine could leave: the pinned machine has long been unreachable and
+ * holds no data to keep, no machine shows a member, and another one has found nothing to join.
+ */
+export function isBootstrapAbandoned(snapshot: ClusterSnapshot): boolean {
+  const { cluster, machines, now } = snapshot;
+  const pinned = machines.find(({ id }) => id === cluster.bootstrapMachineId);
+  return (
+    pinned?.history.silentSince !== undefined &&
+    now.getTime() - pinned.history.silentSince.getTime() >= LOST_AFTER_MS &&
+    whyKeepData(snapshot, pinned) === undefined &&
+    machines.every(({ facts }) => facts?.etcd === undefined) &&
+    machines.some(awaitsBootstrap)
+  );
+}
+
 export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   const { cluster } = snapshot;
   const set = controlPlaneSet(snapshot);
@@ -35,20 +53,20 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   const machines = livingMachines(snapshot).filter((m) => m.setId === set.id);
   const [unwiped] = unwipedMachines(snapshot);
   if (unwiped !== undefined) {
-    const message = 'etcd is not started anywhere else before this machine is wiped or destroyed';
+    const message = 'etcd cannot be bootstrapped elsewhere until this machine is wiped or destroyed';
     return { steps: [], waiting: [{ on: unwiped.hostname, message }] };
   }
   const member = machines.find((m) => m.facts?.etcd !== undefined);
   if (member !== undefined) {
     return {
-      steps: [step('RecordBootstrapped', member.hostname, 'its etcd has a member list', {})],
+      steps: [step('RecordBootstrapped', member.hostname, 'etcd reports a member list', {})],
       waiting: [],
     };
   }
   const pinned = snapshot.machines.find((m) => m.id === cluster.bootstrapMachineId);
   if (pinned?.gone === true && cluster.bootstrapSentAt !== undefined) {
     const message =
-      'etcd may have been started on it, and its provider says that it is gone; no other machine is started until it is destroyed for certain';
+      'the provider reports this machine missing, but etcd may have started on it; bootstrap is blocked until it is confirmed destroyed';
     return { steps: [], waiting: [{ on: pinned.hostname, message }] };
   }
   // Do not bootstrap a pinned machine that is being removed and was never called.
@@ -64,7 +82,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
           step(
             restore === undefined ? 'Bootstrap' : 'Recover',
             pinned.hostname,
-            'it is the pinned machine and its etcd waits',
+            'etcd is waiting for bootstrap on the pinned machine',
             { machineId: pinned.id },
           ),
         ],
@@ -72,7 +90,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
       }
     : {
         steps: [],
-        waiting: [{ on: pinned.hostname, message: 'etcd starts on it as soon as it has booted' }],
+        waiting: [{ on: pinned.hostname, message: 'etcd will be bootstrapped once the machine has booted' }],
       };
 }
 
@@ -103,8 +121,8 @@ function pin(machines: readonly MachineView[], insteadOf: string | null): Contri
   }
   const because =
     insteadOf === null
-      ? 'it is the first control-plane machine that waits for etcd'
-      : 'the machine pinned before is gone and never had an etcd member';
+      ? 'first control-plane machine ready to bootstrap etcd'
+      : 'the previously pinned machine is gone and was never an etcd member';
   return {
     steps: [step('PinBootstrap', first.hostname, because, { machineId: first.id, insteadOf })],
     waiting: [],

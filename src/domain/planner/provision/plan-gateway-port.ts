@@ -1,7 +1,7 @@
 /** Gives a cluster its own port on the kube-gateway. */
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { step } from '../model/cluster-step';
+import { step, type ClusterStep } from '../model/cluster-step';
 
 export const planGatewayPort = ({ cluster }: ClusterSnapshot): Contribution =>
   cluster.needsGatewayPort === true
@@ -12,3 +12,7 @@ export const planGatewayPort = ({ cluster }: ClusterSnapshot): Contribution =>
         waiting: [],
       }
     : NOTHING;
+
+/** The port is part of the config, so a config sent before it is assigned would be rolled out twice. */
+export const configsAfterGatewayPort = ({ cluster }: ClusterSnapshot, steps: ClusterStep[]): ClusterStep[] =>
+  cluster.needsGatewayPort === true ? steps.filter(({ type }) => type !== 'ApplyConfig') : steps;

@@ -1,6 +1,7 @@
 /** Gives a machine in maintenance mode its first config, and notices when the installation fails. */
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
+import { whyNotJoin } from '../../machine/evaluate-join';
 
 /** Talos reboots into maintenance mode when its installer fails, and reports nothing. */
 export function installStep(
@@ -16,7 +17,17 @@ export function installStep(
   if (configHash === machine.desiredConfigHash && !wasWiped && history.healthyAt === undefined) {
     const earlier = configRejection?.hash === configHash ? (configRejection.failedInstalls ?? 0) : 0;
     const fields = { machineId, count: earlier + 1 };
-    return step('RecordFailedInstall', hostname, 'it is back in maintenance mode', fields);
+    return step('RecordFailedInstall', hostname, 'the machine is back in maintenance mode', fields);
   }
   return step('ApplyConfig', hostname, because, { machineId, mode: 'maintenance' });
+}
+
+/** Why the machine must not get this cluster's config. */
+export function whyNotInstall(
+  { cluster: { spec } }: ClusterSnapshot,
+  { facts, linked }: MachineView,
+): string | undefined {
+  return facts?.contact === 'maintenance' && linked !== true && spec.features.diskEncryption
+    ? 'disk encryption needs a machine that connects by SideroLink'
+    : whyNotJoin(facts, spec.talosVersion);
 }

@@ -28,7 +28,7 @@ function planSet(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
   if (set.retired && isEmpty) {
     return {
       steps: [
-        step('ForgetMachineSet', set.name, 'the template no longer names it and it is empty', {
+        step('ForgetMachineSet', set.name, 'the set is empty and no longer in the template', {
           setId: set.id,
         }),
       ],
@@ -43,7 +43,7 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
   const steps = wanted
     .filter((w) => w.availability === 'free')
     .map(({ machineId, hostname }) =>
-      step('AllocateMachine', hostname, `the template names it for set ${set.name}`, {
+      step('AllocateMachine', hostname, `the template assigns the machine to set ${set.name}`, {
         machineId,
         setId: set.id,
         hostname,
@@ -53,8 +53,12 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
     .filter((w) => w.availability === 'absent' || w.availability === 'taken')
     .map((w) => ({
       on: `machine ${w.machineId}`,
-      message: w.availability === 'absent' ? 'it has not been seen yet' : 'it belongs to another cluster',
+      message: w.availability === 'absent' ? 'not registered yet' : 'in use by another cluster',
     }));
+  if (wanted.length < set.replicas) {
+    const message = `only ${wanted.length} of ${counted(set.replicas, 'machine')} found: join or label more for its machine class`;
+    waiting.push({ on: `set ${set.name}`, message });
+  }
   const ends = planUnwanted(snapshot, set);
   return {
     steps: [...steps, ...ends.flatMap((p) => p.steps)],
@@ -75,13 +79,13 @@ function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribut
 
 function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
   if (set.awaitsImage === true && set.replicas > aliveRequests(snapshot, set.id).length) {
-    return { steps: [], waiting: [{ on: `set ${set.name}`, message: 'its image cannot be made yet' }] };
+    return { steps: [], waiting: [{ on: `set ${set.name}`, message: 'no installer image yet' }] };
   }
   if (set.requestSet === undefined) {
     return set.supply === undefined
       ? {
           steps: [],
-          waiting: [{ on: `set ${set.name}`, message: 'its machine class or provider does not exist' }],
+          waiting: [{ on: `set ${set.name}`, message: 'the machine class or provider does not exist' }],
         }
       : {
           steps: [
@@ -97,7 +101,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
   if (alive.length < wanted) {
     const because =
       wanted > set.replicas
-        ? 'some of its machines have another shape than it asks for now, and are replaced one by one'
+        ? 'replacing machines with an outdated spec, one at a time'
         : `${alive.length} of ${counted(set.replicas, 'machine is', 'machines are')} requested`;
     steps.push(step('CreateRequests', set.name, because, { setId: set.id, requestSetId, alive: wanted }));
   }
@@ -113,8 +117,8 @@ function resize(
     return [];
   }
   const because = requestSet.reshaped
-    ? 'the set asks for machines of another shape'
-    : `the set asks for ${counted(replicas, 'machine')}, the request set for ${requestSet.replicas}`;
+    ? "the set's machine spec changed"
+    : `the set needs ${counted(replicas, 'machine')}, but the request set has ${requestSet.replicas}`;
   const fields = { setId, requestSetId: requestSet.id, replicas, shape: supply.shape };
   return [step('ResizeRequestSet', name, because, fields)];
 }
@@ -130,7 +134,7 @@ function planSurplus(
     return [];
   }
   const order = [...alive].sort(scaleDownOrder(snapshot));
-  const because = `the set has ${counted(surplus, 'machine')} more than the ${set.replicas} it asks for`;
+  const because = `the set has ${counted(surplus, 'machine')} more than the desired ${set.replicas}`;
   return order.slice(0, surplus).map((r) => step('RequestDeprovision', r.name, because, { requestId: r.id }));
 }
 
@@ -140,9 +144,9 @@ function waitingForProvider(alive: readonly MachineRequestView[]): Contribution[
     .map((r) => ({
       on: r.name,
       message: r.givenUp
-        ? 'the provider cannot make this machine'
+        ? 'the provider cannot create this machine'
         : r.phase === 'Failed'
           ? 'the provider failed and will try again'
-          : `the machine is being made (${r.phase})`,
+          : `the machine is being provisioned (${r.phase})`,
     }));
 }

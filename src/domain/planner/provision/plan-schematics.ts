@@ -10,7 +10,7 @@ export const FACTORY_RETRY_MS = 60_000;
 export function planSchematics({ unregistered, now }: ClusterSnapshot): Contribution {
   const isDue = ({ failure }: UnregisteredSchematic): boolean =>
     failure === undefined || now.getTime() - failure.at.getTime() >= FACTORY_RETRY_MS;
-  const because = 'the template asks for an image that the Image Factory does not know yet';
+  const because = "the template's schematic is not registered with the Image Factory yet";
   return {
     steps: unregistered
       .filter(isDue)

@@ -7,7 +7,7 @@ export function planSecrets({ cluster }: ClusterSnapshot): Contribution {
   return cluster.hasSecrets
     ? NOTHING
     : {
-        steps: [step('CreateSecrets', cluster.name, 'it has no certificate authorities and tokens yet', {})],
+        steps: [step('CreateSecrets', cluster.name, 'the cluster has no CAs or tokens yet', {})],
         waiting: [],
       };
 }

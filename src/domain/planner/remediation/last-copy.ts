@@ -18,8 +18,8 @@ export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): st
   const { history, facts, power, unlisted, replacementAsked } = machine;
   if (history.silentSince === undefined) {
     return facts?.kubernetesAnswers === true
-      ? 'its Kubernetes API still answers'
-      : 'its Talos API still answers';
+      ? 'its Kubernetes API still responds'
+      : 'its Talos API still responds';
   }
   const ageOf = (at: Date): number => snapshot.now.getTime() - at.getTime();
   // Without power operations the inventory is the provider's only word. It counts after a long silence, like a person's.

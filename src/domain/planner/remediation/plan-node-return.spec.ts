@@ -13,7 +13,7 @@ const stopped = {
 const rebooted = (agoMs: number) => ({
   history: { registeredKubelet: 'earlier boot', unhealthySince: later(-agoMs) },
 });
-/** So long ago its kubelet was told to start anew. */
+/** So long ago its kubelet was told to restart. */
 const asked = (agoMs: number): Pick<MachineView, 'kubernetes'> => ({
   kubernetes: { versions: {}, kubeletRestartedAt: later(-agoMs) },
 });
@@ -108,6 +108,6 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
 test('whoever waits is told why', () => {
   expect(planCluster(without('w').build()).explain.waiting).toContainEqual({
     on: 'w',
-    message: 'its Node is gone',
+    message: 'the Node is missing',
   });
 });

@@ -25,12 +25,12 @@ export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
   const steps = lost
     .filter((m) => m === next || (m.role === 'worker' && !wasJustRestarted(m)))
     .flatMap(({ id: machineId, hostname }) => {
-      const because = 'its Node is gone, and a kubelet registers when it starts';
+      const because = 'the Node is missing; a kubelet restart registers it again';
       return peer === undefined
         ? []
         : [step('RestartKubelet', hostname, because, { machineId, viaMachineId: peer.id })];
     });
-  return { steps, waiting: lost.map(({ hostname }) => ({ on: hostname, message: 'its Node is gone' })) };
+  return { steps, waiting: lost.map(({ hostname }) => ({ on: hostname, message: 'the Node is missing' })) };
 }
 
 const lacksOnlyNode = ({ facts }: MachineView): boolean =>

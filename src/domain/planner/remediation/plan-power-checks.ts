@@ -12,7 +12,7 @@ const CHECK_PERIOD_MS = 2 * POWER_REQUEST_TTL_MS;
 export function planPowerChecks({ machines, now }: ClusterSnapshot): Contribution {
   const steps = machines
     .filter((machine) => isDue(machine, now))
-    .map(({ hostname, requestId = '' }) => step('CheckPower', hostname, 'it does not answer', { requestId }));
+    .map(({ hostname, requestId = '' }) => step('CheckPower', hostname, 'unreachable', { requestId }));
   return { steps, waiting: [] };
 }
 

@@ -2,7 +2,7 @@
  * Repairs unhealthy machines, and replaces those that stay unhealthy. `replacement-rules.ts` says when a machine may be
  * replaced. A replacement that fails too is retried a few times, later each time, and then left to people.
  */
-import { judgeMachineHealth } from '../../machine/judge-machine-health';
+import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { oncePer } from '../../shared/once-per';
 import type { Decision } from '../model/cluster-plan';
@@ -17,7 +17,14 @@ import { rebuildSource } from '../backups/backup-conditions';
 import { memberOf } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
 import { planRepair, restartingMachine } from './plan-repair';
-import { maxUnhealthy, previousOf, refuseReplacement, requestOf, type No } from './replacement-rules';
+import {
+  isOnlyMember,
+  maxUnhealthy,
+  previousOf,
+  refuseReplacement,
+  requestOf,
+  type No,
+} from './replacement-rules';
 import { healthProblems, type HealthProblem } from './unhealthy-machines';
 
 /** How long a requested replacement waits for facts fresh enough to check it. */
@@ -49,7 +56,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
     .filter((a) => !a.ripe && a.machine.history.healthyAt !== undefined)
     .map((a) => ({
       on: a.machine.hostname,
-      message: `${a.message}; it is replaced when that does not pass`,
+      message: `${a.message}; the machine will be replaced unless it recovers`,
     }));
   // A control-plane machine that is not a voter does not affect quorum.
   const counted = set.role === 'worker' ? ripe : ripe.filter((a) => hasVote(membership, a));
@@ -62,7 +69,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
   const others = judged.filter((a) => a !== next && a.repair === undefined);
   const queue = others.map(({ machine, message, no }) => ({
     on: machine.hostname,
-    message: `${message}; ${no === undefined ? 'one machine at a time' : `it is not replaced: ${no.words}`}`,
+    message: `${message}; ${no === undefined ? 'one machine at a time' : `replacement is blocked: ${no.words}`}`,
   }));
   return {
     followUps: others.flatMap(({ machine, no }) => answerTo(snapshot, machine, no)),
@@ -106,10 +113,10 @@ function remediate(
   const request = requestOf(snapshot, machine.requestId);
   const previous = request === undefined ? undefined : previousOf(snapshot, request);
   const membership = observeMembership(snapshot);
-  const isAlone =
-    set.role === 'control-plane' && snapshot.machines.filter((m) => m.setId === set.id).length === 1;
   const restoreFrom =
-    isAlone && snapshot.cluster.bootstrappedAt !== undefined ? rebuildSource(snapshot, machine) : undefined;
+    isOnlyMember(snapshot, machine) && snapshot.cluster.bootstrappedAt !== undefined
+      ? rebuildSource(snapshot, machine)
+      : undefined;
   const replacing = step('Remediate', machine.hostname, message, {
     machineId: machine.id,
     requestId: machine.requestId ?? '',
@@ -136,16 +143,16 @@ function ending(snapshot: ClusterSnapshot, remediation: RemediationView): readon
     step('EndRemediation', hostname, because, { remediationId, outcome }),
   ];
   if (snapshot.remediations.some((r) => r.requestId === replacementRequestId)) {
-    return end('Failed', 'the machine in its place was unhealthy too');
+    return end('Failed', 'the replacement machine was also unhealthy');
   }
   const request = requestOf(snapshot, replacementRequestId);
   if (request === undefined || request.deprovisionRequestedAt !== undefined) {
-    return end('Dropped', 'nobody wants a machine in its place any more');
+    return end('Dropped', 'a replacement is no longer needed');
   }
   const machine = snapshot.machines.find((m) => m.requestId === request.id);
   const isHealthy =
     machine?.facts !== undefined &&
     !machine.gone &&
-    judgeMachineHealth(machine.facts, machine.role).status === 'True';
-  return isHealthy ? end('Replaced', `${machine.hostname} has taken its place`) : [];
+    evaluateMachineHealth(machine.facts, machine.role).status === 'True';
+  return isHealthy ? end('Replaced', `replaced by ${machine.hostname}`) : [];
 }

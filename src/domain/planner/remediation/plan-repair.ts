@@ -1,7 +1,7 @@
 /** Escalates on an unhealthy machine before it is replaced: restart the kubelet, reboot, power-cycle. None of them loses data. */
 import { confirmedPower } from '../../machine/machine-presence';
 import { REPAIR_ACTIONS, type Repair, type RepairAction } from '../../machine/repair';
-import { mayDisrupt } from '../../quorum/judge-membership-change';
+import { mayDisrupt } from '../../quorum/check-membership-change';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';

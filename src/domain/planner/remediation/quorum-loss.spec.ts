@@ -52,3 +52,17 @@ test.each([
 test('a cluster that never had an etcd has none to lose', () => {
   expect(detectQuorumLoss(aCluster(1).machine('a', 'gone').build())).toBeUndefined();
 });
+
+it('counts a loss from when the member stopped answering, not from when it became unhealthy', () => {
+  const lossIfSilentSince = (silentSince: Date) =>
+    detectQuorumLoss(
+      aCluster(1)
+        .at(later(LOST_AFTER_MS))
+        .with({ bootstrappedAt: T0 })
+        .machine('a', 'down')
+        .marked('a', { history: { unhealthySince: T0, silentSince } })
+        .build(),
+    );
+  expect(lossIfSilentSince(later(LOST_AFTER_MS - 1))).toBeUndefined();
+  expect(lossIfSilentSince(T0)).toMatchObject({ lost: 1 });
+});

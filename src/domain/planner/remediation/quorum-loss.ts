@@ -45,8 +45,10 @@ function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): 
     return since;
   }
   const isSilent = machine.facts?.contact === 'unreachable' && machine.facts.kubernetesAnswers !== true;
-  return isSilent && now.getTime() - since >= LOST_AFTER_MS ? since : undefined;
+  // A machine can be unhealthy for a long time and still answer. One missed probe does not make it lost.
+  const silentSince = Math.max(since, machine.history.silentSince?.getTime() ?? since);
+  return isSilent && now.getTime() - silentSince >= LOST_AFTER_MS ? since : undefined;
 }
 
 export const describeLoss = ({ voters, lost, quorum }: Loss): string =>
-  `${lost} of ${voters} etcd members are lost, and ${quorum} are needed: only a backup brings the cluster back`;
+  `${lost} of ${voters} etcd members are lost, and quorum needs ${quorum}: restore from a backup`;

@@ -1,6 +1,6 @@
 /** When an unhealthy machine may be replaced. The conditions are tested in order, and the first that fails is the reason given. */
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
-import { mayAdd, mayRemove } from '../../quorum/judge-membership-change';
+import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
 import type {
   ClusterSnapshot,
@@ -17,7 +17,8 @@ import { departureUnderWay, memberOf } from '../observe/observe-departures';
 import type { Refusal } from '../model/plan';
 import { joiningMachines } from '../membership/plan-joins';
 import { REBUILD_ACTOR } from '../backups/plan-restore';
-import type { HealthProblem } from './unhealthy-machines';
+import { healthProblems, type HealthProblem } from './unhealthy-machines';
+import { hasConfig } from '../observe/machine-health';
 
 /** Further replacements allowed for a slot after the first, while each fails within `MIN_HEALTHY_MS`. */
 export const MAX_RETRIES = 3;
@@ -55,31 +56,32 @@ export function refuseReplacement(
   });
   const request = requestOf(snapshot, machine.requestId);
   if (machine.kept !== undefined) {
-    return no('Kept', `it carries the mark that it is not replaced: ${machine.kept.reason}`);
+    return no('Kept', `the machine is excluded from replacement: ${machine.kept.reason}`);
   }
   if (machine.locked) {
-    return no('Locked', 'it is locked');
+    return no('Locked', 'the machine is locked');
   }
   if (request === undefined) {
-    return no('NotOwned', 'nobody but its owner can replace a named machine');
+    return no('NotOwned', 'a machine named in the template must be replaced by its owner');
   }
   if (machine.remediationPaused === true && !isRequested(snapshot, machine)) {
     return no('RemediationPaused', 'many machines are failing at once, so automatic remediation is paused');
   }
   const { contact, nodeReady } = machine.facts ?? {};
   if (contact === 'unreachable' && nodeReady === true && machine.replacementAsked === undefined) {
-    return no('NodeStillReady', 'it is silent to us alone: Kubernetes hears of it');
+    return no('NodeStillReady', 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  if (unhealthy > max) {
+  // A person may override the limit for workers. For a control plane it protects quorum.
+  if (unhealthy > max && !(set.role === 'worker' && isRequested(snapshot, machine))) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
-    return no('TooManyUnhealthy', `${unhealthy} are unhealthy, and not more than ${max} may be`, arithmetic);
+    return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
   }
   // Replacing a non-voter is not a disruption, and that machine may be what blocks the join.
   const isFree =
     set.role === 'control-plane' &&
     (memberOf(membership, machine.id)?.isLearner !== false || shutsOut(snapshot, membership, machine.id));
-  const open = isFree ? undefined : unfinished(snapshot, set, request);
+  const open = isFree ? undefined : unfinished(snapshot, set, machine);
   if (open !== undefined) {
     return no('RemediationInProgress', `the replacement of ${open.hostname} is not healthy yet`);
   }
@@ -108,14 +110,22 @@ function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: s
   );
 }
 
-const unfinished = (
-  { remediations }: ClusterSnapshot,
+/**
+ * Another open remediation that the machine must wait for. A worker whose replacement was requested, or that is itself a
+ * failed replacement, does not wait for one that has failed too: neither would ever finish.
+ */
+function unfinished(
+  snapshot: ClusterSnapshot,
   set: MachineSetView,
-  request: MachineRequestView,
-): RemediationView | undefined =>
-  remediations.find(
-    (r) => r.setId === set.id && r.endedAt === undefined && r.replacementRequestId !== request.id,
-  );
+  machine: MachineView,
+): RemediationView | undefined {
+  const open = snapshot.remediations.filter((r) => r.setId === set.id && r.endedAt === undefined);
+  const others = open.filter((r) => r.replacementRequestId !== machine.requestId);
+  const isReplacement = others.length < open.length;
+  const skipsFailed = set.role === 'worker' && (isReplacement || isRequested(snapshot, machine));
+  const failed = skipsFailed ? healthProblems(snapshot, set).filter((p) => p.ripe) : [];
+  return others.find((r) => !failed.some((p) => p.machine.requestId === r.replacementRequestId));
+}
 
 type Say = (reason: string, words: string, arithmetic?: Refusal['arithmetic']) => No;
 
@@ -144,7 +154,7 @@ function refuseRetry(snapshot: ClusterSnapshot, request: MachineRequestView, no:
   }
   const pause = RETRY_PERIOD_MS * 2 ** (attempt - 1);
   return snapshot.now.getTime() - startedAt.getTime() < pause
-    ? no('RetryTooSoon', `the next attempt is made ${pause / 60_000} minutes after the last`, { attempt })
+    ? no('RetryTooSoon', `the next attempt starts ${pause / 60_000} minutes after the last`, { attempt })
     : undefined;
 }
 
@@ -157,14 +167,14 @@ function refuseLoss(
 ): No | undefined {
   const machineId = machine.id;
   if (set.role === 'worker') {
-    return isAvailable(snapshot) ? undefined : no('ControlPlaneAway', 'its control plane does not serve');
+    return isAvailable(snapshot) ? undefined : no('ControlPlaneAway', 'the control plane is unavailable');
   }
   if (snapshot.cluster.bootstrappedAt === undefined) {
     return isStartingEtcd(snapshot, machineId)
-      ? no('MembershipStarting', 'etcd is being started on it')
+      ? no('MembershipStarting', 'etcd is being bootstrapped on the machine')
       : refuseDataLoss(snapshot, machine, no);
   }
-  if (snapshot.machines.filter((m) => m.setId === set.id).length < 2) {
+  if (isOnlyMember(snapshot, machine)) {
     return refuseRebuild(snapshot, machine, no);
   }
   const member = memberOf(membership, machineId);
@@ -187,6 +197,10 @@ function refuseLoss(
       };
 }
 
+/** Machines that were added for a resize but have no config yet cannot be etcd members. */
+export const isOnlyMember = ({ machines }: ClusterSnapshot, { id, role, setId }: MachineView): boolean =>
+  role === 'control-plane' && !machines.some((m) => m.setId === setId && m.id !== id && hasConfig(m));
+
 /** A reachable machine that was told to bootstrap may hold the only copy of etcd. */
 const isStartingEtcd = ({ cluster, machines }: ClusterSnapshot, machineId: string): boolean =>
   machines.some(
@@ -205,13 +219,13 @@ function refuseRebuild(snapshot: ClusterSnapshot, machine: MachineView, no: Say)
   const hasFreshBackup = rebuildSource(snapshot, machine) !== undefined;
   return (
     refuseDataLoss(snapshot, machine, no) ??
-    (hasFreshBackup ? undefined : no('NotLost', 'its disk may hold much more than the newest backup'))
+    (hasFreshBackup ? undefined : no('NotLost', 'its disk may hold much newer data than the latest backup'))
   );
 }
 
 function refuseDataLoss(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
   const why = whyKeepData(snapshot, machine);
-  return why === undefined ? undefined : no('NotLost', `it holds the only copy of etcd, and ${why}`);
+  return why === undefined ? undefined : no('NotLost', `the machine holds the only copy of etcd, and ${why}`);
 }
 
 export const requestOf = (

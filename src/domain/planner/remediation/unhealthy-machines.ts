@@ -1,5 +1,5 @@
 /** Finds unhealthy machines, the cause, and whether each has exceeded its time limit. */
-import { judgeMachineHealth } from '../../machine/judge-machine-health';
+import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
 import { isChangeInFlight } from '../observe/observe-config-change';
 import { isUnhealthyFromKubernetes } from '../observe/observe-kubernetes';
@@ -7,6 +7,7 @@ import { isUpgrading } from '../observe/observe-talos-versions';
 import { currentRejection } from '../config/config-status';
 import { BRIEF_SILENCE_MS } from './plan-power-checks';
 import type { ConditionReason } from '../../shared/condition-names';
+import { isOutOfSpace } from '../observe/observe-etcd-space';
 
 /** How long a machine that was healthy once may be unhealthy. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
@@ -35,7 +36,7 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
         m.removal?.requestedAt === undefined &&
         !isUpgrading(m),
     )
-    .flatMap((machine) => askedFor(machine, ailmentOf(snapshot, machine)) ?? []);
+    .flatMap((machine) => askedFor(machine, healthProblem(snapshot, machine)) ?? []);
 }
 
 /**
@@ -43,7 +44,7 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
  * for it to be healthy.
  */
 export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.facts?.contact === 'configured' && ailmentOf(snapshot, machine)?.ripe === true;
+  machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.ripe === true;
 
 /** A requested replacement skips the time limits, and applies to healthy machines too. */
 function askedFor(machine: MachineView, problem: HealthProblem | undefined): HealthProblem | undefined {
@@ -51,11 +52,11 @@ function askedFor(machine: MachineView, problem: HealthProblem | undefined): Hea
   if (asked === undefined) {
     return problem;
   }
-  const message = `another machine was asked for: ${asked.reason}`;
+  const message = `replacement requested: ${asked.reason}`;
   return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, ripe: true };
 }
 
-function ailmentOf(snapshot: ClusterSnapshot, machine: MachineView): HealthProblem | undefined {
+function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthProblem | undefined {
   const { now, cluster } = snapshot;
   const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
   const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
@@ -66,17 +67,19 @@ function ailmentOf(snapshot: ClusterSnapshot, machine: MachineView): HealthProbl
       machine.power !== undefined ||
       silentSince === undefined ||
       now.getTime() - silentSince.getTime() >= BRIEF_SILENCE_MS;
-    return { machine, since, ripe, reason: 'MachineGone', message: 'its provider no longer has it' };
+    return { machine, since, ripe, reason: 'MachineGone', message: 'the provider no longer has the machine' };
   }
   if (
     facts === undefined ||
     isWaiting(machine) ||
+    // Neither a reboot nor a new machine frees space in etcd.
+    (facts.etcd?.leaderId !== undefined && isOutOfSpace(snapshot)) ||
     isUnhealthyFromKubernetes(machine) ||
     isChangeInFlight(snapshot, machine)
   ) {
     return undefined;
   }
-  const { status, reason, message } = judgeMachineHealth(facts, role);
+  const { status, reason, message } = evaluateMachineHealth(facts, role);
   if (status !== 'False') {
     return undefined;
   }
@@ -91,7 +94,7 @@ function ailmentOf(snapshot: ClusterSnapshot, machine: MachineView): HealthProbl
   const from = history.healthyAt === undefined ? (configAppliedAt ?? firstSeenAt) : since;
   // Workers cannot be healthy without a control plane, so count from when it became available.
   const served = role === 'worker' ? cluster.availableSince : restartedAt;
-  const began = served !== undefined && served > from ? served : from;
+  const began = new Date(Math.max(...[from, served, history.linkOutageAt].map((at) => at?.getTime() ?? 0)));
   const limit = isNew ? STARTUP_LIMIT_MS : UNHEALTHY_LIMIT_MS;
   const ripe = now.getTime() - began.getTime() >= limit;
   return { machine, since: began, ripe, reason, message };

@@ -22,11 +22,11 @@ export const availableCondition = (snapshot: ClusterSnapshot): ConditionDraft =>
         type: AVAILABLE,
         status: 'True',
         reason: 'Serving',
-        message: 'etcd has its quorum, and a Kubernetes API answers',
+        message: 'etcd has quorum and the Kubernetes API is available',
       }
     : {
         type: AVAILABLE,
         status: 'False',
         reason: 'NotServing',
-        message: 'etcd has no quorum that is known, or no Kubernetes API answers',
+        message: 'etcd quorum is unconfirmed or the Kubernetes API is unavailable',
       };

@@ -24,6 +24,9 @@ import { observeMembership } from '../observe/observe-membership';
 import { observeRollout, standingOf } from '../observe/observe-talos-versions';
 import { configAccepted, configUpToDate } from '../config/config-conditions';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
+import { konnectivityConditions } from './konnectivity-condition';
+import { describeNoSpace } from '../etcd/plan-space-recovery';
+import { isOutOfSpace } from '../observe/observe-etcd-space';
 
 const draft = (
   type: ConditionType,
@@ -51,6 +54,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     availableCondition(snapshot),
     ...parts,
     workersCondition(snapshot),
+    ...konnectivityConditions(snapshot),
     configAccepted(snapshot),
     talosCondition(snapshot),
     configUpToDate(snapshot),
@@ -97,7 +101,7 @@ function provisionedCondition(snapshot: ClusterSnapshot): ConditionDraft {
 function configuredCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { machines, replicas } = controlPlaneMachines(snapshot);
   const configured = machines.filter((m) => m.configAppliedAt !== undefined).length;
-  const message = `${configured} of ${counted(replicas, 'control-plane machine has its config', 'control-plane machines have their config')}`;
+  const message = `${configured} of ${counted(replicas, 'control-plane machine is configured', 'control-plane machines are configured')}`;
   return configured >= replicas && replicas > 0
     ? draft('ConfigApplied', 'True', 'AllConfigured', message)
     : draft('ConfigApplied', 'False', 'WaitingForConfig', message);
@@ -112,14 +116,14 @@ function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const [broken] = failed;
   if (broken?.upgrade?.failure !== undefined) {
     const what =
-      broken.upgrade.failure === 'RolledBack' ? 'went back to its old system' : 'did not come back in time';
-    const message = `${names(failed)} ${what}; no other machine is upgraded to ${target} until it is asked for again`;
+      broken.upgrade.failure === 'RolledBack' ? 'booted its previous image' : 'did not come back in time';
+    const message = `${names(failed)} ${what}; the upgrade to ${target} is halted until it is retried`;
     return draft(type, 'False', broken.upgrade.failure, message);
   }
   if (inFlight.length + behind.length > 0) {
     const left = inFlight.length + behind.length;
     const isOnlyImage = behind.every((m) => standingOf(m, target) === 'current');
-    const what = isOnlyImage && behind.length > 0 ? `their image of Talos ${target}` : `Talos ${target}`;
+    const what = isOnlyImage && behind.length > 0 ? `the new image of Talos ${target}` : `Talos ${target}`;
     const message = `${left} of ${counted(livingMachines(snapshot).length, 'machine')} not yet on ${what}`;
     const isLocked = inFlight.length === 0 && behind.every((m) => m.locked);
     const hold = upgradeHoldOf(snapshot);
@@ -128,27 +132,27 @@ function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
       : draft(type, 'False', isLocked ? 'Locked' : 'Upgrading', message);
   }
   return ahead.length === 0
-    ? draft(type, 'True', 'AllAtVersion', `every machine that answers runs Talos ${target}`)
+    ? draft(type, 'True', 'AllAtVersion', `every reachable machine runs Talos ${target}`)
     : draft(
         type,
         'False',
         'VersionAhead',
-        `${names(ahead)} runs a newer Talos than ${target}; no machine goes back`,
+        `${names(ahead)} runs a newer Talos than ${target} and will not be downgraded`,
       );
 }
 
 function bootstrappedCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { cluster } = snapshot;
   if (cluster.restore !== undefined && cluster.bootstrappedAt === undefined) {
-    const message = `etcd is being restored to what it was at ${saidAt(cluster.restore.takenAt)}`;
+    const message = `etcd is being restored to the backup from ${saidAt(cluster.restore.takenAt)}`;
     return draft('Bootstrapped', 'False', 'Restoring', message);
   }
   if (cluster.bootstrappedAt !== undefined || observeMembership(snapshot).known) {
-    return draft('Bootstrapped', 'True', 'Bootstrapped', 'etcd was bootstrapped once');
+    return draft('Bootstrapped', 'True', 'Bootstrapped', 'etcd has been bootstrapped');
   }
   return cluster.bootstrapMachineId === undefined
-    ? draft('Bootstrapped', 'False', 'WaitingForFirstMachine', 'no machine is ready to start etcd yet')
-    : draft('Bootstrapped', 'False', 'Bootstrapping', 'etcd is being started on its first machine');
+    ? draft('Bootstrapped', 'False', 'WaitingForFirstMachine', 'no machine is ready to bootstrap etcd yet')
+    : draft('Bootstrapped', 'False', 'Bootstrapping', 'bootstrapping etcd on the first machine');
 }
 
 function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
@@ -158,22 +162,25 @@ function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
   if (loss !== undefined) {
     return draft(type, 'False', 'Lost', describeLoss(loss));
   }
+  if (isOutOfSpace(snapshot)) {
+    return draft(type, 'False', 'NoSpace', describeNoSpace(snapshot));
+  }
   if (!membership.known) {
     return snapshot.cluster.bootstrappedAt === undefined
-      ? draft(type, 'False', 'NotBootstrapped', 'etcd has not been started')
+      ? draft(type, 'False', 'NotBootstrapped', 'etcd is not bootstrapped')
       : draft(
           type,
           'Unknown',
           'MembershipUnknown',
           membership.reason === 'no-answer'
-            ? 'no etcd member answers'
+            ? 'no etcd member is reachable'
             : 'the members do not agree on the member list',
         );
   }
   const { replicas } = controlPlaneMachines(snapshot);
   const { n, healthy, quorum } = headcount(membership.members);
   const learners = learnersOf(membership.members).length;
-  const message = `${healthy} of ${n} voters healthy, quorum ${quorum}${learners > 0 ? `, ${learners} learner` : ''}, ${replicas} wanted`;
+  const message = `${healthy} of ${n} voters healthy, quorum ${quorum}${learners > 0 ? `, ${learners} learner` : ''}, ${replicas} desired`;
   if (!isQuorate(membership.members)) {
     return draft(type, 'False', 'QuorumLost', message);
   }
@@ -188,7 +195,7 @@ function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
 function apiServerCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { machines, replicas } = controlPlaneMachines(snapshot);
   const answering = machines.filter((m) => m.facts?.kubernetesReady === true).length;
-  const message = `the Kubernetes API answers on ${answering} of ${counted(replicas, 'machine')}`;
+  const message = `the Kubernetes API is available on ${answering} of ${counted(replicas, 'machine')}`;
   return answering >= replicas && replicas > 0
     ? draft('APIServerAvailable', 'True', 'Answers', message)
     : draft('APIServerAvailable', 'False', answering > 0 ? 'PartlyAvailable' : 'NotAvailable', message);

@@ -34,7 +34,7 @@ export function summaryOf(
   }
   const open = conditions.find(({ type, status }) => UPDATES.includes(type) && status === 'False');
   return open === undefined
-    ? 'the control plane is ready and nothing is to be done'
+    ? 'the control plane is ready; no changes are pending'
     : `the control plane is ready; ${open.message}`;
 }
 

@@ -9,7 +9,7 @@ test('says the code and the words of a refusal', () => {
     type: 'Reconciling',
     status: 'False',
     reason: 'ReconcileFailing',
-    message: 'the last attempts failed and are repeated; MACHINE_REFUSED: the machine refuses: no',
+    message: 'reconciliation failed and is being retried; MACHINE_REFUSED: the machine refuses: no',
   });
 });
 

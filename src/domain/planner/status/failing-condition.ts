@@ -20,12 +20,12 @@ export function failingCondition(error: unknown): ConditionDraft {
   const message =
     error instanceof DomainError
       ? `${error.code}: ${redact(error.message)}`
-      : `an internal error (${error instanceof Error ? error.name : typeof error}); the log of the server has it`;
+      : `an internal error (${error instanceof Error ? error.name : typeof error}); see the server log`;
   return {
     type: FAILING,
     status: 'False',
     reason: 'ReconcileFailing',
-    message: `the last attempts failed and are repeated; ${message}`,
+    message: `reconciliation failed and is being retried; ${message}`,
   };
 }
 

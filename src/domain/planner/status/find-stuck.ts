@@ -95,8 +95,8 @@ function lost(snapshot: ClusterSnapshot): Draft[] {
 function rebuildAction({ cluster: { name, backup } }: ClusterSnapshot): string {
   const { newest } = backup ?? {};
   return newest === undefined
-    ? `Bring machines back if you can; else: quorate backup list --cluster ${name}, and quorate backup restore`
-    : `Bring the machines back if you can. To rebuild, and lose the changes since ${saidAt(newest.takenAt)}: quorate backup restore ${name} ${newest.id} --reason rebuild`;
+    ? `Recover the machines if you can. Otherwise run quorate backup list --cluster ${name}, then quorate backup restore`
+    : `Recover the machines if you can. To rebuild, and lose the changes since ${saidAt(newest.takenAt)}: quorate backup restore ${name} ${newest.id} --reason rebuild`;
 }
 
 function restoring({ cluster: { name, restore, deleteRequestedAt }, now }: ClusterSnapshot): Draft[] {
@@ -107,14 +107,14 @@ function restoring({ cluster: { name, restore, deleteRequestedAt }, now }: Clust
   ) {
     return [];
   }
-  const action = `quorate cluster explain ${name} shows what it waits for.`;
+  const action = `See what is blocking it: quorate cluster explain ${name}`;
   return [
     {
       kind: 'Cluster',
       name,
       waitsFor: 'RestoreRunning',
       since: restore.at,
-      message: 'its restore has not finished',
+      message: 'the restore has not finished',
       action,
     },
   ];
@@ -122,7 +122,7 @@ function restoring({ cluster: { name, restore, deleteRequestedAt }, now }: Clust
 
 function halted(snapshot: ClusterSnapshot): Draft[] {
   const { name } = snapshot.cluster;
-  const action = `Look at the machine, then: quorate cluster retry-upgrade ${name}`;
+  const action = `Check the machine, then run: quorate cluster retry-upgrade ${name}`;
   const ofKubernetes = observeKubernetes(snapshot).failed.flatMap((machine) => {
     const { sent } = machine.kubernetes;
     const { hostname } = machine;
@@ -134,7 +134,7 @@ function halted(snapshot: ClusterSnapshot): Draft[] {
             name: hostname,
             waitsFor: sent.failure,
             since: sent.sentAt,
-            message: `${describeComponentFailure(machine)}, and nothing else is upgraded`,
+            message: `${describeComponentFailure(machine)}; the upgrade is halted`,
             action,
           } as const,
         ];
@@ -148,7 +148,7 @@ function halted(snapshot: ClusterSnapshot): Draft[] {
             name: hostname,
             waitsFor: upgrade.failure,
             since: upgrade.sentAt,
-            message: `its upgrade to ${upgrade.target} failed, and no other machine is upgraded`,
+            message: `the upgrade to ${upgrade.target} failed; the rollout is halted`,
             action,
           } as const,
         ],
@@ -167,8 +167,8 @@ function refusing({ machines }: ClusterSnapshot): Draft[] {
             name: machine.hostname,
             waitsFor: 'ConfigRejected',
             since: rejection.at,
-            message: `it ${describeRejection(rejection)}`,
-            action: 'Mend the patch that it names, and sync the template.',
+            message: `the machine ${describeRejection(rejection)}`,
+            action: 'Fix the patch and sync the template.',
           } as const,
         ];
   });
@@ -203,8 +203,8 @@ function resetting({ now, machines, requests }: ClusterSnapshot): Draft[] {
             name: hostname,
             waitsFor: 'ResetNotConfirmed',
             since: resetSentAt,
-            message: 'it was told to wipe itself and has not come back',
-            action: 'None is needed: it is given up five minutes after it was told.',
+            message: 'the machine has not come back from a reset',
+            action: 'No action needed: the reset times out after five minutes.',
           } as const,
         ],
   );
@@ -219,8 +219,8 @@ function unsparable(snapshot: ClusterSnapshot): Draft[] {
       name: machine.hostname,
       waitsFor: 'QuorumAtRisk',
       since: requestedAt,
-      message: `it is to leave, and ${QUORUM_MESSAGES.QuorumAtRisk}`,
-      action: 'Bring the member back that is down, or wait until it is replaced.',
+      message: `removal is blocked: ${QUORUM_MESSAGES.QuorumAtRisk}`,
+      action: 'Recover the member that is down, or wait until it is replaced.',
     }));
 }
 
@@ -248,23 +248,22 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
             message: words,
             action:
               (no.reason === 'NotLost' ? rebuildAction(snapshot) : ACTIONS[no.reason]) ??
-              `quorate cluster explain ${snapshot.cluster.name} shows the arithmetic.`,
+              `See the quorum calculation: quorate cluster explain ${snapshot.cluster.name}`,
           } as const,
         ];
   });
 }
 
 const ACTIONS: Readonly<Record<string, string>> = {
-  Kept: 'Mend the machine, or take the mark back: quorate cluster unkeep-machine',
-  Locked: 'Mend the machine, or unlock it: quorate cluster unlock-machine',
-  NotOwned: 'Mend the machine, or name another one in its place in the template.',
-  NodeStillReady:
-    'Mend the way from the platform to its Talos API; or replace it: quorate cluster remediate-machine',
+  Kept: 'Fix the machine, or allow its replacement: quorate cluster unkeep-machine',
+  Locked: 'Fix the machine, or unlock it: quorate cluster unlock-machine',
+  NotOwned: 'Fix the machine, or replace it in the template.',
+  NodeStillReady: 'Fix the network path to its Talos API, or replace it: quorate cluster remediate-machine',
   RetriesExhausted:
-    'Find out why replacements fail too; then: quorate cluster remediate-machine an hour later',
+    'Find out why replacements fail, wait an hour, then run: quorate cluster remediate-machine',
   RemediationPaused: 'Wait for the outage to end. Operators can inspect it: quorate platform breakers',
-  BackupRequired: 'Mend the machine: it holds all of etcd.',
-  QuorumLost: 'Bring members back. Removing any would lose data.',
+  BackupRequired: 'Fix the machine: it holds the only copy of etcd.',
+  QuorumLost: 'Recover the etcd members. Removing any would lose data.',
 };
 
 function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): StuckObject | undefined {
@@ -273,16 +272,16 @@ function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): Stuc
   const isAway = isProviderOffline(request);
   const isLong = (since: Date): boolean => isAway || now.getTime() - since.getTime() >= PROVIDER_LIMIT_MS;
   const base = { kind: 'MachineRequest', name, waitsFor: 'WaitingForProvider' } as const;
-  const who = isAway ? 'its provider is offline' : 'its provider takes long';
+  const who = isAway ? 'the provider is offline' : 'the provider is slow';
   if (gateOpenedAt !== undefined && phase !== 'Deprovisioned' && isLong(gateOpenedAt)) {
-    const byWhom = isManaged(snapshot, request) ? "the platform's staff may force it" : 'it may be forced';
+    const byWhom = isManaged(snapshot, request) ? 'a platform operator can force it' : 'you can force it';
     return {
       ...base,
       since: gateOpenedAt,
-      message: `${who}; the machine is to be destroyed`,
+      message: `${who}; waiting to destroy the machine`,
       action: isAway
-        ? `It ends when the provider returns; ${byWhom}: quorate cluster force-end ${cluster.name} ${name}`
-        : 'Wait, or ask whoever runs the provider.',
+        ? `Removal resumes when the provider reconnects, or ${byWhom}: quorate cluster force-end ${cluster.name} ${name}`
+        : "Wait, or contact the provider's operator.",
       forceable: isAway,
     };
   }
@@ -290,16 +289,16 @@ function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): Stuc
     return undefined;
   }
   if (request.givenUp) {
-    const message = 'its provider cannot make this machine';
-    const action = 'Ask whoever runs the provider, or sync another size.';
+    const message = 'the provider cannot create this machine';
+    const action = "Contact the provider's operator, or sync another size.";
     return { ...base, waitsFor: 'ProvisioningFailed', since: createdAt, message, action, forceable: false };
   }
   return isLong(createdAt)
     ? {
         ...base,
         since: createdAt,
-        message: `${who}; the machine is to be made`,
-        action: 'Nothing is lost: it is made when the provider returns.',
+        message: `${who}; waiting to create the machine`,
+        action: 'Provisioning resumes when the provider reconnects.',
         forceable: false,
       }
     : undefined;

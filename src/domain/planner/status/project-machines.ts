@@ -1,5 +1,5 @@
 /** Builds the tenant's view of a cluster's machines: their names and status only. */
-import { judgeMachineConditions } from '../../machine/judge-machine-health';
+import { evaluateMachineConditions } from '../../machine/evaluate-machine-health';
 import { assertNever } from '../../shared/assert-never';
 import type { ConditionDraft } from '../../shared/condition';
 import { compareVersions } from '../../version/parse-version';
@@ -37,8 +37,8 @@ function fromMachine(
   const version = machine.facts?.talosVersion;
   const [kubernetesVersion] = Object.values(machine.facts?.kubernetesVersions ?? {}).sort(compareVersions);
   const conditions = [
-    exists('True', 'Exists', 'its provider has it'),
-    ...judgeMachineConditions(machine.facts, set.role),
+    exists('True', 'Exists', 'the machine exists at the provider'),
+    ...evaluateMachineConditions(machine.facts, set.role),
   ];
   const ready = !isLeaving && isMachineReady(machine);
   return {
@@ -62,7 +62,7 @@ const LEADS: ConditionDraft = {
   type: 'EtcdLeader',
   status: 'True',
   reason: 'Leads',
-  message: 'its member leads etcd',
+  message: 'this member is the etcd leader',
 };
 
 const exists = (
@@ -131,11 +131,11 @@ function fromRequest(
     managed: set.sourceKind === 'managed',
     state,
     ready: false,
-    message: isLost ? 'its provider no longer has it' : '',
+    message: isLost ? 'the provider no longer has the machine' : '',
     conditions: [
       isLost
-        ? exists('False', 'MachineGone', 'its provider no longer has it')
-        : exists('False', 'NotMadeYet', 'its provider has not made it yet'),
+        ? exists('False', 'MachineGone', 'the provider no longer has the machine')
+        : exists('False', 'NotMadeYet', 'the provider has not created the machine yet'),
     ],
   };
 }

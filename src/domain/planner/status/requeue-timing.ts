@@ -10,12 +10,14 @@ import { isTrue } from './condition-queries';
 import { isRestarting } from './cluster-state';
 
 /** Machines send no notifications while they boot. */
-export const BOOT_POLL_MS = 1_000;
+const BOOT_POLL_MS = 1_000;
 /** Poll a rebooting machine after this share of its downtime so far, because the next machine waits for it. */
 const SHARE_OF_REBOOT = 0.1;
 const MIN_POLL_MS = 100;
 /** Fallback poll, in case a provider report is missed. */
 const PROVIDER_POLL_MS = 10_000;
+/** Fallback poll, in case the end of a backup is missed. */
+const BACKUP_POLL_MS = 30_000;
 /** Longer than a machine takes to install and boot. */
 const BOOT_LIMIT_MS = 15 * 60_000;
 /** The longest time between probes of any cluster. */
@@ -43,6 +45,17 @@ export function requeueAfter(
     isRestarting(snapshot) ||
     observeDepartures(snapshot).some((departure) => !departure.handedOver);
   return moving ? BOOT_POLL_MS : PROVIDER_POLL_MS;
+}
+
+/** Backups and providers trigger a reconcile when they finish. Only a reset has to be polled. */
+export function requeueDeletion({ machines, requests }: ClusterSnapshot, awaitsBackup: boolean): number {
+  if (awaitsBackup) {
+    return BACKUP_POLL_MS;
+  }
+  const handedOver = new Set(
+    requests.flatMap(({ id, gateOpenedAt }) => (gateOpenedAt === undefined ? [] : id)),
+  );
+  return machines.every(({ requestId = '' }) => handedOver.has(requestId)) ? PROVIDER_POLL_MS : BOOT_POLL_MS;
 }
 
 /** Milliseconds since the latest unfinished upgrade or reboot began. */

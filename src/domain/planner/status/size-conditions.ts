@@ -27,15 +27,15 @@ export function sizeCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const set = controlPlaneSet(snapshot);
   const membership = observeMembership(snapshot);
   if (set === undefined || !membership.known) {
-    return draft(SIZED, 'Unknown', 'MembershipUnknown', 'nobody tells the etcd members for certain');
+    return draft(SIZED, 'Unknown', 'MembershipUnknown', 'etcd membership is unknown');
   }
   const voters = votersOf(membership.members).length;
-  const message = `etcd has ${counted(voters, 'voter')}, ${set.replicas} wanted`;
+  const message = `etcd has ${counted(voters, 'voter')}, ${set.replicas} desired`;
   if (voters < set.replicas) {
     return draft(SIZED, 'False', 'ScalingUp', message);
   }
   if (aliveRequests(snapshot, set.id).some((r) => r.outdated)) {
-    return draft(SIZED, 'False', 'Replacing', 'machines of another shape are replaced one by one');
+    return draft(SIZED, 'False', 'Replacing', 'replacing machines with an outdated spec');
   }
   const leaving = observeDepartures(snapshot).filter((d) => !d.handedOver);
   return voters > set.replicas || leaving.length > 0 || surplusOf(snapshot, set) > 0
@@ -77,5 +77,5 @@ export function machinesCondition(snapshot: ClusterSnapshot): ConditionDraft {
   }
   return open.length > 0
     ? draft(type, 'False', 'Remediating', `${open.join(', ')} is being replaced`)
-    : draft(type, 'True', 'NoneUnhealthy', 'no machine has been unhealthy for long');
+    : draft(type, 'True', 'NoneUnhealthy', 'no machine needs remediation');
 }

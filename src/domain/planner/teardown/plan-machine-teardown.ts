@@ -21,7 +21,7 @@ const WAITING = 'waiting' as const;
 type End = GateReason | typeof WAITING | 'reset';
 
 /** Whether the machine is wiped, still has to be wiped, or has passed its deadline. */
-function judgeEnd(now: Date, machine: MachineView, requestedAt: Date): End {
+function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
   const contact = machine.facts?.contact;
   if (machine.gone) {
     return 'MachineGone';
@@ -53,7 +53,7 @@ function hasForgotten(now: Date, { facts, resetSentAt = now }: MachineView, requ
 
 /** The machine is wiped, or has passed its reset deadline. */
 export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boolean {
-  const end = judgeEnd(now, machine, requestedAt);
+  const end = checkEnd(now, machine, requestedAt);
   return end !== 'reset' && end !== WAITING;
 }
 
@@ -73,21 +73,21 @@ export function planMachineTeardown(
   request: MachineRequestView | undefined,
   requestedAt: Date,
 ): Contribution {
-  const end = judgeEnd(snapshot.now, machine, requestedAt);
+  const end = checkEnd(snapshot.now, machine, requestedAt);
   const { id: machineId, hostname } = machine;
   if (end === 'reset') {
-    return { steps: [step('ResetMachine', hostname, 'it is no longer needed', { machineId })], waiting: [] };
+    return { steps: [step('ResetMachine', hostname, 'no longer needed', { machineId })], waiting: [] };
   }
   if (end === WAITING) {
     const message =
       machine.resetSentAt === undefined
-        ? 'it does not answer; its reset is skipped after five minutes'
-        : 'its reset is not confirmed yet';
+        ? 'the machine is unreachable; the reset is skipped after five minutes'
+        : 'the reset is not confirmed yet';
     return { steps: [], waiting: [{ on: hostname, message }] };
   }
   if (machine.requestId === undefined) {
     return {
-      steps: [step('ReleaseMachine', hostname, `it is no longer needed (${end})`, { machineId })],
+      steps: [step('ReleaseMachine', hostname, `no longer needed (${end})`, { machineId })],
       waiting: [],
     };
   }
@@ -95,7 +95,7 @@ export function planMachineTeardown(
     ? { steps: [], waiting: [] }
     : {
         steps: [
-          step('OpenGate', request.name, `its machine is done with (${end})`, {
+          step('OpenGate', request.name, `machine teardown is complete (${end})`, {
             requestId: request.id,
             reason: end,
           }),
@@ -120,21 +120,21 @@ const forget = (
 export function planRequestTeardown(request: MachineRequestView, hasMachine: boolean): Contribution {
   const { id: requestId, name } = request;
   if (request.phase === 'Deprovisioned') {
-    return forget(request, 'the provider destroyed its machine');
+    return forget(request, 'the provider destroyed the machine');
   }
   if (request.deprovisionRequestedAt === undefined) {
     return {
-      steps: [step('RequestDeprovision', name, 'its cluster is being deleted', { requestId })],
+      steps: [step('RequestDeprovision', name, 'the cluster is being deleted', { requestId })],
       waiting: [],
     };
   }
   if (request.neverClaimed) {
-    return forget(request, 'no agent ever claimed it');
+    return forget(request, 'no agent claimed the request');
   }
   if (!hasMachine && request.gateOpenedAt === undefined) {
     return {
       steps: [
-        step('OpenGate', name, 'it has no machine that could be reset', {
+        step('OpenGate', name, 'the request has no machine to reset', {
           requestId,
           reason: 'NeverProvisioned',
         }),
@@ -149,12 +149,12 @@ export function planRequestTeardown(request: MachineRequestView, hasMachine: boo
   if (isAway && request.endForced !== undefined) {
     return forget(
       request,
-      `its provider is offline, and its end was forced: ${request.endForced.reason}`,
+      `removal was forced while the provider is offline: ${request.endForced.reason}`,
       true,
     );
   }
   const message = isAway
-    ? 'WaitingForProvider: its provider is offline, and destroys its machine when it is back'
-    : 'the provider destroys its machine';
+    ? 'WaitingForProvider: the provider is offline and will destroy the machine when it reconnects'
+    : 'the provider is destroying the machine';
   return { steps: [], waiting: [{ on: name, message }] };
 }

@@ -20,7 +20,7 @@ export function withNodeCleanup(
   if (!isLast || peer === undefined || machine.configAppliedAt === undefined) {
     return end;
   }
-  const because = 'it is out of the cluster, its Node and its discovery record are not';
+  const because = 'the removed machine still has a Node and a discovery record';
   const fields = { machineId: machine.id, viaMachineId: peer.id };
   return { ...end, steps: [step('RemoveTraces', machine.hostname, because, fields), ...end.steps] };
 }

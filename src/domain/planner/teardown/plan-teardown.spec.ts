@@ -1,5 +1,6 @@
 import { aCluster, T0 } from '../../../../test/support/a-cluster';
 import { planTeardown } from './plan-teardown';
+import { requeueDeletion } from '../status/requeue-timing';
 
 it('requests a conditional deprovision again, so that a running machine cannot block deletion', () => {
   const given = aCluster(1).with({ deleteRequestedAt: T0 }).machine('a', 'ready');
@@ -8,4 +9,12 @@ it('requests a conditional deprovision again, so that a running machine cannot b
   expect(steps()).not.toContain('RequestDeprovision');
   given.leaving('a', { onlyIfStopped: true });
   expect(steps()).toContain('RequestDeprovision');
+});
+
+it('polls every second only while a machine still has to be wiped', () => {
+  const given = aCluster(1).with({ deleteRequestedAt: T0 }).machine('a', 'ready');
+  expect(requeueDeletion(given.build(), true)).toBe(30_000);
+  expect(requeueDeletion(given.build(), false)).toBe(1_000);
+  given.leaving('a', { gateOpenedAt: T0 });
+  expect(requeueDeletion(given.build(), false)).toBe(10_000);
 });

@@ -50,7 +50,7 @@ export function planTeardown(
 
 /** Requested again during deletion, a deprovision no longer depends on the machine being stopped. */
 const liftCondition = ({ id: requestId, name }: MachineRequestView): Contribution => ({
-  steps: [step('RequestDeprovision', name, 'its cluster is being deleted', { requestId })],
+  steps: [step('RequestDeprovision', name, 'the cluster is being deleted', { requestId })],
   waiting: [],
 });
 
@@ -62,6 +62,6 @@ const stage = (name: string, done: boolean, message: string): ProgressStage => (
 
 function finish({ affiliatesCleaned, cluster }: ClusterSnapshot): ClusterStep {
   return affiliatesCleaned || !cluster.hasSecrets
-    ? step('DeleteCluster', cluster.name, 'nothing of it is left', {})
-    : step('CleanAffiliates', cluster.name, 'its machines are gone, their discovery records are not', {});
+    ? step('DeleteCluster', cluster.name, 'all cluster resources are removed', {})
+    : step('CleanAffiliates', cluster.name, 'the removed machines still have discovery records', {});
 }

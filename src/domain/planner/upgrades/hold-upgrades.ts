@@ -11,7 +11,9 @@ import type { ClusterSnapshot, ClusterView, UpgradeHold } from '../model/cluster
 export function upgradeHoldOf({
   cluster: { upgradeHold: hold, spec },
 }: {
-  readonly cluster: Pick<ClusterView, 'spec' | 'upgradeHold'>;
+  readonly cluster: Pick<ClusterView, 'upgradeHold'> & {
+    readonly spec: Pick<ClusterView['spec'], 'talosVersion' | 'kubernetesVersion'>;
+  };
 }): UpgradeHold | undefined {
   const isSame =
     hold?.talosVersion === spec.talosVersion && hold.kubernetesVersion === spec.kubernetesVersion;

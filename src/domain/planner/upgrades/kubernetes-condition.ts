@@ -22,7 +22,7 @@ export function kubernetesUpgradeCondition(snapshot: ClusterSnapshot): Condition
     return draft(
       'False',
       broken.kubernetes.sent.failure,
-      `${describeComponentFailure(broken)}; nothing else is upgraded`,
+      `${describeComponentFailure(broken)}; the upgrade is halted`,
     );
   }
   const behind = new Set([...inFlight, ...open.map(({ machine }) => machine)]);
@@ -69,8 +69,8 @@ export function describeComponentFailure({ hostname, kubernetes: { sent } }: Mac
   if (sent === undefined) {
     return hostname;
   }
-  const what = sent.failure === 'ComponentRefused' ? 'refuses its config' : 'does not come up';
-  return `${hostname}: its ${COMPONENT_NAMES[sent.component]} ${sent.target} ${what}`;
+  const what = sent.failure === 'ComponentRefused' ? 'config was rejected' : 'did not become ready';
+  return `${hostname}: ${COMPONENT_NAMES[sent.component]} ${sent.target} ${what}`;
 }
 
 const namesOf = (machines: readonly MachineView[]): string => machines.map((m) => m.hostname).join(', ');

@@ -25,7 +25,7 @@ export function planKubelets(
     .filter(({ id }) => [...able.map(({ machine }) => machine), ...inFlight].some((m) => m.setId === id))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const waits = unable.map(({ machine }) =>
-    waitingFor(machine.hostname, `its kubelet waits: ${whyNot(machine)}`),
+    waitingFor(machine.hostname, `the kubelet upgrade is blocked: ${whyNot(machine)}`),
   );
   if (set === undefined || older === undefined) {
     return joinContributions([
@@ -33,12 +33,12 @@ export function planKubelets(
       set === undefined ? NOTHING : ofSet(snapshot, set, able, { inFlight, target }),
     ]);
   }
-  const message = `its kubelets wait: the API server of ${older} is older than ${target}`;
+  const message = `kubelet upgrades are blocked: the API server of ${older} is older than ${target}`;
   return joinContributions([...waits, waitingFor(set.name, message)]);
 }
 
 const whyNot = (machine: MachineView): string | undefined =>
-  isMachineReady(machine) ? whyNoConfig(machine) : 'it is not ready';
+  isMachineReady(machine) ? whyNoConfig(machine) : 'the machine is not ready';
 
 function ofSet(
   snapshot: ClusterSnapshot,
@@ -50,14 +50,14 @@ function ofSet(
   // Machines that are down for other reasons also count against the parallelism.
   const away = living.filter((m) => inFlight.includes(m) || !isMachineReady(m)).length;
   const free = Math.max(0, upgradeParallelism - away);
-  const because = `set ${name} is behind; ${upgradeParallelism} at a time`;
+  const because = `upgrading set ${name}, ${upgradeParallelism} at a time`;
   return joinContributions(
     able
       .filter(({ machine }) => machine.setId === id)
       .map((next, index) =>
         index < free
           ? (pullImages(snapshot, next.machine, target) ?? changeComponent(next, target, because))
-          : waitingFor(next.machine.hostname, `its kubelet waits for others of set ${name}`),
+          : waitingFor(next.machine.hostname, `kubelet upgrade queued in set ${name}`),
       ),
   );
 }

@@ -88,7 +88,7 @@ describe('somebody still uses what the new version drops', () => {
     expect(stepsOf(given())).toEqual([]);
     expect(conditionOf(given())).toBe('False DroppedApisInUse');
     expect(waitingOf(given())).toEqual([
-      `b: its Kubernetes ${NEW} waits: somebody still uses ${dropped.names[0]}, which Kubernetes ${NEW} no longer has`,
+      `b: the upgrade to Kubernetes ${NEW} is blocked: clients still use ${dropped.names[0]}, removed in Kubernetes ${NEW}`,
     ]);
     expect(stepsOf(given().at(later(LOOK_AGAIN_MS)))).toEqual(['PullImages b']);
   });
@@ -109,17 +109,17 @@ describe('not now', () => {
         .machine('a', 'ready', runs(done(0)))
         .machine('b', 'ready', runs(done(0)))
         .machine('c', 'down', runs(done(0))),
-      'a: its kube-apiserver 1.36.3 waits: 2 of 2 etcd members are healthy, 3 wanted',
+      'a: kube-apiserver 1.36.3 is blocked: 2 of 2 etcd members are healthy, 3 desired',
     ],
     [
       'while an API server is silent',
       three(0, 0, 0).seen('c', { kubernetesReady: false }),
-      'a: its kube-apiserver 1.36.3 waits: c is not ready',
+      'a: kube-apiserver 1.36.3 is blocked: c is not ready',
     ],
     [
       'while a machine is to get another Talos: that comes first',
       three(0, 0, 0).with(spec({ talosVersion: '1.14.0' })),
-      'demo: its Kubernetes 1.36.3 waits: Talos 1.14.0 comes first',
+      'demo: the upgrade to Kubernetes 1.36.3 is blocked: needs Talos 1.14.0 first',
     ],
     [
       'with a config that waits for its reboot',
@@ -132,7 +132,7 @@ describe('not now', () => {
         })
         .machine('b', 'ready', runs(done(1)))
         .machine('c', 'ready', runs(done(1))),
-      'a: it is locked and keeps its Kubernetes',
+      'a: locked; Kubernetes upgrade skipped',
     ],
   ])('%s', (_, given, words) => {
     expect(stepsOf(given).filter((one) => one.startsWith('UpgradeComponent apiServer'))).toEqual([]);
@@ -267,7 +267,7 @@ describe('the kubelets of workers', () => {
       .machine('c', 'ready', runs(done(5)));
     expect(stepsOf(workers(control))).toEqual(['CreateRequests batch']);
     expect(waitingOf(workers(control))).toContain(
-      'gpu: its kubelets wait: the API server of a is older than 1.36.3',
+      'gpu: kubelet upgrades are blocked: the API server of a is older than 1.36.3',
     );
   });
 });

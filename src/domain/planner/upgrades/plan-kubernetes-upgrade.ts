@@ -36,7 +36,7 @@ export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
 }
 
 const doing = ({ kubernetes: { sent } }: MachineView): string =>
-  sent === undefined ? '' : `its ${COMPONENT_NAMES[sent.component]} is being upgraded to ${sent.target}`;
+  sent === undefined ? '' : `upgrading ${COMPONENT_NAMES[sent.component]} to ${sent.target}`;
 
 /** Records the outcome of a component upgrade. A failed component may still recover later. */
 function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution {
@@ -51,14 +51,14 @@ function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution 
     waiting: [],
   });
   if (hasArrived(machine)) {
-    return end(`its ${name} runs ${sent.target}`, null);
+    return end(`${name} runs ${sent.target}`, null);
   }
   if (sent.failure !== undefined) {
     return NOTHING;
   }
   const minutes = COMPONENT_LIMIT_MS / 60_000;
   return now.getTime() - sent.sentAt.getTime() >= COMPONENT_LIMIT_MS
-    ? end(`its ${name} is not ready with ${sent.target} after ${minutes} minutes`, 'ComponentTimedOut')
+    ? end(`${name} ${sent.target} is not ready after ${minutes} minutes`, 'ComponentTimedOut')
     : waitingFor(hostname, doing(machine));
 }
 
@@ -69,10 +69,10 @@ function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contr
   }
   const talos = whyTalosFirst(snapshot);
   if (talos !== undefined) {
-    return waitingFor(cluster.name, `its Kubernetes ${rollout.target} waits: ${talos}`);
+    return waitingFor(cluster.name, `the upgrade to Kubernetes ${rollout.target} is blocked: ${talos}`);
   }
   const locked = new Set(rollout.open.map(({ machine }) => machine).filter((m) => m.locked));
-  const kept = [...locked].map((m) => waitingFor(m.hostname, 'it is locked and keeps its Kubernetes'));
+  const kept = [...locked].map((m) => waitingFor(m.hostname, 'locked; Kubernetes upgrade skipped'));
   const open = rollout.open.filter(({ machine }) => !machine.locked);
   const ofControlPlane = open.filter(({ machine }) => machine.role === 'control-plane');
   if (ofControlPlane.length === 0) {
@@ -89,7 +89,7 @@ function whyTalosFirst(snapshot: ClusterSnapshot): string | undefined {
   if (failed.length > 0) {
     return `the upgrade to Talos ${target} has halted`;
   }
-  return inFlight.length > 0 || behind.some((m) => !m.locked) ? `Talos ${target} comes first` : undefined;
+  return inFlight.length > 0 || behind.some((m) => !m.locked) ? `needs Talos ${target} first` : undefined;
 }
 
 function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], target: string): Contribution {
@@ -106,16 +106,16 @@ function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], tar
   const { id: machineId, hostname } = machine;
   const unfit = whyNotNow(snapshot, next, target);
   if (unfit !== undefined) {
-    return waitingFor(hostname, `its ${COMPONENT_NAMES[component]} ${target} waits: ${unfit}`);
+    return waitingFor(hostname, `${COMPONENT_NAMES[component]} ${target} is blocked: ${unfit}`);
   }
   if (component === 'proxy') {
-    const because = 'every part of the control plane has the new version';
+    const because = 'all control plane components run the new version';
     return {
       steps: [step('UpgradeKubeProxy', hostname, because, { machineId, version: target })],
       waiting: [],
     };
   }
-  return changeComponent(next, target, 'the control plane is behind; one part of one machine at a time');
+  return changeComponent(next, target, 'upgrading the control plane, one component at a time');
 }
 
 function whyNotNow(

@@ -410,7 +410,7 @@ describe('workers', () => {
       ['g1', 'g2'],
     );
     expect(stepsOf(given)).toEqual(['UpgradeTalos g2']);
-    expect(waitingOf(given)).toContain('g1: it is locked and keeps its Talos');
+    expect(waitingOf(given)).toContain('g1: Talos upgrade skipped: the machine is locked');
   });
 });
 

@@ -53,7 +53,7 @@ export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
 }
 
 const doing = ({ kind, target }: SentUpgrade): string =>
-  kind === 'upgrade' ? `it is being upgraded to Talos ${target}` : 'it reboots into its config';
+  kind === 'upgrade' ? `upgrading to Talos ${target}` : 'rebooting to apply the config';
 
 /** Records the outcome of a machine's upgrade or reboot. */
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
@@ -66,13 +66,13 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     waiting: [],
   });
   if (isBack(snapshot, machine)) {
-    return end(upgrade.kind === 'upgrade' ? `it is back with Talos ${upgrade.target}` : 'it is back', null);
+    return end(upgrade.kind === 'upgrade' ? `rebooted into Talos ${upgrade.target}` : 'rebooted', null);
   }
   const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
   const hasRebooted = facts?.bootId !== upgrade.bootId;
   // Clear a lost call. If the change were reverted, a failure weeks later would otherwise be blamed on it.
   if (isMachineReady(machine) && !hasRebooted && sentForMs >= UPGRADE_LOST_MS) {
-    return end('it never went down', null);
+    return end('the machine did not reboot', null);
   }
   if (
     isMachineReady(machine) &&
@@ -82,13 +82,13 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     const observed = facts?.talosVersion ?? '';
     return end(
       standingOf(machine, upgrade.target) === 'current'
-        ? `it came back with its old image of Talos ${observed}`
-        : `it came back with Talos ${observed} instead of ${upgrade.target}`,
+        ? `rebooted into the previous image of Talos ${observed}`
+        : `rebooted into Talos ${observed} instead of ${upgrade.target}`,
       'RolledBack',
     );
   }
   return sentForMs >= UPGRADE_LIMIT_MS
-    ? end(`it is not back after ${UPGRADE_LIMIT_MS / 60_000} minutes`, 'UpgradeTimedOut')
+    ? end(`the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes`, 'UpgradeTimedOut')
     : waitingFor(hostname, doing(upgrade));
 }
 
@@ -109,7 +109,7 @@ function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
   // Locked machines are skipped and reported. They block nothing.
   const locked = rollout.behind
     .filter((m) => m.locked)
-    .map((m) => waitingFor(m.hostname, 'it is locked and keeps its Talos'));
+    .map((m) => waitingFor(m.hostname, 'Talos upgrade skipped: the machine is locked'));
   const behind = rollout.behind.filter((m) => !m.locked);
   const controlPlane = behind
     .filter((m) => m.role === 'control-plane')
@@ -132,8 +132,8 @@ function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
 function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }: Rollout): Decision {
   return (
     awaitFreshBackup(snapshot) ??
-    whyNotInterrupt(snapshot, next, { action: 'UpgradeTalos', what: 'its upgrade' }) ??
-    upgradeOf(snapshot, next, target, 'the control plane is behind; one machine at a time')
+    whyNotInterrupt(snapshot, next, { action: 'UpgradeTalos', what: 'the upgrade' }) ??
+    upgradeOf(snapshot, next, target, 'upgrading the control plane, one machine at a time')
   );
 }
 
@@ -147,14 +147,14 @@ function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Roll
     (m) => (rollout.inFlight.includes(m) && !hasReturned(m)) || (!isMachineReady(m) && !waiting.includes(m)),
   ).length;
   const free = Math.max(0, set.upgradeParallelism - away);
-  const because = `set ${set.name} is behind; ${set.upgradeParallelism} at a time`;
+  const because = `upgrading set ${set.name}, ${set.upgradeParallelism} at a time`;
   return joinContributions(
     waiting
       .sort((a, b) => begunFirst(a, b) || unhealthyFirst(snapshot)(a, b) || byHostname(a, b))
       .map((machine, index) =>
         index < free
           ? upgradeOf(snapshot, machine, rollout.target, because)
-          : waitingFor(machine.hostname, `its upgrade waits for others of set ${set.name}`),
+          : waitingFor(machine.hostname, `the upgrade is waiting for other machines in set ${set.name}`),
       ),
   );
 }
@@ -164,14 +164,14 @@ function upgradeOf(snapshot: ClusterSnapshot, machine: MachineView, to: string, 
   const from = facts?.talosVersion;
   const bootId = facts?.bootId;
   if (from === undefined || bootId === undefined) {
-    return waitingFor(hostname, 'its upgrade waits: it does not tell its version and its boot');
+    return waitingFor(hostname, 'the upgrade is blocked: the Talos version or boot ID is unknown');
   }
   if (machine.awaitsImage === true) {
-    return waitingFor(hostname, 'its upgrade waits: its image cannot be made yet');
+    return waitingFor(hostname, 'the upgrade is blocked: the installer image is not available yet');
   }
   const minors = minorsUp(from, to);
   if (minors === undefined || minors > 1) {
-    const message = `its upgrade from Talos ${from} to ${to} would skip a minor`;
+    const message = `upgrading Talos ${from} to ${to} would skip a minor version`;
     return {
       ...waitingFor(hostname, message),
       refused: [{ action: 'UpgradeTalos', target: hostname, reason: 'MinorSkipped' }],

@@ -28,7 +28,7 @@ export function whyDropped(
     hasBegun ||
     (accepted !== undefined && accepted >= since)
     ? undefined
-    : `somebody still uses ${names.join(', ')}, which Kubernetes ${images?.version} no longer has`;
+    : `clients still use ${names.join(', ')}, removed in Kubernetes ${images?.version}`;
 }
 
 export const waitingFor = (on: string, message: string): Contribution => ({
@@ -51,30 +51,30 @@ export function pullImages(
     return undefined;
   }
   if (facts?.contact !== 'configured' || facts.stage !== 'running') {
-    return waitingFor(hostname, `its Kubernetes ${version} waits: it is not ready`);
+    return waitingFor(hostname, `the upgrade to Kubernetes ${version} is blocked: the machine is not ready`);
   }
   const again = images?.failure === undefined ? LOOK_AGAIN_MS : PULL_RETRY_MS;
   if (isLast && now.getTime() - images.at.getTime() < again) {
     const message =
       images.failure === undefined && dropped !== undefined
-        ? `its Kubernetes ${version} waits: ${dropped}`
-        : `it cannot have the images of Kubernetes ${version}: ${images.failure ?? ''}`;
+        ? `the upgrade to Kubernetes ${version} is blocked: ${dropped}`
+        : `cannot pull the images for Kubernetes ${version}: ${images.failure ?? ''}`;
     return waitingFor(hostname, message);
   }
-  const because = `the images of Kubernetes ${version} come before any restart`;
+  const because = `pre-pulling the images for Kubernetes ${version}`;
   return { ...NOTHING, steps: [step('PullImages', hostname, because, { machineId, version })] };
 }
 
 /** An upgrade sends the whole config, so every other change must be applied and verified first. */
 export function whyNoConfig(machine: MachineView): string | undefined {
   if (currentRejection(machine) !== undefined) {
-    return 'it refuses its config';
+    return 'the machine rejected its config';
   }
   if (waitsForReboot(machine)) {
-    return 'its changed config waits for a reboot';
+    return 'a config change is waiting for a reboot';
   }
   const isVerified = machine.configHash === machine.desiredConfigHash && machine.configChange === undefined;
-  return isVerified ? undefined : 'its changed config comes first';
+  return isVerified ? undefined : 'a config change must be applied first';
 }
 
 export function changeComponent(
@@ -85,7 +85,7 @@ export function changeComponent(
   const { id: machineId, hostname, role, facts } = machine;
   const minors = minorsUp(from, to);
   if (minors === undefined || minors > 1) {
-    const message = `its ${COMPONENT_NAMES[component]} ${from} to ${to} would skip a minor`;
+    const message = `upgrading ${COMPONENT_NAMES[component]} ${from} to ${to} would skip a minor version`;
     return {
       ...waitingFor(hostname, message),
       refused: [{ action: 'UpgradeComponent', target: hostname, reason: 'MinorSkipped' }],

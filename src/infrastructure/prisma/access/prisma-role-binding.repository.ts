@@ -43,7 +43,7 @@ export class PrismaRoleBindingRepository extends RoleBindingRepository {
       data: { ...rest, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) },
     });
     const exists = () =>
-      new DomainError('already-exists', 'ROLE_BINDING_EXISTS', `${issuer}:${group} has a role already`);
+      new DomainError('already-exists', 'ROLE_BINDING_EXISTS', `${issuer}:${group} already has a role`);
     return (await translateUnique(write, {
       role_bindings_tenant_id_issuer_group_key: exists,
     })) as unknown as RoleBindingRow;

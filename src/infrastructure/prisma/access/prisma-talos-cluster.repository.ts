@@ -41,7 +41,14 @@ export class PrismaTalosClusterRepository extends TalosClusterRepository {
     const sets = await client.machineSet.findMany({ where, select: { id: true, role: true } });
     const machines = await client.machine.findMany({
       where,
-      select: { ...NAMES, ...CONFIG_MARKS, machineSetId: true, talosEndpoint: true, goneAt: true },
+      select: {
+        ...NAMES,
+        ...CONFIG_MARKS,
+        machineSetId: true,
+        talosEndpoint: true,
+        linkAddress: true,
+        goneAt: true,
+      },
       orderBy: { hostname: 'asc' },
     });
     const controlPlanes = new Set(sets.filter((set) => set.role === 'control-plane').map((set) => set.id));
@@ -53,6 +60,7 @@ export class PrismaTalosClusterRepository extends TalosClusterRepository {
       managed: false,
       configured: rowHasConfig(machine),
       endpoint: machine.talosEndpoint,
+      mayBeLinked: machine.linkAddress !== null,
     }));
     return { ...cluster, nodes };
   }
@@ -76,6 +84,7 @@ export class PrismaManagedMachineNames extends ManagedMachineNames {
       managed: true,
       configured: true,
       endpoint: undefined,
+      mayBeLinked: true,
     }));
   }
 }

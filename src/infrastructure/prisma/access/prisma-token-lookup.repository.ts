@@ -8,6 +8,7 @@ import {
 } from '../../../modules/access/token-lookup.repository';
 import { SystemPrisma } from '../prisma-clients';
 import { refusalOf } from '../prisma-errors';
+import { batched } from '../../../platform/batching';
 
 interface SupportRow {
   readonly id: string;
@@ -49,13 +50,27 @@ const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.hash, k.val
   k.last_used_at, k.subject, t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind`;
 
 export class PrismaTokenLookupRepository extends TokenLookupRepository {
+  private readonly tokenByHash = batched((hashes) =>
+    this.readByKey<Row>(Prisma.sql`
+      SELECT key, ${TOKEN_COLUMNS} FROM unnest(${hashes}::text[]) key
+      JOIN api_tokens k ON k.hash = decode(key, 'hex') JOIN tenants t ON t.id = k.tenant_id`),
+  );
+
+  private readonly browserByHash = batched((hashes) =>
+    this.readByKey<BrowserRow>(Prisma.sql`
+      SELECT key, b.id AS session_id, b.seen_at, least(b.expires_at, k.expires_at) AS session_expires_at, ${TOKEN_COLUMNS}
+      FROM unnest(${hashes}::text[]) key JOIN browser_sessions b ON b.hash = decode(key, 'hex')
+      JOIN api_tokens k ON k.id = b.token_id JOIN tenants t ON t.id = k.tenant_id
+      WHERE b.opened_at IS NOT NULL`),
+  );
+
   constructor(private readonly prisma: SystemPrisma) {
     super();
   }
 
   async find(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
-    const found = await this.where(Prisma.sql`k.hash = ${hash}`);
-    return found ?? this.findFormer(hash);
+    const row = await this.tokenByHash(hex(hash));
+    return row === undefined ? this.findFormer(hash) : storedToken(row);
   }
 
   /** Finds a token by its previous secret, during the grace period of a rotation. */
@@ -64,8 +79,12 @@ export class PrismaTokenLookupRepository extends TokenLookupRepository {
     return found && { ...found, hash };
   }
 
-  findById(tokenId: string): Promise<StoredToken | undefined> {
-    return this.where(Prisma.sql`k.id = ${tokenId}::uuid`);
+  /** The token ID of a support session is the session's own ID. */
+  async findById(tokenId: string): Promise<StoredToken | undefined> {
+    return (
+      (await this.where(Prisma.sql`k.id = ${tokenId}::uuid`)) ??
+      this.supportWhere(Prisma.sql`s.id = ${tokenId}::uuid`)
+    );
   }
 
   /** Every request runs this first, so it is where a database outage is reported as such. */
@@ -75,6 +94,10 @@ export class PrismaTokenLookupRepository extends TokenLookupRepository {
     } catch (error) {
       throw refusalOf(error);
     }
+  }
+
+  private async readByKey<T>(query: Prisma.Sql): Promise<ReadonlyMap<string, T>> {
+    return new Map((await this.read<T & { key: string }>(query)).map((row) => [row.key, row]));
   }
 
   private async where(condition: Prisma.Sql): Promise<StoredToken | undefined> {
@@ -107,11 +130,8 @@ export class PrismaTokenLookupRepository extends TokenLookupRepository {
     hash: Uint8Array<ArrayBuffer>,
     seenSince: Date,
   ): Promise<StoredBrowserSession | undefined> {
-    const [row] = await this.read<BrowserRow>(Prisma.sql`
-      SELECT b.id AS session_id, b.seen_at, least(b.expires_at, k.expires_at) AS session_expires_at, ${TOKEN_COLUMNS}
-      FROM browser_sessions b JOIN api_tokens k ON k.id = b.token_id JOIN tenants t ON t.id = k.tenant_id
-      WHERE b.hash = ${hash} AND b.opened_at IS NOT NULL AND b.seen_at > ${seenSince}`);
-    if (row === undefined) {
+    const row = await this.browserByHash(hex(hash));
+    if (row === undefined || row.seen_at <= seenSince) {
       return undefined;
     }
     const { session_id: id, seen_at: seenAt, session_expires_at: expiresAt } = row;
@@ -136,6 +156,8 @@ export class PrismaTokenLookupRepository extends TokenLookupRepository {
     await this.prisma.apiToken.updateMany({ where: { id: tokenId }, data: { lastUsedAt: at } });
   }
 }
+
+const hex = (hash: Uint8Array): string => Buffer.from(hash).toString('hex');
 
 const roleOf = ({ role, clusters }: Row): AccessRole =>
   clusters === null ? role : role === 'operator' ? 'cluster-operator' : 'cluster-viewer';

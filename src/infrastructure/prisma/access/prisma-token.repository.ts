@@ -43,7 +43,7 @@ export class PrismaTokenRepository extends TokenRepository {
     const data = { id: newId(), tenantId: tx.tenantId, ...rest, ...(named && { clusters: named }) };
     const write = clientOf(tx).apiToken.create({ data });
     const taken = () =>
-      new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${token.name} exists`);
+      new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${token.name} already exists`);
     // The token's ID is derived from the login code, so a duplicate ID means the code was already used.
     const used = () => new DomainError('unauthenticated', 'LOGIN_FAILED', '');
     return (await translateUnique(write, {

@@ -152,7 +152,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
       await putStanding(tx, task, { failures });
       if (failures === TOLD_FAILURES) {
-        const message = `etcd could not be backed up ${TOLD_FAILURES} times in a row; it is tried again`;
+        const message = `the etcd backup failed ${TOLD_FAILURES} times in a row; retrying`;
         const cluster = { tenantId: task.tenantId, id: task.clusterId };
         await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupFailed', message });
       }
@@ -180,7 +180,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       });
       if (before !== null && before.broken !== (broken ?? null)) {
         await recountNewest(tx, clusterId);
-        const message = `the backup of ${saidAt(takenAt)} ${broken === undefined ? 'can be read again' : `cannot be restored: ${broken}`}`;
+        const message = `the backup from ${saidAt(takenAt)} ${broken === undefined ? 'can be read again' : `cannot be restored: ${broken}`}`;
         const [type, reason] =
           broken === undefined
             ? (['Normal', 'BackupWhole'] as const)
@@ -220,7 +220,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       const failures = schedule?.drillFailures ?? 0;
       await mergeBackupStatus(tx, clusterId, { drill: { at, failures } });
       if (failures === TOLD_DRILLS) {
-        const message = `no etcd could be started from the backup of ${saidAt(takenAt)}, ${TOLD_DRILLS} times in a row`;
+        const message = `the restore drill of the backup from ${saidAt(takenAt)} failed ${TOLD_DRILLS} times in a row`;
         await recordEvent(
           tx,
           { tenantId, id: clusterId },

@@ -133,6 +133,6 @@ export async function restoreOlder(
   await replaceRestore(tx, cluster, { ...restore, backupId, takenAt });
   const manifests = json(manifestsAt(cluster.manifests, takenAt));
   await tx.cluster.update({ where: { id: cluster.id }, data: { manifests } });
-  const message = `the backup of ${saidAt(restore.takenAt)} cannot be restored: ${broken}; that of ${saidAt(takenAt)} takes its place`;
+  const message = `the backup from ${saidAt(restore.takenAt)} cannot be restored: ${broken}; using the one from ${saidAt(takenAt)} instead`;
   await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupBroken', message });
 }

@@ -1,9 +1,14 @@
 /** The most frequent reconcile writes. Each is one statement that checks the lease's fence, with no transaction. */
 import { Prisma } from '../../../generated/prisma/client';
 import { newId } from '../../../platform/ids';
-import type { SeenFacts, StatusWrite } from '../../../reconcile/cluster/cluster-state.repository';
+import type {
+  ClusterEvent,
+  SeenFacts,
+  StatusWrite,
+} from '../../../reconcile/cluster/cluster-state.repository';
 import { FencedOut, type Lease } from '../../../reconcile/runtime/lease';
 import type { SystemPrisma } from '../prisma-clients';
+import { eventWrites } from './write-cluster-state';
 
 type Database = Pick<SystemPrisma, '$queryRaw'>;
 
@@ -17,6 +22,53 @@ async function writeHeld(database: Database, lease: Lease, statement: Prisma.Sql
   if (row?.held !== true) {
     throw new FencedOut(lease);
   }
+}
+
+/** New values by Prisma field name. Undefined leaves a column as it is, and null clears it. */
+type Fields<Model> = { readonly [Field in keyof Model]?: unknown };
+export type ClusterFields = Fields<Prisma.ClusterUpdateManyMutationInput>;
+export type MachineFields = Fields<Prisma.MachineUpdateManyMutationInput>;
+type RowChange = { readonly id: string } & (
+  | { readonly cluster: ClusterFields }
+  | { readonly machine: MachineFields }
+);
+
+const columnOf = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+
+/** Updates the leased cluster or one of its machines, and records the event. Skips a machine that has left the cluster. */
+export function writeRowChange(
+  database: Database,
+  lease: Lease,
+  change: RowChange,
+  event?: ClusterEvent,
+): Promise<void> {
+  const [table, fields, where] =
+    'cluster' in change
+      ? [Prisma.sql`clusters`, change.cluster, Prisma.sql`id = ${change.id}::uuid`]
+      : [
+          Prisma.sql`machines`,
+          change.machine,
+          Prisma.sql`cluster_id = ${lease.id}::uuid AND id = ${change.id}::uuid`,
+        ];
+  const values = Object.fromEntries(
+    Object.entries(fields).flatMap(([field, value]) =>
+      value === undefined ? [] : [[columnOf(field), value]],
+    ),
+  );
+  const columns = Prisma.raw(Object.keys(values).join(', '));
+  return writeHeld(
+    database,
+    lease,
+    Prisma.sql`
+    WITH ${held(lease)},
+    written AS (
+      UPDATE ${table} SET (${columns}) = (
+        SELECT ${columns} FROM jsonb_populate_record(NULL::${table}, ${JSON.stringify(values)}::jsonb)
+      ) FROM held WHERE ${where}
+    )
+    ${event === undefined ? Prisma.empty : Prisma.sql`, ${eventWrites(lease, event, Prisma.sql`FROM held`)}`}
+    SELECT EXISTS (SELECT FROM held) AS held`,
+  );
 }
 
 /** Locks machines in ID order, as inventories do, to avoid deadlocks. */

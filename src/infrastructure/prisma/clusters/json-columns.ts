@@ -7,7 +7,6 @@ import type {
   DiscoveryCheck,
   Drain,
   MembershipChange,
-  RecoveryView,
   Removal,
   RestoreView,
   StrayMember,
@@ -17,6 +16,8 @@ import type { CaRotationView } from '../../../domain/planner/model/ca-rotation-v
 import type { StuckObject } from '../../../domain/planner/model/cluster-plan';
 import type { Hold } from '../../../domain/shared/hold';
 import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
+import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view';
+import type { RecoveryView } from '../../../domain/planner/model/recovery-view';
 
 /** Serializes a value for a JSON column: dates become strings, and undefined fields are dropped. */
 export const json = (value: unknown): Prisma.InputJsonValue =>
@@ -26,10 +27,14 @@ const dated = (key: string, value: string | undefined): Record<string, Date> =>
   value === undefined ? {} : { [key]: new Date(value) };
 
 export function historyFrom(stored: unknown): MachineHistory {
-  const { healthyAt, unhealthySince, returnedAt, silentSince, ...texts } = stored as Record<string, string>;
+  const { healthyAt, unhealthySince, returnedAt, silentSince, linkOutageAt, ...texts } = stored as Record<
+    string,
+    string
+  >;
   return {
     ...texts,
     ...dated('silentSince', silentSince),
+    ...dated('linkOutageAt', linkOutageAt),
     ...dated('returnedAt', returnedAt),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
@@ -105,6 +110,11 @@ export function madeFrom(stored: unknown): BootstrapManifests {
 export function changeFrom(stored: unknown): MembershipChange {
   const { memberId, sentAt } = stored as { memberId: string; sentAt: string };
   return { memberId, sentAt: new Date(sentAt) };
+}
+
+export function etcdUpkeepFrom(stored: unknown): EtcdUpkeep {
+  const round = stored as EtcdUpkeep;
+  return { ...round, startedAt: new Date(round.startedAt), updatedAt: new Date(round.updatedAt) };
 }
 
 export function straysFrom(stored: unknown): StrayMember[] {

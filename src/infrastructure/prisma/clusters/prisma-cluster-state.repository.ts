@@ -47,7 +47,13 @@ import {
   forgetMachineSetRows,
   releaseMachineRow,
 } from './write-cluster-state';
-import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
+import {
+  type ClusterFields,
+  type MachineFields,
+  writeClusterStatus,
+  writeMachineFacts,
+  writeRowChange,
+} from './fenced-statements';
 import { writeKubernetes } from '../upgrades/machine-kubernetes-statements';
 import type { SystemPrisma } from '../prisma-clients';
 import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-records';
@@ -63,6 +69,8 @@ import {
 import { openGate, requestDeprovision } from '../providers/write-deprovision';
 import { systemClientOf } from '../reconcile/reconcile-fenced-writes';
 import { cancelRebuild, recordRepair, remediate, requestPower } from '../remediation/write-remediation';
+import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view';
+import type { HealthCheckRound } from '../../../domain/planner/model/health-check-round';
 
 type Tx = Prisma.TransactionClient;
 
@@ -94,17 +102,12 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     });
   }
 
-  private changeCluster(lease: Lease, id: string, data: Prisma.ClusterUpdateInput): Promise<void> {
-    return this.write(lease, (tx) => tx.cluster.update({ where: { id }, select: { id: true }, data }));
+  private changeCluster(lease: Lease, id: string, cluster: ClusterFields): Promise<void> {
+    return writeRowChange(this.prisma, lease, { id, cluster }, this.told);
   }
 
-  /** Does nothing if the machine has left the cluster. */
-  private changeMachine(
-    lease: Lease,
-    id: string,
-    data: Prisma.MachineUpdateManyMutationInput,
-  ): Promise<void> {
-    return this.write(lease, (tx) => tx.machine.updateMany({ where: { id, clusterId: lease.id }, data }));
+  private changeMachine(lease: Lease, id: string, machine: MachineFields): Promise<void> {
+    return writeRowChange(this.prisma, lease, { id, machine }, this.told);
   }
 
   writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void> {
@@ -202,7 +205,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   beginCaRotation(lease: Lease, { id, caRotation }: ClusterRow, toRevision: number): Promise<void> {
-    return this.changeCluster(lease, id, { caRotation: json({ ...caRotation, toRevision }) });
+    return this.changeCluster(lease, id, { caRotation: { ...caRotation, toRevision } });
   }
 
   recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void> {
@@ -210,7 +213,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   endCaRotation(lease: Lease, clusterId: string): Promise<void> {
-    return this.changeCluster(lease, clusterId, { caRotation: Prisma.DbNull });
+    return this.changeCluster(lease, clusterId, { caRotation: null });
   }
 
   refuseRestore(lease: Lease, cluster: ClusterRow, refusal: RestoreRefusal): Promise<void> {
@@ -231,14 +234,18 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     { hash, change, rejection }: ConfigState,
   ): Promise<void> {
     return this.changeMachine(lease, machineId, {
-      ...(hash !== undefined && { configHash: hash }),
-      ...(change !== undefined && { configChange: change === null ? Prisma.DbNull : json(change) }),
-      ...(rejection && { configRejection: json(rejection) }),
+      configHash: hash,
+      configChange: change,
+      configRejection: rejection,
     });
   }
 
   recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void> {
-    return this.changeCluster(lease, lease.id, { revertedSets: json(sets) });
+    return this.changeCluster(lease, lease.id, { revertedSets: sets });
+  }
+
+  recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void> {
+    return this.changeCluster(lease, lease.id, { etcdUpkeep: round });
   }
 
   markRemoval(lease: Lease, machineId: string, at: Date): Promise<void> {
@@ -261,7 +268,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   recordDiscoveryLook(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void> {
-    return this.changeCluster(lease, clusterId, { discovery: json(look) });
+    return this.changeCluster(lease, clusterId, { discovery: look });
   }
 
   recordMembershipChange(
@@ -322,12 +329,16 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.write(lease, (tx) => putManifest(tx, clusterId, name, record));
   }
 
+  recordHealthChecks(lease: Lease, id: string, round: HealthCheckRound): Promise<void> {
+    return this.changeCluster(lease, id, { healthChecks: round });
+  }
+
   recordBootstrapManifests(lease: Lease, id: string, made: BootstrapManifests): Promise<void> {
-    return this.changeCluster(lease, id, { bootstrapManifests: json(made) });
+    return this.changeCluster(lease, id, { bootstrapManifests: made });
   }
 
   recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void> {
-    return this.changeMachine(lease, machineId, { drain: drain === null ? Prisma.DbNull : json(drain) });
+    return this.changeMachine(lease, machineId, { drain });
   }
 
   recordReset(lease: Lease, machineId: string, resetSentAt: Date): Promise<void> {

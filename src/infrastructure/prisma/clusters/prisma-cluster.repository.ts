@@ -6,6 +6,7 @@ import {
   ClusterRepository,
   type ClusterGroup,
   type ClusterMachineRow,
+  type ClusterOverview,
   type ClusterRow,
   type ClusterWish,
   type ReplacementRow,
@@ -21,9 +22,9 @@ import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import { newClusterDefaults } from '../../../domain/machine-config/render/new-cluster-defaults';
 import { newId } from '../../../platform/ids';
-import { partOfName } from '../part-of-name';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 import { keepGoodPatches, writeMachineSets, writeTenantPatches } from '../templates/write-cluster-parts';
+import { findOverview, listOverviews } from './read-cluster-overviews';
 
 const REPLACEMENTS_SHOWN = 20;
 
@@ -43,12 +44,12 @@ export class PrismaClusterRepository extends ClusterRepository {
     return rowOf(await clientOf(tx).cluster.findFirst({ where: { name } }));
   }
 
-  async findById(tx: TenantTx, id: string): Promise<ClusterRow | undefined> {
-    return rowOf(await clientOf(tx).cluster.findUnique({ where: { id } }));
+  findOverview(tx: TenantTx, by: { name: string } | { id: string }): Promise<ClusterOverview | undefined> {
+    return findOverview(tx, by);
   }
 
-  list(tx: TenantTx, page: PageRequest, wish: ClusterWish = {}): Promise<Page<ClusterRow>> {
-    return pageOfClusters(tx, wanted(wish), page, wish.order);
+  list(tx: TenantTx, page: PageRequest, wish: ClusterWish = {}): Promise<Page<ClusterOverview>> {
+    return listOverviews(tx, page, wish);
   }
 
   count(tx: TenantTx): Promise<readonly ClusterGroup[]> {
@@ -59,12 +60,17 @@ export class PrismaClusterRepository extends ClusterRepository {
       FROM clusters GROUP BY 1, 2, 3`;
   }
 
-  listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>> {
-    return pageOfClusters(tx, { NOT: { stuck: { equals: [] } } }, page);
+  async listStuck(tx: TenantTx, { size, after }: PageRequest): Promise<Page<ClusterRow>> {
+    const rows = await clientOf(tx).cluster.findMany({
+      where: { NOT: { stuck: { equals: [] } }, name: { gt: after?.[0] ?? '' } },
+      orderBy: { name: 'asc' },
+      take: size + 1,
+    });
+    return cutPage(rows as unknown as ClusterRow[], size, (row) => [row.name]);
   }
 
   async create(tx: TenantTx, write: NewCluster): Promise<ClusterRow> {
-    const { spec, templateText, endpointHost, hiddenNodes, restore } = write;
+    const { spec, templateText, endpointHost, hiddenNodes, konnectivityDefault, restore } = write;
     const managed = spec.controlPlane.source.kind === 'managed';
     const data = {
       id: newId(),
@@ -74,6 +80,8 @@ export class PrismaClusterRepository extends ClusterRepository {
       templateText,
       managed,
       hiddenNodes,
+      konnectivityDefault,
+      ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       createdWithTalos: spec.talosVersion,
       endpointHost,
       ...(restore && { restore: { ...restore, formerNodes: [...restore.formerNodes] } }),
@@ -93,6 +101,7 @@ export class PrismaClusterRepository extends ClusterRepository {
     const row = await change(tx, id, {
       spec: json(write.spec),
       templateText: write.templateText,
+      ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       unprotectedUpgrade: write.unprotectedUpgrade,
       upgradeHold: stored(write.upgradeHold),
       generation: { increment: 1 },
@@ -165,12 +174,15 @@ export class PrismaClusterRepository extends ClusterRepository {
     return { ...machine, marks: mark === null ? others : [...others, { kind, ...mark }] };
   }
 
-  async knownClasses(tx: TenantTx, names: readonly string[]): Promise<ReadonlySet<string>> {
+  async knownClasses(
+    tx: TenantTx,
+    names: readonly string[],
+  ): Promise<ReadonlyMap<string, 'provider' | 'selector'>> {
     const rows = await clientOf(tx).machineClass.findMany({
       where: { name: { in: [...names] } },
-      select: { name: true },
+      select: { name: true, selector: true },
     });
-    return new Set(rows.map((row) => row.name));
+    return new Map(rows.map(({ name, selector }) => [name, selector === null ? 'provider' : 'selector']));
   }
 
   async seenMachines(
@@ -232,42 +244,6 @@ export class PrismaClusterRepository extends ClusterRepository {
 
 const stored = (hold: StoredHold | null): Prisma.InputJsonObject | typeof Prisma.DbNull =>
   hold === null ? Prisma.DbNull : { ...hold };
-
-async function pageOfClusters(
-  tx: TenantTx,
-  where: Prisma.ClusterWhereInput,
-  { size, after }: PageRequest,
-  order: ClusterWish['order'] = 'name',
-): Promise<Page<ClusterRow>> {
-  const isDown = order.startsWith('-');
-  // IDs are time-ordered.
-  const key = order.endsWith('name') ? 'name' : 'id';
-  const rows = await clientOf(tx).cluster.findMany({
-    where: { AND: [where, after === undefined ? {} : { [key]: { [isDown ? 'lt' : 'gt']: after[0] ?? '' } }] },
-    orderBy: { [key]: isDown ? 'desc' : 'asc' },
-    take: size + 1,
-  });
-  return cutPage(rows as unknown as ClusterRow[], size, (row) => [row[key]]);
-}
-
-function wanted({ search, states, talosVersion, kubernetesVersion }: ClusterWish): Prisma.ClusterWhereInput {
-  const inSpec = (field: string, equals: string | undefined): Prisma.ClusterWhereInput =>
-    equals === undefined ? {} : { spec: { path: [field], equals } };
-  const state: Prisma.ClusterWhereInput = {
-    OR: [
-      { state: { in: [...(states ?? [])] }, deleteRequestedAt: null },
-      ...(states?.includes('Deleting') === true ? [{ deleteRequestedAt: { not: null } }] : []),
-    ],
-  };
-  return {
-    AND: [
-      search === undefined ? {} : { name: partOfName(search) },
-      states === undefined ? {} : state,
-      inSpec('talosVersion', talosVersion),
-      inSpec('kubernetesVersion', kubernetesVersion),
-    ],
-  };
-}
 
 async function findMachine(
   tx: TenantTx,

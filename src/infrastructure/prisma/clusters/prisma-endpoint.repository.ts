@@ -90,7 +90,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
 
   private async inTime<T>(query: () => Promise<T>, limitMs: number = ANSWER_MS): Promise<T> {
     if (this.looks >= MOST_LOOKS) {
-      throw new Error('the database answers nothing');
+      throw new Error('the database returned no rows');
     }
     this.looks += 1;
     return within(

@@ -1,6 +1,7 @@
 /** Reads every row that a reconcile needs in one statement: one round trip, and a consistent snapshot. */
-import type { Prisma } from '../../../generated/prisma/client';
+import { Prisma } from '../../../generated/prisma/client';
 import type { SystemPrisma } from '../prisma-clients';
+import { HANDSHAKE_LIMIT_MS } from '../../../domain/link/link-state';
 
 export interface ClusterRecords {
   readonly cluster: Omit<Prisma.ClusterGetPayload<object>, 'templateText'>;
@@ -10,6 +11,8 @@ export interface ClusterRecords {
   readonly machines: readonly Prisma.MachineGetPayload<object>[];
   /** The tenant's machines that a set names, whichever cluster they are in. */
   readonly named: readonly Pick<Prisma.MachineGetPayload<object>, 'id' | 'clusterId' | 'requestId'>[];
+  /** Free machines that match the selector of a set's class, and are not known to be disconnected. */
+  readonly matching: readonly Pick<Prisma.MachineGetPayload<object>, 'id' | 'labels'>[];
   /** Pending and running operations. */
   readonly operations: readonly Prisma.OperationGetPayload<object>[];
   readonly projections: readonly Prisma.ClusterMachineGetPayload<object>[];
@@ -33,8 +36,8 @@ export interface ClusterRecords {
   readonly affiliatesCleaned: boolean;
 }
 
-/** Enough to include every open remediation and every one that counts toward a retry limit. */
-const REMEDIATIONS_KEPT = 50;
+/** Enough to include every open remediation and every one that counts toward a retry limit. A literal, so that one plan serves every call. */
+const REMEDIATIONS_KEPT = Prisma.sql`50`;
 
 export async function readClusterRecords(
   prisma: Pick<SystemPrisma, '$queryRaw'>,
@@ -61,6 +64,17 @@ export async function readClusterRecords(
         WHERE m.tenant_id = c.tenant_id AND m.gone_at IS NULL AND m.id IN (
           SELECT named::uuid FROM sets, jsonb_array_elements_text(sets.source -> 'machineIds') AS named
         )
+      ),
+      'matching', (
+        SELECT json_agg(json_build_object('id', id, 'labels', labels)) FROM (
+          SELECT DISTINCT m.id, m.labels
+          FROM machine_classes k
+          JOIN machines m ON m.tenant_id = k.tenant_id AND m.labels @> k.selector
+          LEFT JOIN machine_links l ON l.address = m.link_address
+          WHERE k.tenant_id = c.tenant_id AND k.selector IS NOT NULL AND k.name IN (SELECT source ->> 'className' FROM sets)
+            AND m.cluster_id IS NULL AND m.request_id IS NULL AND m.gone_at IS NULL
+            AND (l.id IS NULL OR l.identified AND l.seen_at > now() - ${HANDSHAKE_LIMIT_MS} * interval '1 millisecond')
+        ) free
       ),
       'operations', (
         SELECT json_agg(o ORDER BY id) FROM operations o

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { MarkKind } from '../../../domain/machine/machine-marks';
-import { judgeHeartbeat, type ProviderHealth } from '../../../domain/provider/judge-heartbeat';
+import { evaluateHeartbeat, type ProviderHealth } from '../../../domain/provider/evaluate-heartbeat';
 import { findSizeTier, type MachineShape } from '../../../domain/tiers/size-tiers';
 import type {
   MachineRequestView,
@@ -38,13 +38,17 @@ import {
   straysFrom,
   stuckFrom,
   upgradeHoldFrom,
+  etcdUpkeepFrom,
 } from './json-columns';
+import { resolveSelectors } from '../machines/resolve-selectors';
+import type { HealthCheckRound } from '../../../domain/planner/model/health-check-round';
 
 type ClusterRecord = ClusterRecords['cluster'];
 type SetRecord = ClusterRecords['sets'][number];
 type RequestRecord = ClusterRecords['requests'][number];
 
-export function rowsOf(records: ClusterRecords): ClusterRows {
+export function rowsOf(stored: ClusterRecords): ClusterRows {
+  const records = resolveSelectors(stored);
   const {
     cluster: record,
     sets,
@@ -133,6 +137,9 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     name: r.name,
     managed: r.managed,
     hiddenNodes: r.hiddenNodes,
+    konnectivityDefault: r.konnectivityDefault,
+    embeddedDiscovery: r.embeddedDiscovery,
+    healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
     createdWithTalos: r.createdWithTalos,
     unprotectedUpgrade: r.unprotectedUpgrade,
     generation: r.generation,
@@ -165,6 +172,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...(r.discovery !== null && { discovery: lookFrom(r.discovery) }),
     ...(r.backup !== null && { backup: backupFrom(r.backup) }),
     ...(r.restore !== null && { restore: restoreFrom(r.restore) }),
+    ...(r.etcdUpkeep !== null && { etcdUpkeep: etcdUpkeepFrom(r.etcdUpkeep) }),
     ...(r.recovery !== null && { recovery: recoveryFrom(r.recovery) }),
     ...(r.caRotation !== null && { caRotation: caRotationFrom(r.caRotation, secretsRevision ?? 0) }),
     ...(r.membershipChange !== null && { membershipChange: changeFrom(r.membershipChange) }),
@@ -186,7 +194,7 @@ function markOf({ machineId, kind, by, at, reason }: ClusterRecords['marks'][num
 
 function healthOf({ providers }: ClusterRecords): ReadonlyMap<string, ProviderHealth> {
   const now = new Date();
-  return new Map(providers.map((p) => [p.id, judgeHeartbeat(p.lastHeartbeatAt, now)]));
+  return new Map(providers.map((p) => [p.id, evaluateHeartbeat(p.lastHeartbeatAt, now)]));
 }
 
 /** Managed sets are supplied by the hidden provider behind their alias, class sets by their class's provider. */
@@ -203,7 +211,7 @@ function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, S
     }
     if (set.sourceKind === 'class' && source.className !== undefined) {
       const found = classes.find((one) => one.name === source.className);
-      if (found !== undefined) {
+      if (found !== undefined && found.providerId !== null) {
         supplies.set(set.id, { providerId: found.providerId, shape: found.shape as unknown as MachineShape });
       }
     }

@@ -70,21 +70,29 @@ async function putOperation(
   return { kind: 'Operation', objectId: id, change: 'updated' };
 }
 
-/** Equal events of one cluster are one row with a count. */
-export async function recordEvent(
-  tx: Tx,
+/** `WITH` queries that record an event, if `source` has a row. Equal events of one cluster are one row with a count. */
+export const eventWrites = (
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
   { type, reason, message }: ClusterEvent,
-): Promise<void> {
-  await tx.$executeRaw`
-    WITH event AS (
-      INSERT INTO events AS old (id, tenant_id, cluster_id, type, reason, message)
-      VALUES (${newId()}::uuid, ${tenantId}::uuid, ${clusterId}::uuid, ${type}, ${reason}, ${message})
-      ON CONFLICT (tenant_id, cluster_id, type, reason, message) DO UPDATE SET count = old.count + 1, last_at = now()
-      RETURNING tenant_id, id, count
-    )
+  source: Prisma.Sql = Prisma.empty,
+): Prisma.Sql => Prisma.sql`
+  event AS (
+    INSERT INTO events AS old (id, tenant_id, cluster_id, type, reason, message)
+    SELECT ${newId()}::uuid, ${tenantId}::uuid, ${clusterId}::uuid, ${type}, ${reason}, ${message} ${source}
+    ON CONFLICT (tenant_id, cluster_id, type, reason, message) DO UPDATE SET count = old.count + 1, last_at = now()
+    RETURNING tenant_id, id, count
+  ),
+  announced AS (
     INSERT INTO outbox (tenant_id, kind, object_id, change)
-    SELECT tenant_id, 'Event', id, CASE count WHEN 1 THEN 'created' ELSE 'updated' END FROM event`;
+    SELECT tenant_id, 'Event', id, CASE count WHEN 1 THEN 'created' ELSE 'updated' END FROM event
+  )`;
+
+export async function recordEvent(
+  tx: Tx,
+  cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
+  event: ClusterEvent,
+): Promise<void> {
+  await tx.$executeRaw`WITH ${eventWrites(cluster, event)} SELECT`;
 }
 
 /** Frees a machine and clears its state, so that none carries over to its next cluster. */
@@ -190,7 +198,7 @@ export async function failOperations(
   const now = new Date();
   const ended = { state: 'Failed', message: error.message, error, finishedAt: now, updatedAt: now };
   const operations = await tx.operation.updateManyAndReturn({
-    where: { clusterId, kind, state: { in: ['Pending', 'Running'] } },
+    where: { tenantId, clusterId, kind, state: { in: ['Pending', 'Running'] } },
     data: { ...ended, version: { increment: 1 } },
     select: { id: true },
   });
@@ -209,7 +217,7 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
   const { tenantId, id: clusterId } = cluster;
   const where = { clusterId };
   const operations = await tx.operation.findMany({
-    where: { ...where, state: { in: ['Pending', 'Running'] } },
+    where: { tenantId, clusterId, state: { in: ['Pending', 'Running'] } },
   });
   const news: News[] = [];
   for (const { id, kind, steps } of operations) {
@@ -217,12 +225,15 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
     const rungs = (steps as { name: string; state: string; startedAt?: string }[]).map((rung) =>
       finished(rung, isDelete),
     );
-    const message = isDelete ? 'nothing of the cluster is left' : 'the cluster was deleted';
+    const message = isDelete ? 'all cluster resources are removed' : 'the cluster was deleted';
     const state = isDelete ? 'Succeeded' : 'Superseded';
     news.push(await putOperation(tx, { id, kind, generation: 0, state, steps: rungs as never, message }));
   }
-  const projections = await tx.clusterMachine.findMany({ where, select: { id: true } });
-  await tx.clusterMachine.deleteMany({ where });
+  const projections = await tx.clusterMachine.findMany({
+    where: { tenantId, clusterId },
+    select: { id: true },
+  });
+  await tx.clusterMachine.deleteMany({ where: { tenantId, clusterId } });
   for (const { id } of projections) {
     news.push({ kind: 'ClusterMachine', objectId: id, change: 'deleted' });
   }

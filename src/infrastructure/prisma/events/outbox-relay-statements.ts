@@ -1,6 +1,5 @@
 /** SQL for the outbox relay. All of it runs in the leader's session. */
 import type { Client } from 'pg';
-import { markDue } from '../reconcile/reconcile-sweep';
 
 export const BATCH = 500;
 const PRUNE_BATCH = 2_000;
@@ -14,32 +13,47 @@ export interface PublishedBatch {
   readonly lagSeconds: number;
 }
 
-/** The inner query is ordered before nextval runs, so sequence numbers follow IDs within a batch. */
+/** A hint during a reconcile always sets `due_at` after `started_at`, which is how the release detects it. */
+const DUE_NOW = `due_at = greatest(clock_timestamp(), k.started_at + interval '1 microsecond')`;
+
+/** Numbers the rows, marks their reconcile keys due and notifies watches, in one round trip. */
 const PUBLISH = `
+  -- The inner query is ordered before nextval runs, so sequence numbers follow IDs within a batch.
   WITH numbered AS (
     SELECT id, nextval('outbox_published_seq') AS seq
     FROM (SELECT id FROM outbox WHERE seq IS NULL ORDER BY id LIMIT ${BATCH}) unpublished
+  ),
+  published AS (
+    UPDATE outbox o SET seq = numbered.seq, published_at = clock_timestamp()
+    FROM numbered WHERE o.id = numbered.id AND o.id = ANY (ARRAY(SELECT id FROM numbered))
+    RETURNING o.tenant_id::text, o.hint_key, o.created_at
+  ),
+  -- The tenant comes from the cluster, because a platform-owned request can wake a tenant's cluster.
+  hinted AS (
+    SELECT key, (
+      SELECT tenant_id FROM clusters WHERE id = substring(key FROM '^cluster:([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$')::uuid
+    ) AS tenant_id
+    FROM (SELECT DISTINCT hint_key AS key FROM published WHERE hint_key IS NOT NULL) keys
+  ),
+  due AS (
+    INSERT INTO reconcile_keys AS k (key, tenant_id, due_at)
+    SELECT key, tenant_id, clock_timestamp() FROM hinted WHERE tenant_id IS NOT NULL ORDER BY key
+    ON CONFLICT (key) DO UPDATE SET ${DUE_NOW} RETURNING key
+  ),
+  -- The key of a deleted cluster may need one last reconcile to be removed.
+  orphaned AS (
+    UPDATE reconcile_keys k SET ${DUE_NOW}
+    WHERE key = ANY (ARRAY(SELECT key FROM hinted WHERE tenant_id IS NULL)) RETURNING key
   )
-  UPDATE outbox o SET seq = numbered.seq, published_at = clock_timestamp()
-  FROM numbered WHERE o.id = numbered.id
-  RETURNING o.tenant_id::text, o.hint_key, extract(epoch FROM clock_timestamp() - o.created_at)::float8 AS lag`;
+  SELECT count(*)::int AS count, ARRAY(SELECT key FROM due UNION ALL SELECT key FROM orphaned) AS keys,
+         extract(epoch FROM clock_timestamp() - min(created_at))::float8 AS "lagSeconds",
+         pg_notify('quorate_changes',
+           CASE WHEN count(DISTINCT tenant_id) > ${MOST_TOLD} THEN '' ELSE string_agg(DISTINCT tenant_id, ',') END)
+  FROM published HAVING count(*) > 0`;
 
 export async function publishBatch(session: Client): Promise<PublishedBatch> {
-  await session.query('BEGIN');
-  const { rows } = await session.query<{ tenant_id: string; hint_key: string | null; lag: number }>({
-    name: 'outbox-publish',
-    text: PUBLISH,
-  });
-  if (rows.length === 0) {
-    await session.query('COMMIT');
-    return { count: 0, keys: [], lagSeconds: 0 };
-  }
-  const keys = await markDue(session, [...new Set(rows.flatMap((row) => row.hint_key ?? []))]);
-  const tenants = [...new Set(rows.map((row) => row.tenant_id))];
-  const told = tenants.length > MOST_TOLD ? '' : tenants.join();
-  await session.query(`SELECT pg_notify('quorate_changes', $1)`, [told]);
-  await session.query('COMMIT');
-  return { count: rows.length, keys, lagSeconds: Math.max(...rows.map((row) => row.lag)) };
+  const { rows } = await session.query<PublishedBatch>({ name: 'outbox-publish', text: PUBLISH });
+  return rows[0] ?? { count: 0, keys: [], lagSeconds: 0 };
 }
 
 /**

@@ -3,6 +3,7 @@
  * the relay assigns numbers, serially and to committed rows, so a watcher that has read up to n has missed nothing
  * below n (docs/adr/0004). Numbers assigned by writers would become visible out of order.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from 'pg';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog, ReconcileMetrics } from '../../../reconcile/runtime/reconcile-metrics';
@@ -35,6 +36,9 @@ export const RELAY_TIMES: RelayTimes = {
   pollFirst: 1_000,
   pollLast: 5_000,
 };
+
+/** Under load, changes within this time share one batch. A change after a quiet period is published at once. */
+const BATCH_GAP_MS = 25;
 
 export class OutboxRelay implements LeaderDuty {
   constructor(
@@ -79,12 +83,12 @@ class Term {
         await this.chores();
         pollMs = published > 0 ? this.times.pollFirst : Math.min(pollMs * 2, this.times.pollLast);
         if (published < BATCH) {
-          await this.pause(pollMs);
+          await Promise.all([this.pause(pollMs), sleep(published > 0 ? BATCH_GAP_MS : 0)]);
         }
       } catch (error) {
         if (!this.isOver()) {
           this.parts.log.warn({ error: reasonOf(error) }, 'outbox relay failed');
-          await this.session.query('ROLLBACK').catch(() => undefined);
+          this.notified = false;
           await this.pause(this.times.pollFirst);
         }
       }
@@ -108,6 +112,7 @@ class Term {
   };
 
   private async publish(): Promise<number> {
+    this.notified = false;
     const batch = await publishBatch(this.session);
     if (batch.count > 0) {
       this.parts.metrics.outboxLag(batch.lagSeconds);
@@ -136,7 +141,7 @@ class Term {
     }
     this.parts.metrics.hinted(source, keys.length);
     this.parts.queue.hint(keys).catch((error: unknown) => {
-      this.parts.log.warn({ keys: keys.length, error: reasonOf(error) }, 'queue did not take hints');
+      this.parts.log.warn({ keys: keys.length, error: reasonOf(error) }, 'cannot enqueue reconcile hints');
     });
   }
 
@@ -151,6 +156,5 @@ class Term {
         };
       });
     }
-    this.notified = false;
   }
 }

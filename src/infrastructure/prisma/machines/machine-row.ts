@@ -17,6 +17,7 @@ export function machineOf(
   const request = requests.find((r) => r.id === m.requestId);
   // A restored platform sends no requests to providers until an operator releases the cluster.
   const canAsk = cluster.recovery === null && providers.some((p) => p.id === m.providerId && p.supportsPower);
+  const breakerIds = m.providerId === null ? [] : breakerIdsOf({ ...m, providerId: m.providerId });
   const presence: Presence = {
     history: historyFrom(m.history),
     ...(request?.phase === 'Deprovisioned' && { destroyed: true }),
@@ -46,7 +47,9 @@ export function machineOf(
     ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
     ...(m.configRejection !== null && { configRejection: withAt(m.configRejection) as ConfigRejection }),
     ...(m.configChange !== null && { configChange: withSentAt(m.configChange) as ConfigChange }),
-    ...(breakers.some(({ id }) => breakerIdsOf(m).includes(id)) && { remediationPaused: true }),
+    ...(m.linkAddress !== null && { linked: true }),
+    ...given('eventAt', m.eventAt),
+    ...(breakers.some(({ id }) => breakerIds.includes(id)) && { remediationPaused: true }),
     firstSeenAt: m.firstSeenAt,
     ...(m.repair !== null && { repair: withAt(m.repair) as Repair }),
     ...(m.removal !== null && { removal: removalFrom(m.removal) }),

@@ -1,6 +1,10 @@
 import { DomainError } from '../../../domain/shared/errors';
 import type { MachineShape } from '../../../domain/tiers/size-tiers';
-import { MachineClassRepository, type MachineClassRow } from '../../../modules/machines/machine.repository';
+import {
+  MachineClassRepository,
+  type ClassSource,
+  type MachineClassRow,
+} from '../../../modules/machines/machine.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import { newId } from '../../../platform/ids';
@@ -23,25 +27,18 @@ export class PrismaMachineClassRepository extends MachineClassRepository {
     return row === null ? undefined : (await this.named(tx, [row]))[0];
   }
 
-  async create(
-    tx: TenantTx,
-    {
-      name,
-      provider,
-      shape,
-    }: { readonly name: string; readonly provider: string; readonly shape: MachineShape },
-  ): Promise<MachineClassRow> {
-    const found = await clientOf(tx).provider.findFirst({ where: { name: provider }, select: { id: true } });
-    if (found === null) {
-      throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${provider}`);
-    }
-    const data = { id: newId(), tenantId: tx.tenantId, name, providerId: found.id, shape: { ...shape } };
+  async create(tx: TenantTx, name: string, source: ClassSource): Promise<MachineClassRow> {
+    const fields =
+      'selector' in source
+        ? { selector: source.selector, shape: { cpus: 0, memoryBytes: 0, diskBytes: 0 } }
+        : { providerId: await providerIdOf(tx, source.provider), shape: { ...source.shape } };
+    const data = { id: newId(), tenantId: tx.tenantId, name, ...fields };
     const taken = () =>
-      new DomainError('already-exists', 'MACHINE_CLASS_NAME_TAKEN', `a machine class named ${name} exists`);
+      new DomainError('already-exists', 'MACHINE_CLASS_NAME_TAKEN', `machine class ${name} already exists`);
     const row = await translateUnique(clientOf(tx).machineClass.create({ data }), {
       machine_classes_tenant_id_name_key: taken,
     });
-    return toRow(row, provider);
+    return toRow(row, 'provider' in source ? source.provider : '');
   }
 
   async remove(tx: TenantTx, name: string): Promise<string> {
@@ -52,24 +49,39 @@ export class PrismaMachineClassRepository extends MachineClassRepository {
     }
     const where = { sourceKind: 'class', source: { path: ['className'], equals: name } };
     if ((await client.machineSet.findFirst({ where, select: { id: true } })) !== null) {
-      throw new DomainError('refused', 'MACHINE_CLASS_IN_USE', `machine class ${name} is named by a cluster`);
+      throw new DomainError('refused', 'MACHINE_CLASS_IN_USE', `machine class ${name} is used by a cluster`);
     }
     await client.machineClass.delete({ where: { id: found.id } });
     return found.id;
   }
 
   private async named(tx: TenantTx, rows: readonly MachineClass[]): Promise<MachineClassRow[]> {
-    const ids = [...new Set(rows.map((row) => row.providerId))];
+    const ids = [...new Set(rows.flatMap((row) => row.providerId ?? []))];
     const providers = await clientOf(tx).provider.findMany({
       where: { id: { in: ids } },
       select: { id: true, name: true },
     });
     const names = new Map(providers.map((row) => [row.id, row.name]));
-    return rows.map((row) => toRow(row, names.get(row.providerId) ?? ''));
+    return rows.map((row) => toRow(row, names.get(row.providerId ?? '') ?? ''));
   }
 }
 
 function toRow(row: MachineClass, providerName: string): MachineClassRow {
   const { id, name, createdAt } = row;
-  return { id, name, providerName, shape: row.shape as unknown as MachineShape, createdAt };
+  return {
+    id,
+    name,
+    providerName,
+    shape: row.shape as unknown as MachineShape,
+    selector: row.selector as MachineClassRow['selector'],
+    createdAt,
+  };
+}
+
+async function providerIdOf(tx: TenantTx, provider: string): Promise<string> {
+  const found = await clientOf(tx).provider.findFirst({ where: { name: provider }, select: { id: true } });
+  if (found === null) {
+    throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${provider}`);
+  }
+  return found.id;
 }

@@ -6,9 +6,16 @@ import {
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { isUuid } from '../../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
-import type { Machine } from '../../../generated/prisma/client';
+import { Prisma, type Machine, type MachineLink } from '../../../generated/prisma/client';
 import { partOfName } from '../part-of-name';
 import { clientOf } from '../prisma-tenant-unit-of-work';
+import { linkStateOf } from '../../../domain/link/link-state';
+import type { Labels } from '../../../domain/machine/select-machines';
+import { DomainError } from '../../../domain/shared/errors';
+import { announceMachines } from './announce-machines';
+
+/** A refused machine keeps trying, so an older conflict is over. */
+const CONFLICT_SHOWN_MS = 3_600_000;
 
 interface Facts {
   readonly contact?: string;
@@ -45,31 +52,87 @@ export class PrismaMachineRepository extends MachineRepository {
     return row === null ? undefined : (await this.named(tx, [row]))[0];
   }
 
+  async lock(tx: TenantTx, id: string): Promise<MachineRow> {
+    await existing(tx, id);
+    await clientOf(tx).$executeRaw`SELECT FROM machines WHERE id = ${id}::uuid FOR UPDATE`;
+    return (await this.findById(tx, id)) ?? notFound(id);
+  }
+
+  async setLabels(tx: TenantTx, id: string, labels: Labels): Promise<void> {
+    await clientOf(tx).machine.updateMany({ where: { id }, data: { labels } });
+    await announceMachines(clientOf(tx), Prisma.sql`m.id = ${id}::uuid`);
+  }
+
+  async remove(tx: TenantTx, id: string): Promise<void> {
+    const { linkAddress } = await existing(tx, id);
+    await clientOf(tx).machineLink.deleteMany({ where: { address: linkAddress ?? '' } });
+    await clientOf(tx).machine.deleteMany({ where: { id } });
+  }
+
+  async kernelLog(tx: TenantTx, id: string): Promise<string> {
+    const { linkAddress } = await existing(tx, id);
+    const link = await clientOf(tx).machineLink.findUnique({ where: { address: linkAddress ?? '' } });
+    return link?.kernelLog ?? '';
+  }
+
   private async named(tx: TenantTx, rows: readonly Machine[]): Promise<MachineRow[]> {
     const client = clientOf(tx);
     const clusterIds = [...new Set(rows.flatMap((row) => row.clusterId ?? []))];
-    const providerIds = [...new Set(rows.map((row) => row.providerId))];
+    const providerIds = [...new Set(rows.flatMap((row) => row.providerId ?? []))];
     const select = { id: true, name: true };
     const clusters = await client.cluster.findMany({ where: { id: { in: clusterIds } }, select });
     const providers = await client.provider.findMany({ where: { id: { in: providerIds } }, select });
     const names = new Map([...clusters, ...providers].map((row) => [row.id, row.name]));
-    return rows.map((row) => presentRow(row, names));
+    const addresses = rows.flatMap((row) => row.linkAddress ?? []);
+    const links =
+      addresses.length === 0
+        ? []
+        : await client.machineLink.findMany({
+            where: { address: { in: addresses } },
+            omit: { kernelLog: true },
+          });
+    return rows.map((row) =>
+      presentRow(
+        row,
+        names,
+        links.find(({ address }) => address === row.linkAddress),
+      ),
+    );
   }
 }
 
-function presentRow(row: Machine, names: ReadonlyMap<string, string>): MachineRow {
+async function existing(tx: TenantTx, id: string): Promise<Machine> {
+  return (isUuid(id) ? await clientOf(tx).machine.findFirst({ where: { id } }) : null) ?? notFound(id);
+}
+
+function notFound(id: string): never {
+  throw new DomainError('not-found', 'MACHINE_NOT_FOUND', `there is no machine ${id}`);
+}
+
+function presentRow(
+  row: Machine,
+  names: ReadonlyMap<string, string>,
+  link: Omit<MachineLink, 'kernelLog'> | undefined,
+): MachineRow {
   const facts = row.facts as Facts;
   const { id, hostname, firstSeenAt, lastSeenAt, goneAt } = row;
   return {
     id,
-    providerName: names.get(row.providerId) ?? '',
+    providerName: names.get(row.providerId ?? '') ?? '',
     clusterName: row.clusterId === null ? null : (names.get(row.clusterId) ?? null),
     hostname,
     contact: facts.contact ?? 'unknown',
     stage: facts.stage ?? null,
     talosVersion: facts.talosVersion ?? null,
     firstSeenAt,
-    lastSeenAt,
+    lastSeenAt: link?.seenAt ?? lastSeenAt,
     goneAt,
+    labels: row.labels as Labels,
+    hardware: row.hardware as MachineRow['hardware'],
+    link:
+      link === undefined
+        ? null
+        : { state: linkStateOf(link, new Date()), transport: link.relayAddress === null ? 'udp' : 'grpc' },
+    conflictAt: Date.now() - (row.conflictAt?.getTime() ?? 0) < CONFLICT_SHOWN_MS ? row.conflictAt : null,
   };
 }

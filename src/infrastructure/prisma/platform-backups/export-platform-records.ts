@@ -3,8 +3,11 @@ import { DomainError } from '../../../domain/shared/errors';
 import { PlatformRecords } from '../../../reconcile/ports/platform-records';
 import { endLine, headLine, rowLine } from './platform-records-format';
 
-/** Tables left out of the backup. Watchers of a restored platform list again, so the outbox is not needed. */
-export const NOT_KEPT = ['_prisma_migrations', 'outbox'] as const;
+/**
+ * Tables left out of the backup. Watchers of a restored platform list again, so the outbox is not needed. Metrics
+ * history would be most of every backup.
+ */
+export const NOT_KEPT = ['_prisma_migrations', 'outbox', 'cluster_monitors', 'cluster_samples'] as const;
 const ROWS_AT_ONCE = 200;
 
 const HEAD = `
@@ -56,7 +59,7 @@ async function tablesOf(client: Client): Promise<string[]> {
   const { rows } = await client.query<Table>(TABLES, [NOT_KEPT]);
   const closed = rows.filter(({ readable }) => !readable).map(({ name }) => name);
   if (closed.length > 0) {
-    const message = `the login quorate_system may not read ${closed.join(', ')}: a backup would be incomplete`;
+    const message = `the database role quorate_system cannot read ${closed.join(', ')}: a backup would be incomplete`;
     throw new DomainError('refused', 'RECORDS_CLOSED', message);
   }
   return rows.map(({ name }) => name);

@@ -94,7 +94,7 @@ async function fill(client: Client, lines: AsyncIterable<RecordLine>): Promise<n
       return rows;
     }
   }
-  throw new DomainError('refused', 'RECORDS_CUT', 'the backup has no end: it is not complete');
+  throw new DomainError('refused', 'RECORDS_CUT', 'the backup is truncated');
 }
 
 class Batch {
@@ -132,7 +132,7 @@ async function refuseInUse(client: Client): Promise<void> {
     throw new DomainError(
       'refused',
       'DATABASE_IN_USE',
-      'processes of Quorate are connected to this database: stop them all first',
+      'Quorate processes are connected to this database: stop them all first',
     );
   }
 }
@@ -143,7 +143,7 @@ async function refuseFilled(client: Client): Promise<void> {
     throw new DomainError(
       'refused',
       'DATABASE_NOT_EMPTY',
-      'the database has tenants already: restore into a new one, migrated and not seeded',
+      'the database already has tenants: restore into a new one, migrated but not seeded',
     );
   }
 }

@@ -31,7 +31,7 @@ function parseLine(line: string): RecordLine {
   }
   const [, table, row] = ROW.exec(line) ?? [];
   if (table === undefined || row === undefined) {
-    throw new DomainError('refused', 'RECORDS_UNREADABLE', 'the backup is of another format');
+    throw new DomainError('refused', 'RECORDS_UNREADABLE', 'unsupported backup format');
   }
   return { is: 'row', table, row };
 }

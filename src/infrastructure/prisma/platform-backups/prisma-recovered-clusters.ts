@@ -41,13 +41,13 @@ export class PrismaRecoveredClusters {
       return {
         ...{ id, tenantId, name: `${tenants.get(tenantId)}/${name}` },
         agrees: verdict?.status === 'True',
-        message: verdict?.message ?? 'its machines have not been looked at yet: a worker has to run',
+        message: verdict?.message ?? 'the machines have not been probed yet: start a worker',
       };
     });
   }
 
   /** Unowned machines at the platform's providers, which were created after the backup. */
-  async listStrangers(): Promise<StrangeMachine[]> {
+  async listUnknownMachines(): Promise<StrangeMachine[]> {
     const providers = await this.system.provider.findMany({ where: { hidden: true }, select: { id: true } });
     const found = await this.system.machine.findMany({
       where: {
@@ -56,7 +56,11 @@ export class PrismaRecoveredClusters {
       },
       orderBy: { providerMachineRef: 'asc' },
     });
-    return found.map(({ providerMachineRef: reference, ...machine }) => ({ ...machine, reference }));
+    return found.map(({ providerMachineRef: reference, providerId, ...machine }) => ({
+      ...machine,
+      providerId: providerId ?? '',
+      reference,
+    }));
   }
 
   /** Releases the machine requests first, so that a retry after a crash can finish the rest. */

@@ -9,6 +9,9 @@ export const CLAIMABLE = Prisma.sql`
       AND (phase <> 'Deprovisioning' OR next_attempt_at IS NULL OR next_attempt_at <= now())
   END`;
 
+/** The predicate of machine_requests_open_idx. It holds for every claimable or leased request. */
+export const OPEN = Prisma.sql`(phase <> 'Provisioned' OR gate_opened_at IS NOT NULL)`;
+
 /** Matches requests that an agent has leased. */
 export const HELD = Prisma.sql`(lease_holder IS NOT NULL AND lease_expires_at > now())`;
 

@@ -1,62 +1,33 @@
-import { Client } from 'pg';
-import { ProviderWorkSignal } from '../../../modules/providers/provider-work-signal';
-import { KEEP_ALIVE } from '../end-silent-connections';
+import type { ProviderWorkSignal, WorkKind } from '../../../modules/providers/provider-work-signal';
+import { batched } from '../../../platform/batching';
+import { PgNotifications } from '../pg-notifications';
+import type { SystemPrisma } from '../prisma-clients';
+import { refusalOf } from '../prisma-errors';
+import { CLAIMABLE, OPEN } from './machine-request-statements';
 
-const RETRY_MS = 1000;
-
-/** LISTEN on the channel of the trigger on machine_requests; one connection per process. */
-export class PgProviderWorkSignal extends ProviderWorkSignal {
-  private readonly listeners = new Map<string, Set<() => void>>();
-  private client: Client | undefined;
-  private retry: NodeJS.Timeout | undefined;
-  private stopped = false;
-
-  constructor(private readonly url: string) {
-    super();
-  }
-
-  subscribe(providerId: string, listener: () => void): () => void {
-    const listeners = this.listeners.get(providerId) ?? new Set();
-    this.listeners.set(providerId, listeners.add(listener));
-    return () => {
-      listeners.delete(listener);
-      if (listeners.size === 0) {
-        this.listeners.delete(providerId);
-      }
-    };
-  }
-
-  async start(): Promise<void> {
-    if (this.stopped) {
-      return;
-    }
-    const client = new Client({
-      connectionString: this.url,
-      application_name: 'quorate-provider-work',
-      ...KEEP_ALIVE,
+/** Listens to the trigger on machine_requests, and checks all waiting providers in one statement. */
+export class PgProviderWorkSignal extends PgNotifications implements ProviderWorkSignal {
+  private readonly workOf = batched(async (ids) => {
+    const rows = await this.prisma.$queryRaw<({ id: string } & Record<WorkKind, boolean>)[]>`
+      SELECT * FROM (
+        SELECT p.id,
+               EXISTS (SELECT FROM machine_requests WHERE provider_id = p.id AND ${OPEN} AND ${CLAIMABLE}) AS requests,
+               EXISTS (SELECT FROM machine_requests WHERE provider_id = p.id AND power_action IS NOT NULL) AS power
+        FROM unnest(${ids}::uuid[]) AS p(id)) work
+      WHERE requests OR power`.catch((error: unknown) => {
+      throw refusalOf(error);
     });
-    this.client = client;
-    const again = (): void => {
-      if (!this.stopped && this.client === client) {
-        this.client = undefined;
-        client.end().catch(() => undefined);
-        this.retry = setTimeout(() => void this.start(), RETRY_MS);
-      }
-    };
-    client.on('notification', ({ payload }) => this.listeners.get(payload ?? '')?.forEach((tell) => tell()));
-    client.on('error', again);
-    client.on('end', again);
-    await client
-      .connect()
-      .then(() => client.query('LISTEN quorate_provider_work'))
-      // Wake all listeners, because notifications sent while disconnected are lost.
-      .then(() => this.listeners.forEach((listeners) => listeners.forEach((tell) => tell())))
-      .catch(again);
+    return new Map(rows.map((row) => [row.id, row]));
+  });
+
+  constructor(
+    url: string,
+    private readonly prisma: SystemPrisma,
+  ) {
+    super(url, 'quorate_provider_work');
   }
 
-  async stop(): Promise<void> {
-    this.stopped = true;
-    clearTimeout(this.retry);
-    await this.client?.end().catch(() => undefined);
+  async mayHaveWork(providerId: string, kind: WorkKind): Promise<boolean> {
+    return (await this.workOf(providerId))?.[kind] === true;
   }
 }

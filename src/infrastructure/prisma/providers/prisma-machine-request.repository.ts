@@ -12,7 +12,7 @@ import {
   type RequestRow,
 } from '../../../modules/providers/machine-request.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
-import { ACTION, CLAIM, CLAIMABLE, fitsAgent, HELD, inMs, TURN } from './machine-request-statements';
+import { ACTION, CLAIM, CLAIMABLE, fitsAgent, HELD, inMs, OPEN, TURN } from './machine-request-statements';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 
 interface ClaimedRow {
@@ -47,7 +47,8 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
     return clientOf(tx).$queryRaw<PendingWork[]>`
       SELECT id::text AS "requestId", action FROM (
         SELECT id, ${ACTION} AS action, ${CLAIMABLE} AS claimable, ${TURN} AS turn FROM machine_requests
-        WHERE provider_id = ${providerId}::uuid AND (${CLAIMABLE} OR ${HELD}) AND ${fitsAgent(supportsPower)}) line
+        WHERE provider_id = ${providerId}::uuid AND ${OPEN} AND (${CLAIMABLE} OR ${HELD})
+          AND ${fitsAgent(supportsPower)}) line
       WHERE claimable ORDER BY turn, id LIMIT ${limit}`;
   }
 

@@ -24,28 +24,20 @@ export class PrismaProviderAgentRepository extends ProviderAgentRepository {
     softwareVersion: string,
     supportsPower: boolean,
   ): Promise<Date | null> {
-    const client = clientOf(tx);
     const now = new Date();
-    await client.providerAgent.updateMany({
-      where: { id: agentId },
-      data: { lastHeartbeatAt: now, softwareVersion, supportsPower },
-    });
-    const before = await client.provider.findUnique({
-      where: { id: providerId },
-      select: { lastHeartbeatAt: true },
-    });
-    const recently = { gte: new Date(now.getTime() - POWER_SUPPORT_TTL_MS) };
-    const capable = {
-      providerId,
-      supportsPower: true,
-      revokedAt: null,
-      OR: [{ lastHeartbeatAt: recently }, { registeredAt: recently }],
-    };
-    const hasCapableAgent = supportsPower || (await client.providerAgent.count({ where: capable })) > 0;
-    await client.provider.updateMany({
-      where: { id: providerId },
-      data: { lastHeartbeatAt: now, supportsPower: hasCapableAgent },
-    });
-    return before?.lastHeartbeatAt ?? null;
+    const recently = new Date(now.getTime() - POWER_SUPPORT_TTL_MS);
+    // Subqueries see the rows as they were before this statement.
+    const [row] = await clientOf(tx).$queryRaw<{ previous: Date | null }[]>`
+      WITH agent AS (
+        UPDATE provider_agents SET last_heartbeat_at = ${now}, software_version = ${softwareVersion},
+          supports_power = ${supportsPower}
+        WHERE id = ${agentId}::uuid RETURNING id, supports_power)
+      UPDATE providers p SET last_heartbeat_at = ${now}, supports_power = agent.supports_power OR EXISTS (
+        SELECT FROM provider_agents other
+        WHERE other.provider_id = p.id AND other.id <> agent.id AND other.supports_power AND other.revoked_at IS NULL
+          AND greatest(other.last_heartbeat_at, other.registered_at) >= ${recently})
+      FROM agent WHERE p.id = ${providerId}::uuid
+      RETURNING (SELECT last_heartbeat_at FROM providers WHERE id = p.id) AS previous`;
+    return row?.previous ?? null;
   }
 }

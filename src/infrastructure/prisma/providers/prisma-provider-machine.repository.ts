@@ -8,8 +8,8 @@ import {
   type InventoryRow,
   type InventoryVerdict,
   type ListedMachine,
-} from '../../../domain/provider/judge-inventory';
-import type { MachineClaim } from '../../../domain/provider/judge-machine-claim';
+} from '../../../domain/provider/evaluate-inventory';
+import type { MachineClaim } from '../../../domain/provider/check-machine-claim';
 import type { PatchTarget } from '../../../domain/patch/reserved-fields';
 import type { HeldRequest } from '../../../modules/providers/machine-request.repository';
 import {
@@ -60,7 +60,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
     ids: readonly string[],
   ): Promise<ReadonlySet<string>> {
     const rows = await clientOf(tx).$queryRaw<{ id: string }[]>`
-      SELECT id::text FROM machines WHERE provider_id <> ${providerId}::uuid AND id = ANY(${[...ids]}::uuid[])`;
+      SELECT id::text FROM machines WHERE provider_id IS DISTINCT FROM ${providerId}::uuid AND id = ANY(${[...ids]}::uuid[])`;
     return new Set(rows.map((row) => row.id));
   }
 
@@ -86,6 +86,9 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
     await moveMachines(tx, providerId, verdict.moved);
     await insertAppeared(tx, providerId, verdict.appeared, now);
     const touched = [...verdict.gone, ...verdict.returned, ...verdict.moved.map((m) => m.machineId)];
+    if (touched.length + verdict.appeared.length === 0) {
+      return [];
+    }
     const rows = await machine.findMany({
       where: { ...among(touched), clusterId: { not: null } },
       distinct: ['clusterId'],
@@ -142,6 +145,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
     const { providerId, requestId, requestName, clusterId, machineSetId } = owner;
     const data = {
       ...where(item),
+      linkAddress: item.linkAddress ?? null,
       requestId,
       clusterId,
       machineSetId,
@@ -154,6 +158,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
       where: { tenantId_id: { tenantId, id: item.machineId } },
       create: { ...data, id: item.machineId, tenantId, providerId, providerMachineRef: item.ref },
       update: { ...data, version: { increment: 1 } },
+      select: { id: true },
     });
   }
 

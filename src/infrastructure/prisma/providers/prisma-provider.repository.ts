@@ -1,8 +1,19 @@
 import type { ProviderAgent } from '../../../modules/providers/provider-agent';
 import { ProviderRepository, type ProviderOwner } from '../../../modules/providers/provider.repository';
 import type { SystemPrisma } from '../prisma-clients';
+import { batched } from '../../../platform/batching';
 
 export class PrismaProviderRepository extends ProviderRepository {
+  /** Runs on every agent call. */
+  private readonly agentById = batched(async (ids) => {
+    const agents = await this.prisma.$queryRaw<ProviderAgent[]>`
+      SELECT a.id::text AS "agentId", a.name AS "agentName", a.provider_id::text AS "providerId",
+             a.tenant_id::text AS "tenantId", t.kind = 'platform' AS "ofPlatform"
+      FROM provider_agents a JOIN tenants t ON t.id = a.tenant_id
+      WHERE a.id = ANY(${ids}::uuid[]) AND a.revoked_at IS NULL`;
+    return new Map(agents.map((agent) => [agent.agentId, agent]));
+  });
+
   constructor(private readonly prisma: SystemPrisma) {
     super();
   }
@@ -15,12 +26,7 @@ export class PrismaProviderRepository extends ProviderRepository {
   }
 
   async findAgent(providerId: string, agentId: string): Promise<ProviderAgent | undefined> {
-    // Runs on every agent call.
-    const [agent] = await this.prisma.$queryRaw<ProviderAgent[]>`
-      SELECT a.id::text AS "agentId", a.name AS "agentName", a.provider_id::text AS "providerId",
-             a.tenant_id::text AS "tenantId", t.kind = 'platform' AS "ofPlatform"
-      FROM provider_agents a JOIN tenants t ON t.id = a.tenant_id
-      WHERE a.id = ${agentId}::uuid AND a.provider_id = ${providerId}::uuid AND a.revoked_at IS NULL`;
-    return agent;
+    const agent = await this.agentById(agentId);
+    return agent?.providerId === providerId ? agent : undefined;
   }
 }

@@ -35,7 +35,7 @@ export class PrismaTenantProviderRepository extends TenantProviderRepository {
     const write = clientOf(tx).provider.create({ data: { id: newId(), tenantId: tx.tenantId, ...provider } });
     return translateUnique(write, {
       providers_tenant_id_name_key: () =>
-        new DomainError('already-exists', 'PROVIDER_NAME_TAKEN', `a provider named ${provider.name} exists`),
+        new DomainError('already-exists', 'PROVIDER_NAME_TAKEN', `provider ${provider.name} already exists`),
       providers_alias_key: () =>
         new DomainError(
           'already-exists',

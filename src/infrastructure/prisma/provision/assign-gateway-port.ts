@@ -11,11 +11,9 @@ export async function assignGatewayPort(
   { range, issuer, at }: GatewayPortRequest,
 ): Promise<void> {
   await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('gateway ports', 0))`;
-  const others = await tx.cluster.findMany({
-    where: { id: { not: lease.id } },
-    select: { gatewayPort: true },
-  });
-  const gatewayPort = firstFreePort(range, new Set(others.map((other) => other.gatewayPort))) ?? null;
+  const [taken] = await tx.$queryRaw<{ ports: number[] | null }[]>`
+    SELECT json_agg(gateway_port) AS ports FROM clusters WHERE id <> ${lease.id}::uuid`;
+  const gatewayPort = firstFreePort(range, new Set(taken?.ports)) ?? null;
   await tx.cluster.update({
     where: { id: lease.id },
     select: { id: true },

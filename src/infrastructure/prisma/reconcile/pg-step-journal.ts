@@ -60,7 +60,7 @@ export class PgStepJournal extends StepJournal {
     }
     if (!rows[0].begun) {
       // The plan predates the freeze. The next plan will include it.
-      throw new DomainError('stale', 'PLATFORM_FROZEN', 'staff have frozen the installation meanwhile');
+      throw new DomainError('stale', 'PLATFORM_FROZEN', 'an operator has frozen changes');
     }
     return id;
   }

@@ -9,7 +9,7 @@ const clients = new WeakMap<SystemTx, Prisma.TransactionClient>();
 export function systemClientOf(tx: SystemTx): Prisma.TransactionClient {
   const client = clients.get(tx);
   if (client === undefined) {
-    throw new Error('this SystemTx was not made by FencedWrites');
+    throw new Error('this SystemTx was not created by FencedWrites');
   }
   return client;
 }

@@ -6,6 +6,7 @@ import { Client } from 'pg';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
 import { endSilentConnections } from '../end-silent-connections';
+import { WORKER_SESSION } from './worker-standby';
 
 export interface LeaderDuty {
   /** Called when this replica becomes leader. The returned function is called when it loses leadership. */
@@ -62,7 +63,7 @@ export class ReconcileLeader {
       const session = this.session ?? (await this.connect());
       const { rows } = await session.query<{ mine: boolean }>(LOCK);
       if (rows[0]?.mine === true) {
-        this.options.log.info({}, 'leads the outbox relay and the sweep');
+        this.options.log.info({}, 'elected leader for the outbox relay and the sweep');
         this.resign = this.duty.lead(session);
         return;
       }
@@ -78,7 +79,7 @@ export class ReconcileLeader {
     const session = new Client({
       connectionString: this.options.url,
       keepAlive: true,
-      application_name: 'quorate-leader',
+      application_name: WORKER_SESSION,
       options: `-c idle_session_timeout=${silentMs} -c idle_in_transaction_session_timeout=${silentMs}`,
       connectionTimeoutMillis: 10_000,
     });

@@ -1,5 +1,5 @@
 import { Pool } from 'pg';
-import { endSilentConnections } from '../end-silent-connections';
+import { endSilentConnections, POOL_IDLE_MS } from '../end-silent-connections';
 
 /**
  * Plain quorate_system connections for leases and the journal, without ORM overhead or synchronous commit. That is
@@ -11,6 +11,7 @@ export class ReconcilePool extends Pool {
     super({
       connectionString: options.url,
       max: options.poolSize,
+      idleTimeoutMillis: POOL_IDLE_MS,
       keepAlive: true,
       application_name: 'quorate-reconcile',
       options: '-c synchronous_commit=off',

@@ -3,7 +3,7 @@ import {
   refuseBeyondQuota,
   type Amounts,
   type QuotaKind,
-} from '../../../domain/quota/judge-quota';
+} from '../../../domain/quota/check-quota';
 import { QuotaRepository, type QuotaLimits } from '../../../modules/quota/quota.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { acrossTenant, clientOf } from '../prisma-tenant-unit-of-work';

@@ -32,7 +32,7 @@ export class PrismaTenantRepository extends TenantRepository {
   }): Promise<TenantRow> {
     const write = this.prisma.tenant.create({ data: { id: newId(), name, displayName } });
     const taken = () =>
-      new DomainError('already-exists', 'TENANT_NAME_TAKEN', `a tenant named ${name} exists`);
+      new DomainError('already-exists', 'TENANT_NAME_TAKEN', `a tenant named ${name} already exists`);
     return (await translateUnique(write, { tenants_name_key: taken })) as TenantRow;
   }
 }

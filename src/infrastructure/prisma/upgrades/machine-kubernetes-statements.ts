@@ -73,7 +73,7 @@ async function holdSpan(tx: Tx, clusterId: string, asked: string | undefined): P
     SELECT spec ->> 'kubernetesVersion' AS version, kubernetes_span AS span
     FROM clusters WHERE id = ${clusterId}::uuid FOR NO KEY UPDATE`;
   if (asked !== undefined && cluster?.version !== asked) {
-    const message = `the cluster asks for Kubernetes ${cluster?.version ?? ''} by now, not ${asked}`;
+    const message = `the desired Kubernetes version is now ${cluster?.version ?? ''}, not ${asked}`;
     throw new DomainError('stale', 'SPEC_CHANGED', message);
   }
   return cluster?.span ?? null;

@@ -31,7 +31,7 @@ function memberCluster({ pause, upgradeHold, isRecovering, ...cluster }: Cluster
     ...(upgradeHold === null ? [] : [upgradeHoldFrom(upgradeHold)]),
   ];
   const paused = holds.find(({ kind }) => kind === 'paused');
-  const held = isRecovering ? 'it waits for its release' : paused && describeHold(paused);
+  const held = isRecovering ? 'on hold after a platform restore' : paused && describeHold(paused);
   return { ...cluster, ...(held !== undefined && { held }) };
 }
 

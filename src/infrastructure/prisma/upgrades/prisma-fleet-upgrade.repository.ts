@@ -78,7 +78,7 @@ export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
     const data = { ...wish, id, tenantId, tenants: [...tenants], stages: [...stages] };
     await translateUnique(clientOf(tx).fleetUpgrade.create({ data, select: { id: true } }), {
       fleet_upgrades_one_open_key: () =>
-        new DomainError('refused', 'FLEET_UPGRADE_OPEN', 'another fleet upgrade is under way'),
+        new DomainError('refused', 'FLEET_UPGRADE_OPEN', 'another fleet upgrade is in progress'),
     });
     await clientOf(tx).fleetUpgradeCluster.createMany({
       data: members.map(({ clusterId, name }, position) => ({
@@ -104,7 +104,7 @@ export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
       data: { state: to, ...forgiven },
     });
     if (count === 0) {
-      throw new DomainError('refused', 'FLEET_UPGRADE_OVER', 'it has ended');
+      throw new DomainError('refused', 'FLEET_UPGRADE_OVER', 'the fleet upgrade has ended');
     }
   }
 }

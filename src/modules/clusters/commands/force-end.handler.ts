@@ -5,7 +5,7 @@ import { admitToMachine } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository, type ClusterMachineRow } from '../cluster.repository';
 import { existing, existingMachine } from '../existing-cluster';
-import { refuseUnlessForceable } from '../judge-machine-end';
+import { refuseUnlessForceable } from '../check-machine-end';
 import { ForceEnd } from './force-end.command';
 
 @CommandHandler(ForceEnd)

@@ -3,7 +3,7 @@ import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterRepository, type ClusterRow } from '../cluster.repository';
 import { existing } from '../existing-cluster';
-import { refuse, refuseKubeconfig } from '../judge-cluster-actions';
+import { refuse, refuseKubeconfig } from '../evaluate-cluster-actions';
 import { KubeconfigIssuer, type IssuedKubeconfig } from '../ports/kubeconfig-issuer';
 import { IssueKubeconfig } from './issue-kubeconfig.command';
 

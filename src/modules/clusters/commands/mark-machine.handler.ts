@@ -6,7 +6,7 @@ import { admitToMachine } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository, type ClusterMachineRow, type ClusterRow } from '../cluster.repository';
 import { existing, existingMachine } from '../existing-cluster';
-import { refuse, refuseLock } from '../judge-cluster-actions';
+import { refuse, refuseLock } from '../evaluate-cluster-actions';
 import { MarkMachine } from './mark-machine.command';
 
 const VERBS = { lock: ['lock', 'unlock'], keep: ['keep', 'unkeep'] } as const;

@@ -6,7 +6,7 @@ import { admitToMachine } from '../admit-to-machine';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository, type ClusterMachineRow } from '../cluster.repository';
 import { existing, existingMachine } from '../existing-cluster';
-import { refuseUnlessReplaceable } from '../judge-machine-end';
+import { refuseUnlessReplaceable } from '../check-machine-end';
 import { ReplaceMachine } from './replace-machine.command';
 
 @CommandHandler(ReplaceMachine)

@@ -7,7 +7,7 @@ import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { existing } from '../existing-cluster';
-import { judgeSource, restoreOf } from '../restore-source';
+import { checkSource, restoreOf } from '../restore-source';
 import { RestoreCluster } from './restore-cluster.command';
 import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
 
@@ -29,14 +29,14 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
         throw new DomainError('refused', 'CLUSTER_DELETING', `cluster ${name} is being deleted`);
       }
       if (cluster.restore !== null && cluster.restore.by !== REBUILD_ACTOR) {
-        throw new DomainError('refused', 'RESTORE_RUNNING', `cluster ${name} is being restored already`);
+        throw new DomainError('refused', 'RESTORE_RUNNING', `cluster ${name} is already being restored`);
       }
       const target = { ...cluster.spec, clusterId: cluster.id };
       const backup = await this.backups.find(tx, wish.backup);
       if (backup === undefined) {
         throw new DomainError('not-found', 'BACKUP_NOT_FOUND', `there is no backup ${wish.backup}`);
       }
-      const refusal = judgeSource(backup, { target, foreignNamed: false });
+      const refusal = checkSource(backup, { target, foreignNamed: false });
       if (refusal !== undefined) {
         throw new DomainError('refused', 'RESTORE_REFUSED', refusal.message, { help: refusal.remedy });
       }

@@ -5,7 +5,7 @@ import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { existing } from '../existing-cluster';
-import { refuse, refuseCaRotation } from '../judge-cluster-actions';
+import { refuse, refuseCaRotation } from '../evaluate-cluster-actions';
 import { RotateCa } from './rotate-ca.command';
 
 @CommandHandler(RotateCa)

@@ -5,7 +5,7 @@ import {
   ClusterRepository,
   type ClusterGroup,
   type ClusterMachineRow,
-  type ClusterRow,
+  type ClusterOverview,
 } from '../cluster.repository';
 import { existing } from '../existing-cluster';
 import {
@@ -17,8 +17,11 @@ import {
   type ExplainedCluster,
 } from './clusters.query';
 
-const findCluster = async (clusters: ClusterRepository, tx: TenantTx, name: string): Promise<ClusterRow> =>
-  existing(await clusters.find(tx, name), name);
+const findCluster = async (
+  clusters: ClusterRepository,
+  tx: TenantTx,
+  name: string,
+): Promise<ClusterOverview> => existing(await clusters.findOverview(tx, { name }), name);
 
 @QueryHandler(ListClusters)
 export class ListClustersHandler implements IQueryHandler<ListClusters> {
@@ -27,7 +30,7 @@ export class ListClustersHandler implements IQueryHandler<ListClusters> {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  execute({ tenantId, page, wish }: ListClusters): Promise<Page<ClusterRow>> {
+  execute({ tenantId, page, wish }: ListClusters): Promise<Page<ClusterOverview>> {
     return this.work.run(tenantId, (tx) => this.clusters.list(tx, page, wish));
   }
 }
@@ -51,7 +54,7 @@ export class GetClusterHandler implements IQueryHandler<GetCluster> {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  execute({ tenantId, name }: GetCluster): Promise<ClusterRow> {
+  execute({ tenantId, name }: GetCluster): Promise<ClusterOverview> {
     return this.work.run(tenantId, (tx) => findCluster(this.clusters, tx, name));
   }
 }
@@ -65,7 +68,7 @@ export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
 
   execute({ tenantId, name }: ExplainCluster): Promise<ExplainedCluster> {
     return this.work.run(tenantId, async (tx) => {
-      const row = await findCluster(this.clusters, tx, name);
+      const row = existing(await this.clusters.find(tx, name), name);
       return { row, replacements: await this.clusters.lastReplacements(tx, row.id) };
     });
   }

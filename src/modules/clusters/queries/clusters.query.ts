@@ -3,12 +3,13 @@ import type { Page, PageRequest } from '../../../platform/http/paging';
 import type {
   ClusterGroup,
   ClusterMachineRow,
+  ClusterOverview,
   ClusterRow,
   ClusterWish,
   ReplacementRow,
 } from '../cluster.repository';
 
-export class ListClusters extends Query<Page<ClusterRow>> {
+export class ListClusters extends Query<Page<ClusterOverview>> {
   constructor(
     readonly tenantId: string,
     readonly page: PageRequest,
@@ -24,7 +25,7 @@ export class CountClusters extends Query<readonly ClusterGroup[]> {
   }
 }
 
-export class GetCluster extends Query<ClusterRow> {
+export class GetCluster extends Query<ClusterOverview> {
   constructor(
     readonly tenantId: string,
     readonly name: string,

@@ -1,15 +1,12 @@
 import { Command } from '@nestjs/cqrs';
-import type { MachineShape } from '../../../domain/tiers/size-tiers';
 import type { Invocation } from '../../tenancy/invocation';
-import type { MachineClassRow } from '../machine.repository';
+import type { ClassSource, MachineClassRow } from '../machine.repository';
 
 export class CreateMachineClass extends Command<MachineClassRow> {
   constructor(
     readonly invocation: Invocation,
     readonly name: string,
-    /** Name of one of the tenant's own providers. */
-    readonly provider: string,
-    readonly shape: MachineShape,
+    readonly source: ClassSource,
   ) {
     super();
   }

@@ -14,11 +14,11 @@ export class CreateMachineClassHandler implements ICommandHandler<CreateMachineC
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, name, provider, shape }: CreateMachineClass): Promise<MachineClassRow> {
+  execute({ invocation, name, source }: CreateMachineClass): Promise<MachineClassRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
-      const created = await this.classes.create(tx, { name, provider, shape });
+      const created = await this.classes.create(tx, name, source);
       await this.outbox.append(tx, { kind: 'MachineClass', objectId: created.id, change: 'created' });
-      const detail = { provider, ...shape };
+      const detail = 'selector' in source ? source : { provider: source.provider, ...source.shape };
       await this.audit.append(tx, {
         ...invocation,
         action: 'machine-class.create',

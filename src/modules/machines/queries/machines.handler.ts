@@ -7,7 +7,7 @@ import {
   type MachineClassRow,
   type MachineRow,
 } from '../machine.repository';
-import { ListMachineClasses, ListMachines } from './machines.query';
+import { ListMachineClasses, ListMachines, ReadKernelLog } from './machines.query';
 
 @QueryHandler(ListMachines)
 export class ListMachinesHandler implements IQueryHandler<ListMachines> {
@@ -30,5 +30,17 @@ export class ListMachineClassesHandler implements IQueryHandler<ListMachineClass
 
   execute({ tenantId, page }: ListMachineClasses): Promise<Page<MachineClassRow>> {
     return this.work.run(tenantId, (tx) => this.classes.list(tx, page));
+  }
+}
+
+@QueryHandler(ReadKernelLog)
+export class ReadKernelLogHandler implements IQueryHandler<ReadKernelLog> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly machines: MachineRepository,
+  ) {}
+
+  execute({ tenantId, machineId }: ReadKernelLog): Promise<string> {
+    return this.work.run(tenantId, (tx) => this.machines.kernelLog(tx, machineId));
   }
 }

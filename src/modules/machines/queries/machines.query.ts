@@ -20,3 +20,12 @@ export class ListMachineClasses extends Query<Page<MachineClassRow>> {
     super();
   }
 }
+
+export class ReadKernelLog extends Query<string> {
+  constructor(
+    readonly tenantId: string,
+    readonly machineId: string,
+  ) {
+    super();
+  }
+}

@@ -26,7 +26,7 @@ export class CreateProviderHandler implements ICommandHandler<CreateProvider> {
       throw new DomainError(
         'refused',
         'TENANT_PROVIDERS_DISABLED',
-        'this installation has no providers of tenants',
+        'tenant providers are disabled in this installation',
       );
     }
     return this.work.run(invocation.tenantId, async (tx) => {

@@ -27,7 +27,7 @@ export class WithdrawReleaseHandler implements ICommandHandler<WithdrawRelease> 
       throw new DomainError(
         'invalid',
         'RELEASE_REPLACEMENT_INVALID',
-        `${use} is no release that can be used instead of ${version}`,
+        `${use} is not a valid replacement for ${version}`,
       );
     }
     await this.work.run(invocation.tenantId, async (tx) => {
@@ -66,7 +66,7 @@ export class RestoreReleaseHandler implements ICommandHandler<RestoreRelease> {
       throw new DomainError(
         'refused',
         'RELEASE_WITHDRAWN_AT_SOURCE',
-        `Talos ${version} was withdrawn by those who made it`,
+        `Talos ${version} was withdrawn upstream`,
       );
     }
     await this.work.run(invocation.tenantId, async (tx) => {
@@ -88,7 +88,7 @@ const present = (catalogue: ReleaseCatalogue, version: string): ReleaseView =>
 function known(catalogue: ReleaseCatalogue, named: string): TalosRelease {
   const release = readVersion(named)?.full === true ? findRelease(catalogue, named) : undefined;
   if (release === undefined) {
-    throw new DomainError('not-found', 'RELEASE_NOT_FOUND', `there is no release ${named}`);
+    throw new DomainError('not-found', 'RELEASE_NOT_FOUND', `release ${named} not found`);
   }
   return release;
 }

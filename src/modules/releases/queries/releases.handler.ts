@@ -10,7 +10,7 @@ import { ListReleases } from './releases.query';
 export class ListReleasesHandler implements IQueryHandler<ListReleases> {
   constructor(
     private readonly rules: VersionRules,
-    private readonly book: ReleaseCatalogRepository,
+    private readonly repository: ReleaseCatalogRepository,
   ) {}
 
   async execute(): Promise<ResponseOf<typeof listReleases>> {
@@ -18,7 +18,7 @@ export class ListReleasesHandler implements IQueryHandler<ListReleases> {
     const newestFirst = [...catalogue.releases].reverse();
     return {
       items: newestFirst.map((release) => presentRelease(catalogue, release)),
-      refreshedAt: optionalTimeOf((await this.book.refreshedAt()) ?? null),
+      refreshedAt: optionalTimeOf((await this.repository.refreshedAt()) ?? null),
     };
   }
 }

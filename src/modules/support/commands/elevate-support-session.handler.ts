@@ -1,5 +1,5 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { admitElevation } from '../../../domain/support/judge-support';
+import { admitElevation } from '../../../domain/support/check-support';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { findSession } from '../find-session';
 import { SupportRecord } from '../support-record';

@@ -1,6 +1,6 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../../domain/shared/errors';
-import { admitSupport, endOfSupport } from '../../../domain/support/judge-support';
+import { admitSupport, endOfSupport } from '../../../domain/support/check-support';
 import { hashToken, newApiToken } from '../../access/api-token';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
@@ -26,7 +26,7 @@ export class OpenSupportSessionHandler implements ICommandHandler<OpenSupportSes
       throw new DomainError(
         'refused',
         'SUPPORT_NOT_ALLOWED',
-        'a support session is in the account of a tenant',
+        'a support session cannot target the platform tenant',
       );
     }
     const token = newApiToken('support');

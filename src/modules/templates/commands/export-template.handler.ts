@@ -1,12 +1,13 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../../domain/shared/errors';
-import { printTemplate, type PrintedTemplate } from '../../../domain/template/print-template';
+import type { PrintedTemplate } from '../../../domain/template/print-template';
 import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterRevisionRepository } from '../cluster-revision.repository';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { existing } from '../../clusters/existing-cluster';
 import { ExportTemplate } from './export-template.command';
+import { TemplateRunner } from '../ports/template-runner';
 
 @CommandHandler(ExportTemplate)
 export class ExportTemplateHandler implements ICommandHandler<ExportTemplate> {
@@ -15,16 +16,17 @@ export class ExportTemplateHandler implements ICommandHandler<ExportTemplate> {
     private readonly clusters: ClusterRepository,
     private readonly revisions: ClusterRevisionRepository,
     private readonly audit: AuditLog,
+    private readonly runner: TemplateRunner,
   ) {}
 
-  execute({ invocation, cluster: name, generation }: ExportTemplate): Promise<PrintedTemplate> {
-    return this.work.run(invocation.tenantId, async (tx) => {
+  async execute({ invocation, cluster: name, generation }: ExportTemplate): Promise<PrintedTemplate> {
+    const stored = await this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.find(tx, name), name);
       const wanted = generation ?? cluster.generation;
       const spec =
         wanted === cluster.generation ? cluster.spec : await this.revisions.find(tx, cluster.id, wanted);
       if (spec === undefined) {
-        const message = `nothing is kept of generation ${wanted} of ${name}`;
+        const message = `no stored template for generation ${wanted} of ${name}`;
         throw new DomainError('not-found', 'REVISION_NOT_FOUND', message);
       }
       await this.audit.append(tx, {
@@ -34,7 +36,8 @@ export class ExportTemplateHandler implements ICommandHandler<ExportTemplate> {
         outcome: 'allowed',
         detail: { generation: wanted },
       });
-      return printTemplate(spec);
+      return spec;
     });
+    return this.runner.run(invocation.tenantId, 'print', stored);
   }
 }

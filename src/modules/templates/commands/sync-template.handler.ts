@@ -32,7 +32,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
   ) {}
 
   async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
-    const compiled = await this.planner.compile(source);
+    const compiled = await this.planner.review(invocation.tenantId, source);
     return this.work.run(invocation.tenantId, async (tx) => {
       const plan = await this.planner.plan(tx, compiled, { lock: true, previewToken, ...terms });
       const isKept = plan.action === 'none' && plan.existing !== undefined;
@@ -61,8 +61,14 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     plan: SyncPlan,
     { templateText, terms }: { templateText: string; terms: ChangeTerms },
   ): Promise<OperationRow> {
-    const { spec, existing } = plan;
-    const write = { spec, templateText, sets: listMachineSets(spec), patches: listTenantPatches(spec) };
+    const { spec, existing, embeddedDiscovery } = plan;
+    const write = {
+      spec,
+      templateText,
+      embeddedDiscovery,
+      sets: listMachineSets(spec),
+      patches: listTenantPatches(spec),
+    };
     if (existing !== undefined) {
       await this.revisions.keep(tx, existing, invocation.actor);
     }
@@ -72,6 +78,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
             ...write,
             endpointHost: newEndpointHost(this.config.values.CLUSTER_DOMAIN),
             hiddenNodes: isManaged(spec) && this.config.values.CONTROL_PLANE_NODES === 'hidden',
+            konnectivityDefault: isManaged(spec) && this.config.values.LINK_URL !== undefined,
             ...(plan.source && { restore: beginFrom(plan.source, invocation) }),
           })
         : await this.clusters.update(tx, existing.id, {
@@ -100,7 +107,10 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
 /** A new cluster has nothing to wipe, so its restore starts as already begun. */
 function beginFrom(source: BackupRow, invocation: Invocation): StoredRestore {
   const at = new Date();
-  return { ...restoreOf(source, invocation, 'its template says so', at), begunAt: at.toISOString() };
+  return {
+    ...restoreOf(source, invocation, 'requested by bootstrapSpec in the template', at),
+    begunAt: at.toISOString(),
+  };
 }
 
 const isUpgrade = ({ spec }: SyncPlan, { spec: before }: ClusterRow): boolean =>

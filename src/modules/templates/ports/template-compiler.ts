@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { VersionSpan } from '../../../domain/kubernetes/components';
 import type { Violation } from '../../../domain/shared/errors';
+import type { ConfigGroup } from '../../../domain/preview/preview-configs';
 
 export interface TemplateSource {
   readonly template: string;
@@ -8,6 +9,8 @@ export interface TemplateSource {
   readonly fileName: string;
   /** Files beside the template, by their relative path. The server opens none itself. */
   readonly files: Readonly<Record<string, string>>;
+  /** How many folders the template is below its repository's root. */
+  readonly depth?: number | undefined;
 }
 
 export interface Place {
@@ -19,7 +22,10 @@ export interface Place {
 }
 
 export interface CompiledTemplate {
+  readonly source: TemplateSource;
   readonly spec: ClusterSpec;
+  /** A hash of the spec. */
+  readonly digest: string;
   /** Non-fatal problems, such as deprecated fields. */
   readonly warnings: readonly Violation[];
   /** The position of a path such as `ControlPlane.managed`, or of its closest parent in the text. */
@@ -29,6 +35,24 @@ export interface CompiledTemplate {
 export interface TemplateVerdict {
   readonly violations: readonly Violation[];
   readonly warnings: readonly Violation[];
+}
+
+export interface StoredCluster {
+  readonly spec: ClusterSpec;
+  readonly createdWithTalos: string;
+  readonly konnectivityDefault: boolean;
+  readonly bootstrappedAt: Date | null;
+}
+
+export interface TemplateReview {
+  /** Errors in manifests, health checks and disk selectors. */
+  readonly contents: readonly Violation[];
+  /** Kernel arguments that would be lost, and etcd downgrades. */
+  readonly images: readonly Violation[];
+  /** Errors in the merged machine configs. */
+  readonly configs: readonly Violation[];
+  readonly warnings: readonly Violation[];
+  readonly groups: readonly ConfigGroup[];
 }
 
 /** Risks that the caller explicitly accepts. */
@@ -51,16 +75,15 @@ export interface SpecChangeRequest extends Pick<ChangeTerms, 'allowDowngrade'> {
 /** The port to the template and version rules. */
 export abstract class TemplateCompiler {
   /** Throws TEMPLATE_INVALID with every fault of the text. */
-  abstract compile(source: TemplateSource): CompiledTemplate;
+  abstract compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate>;
   /** Checks a new cluster against the tenant's current version policy. */
   abstract checkCreate(tenantId: string, compiled: CompiledTemplate): Promise<TemplateVerdict>;
   abstract checkChange(tenantId: string, change: SpecChangeRequest): Promise<TemplateVerdict>;
-  /**
-   * Validates the configs that the template would render. `contractVersion` is the Talos version at cluster creation,
-   * or undefined for a new cluster.
-   */
-  abstract judgeResults(
+  /** Renders and checks the configs. It can take seconds, so call it outside a transaction. */
+  abstract review(
+    tenantId: string,
     compiled: CompiledTemplate,
-    contractVersion: string | undefined,
-  ): readonly Violation[];
+    stored: StoredCluster | undefined,
+    withDiffs: boolean,
+  ): Promise<TemplateReview>;
 }

@@ -1,5 +1,4 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import { DomainError } from '../../../domain/shared/errors';
 import { diffClusterSpec } from '../../../domain/cluster/diff-cluster-spec';
 import { OperationRepository } from '../../operations/operation.repository';
@@ -25,7 +24,7 @@ export class CheckTemplateHandler implements IQueryHandler<CheckTemplate> {
   ) {}
 
   async execute({ tenantId, source }: CheckTemplate): Promise<SyncPlan> {
-    const compiled = await this.planner.compile(source);
+    const compiled = await this.planner.review(tenantId, source);
     const options = { lock: false, allowDowngrade: false, allowUnprotected: false };
     return this.work.run(tenantId, (tx) => this.planner.plan(tx, compiled, options));
   }
@@ -40,11 +39,13 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
   ) {}
 
   async execute({ tenantId, source, terms }: PreviewTemplate): Promise<SyncPreview> {
-    const compiled = await this.planner.compile(source);
+    const compiled = await this.planner.review(tenantId, source, true);
     return this.work.run(tenantId, async (tx) => {
-      const existing = await this.clusters.find(tx, compiled.spec.name);
+      const machines =
+        compiled.existing &&
+        (await this.clusters.listMachines(tx, compiled.existing.id, { size: 10_000, after: undefined }));
       const outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).catch(refusal);
-      return previewSync(compiled.spec, existing, outcome);
+      return previewSync(compiled, outcome, machines?.items ?? []);
     });
   }
 }
@@ -66,13 +67,12 @@ export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus
     private readonly operations: OperationRepository,
   ) {}
 
-  execute({ tenantId, source }: GetTemplateStatus): Promise<TemplateStatus> {
-    const { spec } = this.compiler.compile(source);
+  async execute({ tenantId, source }: GetTemplateStatus): Promise<TemplateStatus> {
+    const { spec } = await this.compiler.compile(tenantId, source);
     return this.work.run(tenantId, async (tx) => {
       const cluster = await this.clusters.find(tx, spec.name);
       const { items } = await this.operations.list(tx, { cluster: spec.name }, { size: 1, after: undefined });
-      const written = JSON.parse(JSON.stringify(spec)) as ClusterSpec;
-      const inSync = cluster !== undefined && diffClusterSpec(cluster.spec, written).length === 0;
+      const inSync = cluster !== undefined && diffClusterSpec(cluster.spec, spec).length === 0;
       return { name: spec.name, cluster, inSync, operation: items[0] };
     });
   }
@@ -82,7 +82,7 @@ export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus
 export class CompileTemplateHandler implements IQueryHandler<CompileTemplate> {
   constructor(private readonly compiler: TemplateCompiler) {}
 
-  execute({ source }: CompileTemplate): Promise<CompiledTemplate> {
-    return Promise.resolve(this.compiler.compile(source));
+  execute({ tenantId, source }: CompileTemplate): Promise<CompiledTemplate> {
+    return this.compiler.compile(tenantId, source);
   }
 }

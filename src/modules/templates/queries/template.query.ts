@@ -45,7 +45,10 @@ export class GetTemplateStatus extends Query<TemplateStatus> {
 
 /** Compiles a template without checking it against the installation or a cluster. */
 export class CompileTemplate extends Query<CompiledTemplate> {
-  constructor(readonly source: TemplateSource) {
+  constructor(
+    readonly tenantId: string,
+    readonly source: TemplateSource,
+  ) {
     super();
   }
 }

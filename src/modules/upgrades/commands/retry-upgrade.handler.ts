@@ -5,7 +5,7 @@ import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterOperations } from '../../clusters/cluster-operations';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { existing } from '../../clusters/existing-cluster';
-import { refuse, refuseUpgradeRetry } from '../../clusters/judge-cluster-actions';
+import { refuse, refuseUpgradeRetry } from '../../clusters/evaluate-cluster-actions';
 import { openUpgrades } from '../../clusters/upgrade-run';
 import { RetryUpgrade } from './retry-upgrade.command';
 
@@ -28,7 +28,7 @@ export class RetryUpgradeHandler implements ICommandHandler<RetryUpgrade> {
         cluster,
         openUpgrades(cluster),
         invocation.actor,
-        'another try of the upgrade',
+        'upgrade retry',
       );
       await this.audit.append(tx, {
         ...invocation,

@@ -8,7 +8,7 @@ import {
   type StoredUpgradeHold,
 } from '../../clusters/cluster.repository';
 import { existing } from '../../clusters/existing-cluster';
-import { refuse, refuseUpgradeHold } from '../../clusters/judge-cluster-actions';
+import { refuse, refuseUpgradeHold } from '../../clusters/evaluate-cluster-actions';
 import { upgradeHoldOf } from '../../clusters/upgrade-run';
 import { SetUpgradeHold } from './set-upgrade-hold.command';
 

@@ -87,6 +87,11 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The identity provider does not support the device flow',
     help: 'Log in with --browser.',
   },
+  TOO_MANY_GROUPS: {
+    status: 409,
+    title: 'The identity provider omitted your groups',
+    help: 'Ask its administrator to send only the groups that are assigned to this application.',
+  },
   LOGIN_FAILED: { status: 401, title: 'The login failed', help: 'Log in again: each code works only once.' },
   LOGIN_NOT_ALLOWED: {
     status: 403,
@@ -119,7 +124,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   SUPPORT_OUT_OF_SCOPE: {
     status: 409,
     title: 'The support session does not include this cluster',
-    help: 'quorate support list shows what it names. Open another session for more.',
+    help: "quorate support list shows the session's clusters. Open another session for others.",
   },
   SUPPORT_SESSION_ENDED: {
     status: 401,

@@ -19,27 +19,27 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   NOTHING_TO_RETRY: {
     status: 409,
     title: 'No halted or aborted rollout to retry',
-    help: 'quorate cluster explain NAME says what it waits for.',
+    help: 'See what the cluster is waiting for: quorate cluster explain NAME.',
   },
   NOTHING_TO_ABORT: {
     status: 409,
     title: 'No upgrade is in progress',
-    help: 'quorate cluster upgrade-status NAME says where it stands. To keep later ones from beginning, pause them.',
+    help: 'Check quorate cluster upgrade-status NAME. To block future upgrades, pause them.',
   },
   UPGRADE_ABORTED: {
     status: 409,
     title: 'The upgrade was aborted',
-    help: 'quorate cluster retry-upgrade NAME begins it again; so does a sync to other versions.',
+    help: 'Run quorate cluster retry-upgrade NAME, or sync to other versions.',
   },
   CLUSTER_MACHINE_NOT_FOUND: {
     status: 404,
     title: 'Machine not found in the cluster',
-    help: 'quorate cluster machines NAME lists them.',
+    help: 'List the machines: quorate cluster machines NAME.',
   },
   NOT_FORCEABLE: {
     status: 409,
     title: 'The machine cannot be force-removed',
-    help: 'quorate stuck lists what waits, and what can safely be done. Only a deletion that waits for an offline provider is forced.',
+    help: 'Only a deletion that is waiting for an offline provider can be forced. For safe fixes, run quorate stuck.',
   },
   CONTROL_PLANE_NOT_LOCKED: {
     status: 409,
@@ -54,7 +54,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   MACHINE_LEAVING: {
     status: 409,
     title: 'The machine is leaving the cluster',
-    help: 'quorate cluster explain NAME says what it waits for.',
+    help: 'See what the cluster is waiting for: quorate cluster explain NAME.',
   },
   REPLACEMENT_PENDING: {
     status: 409,
@@ -85,6 +85,12 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The cluster is being deleted',
     retryable: true,
     help: 'Wait until its delete operation has succeeded, then use the name again.',
+  },
+  COMPONENT_UNAVAILABLE: {
+    status: 503,
+    title: 'The control-plane component is unavailable',
+    retryable: true,
+    help: 'Check the machine: quorate cluster machines NAME.',
   },
   CLUSTER_NOT_READY: {
     status: 409,

@@ -15,7 +15,7 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
   FLEET_UPGRADE_EMPTY: {
     status: 409,
     title: 'No cluster would be upgraded',
-    help: 'quorate fleet status counts the versions that run. A cluster goes up by one minor at a time.',
+    help: 'quorate fleet status shows the running versions. Clusters upgrade one minor version at a time.',
   },
   FLEET_UPGRADE_REFUSED: {
     status: 409,

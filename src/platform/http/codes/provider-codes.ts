@@ -1,6 +1,17 @@
 import { gone, type ProblemCode } from './problem-code';
 
 export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
+  MACHINE_NOT_FOUND: { status: 404, title: 'Machine not found', help: 'quorate machine list shows the IDs.' },
+  MACHINE_NOT_REMOVABLE: {
+    status: 409,
+    title: 'The machine cannot be removed',
+    help: "Remove it from the cluster's template first. A provider's machine is removed at the provider.",
+  },
+  LINK_DISABLED: {
+    status: 409,
+    title: 'Joining machines is turned off',
+    help: 'Ask the operator to set LINK_URL; see docs/networking.md.',
+  },
   MACHINE_CLASS_NOT_FOUND: { status: 404, title: 'Machine class not found', help: gone },
   MACHINE_CLASS_NAME_TAKEN: {
     status: 409,

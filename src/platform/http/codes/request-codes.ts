@@ -9,7 +9,7 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
   BODY_TOO_LARGE: {
     status: 413,
     title: 'The body is too large',
-    help: 'Keep the body under 2 MiB; move large manifests out of the template.',
+    help: 'Keep the body under 2 MiB, or a template with its files under 32 MiB.',
   },
   MEDIA_TYPE_UNSUPPORTED: {
     status: 415,

@@ -2,7 +2,7 @@
 import type { RestoreView } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
 import { isMachineHostname } from '../../../domain/cluster/machine-hostname';
-import { damageOf } from '../../../domain/backup/judge-damage';
+import { damageOf } from '../../../domain/backup/evaluate-damage';
 import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
 import { saidAt } from '../../../domain/shared/said-at';
@@ -42,13 +42,13 @@ export async function beginRestore(
     if (broken === undefined || (rows.cluster.bootstrappedAt ?? restore.superseded) === undefined) {
       throw error;
     }
-    const message = `the backup of ${saidAt(restore.takenAt)} cannot be restored: ${broken}; nothing was changed`;
+    const message = `the backup from ${saidAt(restore.takenAt)} cannot be restored: ${broken}; nothing was changed`;
     await store
       .withEvent({ type: 'Warning', reason: 'RestoreRefused', message })
       .refuseRestore(lease, rows.cluster, { broken, message });
     return;
   }
-  const message = `its control plane is wiped, and etcd restored to what it was at ${saidAt(restore.takenAt)}`;
+  const message = `wiping the control plane and restoring etcd to the backup from ${saidAt(restore.takenAt)}`;
   await store.withEvent({ type: 'Warning', reason: 'Restoring', message }).beginRestore(lease, rows, now());
 }
 
@@ -63,9 +63,9 @@ export async function createSecrets(
 
 function requireBackups(backups: RestoreTools['backups']): NonNullable<RestoreTools['backups']> {
   if (backups === undefined) {
-    const message = 'a cluster waits for its restore, and this installation has no store for backups';
+    const message = 'cannot restore the cluster: no backup store is configured';
     throw new DomainError('refused', 'BACKUPS_OFF', message, {
-      help: 'Set BACKUP_DIR or BACKUP_BUCKET as it was.',
+      help: 'Set BACKUP_DIR or BACKUP_BUCKET to its previous value.',
     });
   }
   return backups;
@@ -114,11 +114,11 @@ const notBumped = (why: string): ClusterEvent => ({
 
 /** Finds an older readable backup. During a store outage none is readable, so the restore waits for the newest. */
 async function findOlder(
-  { archive, book }: NonNullable<RestoreTools['backups']>,
+  { archive, repository }: NonNullable<RestoreTools['backups']>,
   { clusterId, takenAt }: RestoreView,
   key: Uint8Array,
 ): Promise<KnownBackup | undefined> {
-  const older = (await book.listKept(clusterId)).filter((b) => b.verified && b.takenAt < takenAt);
+  const older = (await repository.listKept(clusterId)).filter((b) => b.verified && b.takenAt < takenAt);
   for (const backup of older.sort((a, b) => b.takenAt.getTime() - a.takenAt.getTime())) {
     try {
       await archive.verify({ clusterId, id: backup.id }, key);
@@ -174,7 +174,7 @@ export async function endRestore(
       left.push(`Node ${name}`);
     });
   }
-  const others = left.length === 0 ? '' : `; still there: ${firstFew(left)}`;
-  const message = `etcd is what it was at ${saidAt(takenAt)}; what was written until ${saidAt(begunAt)} is lost${others}`;
+  const others = left.length === 0 ? '' : `; not removed: ${firstFew(left)}`;
+  const message = `etcd was restored to the backup from ${saidAt(takenAt)}; writes from then until ${saidAt(begunAt)} are lost${others}`;
   await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
 }

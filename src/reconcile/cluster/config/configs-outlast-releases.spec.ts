@@ -48,17 +48,17 @@ test.each<[string, SecretlessInput, string]>([
   [
     'control plane',
     inputOf('control-plane', '1.13.9'),
-    '4035a8624ff02e094fe9d76dbc85c2acf870ba01d716330b62f6bed3df3ad0a0',
+    '04cdca4d7ae1a57ed39dc4f65f3c27667d19a7a7dfbf3df723dcc6419a2e05db',
   ],
   [
     'control plane without a node',
     inputOf('control-plane', '1.13.9', { hiddenNodes: true }),
-    'bf4209365adcc3ee44f6f37734373f5d463405ee6d5f6ac5a8ee4668607fda5c',
+    '08ec7c564bfb945c55c12047b90f5e6ca59e920f513b4a49537461a3f9cf4f07',
   ],
   [
     'control plane since Talos 1.12',
     inputOf('control-plane', '1.12.0'),
-    '51ccef2e7b580ab863f0f93311de0008240bd76f28e378f00a2d797d2e1dba92',
+    'ed55409b57237dd18d0793286aa33b238fe19c244ed9d2608e0bc3f0dc9eddba',
   ],
   ['worker', inputOf('worker', '1.13.9'), '6c7d162a5fa910a406f0ab469d197c169b2cab90932e72a6fa1e50e43eb74467'],
   [

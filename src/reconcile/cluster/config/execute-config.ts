@@ -8,12 +8,17 @@ import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { renderForMachine, type RenderedConfig } from './render-for-machine';
-import { sealConfig } from './seal-config';
+import { openConfig, sealConfig } from './seal-config';
 import { sendConfig } from './send-config';
 import { findMachine, findSet } from '../step-target';
 import { normal, oneLine } from '../step-events';
+import { DomainError } from '../../../domain/shared/errors';
+import { upgradesKubeProxy } from '../../../domain/machine-config/render/kubernetes-images';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
+
+/** After a fenced write, a renewed lease lasts at least this long. */
+const LEASE_CERTAIN_MS = 20_000;
 
 export async function applyConfig(
   tools: StepTools,
@@ -24,7 +29,8 @@ export async function applyConfig(
   const { store, talos, now } = tools;
   const machine = findMachine(rows, machineId);
   const { versions } = kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
-  if (!isDeepStrictEqual(versions, machine.kubernetes?.versions)) {
+  const fencedAt = now();
+  if (mode === 'maintenance' || !isDeepStrictEqual(versions, machine.kubernetes?.versions)) {
     await store.recordKubernetes(lease, machineId, { versions });
   }
   const config = await renderForMachine(tools, rows, machine, mode);
@@ -33,14 +39,20 @@ export async function applyConfig(
   } else if (machine.configChange !== undefined) {
     await store.recordConfigState(lease, machineId, { change: null });
   }
+  // A process that was suspended here would put the cluster's secrets back on a machine that has been wiped since.
+  if (mode === 'maintenance' && now().getTime() - fencedAt.getTime() > LEASE_CERTAIN_MS) {
+    throw new DomainError(
+      'unavailable',
+      'STEP_TIMED_OUT',
+      `preparing the config of ${machine.hostname} took too long`,
+    );
+  }
   const verdict = await sendConfig(talos, config, mode);
   if (verdict.outcome !== 'applied') {
     return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
   }
   const message =
-    mode === 'maintenance'
-      ? `config applied; installing Talos to ${config.installDisk}`
-      : 'its config was changed';
+    mode === 'maintenance' ? `config applied; installing Talos to ${config.installDisk}` : 'config updated';
   await store
     .withEvent(normal('ConfigApplied', `${machine.hostname}: ${message}`))
     .recordConfig(lease, machineId, config.hash, now());
@@ -66,7 +78,7 @@ export async function rebootIntoConfig(
     await store.recordUpgradeEnd(lease, machineId, null);
     return recordRejection(tools, lease, machine, { ...verdict, hash: config.hash });
   }
-  const message = `${machine.hostname}: it reboots into its changed config`;
+  const message = `${machine.hostname}: rebooting to apply the config`;
   return store.withEvent(normal('ConfigApplied', message)).recordConfig(lease, machineId, config.hash, now());
 }
 
@@ -78,7 +90,7 @@ async function beginChange(
   { store, talos, now }: StepTools,
   lease: Lease,
   { id, facts, kubernetes, configHash = 'unknown', configChange: earlier }: MachineRow,
-  { target, hash }: RenderedConfig,
+  { target, hash, text }: RenderedConfig,
 ): Promise<void> {
   const current = baselineOf(facts, target.role);
   const baseline =
@@ -89,7 +101,13 @@ async function beginChange(
     earlier !== undefined || kubernetes?.sent !== undefined
       ? earlier?.previous
       : { hash: configHash, sealed: sealConfig(await talos.readConfig(target), target.secrets, id) };
-  const change = { hash, sentAt: now(), baseline, ...(previous && { previous }) };
+  // An upgrade sends kube-proxy's version as a config change, before the kubelet's. A rollback must not undo it.
+  const isUpgrade =
+    previous !== undefined &&
+    target.role === 'control-plane' &&
+    kubernetes?.versions.proxy !== kubernetes?.versions.kubelet &&
+    upgradesKubeProxy(openConfig(previous.sealed, target.secrets, id), text);
+  const change = { hash, sentAt: now(), baseline, ...(previous && !isUpgrade && { previous }) };
   await store.recordConfigState(lease, id, { hash: null, change });
 }
 

@@ -50,7 +50,7 @@ export async function rollBackConfig(
   if (verdict.outcome === 'applied') {
     return store.recordConfig(lease, id, previous.hash, now());
   }
-  const message = `${hostname} refuses its previous config: ${oneLine(verdict.message)}`;
+  const message = `${hostname} rejected its previous config: ${oneLine(verdict.message)}`;
   return store
     .withEvent({ type: 'Warning', reason: 'RollbackFailed', message })
     .recordConfigState(lease, id, { change: null });

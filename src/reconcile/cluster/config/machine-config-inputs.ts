@@ -10,12 +10,22 @@ import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
 import { goodPatchesOf, revertOf } from './reverted-patches';
 import { schematicIdFor } from '../provision/wanted-image';
+import { LINKED_WORKER_ENDPOINT, linkPatches } from '../../../domain/link/join-configuration';
+import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
+import { KONNECTIVITY_PATCH } from '../../../domain/konnectivity/server-patch';
+import { etcdQuotaOf } from '../../../domain/tiers/size-tiers';
+import { memoizeText } from '../../../domain/shared/memoize-text';
+import { BoundedCache } from '../../../platform/bounded-cache';
 
 export interface ConfigSurroundings {
   /** The port that all clusters share, routed by SNI. */
   readonly gatewayPort: number;
   readonly clusterPorts: PortRange;
   readonly discoveryUrl: string;
+  readonly embeddedDiscoveryUrl?: string | undefined;
+  readonly linkUrl?: string | undefined;
+  /** For the images of linked machines. Absent without an Image Factory. */
+  readonly linkArgs?: readonly string[];
   /** The Image Factory's host[:port]; absent for the public one. */
   readonly imageFactory?: string;
 }
@@ -29,6 +39,9 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
 
 export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
   `https://${endpointHost}:${port}`;
+
+const discoveryUrlOf = ({ embeddedDiscovery }: ClusterRow, around: ConfigSurroundings): string =>
+  (embeddedDiscovery ? around.embeddedDiscoveryUrl : undefined) ?? around.discoveryUrl;
 
 /** In a reverted set, only a machine that already runs with the template's patches keeps them. */
 export function machineConfigInput(
@@ -70,6 +83,7 @@ function inputFrom(
     ...(cluster.gatewayPort !== undefined && {
       kubePrismEndpoint: endpointUrl(cluster, cluster.gatewayPort),
     }),
+    ...(machine.linked && set.role === 'worker' && { kubePrismEndpoint: LINKED_WORKER_ENDPOINT }),
     ...(cluster.issuer !== undefined && cluster.issuer !== endpoint && { issuer: cluster.issuer }),
     talosVersion,
     contractVersion: cluster.createdWithTalos,
@@ -80,14 +94,19 @@ function inputFrom(
     schematicId: schematicIdFor(rows, around.imageFactory, machine),
     ...(around.imageFactory !== undefined && { imageFactory: around.imageFactory }),
     certSANs: [cluster.endpointHost],
-    discoveryEndpoint: around.discoveryUrl,
+    discoveryEndpoint: discoveryUrlOf(cluster, around),
     skipNodeRegistration: set.role === 'control-plane' && cluster.hiddenNodes,
-    patches: patchesFor(rows, set, machine),
+    patches: patchesFor(rows, set, machine, around),
     ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
   };
 }
 
-function patchesFor(rows: ClusterRows, set: MachineSetView, machine: MachineRow): WeightedPatch[] {
+function patchesFor(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  { linkUrl }: ConfigSurroundings,
+): WeightedPatch[] {
   const { cluster } = rows;
   const stored = rows.patches
     .filter(
@@ -97,9 +116,20 @@ function patchesFor(rows: ClusterRows, set: MachineSetView, machine: MachineRow)
     )
     .map(({ name, weight, origin, content }) => ({ name, weight, origin, content }));
   const managed = cluster.managed
-    ? managedPatches({ role: set.role, contractVersion: cluster.createdWithTalos })
+    ? managedPatches({
+        role: set.role,
+        contractVersion: cluster.createdWithTalos,
+        etcdQuotaBytes: etcdQuotaOf(cluster.spec.controlPlane.source),
+      })
     : [];
-  return [...stored, ...managed].sort((a, b) => a.weight - b.weight || byName(a, b));
+  const link =
+    machine.linked && linkUrl !== undefined
+      ? linkPatches(linkUrl, set.role, cluster.spec.features.diskEncryption)
+      : [];
+  const konnectivity = set.role === 'control-plane' && usesKonnectivity(cluster) ? [KONNECTIVITY_PATCH] : [];
+  return [...stored, ...managed, ...konnectivity, ...link].sort(
+    (a, b) => a.weight - b.weight || byName(a, b),
+  );
 }
 
 /** Tenant patches keep their template order, because all from the hundredth on share a weight. */
@@ -111,8 +141,20 @@ const byName = (a: WeightedPatch, b: WeightedPatch): number =>
  * patch names and field order.
  */
 export function inputHash({ patches, ...input }: SecretlessInput): string {
-  const seen = { ...input, patches: patches.map(({ content }) => content) };
-  return createHash('sha256')
-    .update(JSON.stringify(sortKeys(seen)))
-    .digest('hex');
+  const hashWith = (texts: readonly string[]): string =>
+    sha256(JSON.stringify(sortKeys({ ...input, patches: texts })));
+  const contents = patches.map(({ content }) => content);
+  if (contents.every(({ length }) => length < LARGE_PATCH)) {
+    return hashWith(contents);
+  }
+  // Otherwise every reconcile would hash a shared patch of megabytes once per machine.
+  const key = hashWith(contents.map(digestOf));
+  const hash = largeHashes.get(key) ?? hashWith(contents);
+  largeHashes.set(key, hash);
+  return hash;
 }
+
+const LARGE_PATCH = 32 * 1024;
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+const digestOf = memoizeText(16 * 1024 * 1024, sha256);
+const largeHashes = new BoundedCache<string>({ maxEntries: 20_000, maxAgeMs: Infinity, now: () => 0 });

@@ -1,13 +1,18 @@
 /** Renders the config to send to a machine, from stored inputs and facts read from the machine. */
 import { chooseInstallDisk } from '../../../domain/disk/choose-install-disk';
 import { parseConfigDocuments, valueAt } from '../../../domain/machine-config/config-document';
-import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
+import {
+  installDiskPatch,
+  patchedInstallDisk,
+  renderMachineConfig,
+} from '../../../domain/machine-config/render/render-machine-config';
 import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { inputHash, machineConfigInput, type ConfigSurroundings } from './machine-config-inputs';
 import { findSet, targetOf } from '../step-target';
+import { reportedHostname } from '../../../domain/machine/reported-names';
 
 export interface RenderedConfig {
   readonly target: ConfiguredTarget;
@@ -34,8 +39,16 @@ export async function renderForMachine(
   const target = await targetOf(tools, rows, machine);
   const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.around);
   const own = rows.cluster.spec.machines.find((m) => m.machineId === machine.id);
-  const disk = await chooseInstallDisk(await tools.talos.listDisks(target, mode), own ?? {});
-  const text = renderMachineConfig({ ...input, installDisk: disk.path, secrets: target.secrets });
+  const keepsHostname = mode !== 'maintenance' && reportedHostname(machine) === machine.hostname;
+  const complete = { ...input, keepsHostname, secrets: target.secrets };
+  const patched = patchedInstallDisk(complete);
+  const disk = await chooseInstallDisk(await tools.talos.listDisks(target, mode), {
+    ...(patched !== undefined && { installDisk: patched }),
+    ...own,
+  });
+  // The Machine document wins over patches.
+  const patches = patched === undefined ? input.patches : [...input.patches, installDiskPatch(disk.path)];
+  const text = renderMachineConfig({ ...complete, patches, installDisk: disk.path });
   const faults = validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`);
   const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path };
   if (hasDiskSelector(text)) {

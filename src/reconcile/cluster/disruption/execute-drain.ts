@@ -33,7 +33,7 @@ export async function drainNode(
   const told = {
     type: 'Normal',
     reason: 'Draining',
-    message: `${hostname}: its pods move elsewhere`,
+    message: `${hostname}: draining the node`,
   } as const;
   await (before === undefined ? store.withEvent(told) : store).recordDrain(lease, machineId, begun);
   const left = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
@@ -51,7 +51,7 @@ export function giveUpDrain(
 ): Promise<void> {
   const at = now();
   const { drain = { startedAt: at, triedAt: at, left: [] } } = findMachine(rows, machineId);
-  const message = `${hostname}: ${because}; it goes down all the same`;
+  const message = `${hostname}: ${because}; proceeding anyway`;
   return store
     .withEvent({ type: 'Warning', reason: 'DrainGivenUp', message })
     .recordDrain(lease, machineId, { ...drain, endedAt: at });
@@ -67,7 +67,7 @@ export async function uncordonNode(
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const node = nodeNameOf(findMachine(rows, machineId));
   const failure = await tools.nodes.uncordon(via, node).then(() => undefined, reasonOf);
-  const message = `${hostname}: it takes no new pods, ${failure}; try: kubectl uncordon ${node}`;
+  const message = `${hostname}: still cordoned, ${failure}; try: kubectl uncordon ${node}`;
   const store =
     failure === undefined
       ? tools.store

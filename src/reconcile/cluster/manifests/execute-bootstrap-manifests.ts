@@ -52,12 +52,12 @@ export async function syncBootstrapManifests(
   const at = now();
   const [message] = renewal.failures.map(oneLine);
   const kept = renewal.kept.slice(0, MOST_KEPT).map(oneLine);
-  const others = kept.length === 0 ? '' : `; as others have set it stays: ${firstFew(kept)}`;
+  const others = kept.length === 0 ? '' : `; kept fields with other managers: ${firstFew(kept)}`;
   const told =
     message === undefined
       ? normal(
           'ManifestsSynced',
-          `CoreDNS, flannel and kube-proxy are those of Talos ${talosVersion}${others}`,
+          `CoreDNS, flannel and kube-proxy are up to date for Talos ${talosVersion}${others}`,
         )
       : ({ type: 'Warning', reason: 'ManifestFailed', message } as const);
   const failure = message === undefined ? {} : { failure: { since: before?.failure?.since ?? at, message } };

@@ -23,6 +23,7 @@ async function apply(
   const outcome: Outcome = {};
   const tools = {
     now: () => new Date(minute * 60_000),
+    around: {},
     secrets: { load: async () => ({}) },
     store: {
       recordManifest: async (...args: [Lease, string, string, ManifestRecord]) => {
@@ -42,7 +43,7 @@ async function apply(
   const rows = {
     cluster: {
       id: 'c',
-      spec: { manifests: [{ name: 'm', mode: 'full', content: text }] },
+      spec: { features: {}, manifests: [{ name: 'm', mode: 'full', content: text }] },
       manifests: { m: before },
     },
     sets: [{ id: 's', role: 'control-plane' }],

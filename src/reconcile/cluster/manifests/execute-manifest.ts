@@ -1,7 +1,13 @@
 /** Applies and removes template manifests. API errors are recorded for the planner to act on. */
-import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
 import { ObjectError } from '../../../domain/manifest/object-error';
-import { readManifest, refOf, type ObjectRef } from '../../../domain/manifest/read-manifest';
+import {
+  readManifestInParts,
+  refOf,
+  type KubernetesObject,
+  type ObjectRef,
+  type ReadManifest,
+} from '../../../domain/manifest/read-manifest';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
@@ -9,13 +15,18 @@ import type { KubernetesObjects } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, ManifestRecord } from '../cluster-rows';
 import type { ClusterStateRepository } from '../cluster-state.repository';
-import { hashOf, yamlVersionOf } from './manifest-records';
+import { hashOf, manifestsOf, yamlVersionOf } from './manifest-records';
 import { findMachine, targetOf } from '../step-target';
+import type { ConfigSurroundings } from '../config/machine-config-inputs';
+import { setImmediate } from 'node:timers/promises';
+import type { YamlVersion } from '../../../domain/manifest/manifest-json';
+import { Report } from '../../../domain/yaml/report';
 
 interface Tools {
   readonly store: ClusterStateRepository;
   readonly secrets: ClusterSecrets;
   readonly kubernetes: KubernetesObjects;
+  readonly around: ConfigSurroundings;
   readonly now: () => Date;
 }
 
@@ -28,8 +39,9 @@ export async function applyManifest(
   lease: Lease,
 ): Promise<void> {
   const { store, kubernetes, now } = tools;
-  const { id, spec, manifests } = rows.cluster;
-  const manifest = spec.manifests.find((one) => one.name === name);
+  const { id, manifests } = rows.cluster;
+  const wanted = manifestsOf(rows.cluster, tools.around);
+  const manifest = wanted.find((one) => one.name === name);
   if (manifest === undefined) {
     return;
   }
@@ -38,7 +50,7 @@ export async function applyManifest(
   // Objects from a `one-time` apply belong to the tenant, even if the manifest later switches to `full`.
   const before = manifests[name]?.mode === 'full' ? manifests[name].objects : [];
   const yaml = yamlVersionOf(manifests[name], hash);
-  const { objects, faults } = readManifest(content, yaml);
+  const { objects, faults } = await readWithPauses(content, yaml);
   const refs = objects.map(refOf);
   const dropped = mode === 'full' ? before.filter((ref) => !refs.some((one) => isSame(one, ref))) : [];
   // Record the objects before applying them, so that a crash cannot leave untracked ones.
@@ -56,7 +68,7 @@ export async function applyManifest(
     }
     const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
     await kubernetes.apply(via, objects, mode);
-    await kubernetes.delete(via, dropped, dropped.length === 0 ? [] : namedBy(spec));
+    await kubernetes.delete(via, dropped, dropped.length === 0 ? [] : await namedBy(wanted));
   });
   await store.recordManifest(
     lease,
@@ -76,11 +88,16 @@ export async function removeManifest(
   lease: Lease,
 ): Promise<void> {
   const { store, kubernetes, now } = tools;
-  const { id, spec, manifests } = rows.cluster;
+  const { id, manifests } = rows.cluster;
+  const wanted = manifestsOf(rows.cluster, tools.around);
   const record = manifests[name];
   const refs = record?.mode === 'full' ? record.objects : [];
   const failure = await failureOf(async () =>
-    kubernetes.delete(await targetOf(tools, rows, findMachine(rows, viaMachineId)), refs, namedBy(spec)),
+    kubernetes.delete(
+      await targetOf(tools, rows, findMachine(rows, viaMachineId)),
+      refs,
+      await namedBy(wanted),
+    ),
   );
   await store.recordManifest(
     lease,
@@ -106,8 +123,22 @@ function nextFailure(previous: Failure | undefined, attempt: Attempt, hash: stri
 }
 
 /** Objects in any current manifest, since an object can move from one manifest to another. */
-const namedBy = ({ manifests }: ClusterSpec): ObjectRef[] =>
-  manifests.flatMap(({ content }) => readManifest(content).objects.map(refOf));
+async function namedBy(manifests: readonly ManifestSpec[]): Promise<ObjectRef[]> {
+  const read = await Promise.all(manifests.map(({ content }) => readWithPauses(content, '1.1')));
+  return read.flatMap(({ objects }) => objects.map(refOf));
+}
+
+/** A large manifest takes seconds to parse, during which other clusters must still be served. */
+async function readWithPauses(content: string, version: YamlVersion): Promise<ReadManifest> {
+  const report = new Report();
+  const parts: KubernetesObject[][] = [];
+  for (const part of readManifestInParts(content, version, report)) {
+    if (parts.push(part) > 1) {
+      await setImmediate();
+    }
+  }
+  return { objects: parts.flat(), faults: report.violations };
+}
 
 const isSame = (a: ObjectRef, b: ObjectRef): boolean =>
   a.apiVersion === b.apiVersion && a.kind === b.kind && a.name === b.name && a.namespace === b.namespace;

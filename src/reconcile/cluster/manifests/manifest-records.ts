@@ -3,6 +3,10 @@ import { createHash } from 'node:crypto';
 import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/manifest-view';
 import type { ClusterRow, ManifestRecord } from '../cluster-rows';
+import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
+import type { ConfigSurroundings } from '../config/machine-config-inputs';
+import { konnectivityManifests } from '../../../domain/konnectivity/agent-manifests';
+import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
 
 export const hashOf = (content: string): string => createHash('sha256').update(content).digest('hex');
 
@@ -10,8 +14,20 @@ export const hashOf = (content: string): string => createHash('sha256').update(c
 export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string): YamlVersion =>
   (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
 
-export function viewManifests({ spec, manifests: records }: ClusterRow): ManifestView[] {
-  const wanted = spec.manifests.map(({ name, mode, content }): ManifestView => {
+/** The platform's manifests, then the template's. */
+export function manifestsOf(cluster: ClusterRow, around: ConfigSurroundings): readonly ManifestSpec[] {
+  const { spec, endpointHost, gatewayPort = around.gatewayPort, hiddenNodes } = cluster;
+  const platform = usesKonnectivity(cluster)
+    ? konnectivityManifests(`${endpointHost}:${gatewayPort}`, hiddenNodes)
+    : [];
+  return [...platform, ...spec.manifests.filter(({ name }) => !platform.some((one) => one.name === name))];
+}
+
+export function viewManifests(
+  manifests: readonly ManifestSpec[],
+  records: ClusterRow['manifests'],
+): ManifestView[] {
+  const wanted = manifests.map(({ name, mode, content }): ManifestView => {
     const record = Object.hasOwn(records, name) ? records[name] : undefined;
     const hash = hashOf(content);
     // A `one-time` manifest is never applied again, even if it or its objects change.
@@ -25,7 +41,7 @@ export function viewManifests({ spec, manifests: records }: ClusterRow): Manifes
       ...(record?.failure?.hash === hash && { failure: record.failure }),
     };
   });
-  const names = new Set(spec.manifests.map(({ name }) => name));
+  const names = new Set(manifests.map(({ name }) => name));
   const left = Object.entries(records).filter(([name]) => !names.has(name));
   return [
     ...wanted,

@@ -7,6 +7,7 @@ import type { ClusterEvent } from '../cluster-state.repository';
 import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 import { nodeNameOf, reportedHostname } from '../../../domain/machine/reported-names';
+import { discoveryOf } from './execute-discovery';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
@@ -20,7 +21,7 @@ export async function leaveEtcd(
   const machine = findMachine(rows, machineId);
   const target = await targetOf(tools, rows, machine);
   await store
-    .withEvent({ type: 'Normal', reason: 'LeavingEtcd', message: `${machine.hostname}: it leaves etcd` })
+    .withEvent({ type: 'Normal', reason: 'LeavingEtcd', message: `${machine.hostname}: leaving etcd` })
     .recordMembershipChange(lease, rows.cluster.id, { memberId, sentAt: now() }, machineId);
   if (forfeitLeadership) {
     await forfeit(tools, rows, machine);
@@ -47,7 +48,7 @@ export async function removeMember(
 ): Promise<void> {
   const { store, talos, now } = tools;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const message = `${name}: its etcd member is removed by another one, because ${because}`;
+  const message = `${name}: removing its etcd member through a peer, because ${because}`;
   await store
     .withEvent(warning('RemovingMember', message))
     .recordMembershipChange(lease, rows.cluster.id, { memberId, sentAt: now() });
@@ -62,7 +63,7 @@ export function remediate(
 ): Promise<void> {
   const { requestId, target: hostname, reason, because: message, attempt, arithmetic, restoreFrom } = step;
   const start = { requestId, hostname, reason, message, attempt, arithmetic, at: now() };
-  const told = `${hostname}: ${message}; another machine takes its place (attempt ${attempt})`;
+  const told = `${hostname}: ${message}; replacing the machine (attempt ${attempt})`;
   return store
     .withEvent(warning('Remediating', told))
     .remediate(lease, rows.cluster, findSet(rows, step.setId), {
@@ -78,7 +79,7 @@ export function refuseReplacement(
   lease: Lease,
 ): Promise<void> {
   const numbers = Object.keys(arithmetic).length === 0 ? '' : ` ${JSON.stringify(arithmetic)}`;
-  const message = `${hostname} is not replaced (${reason}): ${because}${numbers}`;
+  const message = `${hostname} cannot be replaced (${reason}): ${because}${numbers}`;
   return tools.store
     .withEvent(warning('ReplacementRefused', message))
     .refuseReplacement(lease, rows.cluster, markedId, message);
@@ -105,11 +106,12 @@ export async function removeTraces(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { store, nodes, discovery, secrets } = tools;
+  const { store, nodes, secrets } = tools;
+  const discovery = discoveryOf(tools, rows);
   const machine = findMachine(rows, machineId);
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const left = [
-    await reasonToLeave(() => nodes.delete(via, nodeNameOf(machine)), 'its Kubernetes Node'),
+    await reasonToLeave(() => nodes.delete(via, nodeNameOf(machine)), 'the Kubernetes Node'),
     await reasonToLeave(async () => {
       const { cluster } = await secrets.load(rows.cluster.id);
       const affiliates = await discovery.list(cluster.id, cluster.secret);
@@ -138,7 +140,7 @@ async function reasonToLeave(work: () => Promise<void>, what: string): Promise<s
     if (!(error instanceof DomainError) || error.kind !== 'unavailable') {
       throw error;
     }
-    return `${what} is left, ${error.message}`;
+    return `${what} was not removed: ${error.message}`;
   }
 }
 

@@ -7,11 +7,17 @@ import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 
-const UNAVAILABLE =
-  'the discovery service does not answer; records of machines that are no more expire within 30 minutes';
+const UNAVAILABLE = 'the discovery service is unreachable; stale records expire within 30 minutes';
+
+export const discoveryOf = (
+  { discovery, embeddedDiscovery = discovery, around }: StepTools,
+  { cluster }: ClusterRows,
+): StepTools['discovery'] =>
+  cluster.embeddedDiscovery && around.embeddedDiscoveryUrl !== undefined ? embeddedDiscovery : discovery;
 
 export async function lookAtAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
-  const { secrets, discovery, store, now } = tools;
+  const { secrets, store, now } = tools;
+  const discovery = discoveryOf(tools, rows);
   const before = rows.cluster.discovery?.stale ?? [];
   const { cluster } = await secrets.load(rows.cluster.id);
   const affiliates = await unlessAway(() => discovery.list(cluster.id, cluster.secret));
@@ -31,7 +37,8 @@ export async function deleteAffiliates(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { secrets, discovery, store, now } = tools;
+  const { secrets, store, now } = tools;
+  const discovery = discoveryOf(tools, rows);
   const { lookedAt = now(), stale = [] } = rows.cluster.discovery ?? {};
   const { cluster } = await secrets.load(rows.cluster.id);
   const done = await unlessAway(() =>
@@ -45,7 +52,7 @@ export async function deleteAffiliates(
     });
   }
   const left = stale.filter((s) => !affiliateIds.includes(s.affiliateId));
-  const message = `${counted(affiliateIds.length, 'discovery record')} of machines that are no more removed`;
+  const message = `removed ${counted(affiliateIds.length, 'discovery record')} of deleted machines`;
   await store
     .withEvent({ type: 'Normal', reason: 'DiscoveryCleaned', message })
     .recordDiscoveryLook(lease, rows.cluster.id, { lookedAt, stale: left });
@@ -53,7 +60,8 @@ export async function deleteAffiliates(
 
 /** Deletes all discovery records of a cluster that is being deleted. */
 export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
-  const { secrets, discovery, store } = tools;
+  const { secrets, store } = tools;
+  const discovery = discoveryOf(tools, rows);
   const { cluster } = await secrets.load(rows.cluster.id);
   const done = await unlessAway(async () => {
     const affiliates = await discovery.list(cluster.id, cluster.secret);

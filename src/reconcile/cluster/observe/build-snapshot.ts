@@ -14,9 +14,10 @@ import {
 } from '../config/machine-config-inputs';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
-import { viewManifests } from '../manifests/manifest-records';
+import { manifestsOf, viewManifests } from '../manifests/manifest-records';
 import { revertOf } from '../config/reverted-patches';
 import { unregistered, wantedImage } from '../provision/wanted-image';
+import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
 export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now: Date): ClusterSnapshot {
   const { cluster, sets, requests } = rows;
@@ -29,8 +30,10 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       unprotectedUpgrade: cluster.unprotectedUpgrade,
       generation: cluster.generation,
       spec: cluster.spec,
+      healthChecks: cluster.healthChecks,
       hasSecrets: cluster.hasSecrets,
       wasReady: wasReady(cluster),
+      ...(usesKonnectivity(cluster) && { konnectivity: true }),
       strays: cluster.strays,
       ...availableSince(cluster),
       ...(needsGatewayPort(cluster, around.clusterPorts, now) && { needsGatewayPort: true }),
@@ -46,6 +49,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       ...(cluster.discovery && { discovery: cluster.discovery }),
       ...(cluster.backup && { backup: cluster.backup }),
       ...(cluster.restore && { restore: cluster.restore }),
+      ...(cluster.etcdUpkeep && { etcdUpkeep: cluster.etcdUpkeep }),
       ...(cluster.recovery && { recovery: cluster.recovery }),
       ...(cluster.caRotation && { caRotation: cluster.caRotation }),
       ...(cluster.bootstrapManifests && { bootstrapManifests: cluster.bootstrapManifests }),
@@ -66,7 +70,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       })),
     ),
     unregistered: unregistered(rows, around.imageFactory),
-    manifests: viewManifests(cluster),
+    manifests: viewManifests(manifestsOf(cluster, around), cluster.manifests),
     remediations: rows.remediations,
     affiliatesCleaned: cluster.affiliatesCleaned,
   };
@@ -87,7 +91,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundin
     return [];
   }
   const desiredConfigHash = inputHash(machineConfigInput(rows, set, machine, around));
-  const { wanted, missing } = wantedImage(rows.cluster, around.imageFactory, set.name, machine.id);
+  const { wanted, missing } = wantedImage(rows.cluster, around.imageFactory, set.name, machine);
   const marked = (kind: MarkKind): Hold | undefined =>
     rows.marks.find((m) => m.machineId === (machine.requestId ?? machine.id) && m.kind === kind);
   const [lock, kept, replacementAsked] = [marked('lock'), marked('keep'), marked('replace')];

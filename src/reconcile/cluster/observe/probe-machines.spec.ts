@@ -11,7 +11,7 @@ test.each([
   const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
   const machine = { id: 'a', setId: 's', history: {}, factsAt: new Date(NOW.getTime() + ms) };
   const rows = {
-    cluster: { state: 'Ready', generation: 1, observedGeneration: 1 },
+    cluster: { spec: { features: {} }, state: 'Ready', generation: 1, observedGeneration: 1 },
     sets: [{ id: 's', role: 'control-plane' }],
     machines: [machine],
     operations: [],
@@ -30,7 +30,7 @@ test('members that were asked at different moments of a change are asked once mo
   });
   const probe = jest.fn().mockResolvedValue(facts('b', [...members, joined]));
   const rows = {
-    cluster: { state: 'Ready', generation: 1, observedGeneration: 1 },
+    cluster: { spec: { features: {} }, state: 'Ready', generation: 1, observedGeneration: 1 },
     sets: [{ id: 's', role: 'control-plane' }],
     machines: [
       { id: 'a', setId: 's', history: {}, factsAt: NOW, facts: facts('a', members) },

@@ -11,6 +11,7 @@ import type { TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
+import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
 /** Kubernetes takes this long to mark a Node NotReady, so an earlier Ready status proves nothing. */
 const SILENT_MS = 60_000;
@@ -32,8 +33,8 @@ export async function probeMachines(
     rows.operations.length === 0;
   const roleOf = ({ setId }: MachineRow): MachineView['role'] =>
     rows.sets.find(({ id }) => id === setId)?.role ?? 'worker';
-  const due = rows.machines.filter((m) =>
-    isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })),
+  const due = rows.machines.filter(
+    (m) => !isHandedOver(rows, m) && isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })),
   );
   const look = (machines: readonly MachineRow[]): Promise<SeenFacts[]> =>
     Promise.all(
@@ -44,6 +45,8 @@ export async function probeMachines(
           talosEndpoint,
           kubernetesEndpoint,
           role,
+          ...(expectsMaintenance(machine) && { expectsMaintenance: true }),
+          ...(usesKonnectivity(cluster) && { konnectivity: true }),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);
@@ -61,6 +64,12 @@ export async function probeMachines(
   ];
   return withWordOfOthers(nodes, withFacts(rows, seen), seen, terms);
 }
+
+/** The machine has not been configured yet, or was reset. One that is unreachable gets no extra timeout. */
+const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow): boolean =>
+  resetSentAt === undefined
+    ? configAppliedAt === undefined && (facts === undefined || facts.contact === 'maintenance')
+    : facts?.contact !== 'unreachable';
 
 /** For a machine that we cannot reach, asks Kubernetes whether its kubelet still reports. */
 function withWordOfOthers(
@@ -86,10 +95,23 @@ function withWordOfOthers(
   );
 }
 
+/** A wiped machine of a deleted cluster, which its provider may now destroy. No step depends on its facts any more. */
+const isHandedOver = (
+  { cluster, requests }: ClusterRows,
+  { facts, requestId, resetSentAt }: MachineRow,
+): boolean =>
+  cluster.deleteRequestedAt !== undefined &&
+  resetSentAt !== undefined &&
+  facts?.contact === 'maintenance' &&
+  requests.some(({ id, gateOpenedAt }) => id === requestId && gateOpenedAt !== undefined);
+
 /** Facts with a future timestamp come from a skewed clock, and count as stale. */
-function isDue({ destroyed, factsAt }: MachineRow, now: Date, maxAgeMs: number): boolean {
+function isDue({ destroyed, factsAt, eventAt }: MachineRow, now: Date, maxAgeMs: number): boolean {
   return (
-    destroyed !== true && (factsAt === undefined || Math.abs(now.getTime() - factsAt.getTime()) >= maxAgeMs)
+    destroyed !== true &&
+    (factsAt === undefined ||
+      factsAt < (eventAt ?? factsAt) ||
+      Math.abs(now.getTime() - factsAt.getTime()) >= maxAgeMs)
   );
 }
 

@@ -12,10 +12,13 @@ import {
   type UnregisteredSchematic,
 } from '../../../domain/schematic/schematic';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
+import { withLinkArgs } from '../../../domain/link/join-configuration';
 
 export interface WantedImage {
   /** Absent if the template names no image, in which case the machine keeps its own. */
   readonly wanted?: string;
+  /** Used for installations and upgrades, but no reason for an upgrade. */
+  readonly preferred?: string;
   /** Set until the Image Factory has registered the schematic. */
   readonly missing?: UnregisteredSchematic;
   /** The key under which the factory's response is stored. */
@@ -26,17 +29,28 @@ export function wantedImage(
   { spec, schematics }: ClusterRow,
   factory: string | undefined,
   setName: string,
-  machineId?: string,
+  machine?: Pick<MachineRow, 'id' | 'linkArgs' | 'history'>,
 ): WantedImage {
-  const schematic = wantedSchematic(spec, setName, machineId);
+  const schematic = withLinkArgs(wantedSchematic(spec, setName, machine?.id), machine?.linkArgs, spec);
   if (schematic === undefined) {
-    return {};
+    // A plain image has no link arguments, so the machine would not come back after a reset.
+    if (machine?.linkArgs === undefined || ownSchematic(machine) !== PLAIN_SCHEMATIC) {
+      return {};
+    }
+    const { wanted, ...image } = registration(schematics, factory, {
+      extensions: [],
+      kernelArgs: machine.linkArgs,
+    });
+    return { ...image, ...(wanted !== undefined && { preferred: wanted }) };
   }
   if (isPlain(schematic)) {
     return { wanted: PLAIN_SCHEMATIC };
   }
   return registration(schematics, factory, schematic);
 }
+
+const ownSchematic = ({ history: { schematicId = '' } }: Pick<MachineRow, 'history'>): string =>
+  schematicId === '' ? PLAIN_SCHEMATIC : schematicId;
 
 function registration(
   schematics: ClusterRow['schematics'],
@@ -59,13 +73,16 @@ export function schematicIdFor(
   machine: MachineRow,
 ): string {
   const set = sets.find(({ id }) => id === machine.setId);
-  const { wanted, missing } = wantedImage(cluster, factory, set?.name ?? '', machine.id);
-  const own = machine.history.schematicId;
-  return wanted ?? missing?.key ?? (own === undefined || own === '' ? PLAIN_SCHEMATIC : own);
+  const { wanted, preferred, missing } = wantedImage(cluster, factory, set?.name ?? '', machine);
+  return wanted ?? preferred ?? missing?.key ?? ownSchematic(machine);
 }
 
-/** Adds the image for new machines to each set. */
-export function withImages(rows: ClusterRows, factory: string | undefined): ClusterRows {
+/** Adds the image for new machines to each set, and the link's kernel arguments to linked machines. */
+export function withImages(
+  rows: ClusterRows,
+  factory: string | undefined,
+  linkArgs?: readonly string[],
+): ClusterRows {
   const sets = rows.sets.map((set) => {
     const { wanted, missing } = wantedImage(rows.cluster, factory, set.name);
     return {
@@ -74,7 +91,8 @@ export function withImages(rows: ClusterRows, factory: string | undefined): Clus
       ...(missing && { awaitsImage: true as const }),
     };
   });
-  return { ...rows, sets };
+  const machines = rows.machines.map((m) => (m.linked && linkArgs ? { ...m, linkArgs } : m));
+  return { ...rows, sets, machines };
 }
 
 /**
@@ -94,7 +112,7 @@ function allWanted(rows: ClusterRows, factory: string | undefined): WantedImage[
   return [
     ...(factory === undefined ? [] : [plainImage(rows, factory)]),
     ...sets.filter((set) => !set.retired).map(({ name }) => wantedImage(cluster, factory, name)),
-    ...machines.map((m) => wantedImage(cluster, factory, nameOf.get(m.setId) ?? '', m.id)),
+    ...machines.map((m) => wantedImage(cluster, factory, nameOf.get(m.setId) ?? '', m)),
   ];
 }
 

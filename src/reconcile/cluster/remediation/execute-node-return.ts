@@ -20,7 +20,7 @@ export async function restartKubelet(
   if ((await nodes.isReady(via, nodeNameOf(machine))) !== undefined) {
     return;
   }
-  const message = `${hostname}: its Node is gone; its kubelet starts anew, which registers it`;
+  const message = `${hostname}: the Node is missing; restarting the kubelet to register it`;
   await store
     .withEvent(normal('RegisteringNode', message))
     .recordKubernetes(lease, machineId, { kubeletRestartedAt: now() });

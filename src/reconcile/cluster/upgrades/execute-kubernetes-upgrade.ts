@@ -8,7 +8,7 @@ import {
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import type { MachineKubernetes, PulledImages } from '../../../domain/planner/model/cluster-snapshot';
 import { DomainError } from '../../../domain/shared/errors';
-import { refuseIllegalComponent } from '../../../domain/version/judge-upgrade-call';
+import { refuseIllegalComponent } from '../../../domain/version/check-upgrade-call';
 import type { MachineImage } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -84,7 +84,7 @@ const placed = ({ component, image }: ComponentImage): MachineImage => ({
 /** Detects a patch that pins an image, with which the component would never reach the target version. */
 function whyFixed(images: readonly ComponentImage[], version: string): string | undefined {
   const fixed = images.find((one) => one.version !== version);
-  return fixed && `a patch fixes the image of ${COMPONENT_NAMES[fixed.component]}: ${fixed.image}`;
+  return fixed && `a patch pins the image of ${COMPONENT_NAMES[fixed.component]}: ${fixed.image}`;
 }
 
 export async function upgradeComponent(
@@ -102,7 +102,7 @@ export async function upgradeComponent(
   const sent = { component, target: to, sentAt: now(), ...(replaces !== undefined && { replaces }) };
   const name = COMPONENT_NAMES[component];
   await store
-    .withEvent(normal('UpgradeStarted', `${machine.hostname}: ${name} ${from} to ${to}`))
+    .withEvent(normal('UpgradeStarted', `${machine.hostname}: upgrading ${name} ${from} to ${to}`))
     .recordKubernetes(lease, machineId, { versions, sent }, to);
   const next = await renderForMachine(tools, rows, withVersions(machine, versions), 'live');
   const { outcome, message } = await sendConfig(talos, next, 'live');
@@ -110,7 +110,7 @@ export async function upgradeComponent(
     return store.recordConfig(lease, machineId, next.hash, now());
   }
   const failure = 'ComponentRefused';
-  const told = `${machine.hostname}: it does not take ${name} ${to}: ${oneLine(message)}`;
+  const told = `${machine.hostname}: rejected ${name} ${to}: ${oneLine(message)}`;
   await store
     .withEvent({ type: 'Warning', reason: failure, message: told })
     .recordKubernetes(lease, machineId, { versions: before, sent: { ...sent, failure } });

@@ -74,7 +74,7 @@ async function refuseUnfit(tools: StepTools, rows: ClusterRows, { id, setId }: M
   });
   const snapshot = buildSnapshot(withFacts(rows, seen), around, now());
   const [machine] = snapshot.machines.filter((m) => m.id === id);
-  const what = { action: 'UpgradeTalos', what: 'its upgrade' };
+  const what = { action: 'UpgradeTalos', what: 'the upgrade' };
   const refusal = machine && whyNotInterrupt(snapshot, machine, what);
   if (refusal !== undefined) {
     throw new DomainError('stale', 'MACHINE_NEEDED', refusal.waiting.map((w) => w.message).join('; '));
@@ -89,7 +89,7 @@ async function notSent(
   error: unknown,
 ): Promise<void> {
   if (error instanceof DomainError && error.code === 'INSTALLER_FAILED') {
-    const message = `${machine.hostname}: it keeps its old Talos, ${oneLine(error.message)}`;
+    const message = `${machine.hostname}: Talos was not upgraded, ${oneLine(error.message)}`;
     return store
       .withEvent({ type: 'Warning', reason: 'RolledBack', message })
       .recordUpgradeEnd(lease, machine.id, 'RolledBack');

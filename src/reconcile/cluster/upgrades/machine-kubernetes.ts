@@ -12,9 +12,11 @@ import type { ClusterRows, MachineRow } from '../cluster-rows';
 type Role = MachineSetView['role'];
 
 export function kubernetesOf(rows: ClusterRows, role: Role, machine: MachineRow): MachineKubernetes {
-  const { bootstrappedAt, bootstrapSentAt } = rows.cluster;
+  const { bootstrappedAt, bootstrapSentAt, restore } = rows.cluster;
   const { kubernetes } = machine;
-  if (bootstrappedAt === undefined && bootstrapSentAt === undefined) {
+  // A restore restarts only the control plane. Its older API servers may still run, so workers must not move ahead.
+  const outlivesRestore = role === 'worker' && restore?.begunAt !== undefined;
+  if (bootstrappedAt === undefined && bootstrapSentAt === undefined && !outlivesRestore) {
     // No running component constrains the version yet.
     return { versions: allAt(role, versionToStart(rows)) };
   }

@@ -1,6 +1,6 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { hashToken } from '../../../access/api-token';
-import { BootstrapInstallation } from './bootstrap-installation.command';
+import { BootstrapInstallation, type InstallationSeed } from './bootstrap-installation.command';
 import { InstallationRepository } from './installation.repository';
 
 export const PLATFORM_TENANT = 'platform';
@@ -16,35 +16,47 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
       displayName: 'Platform',
       kind: 'platform',
     });
-    const demo = await this.store.ensureTenant({ name: DEMO_TENANT, displayName: 'Demo', kind: 'tenant' });
     const hidden = await this.store.ensureProvider(platform, {
       name: 'embedded',
       alias: 'default',
       hidden: true,
     });
-    const own = await this.store.ensureProvider(demo, { name: 'simulated', alias: null, hidden: false });
     const active = {
       OPERATOR_TOKEN: await this.store.ensureToken(platform, {
         name: 'operator',
         role: 'platform-admin',
         hash: hashToken(seed.operatorToken),
       }),
-      DEMO_TOKEN: await this.store.ensureToken(demo, {
-        name: 'admin',
-        role: 'admin',
-        hash: hashToken(seed.demoToken),
-      }),
       HIDDEN_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
         platform,
         hidden,
         hashToken(seed.hiddenProviderJoinToken),
       ),
-      DEMO_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
-        demo,
-        own,
-        hashToken(seed.demoProviderJoinToken),
-      ),
+      ...(await this.seedDemo(seed)),
     };
     return Object.entries(active).flatMap(([setting, isActive]) => (isActive ? [] : [setting]));
+  }
+
+  private async seedDemo({
+    demoToken,
+    demoProviderJoinToken,
+  }: InstallationSeed): Promise<Record<string, boolean>> {
+    if (demoToken === undefined || demoProviderJoinToken === undefined) {
+      return {};
+    }
+    const demo = await this.store.ensureTenant({ name: DEMO_TENANT, displayName: 'Demo', kind: 'tenant' });
+    const provider = await this.store.ensureProvider(demo, { name: 'simulated', alias: null, hidden: false });
+    return {
+      DEMO_TOKEN: await this.store.ensureToken(demo, {
+        name: 'admin',
+        role: 'admin',
+        hash: hashToken(demoToken),
+      }),
+      DEMO_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
+        demo,
+        provider,
+        hashToken(demoProviderJoinToken),
+      ),
+    };
   }
 }

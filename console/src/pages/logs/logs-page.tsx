@@ -1,0 +1,84 @@
+import { Checkbox, NativeSelect, TextInput } from '@mantine/core';
+import classes from './logs.module.css';
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { logsQuery } from '../../api/monitoring';
+import { useRefusals } from '../../api/permissions';
+import { Notice } from '../../ui/notice';
+import { Empty, Loading } from '../../ui/page';
+import { ProblemNotice } from '../../ui/problem-notice';
+import { useUrlState } from '../../ui/use-url-state';
+import { useCluster } from '../cluster/cluster-context';
+
+const COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+const FOLLOW_MS = 3_000;
+
+export function LogsPage() {
+  const refused = useRefusals(useCluster().tenant)('logs', 'get');
+  return refused === undefined ? (
+    <Logs />
+  ) : (
+    <Empty title="You do not have permission to view logs">{refused}</Empty>
+  );
+}
+
+function Logs() {
+  const [state, setState] = useUrlState(['component']);
+  const component = COMPONENTS.find((one) => one === state.component) ?? COMPONENTS[0];
+  const [follows, setFollows] = useState(true);
+  const [filter, setFilter] = useState('');
+  const { data, error, refetch } = useQuery({
+    ...logsQuery(useCluster(), { component }),
+    refetchInterval: follows && FOLLOW_MS,
+  });
+  const lines =
+    data?.lines
+      .map((line, index) => ({ ...line, key: data.dropped + index }))
+      .filter(({ machine, text }) => `${machine} ${text}`.toLowerCase().includes(filter.toLowerCase())) ?? [];
+  return (
+    <>
+      <div className={classes.toolbar}>
+        <NativeSelect
+          aria-label="Component"
+          data={COMPONENTS}
+          value={component}
+          onChange={({ target }) => setState({ component: target.value })}
+        />
+        <TextInput
+          aria-label="Filter lines"
+          placeholder="Filter lines"
+          value={filter}
+          onChange={({ target }) => setFilter(target.value)}
+        />
+        <Checkbox
+          label="Follow"
+          iconColor="var(--mantine-primary-color-contrast)"
+          checked={follows}
+          onChange={({ target }) => setFollows(target.checked)}
+        />
+      </div>
+      {error !== null && <ProblemNotice error={error} retry={refetch} />}
+      {data?.warnings.map((warning) => (
+        <Notice key={warning} tone="warn">
+          {warning}
+        </Notice>
+      ))}
+      {data === undefined ? (
+        error === null && <Loading rows={8} />
+      ) : lines.length === 0 ? (
+        <Empty title={filter === '' ? 'No log lines' : 'No lines match the filter'} />
+      ) : (
+        <div role="log" aria-live="off" aria-label={`${component} log`} tabIndex={0} className={classes.log}>
+          <div>
+            {lines.map(({ key, machine, text }) => (
+              <div key={key} className={classes.line} data-level={/^[WEF](?=\d{4} )/.exec(text)?.[0]}>
+                {data.machines.length > 1 && <span className="q-dim">{machine} </span>}
+                {text}
+              </div>
+            ))}
+          </div>
+        </div>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,59 @@
+import { useQuery } from '@tanstack/react-query';
+import { Link } from 'react-router';
+import { fleetMetricsQuery } from '../../api/monitoring';
+import { counted } from '../../ui/format';
+import { Listing } from '../../ui/listing';
+import { Empty, Page, Section } from '../../ui/page';
+import { Note, PlainTable } from '../../ui/plain-table';
+import { State } from '../../ui/state';
+import { exactPercent, latency, percent } from './charts';
+
+export function FleetMonitoringPage() {
+  const query = useQuery(fleetMetricsQuery);
+  const { data } = query;
+  return (
+    <Page title="Monitoring" lead="Managed control planes of all tenants">
+      <Section
+        title="Worst first"
+        aside={
+          data && (
+            <span className="q-dim">
+              {data.items.length} of {counted(data.total, 'cluster')}
+            </span>
+          )
+        }
+      >
+        <Listing query={query} empty={<Empty title="No managed control planes are running" />}>
+          {(rows) => (
+            <PlainTable
+              rows={rows}
+              idOf={({ tenant, cluster }) => `${tenant}/${cluster}`}
+              cells={{
+                Cluster: ({ tenant, cluster, size }) => (
+                  <>
+                    {cluster}
+                    <Note>
+                      <Link to={`/platform/tenants/${tenant}`}>{tenant}</Link>, size {size}
+                    </Note>
+                  </>
+                ),
+                Health: ({ concern, current }) =>
+                  concern === null ? (
+                    <State state="Healthy" />
+                  ) : (
+                    <State state={concern} tone={current.available === false ? 'bad' : 'warn'} />
+                  ),
+                'Up, 24 h': ({ availability }) => exactPercent(availability),
+                p99: ({ current }) => latency(current.latencyP99Seconds),
+                'etcd quota': ({ current }) => percent(current.etcdQuotaRatio),
+                CPU: ({ current }) => percent(current.cpuRatio),
+                Memory: ({ current }) => percent(current.memoryRatio),
+                Disk: ({ current }) => percent(current.diskRatio),
+              }}
+            />
+          )}
+        </Listing>
+      </Section>
+    </Page>
+  );
+}

@@ -1,0 +1,88 @@
+import { Button, NativeSelect } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { useParams } from 'react-router';
+import { usageQuery } from '../../api/monitoring';
+import { PLATFORM } from '../../api/platform';
+import { Listing } from '../../ui/listing';
+import { Empty, Page, Section } from '../../ui/page';
+import { PlainTable } from '../../ui/plain-table';
+import { Tag } from '../../ui/state';
+import { useUrlState } from '../../ui/use-url-state';
+
+const MONTH_NAME = new Intl.DateTimeFormat('en', { month: 'long', year: 'numeric', timeZone: 'UTC' });
+
+function monthsAgo(count: number): { value: string; label: string; to: string } {
+  const now = new Date();
+  const start = (offset: number): Date =>
+    new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - count + offset));
+  return {
+    value: start(0).toISOString().slice(0, 10),
+    label: MONTH_NAME.format(start(0)),
+    to: start(1).toISOString().slice(0, 10),
+  };
+}
+
+export function UsagePage() {
+  const { tenant = PLATFORM } = useParams();
+  const isFleet = tenant === PLATFORM;
+  const [state, setState] = useUrlState(['from']);
+  const months = Array.from({ length: 13 }, (_, count) => monthsAgo(count));
+  const { value: from, to } = months.find(({ value }) => value === state.from) ?? monthsAgo(0);
+  const query = useQuery(usageQuery(tenant, { from, to }));
+  const totals = query.data?.totals ?? [];
+  const ofTenant = isFleet && { Tenant: (row: { tenant: string }) => row.tenant };
+  return (
+    <Page
+      title="Usage"
+      lead="Control-plane hours per calendar month (UTC), including deleted clusters"
+      actions={
+        <>
+          <NativeSelect
+            aria-label="Month"
+            data={months.map(({ value, label }) => ({ value, label }))}
+            value={from}
+            onChange={({ target }) => setState({ from: target.value })}
+          />
+          <Button
+            component="a"
+            variant="default"
+            download
+            href={`/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?from=${from}&to=${to}`}
+          >
+            Download CSV
+          </Button>
+        </>
+      }
+    >
+      {totals.length > 0 && (
+        <Section title="By tier">
+          <PlainTable
+            rows={totals}
+            idOf={(row) => `${row.tenant} ${row.tier}`}
+            cells={{ ...ofTenant, Tier: ({ tier }) => tier, Hours: ({ hours }) => hours.toFixed(2) }}
+          />
+        </Section>
+      )}
+      <Section title="By cluster">
+        <Listing query={query} empty={<Empty title="No control plane ran in this month" />}>
+          {(rows) => (
+            <PlainTable
+              rows={rows}
+              idOf={({ clusterId, tier }) => clusterId + tier}
+              cells={{
+                Cluster: ({ cluster, deleted }) => (
+                  <>
+                    {cluster} {deleted && <Tag>Deleted</Tag>}
+                  </>
+                ),
+                ...ofTenant,
+                Tier: ({ tier }) => tier,
+                Hours: ({ hours }) => hours.toFixed(2),
+              }}
+            />
+          )}
+        </Listing>
+      </Section>
+    </Page>
+  );
+}

@@ -1,0 +1,38 @@
+import { readMainOptions } from '../../read-main-options';
+
+const ENV = {
+  AGENT_PROVIDER: 'kubevirt',
+  AGENT_ENDPOINT: 'localhost:8081',
+  AGENT_STATE_DIR: '/state',
+  AGENT_CA_FILE: '/ca.pem',
+  AGENT_JOIN_TOKEN: 'token',
+  AGENT_NAME: 'one',
+  AGENT_SITE: 'east',
+  KUBEVIRT_NAMESPACE: 'machines',
+};
+
+it('reads lists, and requires separate hosts by default', () => {
+  const { provider } = readMainOptions({
+    ...ENV,
+    KUBEVIRT_ZONES: 'a, b',
+    KUBEVIRT_EGRESS_CIDRS: 'fd00::/64',
+  });
+  expect(provider).toMatchObject({
+    zones: ['a', 'b'],
+    egressCidrs: ['fd00::/64'],
+    requireSeparateHosts: true,
+  });
+});
+
+it.each([
+  ['KUBEVIRT_NAMESPACE', ''],
+  ['KUBEVIRT_TRUSTED_NAMESPACE', 'machines'],
+  ['KUBEVIRT_INGRESS_CIDRS', '192.0.2.0/33'],
+  ['KUBEVIRT_EGRESS_CIDRS', '192.0.2.1'],
+  ['KUBEVIRT_NETWORK_BINDING', 'masquerade'],
+  ['KUBEVIRT_ANTI_AFFINITY', 'yes'],
+  ['AGENT_SITE', 'a,b'],
+  ['IMAGE_FACTORY_URL', 'http://factory.example'],
+])('rejects %s=%s', (name, value) => {
+  expect(() => readMainOptions({ ...ENV, [name]: value })).toThrow(name);
+});

@@ -1,0 +1,69 @@
+/** The provider's environment variables. */
+import { isIP } from 'node:net';
+
+export interface KubeVirtOptions {
+  readonly kind: 'kubevirt';
+  readonly namespace: string;
+  /** Quorate's namespace. Empty if it runs outside the cluster. */
+  readonly trustedNamespace: string;
+  readonly ingressCidrs: readonly string[];
+  readonly egressCidrs: readonly string[];
+  readonly zones: readonly string[];
+  /** Empty for the default class. */
+  readonly storageClass: string;
+  /** `bridge`, or the name of a binding plugin. */
+  readonly binding: string;
+  readonly requireSeparateHosts: boolean;
+  readonly imageFactory: string;
+}
+
+type Check = (value: string) => boolean;
+
+interface Variables {
+  optional(key: string, otherwise: string, is: Check, expected: string): string;
+  required(key: string, is: Check, expected: string): string;
+}
+
+const isName: Check = (value) => /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/.test(value);
+const isLabelValue: Check = (value) => /^[a-z0-9]([-\w.]{0,61}[a-z0-9])?$/i.test(value);
+const split = (value: string): string[] => value.split(/[\s,]+/).filter(Boolean);
+
+function isCidr(value: string): boolean {
+  const [, address = '', bits] = /^(.+)\/(\d+)$/.exec(value) ?? [];
+  return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128);
+}
+
+export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeVirtOptions {
+  const list = (key: string, is: Check, items: string): string[] =>
+    split(env.optional(key, '', (value) => split(value).every(is), `comma-separated ${items}`));
+  const namespace = env.required('KUBEVIRT_NAMESPACE', isName, 'a namespace name');
+  env.optional('AGENT_SITE', '', isLabelValue, 'a Kubernetes label value');
+  return {
+    kind: 'kubevirt',
+    namespace,
+    trustedNamespace: env.optional(
+      'KUBEVIRT_TRUSTED_NAMESPACE',
+      '',
+      (value) => isName(value) && value !== namespace,
+      'a namespace other than KUBEVIRT_NAMESPACE',
+    ),
+    ingressCidrs: list('KUBEVIRT_INGRESS_CIDRS', isCidr, 'CIDRs'),
+    egressCidrs: list('KUBEVIRT_EGRESS_CIDRS', isCidr, 'CIDRs'),
+    zones: list('KUBEVIRT_ZONES', isLabelValue, 'zone names'),
+    storageClass: env.optional('KUBEVIRT_STORAGE_CLASS', '', isName, 'a StorageClass name'),
+    binding: env.optional(
+      'KUBEVIRT_NETWORK_BINDING',
+      'bridge',
+      (value) => isLabelValue(value) && value !== 'masquerade',
+      'bridge or a binding plugin; with masquerade, all etcd members have the same address',
+    ),
+    requireSeparateHosts:
+      env.optional(
+        'KUBEVIRT_ANTI_AFFINITY',
+        'required',
+        (value) => ['required', 'preferred'].includes(value),
+        'required or preferred',
+      ) === 'required',
+    imageFactory: imageFactory.replace(/\/+$/, ''),
+  };
+}

@@ -1,0 +1,198 @@
+/** KubeVirt machines in one namespace. Names follow from the request ID, and all state is in the objects. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import {
+  ProviderError,
+  type InfraProvider,
+  type InventoryMachine,
+  type PowerTarget,
+  type Work,
+  type WorkRequest,
+} from '../../sdk/infra-provider';
+import { notStopped } from '../../sdk/require-stopped';
+import { bootFailure } from './boot-failure';
+import { machineManifests, type MachineOptions } from './machine-manifests';
+import { NamespaceClient } from './namespace-client';
+import { addressOf, annotationOf, ANNOTATIONS, imageName, LABELS, type Resource } from './resources';
+import { powerStateOf, VirtualMachines, type Observed } from './virtual-machines';
+
+const POLL_MS = 1_000;
+const BOOT_LIMIT_MS = 15 * 60_000;
+const DELETE_LIMIT_MS = 2 * 60_000;
+const TALOS_PORT = 50_000;
+const CONNECT_MS = 2_000;
+
+export interface KubeVirtProviderOptions extends MachineOptions {
+  readonly kubeconfigFile?: string;
+  readonly pollMs?: number;
+}
+
+export class KubeVirtProvider implements InfraProvider {
+  readonly powerControl: VirtualMachines;
+  private readonly client: NamespaceClient;
+  private readonly selector: string;
+
+  constructor(private readonly options: KubeVirtProviderOptions) {
+    this.client = new NamespaceClient(options.namespace, options.kubeconfigFile);
+    this.powerControl = new VirtualMachines(this.client, options.site, options.pollMs ?? POLL_MS);
+    this.selector = `${LABELS.site}=${options.site}`;
+  }
+
+  async provision({ request, signal, progress }: Work): Promise<InventoryMachine> {
+    const target = this.targetOf(request);
+    const { machine } = await this.powerControl.observe(target, signal);
+    await progress('create-machine', 1, 2, 'Creating the machine', target.machineRef);
+    if (machine === undefined) {
+      for (const manifest of machineManifests(request, this.options)) {
+        await this.client.create(manifest, signal);
+      }
+    } else {
+      await this.powerControl.keepRunning(machine, signal);
+    }
+    await progress('boot', 2, 2, 'Importing the Talos image and booting', target.machineRef);
+    const booted = await this.powerControl.wait(target, signal, BOOT_LIMIT_MS, (now) =>
+      this.advanceBoot(now, signal),
+    );
+    return this.describe(requireMachine(booted), booted.instance);
+  }
+
+  async deprovision({ request, signal }: Work): Promise<void> {
+    const { onlyIfStopped = false, keepDiskSeconds } = request;
+    const target = this.targetOf(request);
+    const observed = await this.powerControl.observe(target, signal);
+    const { name, machine } = observed;
+    const state = powerStateOf(observed);
+    if (onlyIfStopped && state !== 'stopped' && state !== 'absent') {
+      throw notStopped(state);
+    }
+    if (machine !== undefined) {
+      // Starting the machine changes its resource version.
+      const { uid, resourceVersion } = machine.metadata;
+      await this.client.delete(
+        'VirtualMachine',
+        name,
+        signal,
+        onlyIfStopped ? { uid, resourceVersion } : { uid },
+      );
+    }
+    await this.powerControl.wait(target, signal, DELETE_LIMIT_MS, (now) =>
+      powerStateOf(now) === 'absent' ? undefined : 'the machine to be deleted',
+    );
+    await this.releaseDisk(name, keepDiskSeconds, signal);
+    await this.client.delete('DataVolume', imageName(name), signal);
+    await this.client.delete('Secret', name, signal);
+    await this.client.delete('NetworkPolicy', name, signal);
+  }
+
+  async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
+    const machines = await this.client.list('VirtualMachine', `${this.selector},${LABELS.request}`, signal);
+    const instances = await this.client.list('VirtualMachineInstance', this.selector, signal);
+    const byName = new Map(instances.map((instance) => [instance.metadata.name, instance]));
+    return machines.map((machine) => this.describe(machine, byName.get(machine.metadata.name)));
+  }
+
+  async removeExpiredDisks(signal: AbortSignal): Promise<void> {
+    for (const disk of await this.client.list('DataVolume', this.selector, signal)) {
+      if (Date.parse(annotationOf(disk, 'keepUntil') ?? '') <= Date.now()) {
+        const { name, resourceVersion } = disk.metadata;
+        await this.client.delete('DataVolume', name, signal, { resourceVersion });
+      }
+    }
+  }
+
+  /** A disk that is already kept stays until it expires. */
+  private async releaseDisk(
+    name: string,
+    keepSeconds: number | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const disk = await this.client.get('DataVolume', name, signal);
+    if (disk === undefined || annotationOf(disk, 'keepUntil') !== undefined) {
+      return;
+    }
+    if (keepSeconds === undefined) {
+      await this.client.delete('DataVolume', name, signal);
+    } else {
+      const annotations = {
+        [ANNOTATIONS.keepUntil]: new Date(Date.now() + keepSeconds * 1000).toISOString(),
+      };
+      await this.client.patch({ kind: 'DataVolume', metadata: { name, annotations } }, signal);
+    }
+  }
+
+  /**
+   * Returns what is still missing. etcd members know each other by address, and most pod networks assign a new one at
+   * each start. So the machine is restarted once while it holds no data, and must keep its address.
+   */
+  private async advanceBoot(observed: Observed, signal: AbortSignal): Promise<string | undefined> {
+    const { name, instance } = observed;
+    const machine = requireMachine(observed);
+    const address = addressOf(instance);
+    if (instance === undefined || address === undefined) {
+      const image = await this.client.get('DataVolume', imageName(name), signal);
+      const failure = bootFailure(image, [
+        machine,
+        instance,
+        await this.client.get('DataVolume', name, signal),
+      ]);
+      if (failure !== undefined) {
+        throw failure;
+      }
+      return `the machine to start (status: ${machine.status?.printableStatus ?? 'none'})`;
+    }
+    const first = annotationOf(machine, 'address');
+    if (first === undefined) {
+      const annotations = {
+        [ANNOTATIONS.address]: address,
+        [ANNOTATIONS.firstInstance]: instance.metadata.uid,
+      };
+      await this.client.patch({ kind: 'VirtualMachine', metadata: { name, annotations } }, signal);
+    }
+    if (first === undefined || annotationOf(machine, 'firstInstance') === instance.metadata.uid) {
+      await this.powerControl.restart(instance, signal);
+      return 'the machine to restart';
+    }
+    if (address !== first) {
+      const message = `a restart changed the address from ${first} to ${address}, which would break etcd; use a pod network with persistent VM addresses, then delete VirtualMachine ${name}`;
+      throw new ProviderError('INVALID_CONFIG', message, { retryAfterSeconds: 300 });
+    }
+    return annotationOf(machine, 'linked') === 'true' || (await talosListens(address))
+      ? undefined
+      : `the Talos API at ${address}`;
+  }
+
+  private describe(machine: Resource, instance: Resource | undefined): InventoryMachine {
+    const requestId = machine.metadata.labels?.[LABELS.request] ?? '';
+    const address = addressOf(instance) ?? annotationOf(machine, 'address');
+    const failureDomain = annotationOf(machine, 'zone');
+    return {
+      machineRef: this.powerControl.refOf(requestId),
+      machineId: requestId,
+      requestId,
+      addresses: address === undefined ? [] : [address],
+      ...(failureDomain !== undefined && { failureDomain }),
+      ...(annotationOf(machine, 'linked') === 'true' && { linked: true }),
+    };
+  }
+
+  private targetOf({ id, machineRef }: WorkRequest): PowerTarget {
+    return { requestId: id, machineRef: machineRef ?? this.powerControl.refOf(id) };
+  }
+}
+
+function requireMachine({ name, machine }: Observed): Resource {
+  if (machine === undefined || machine.metadata.deletionTimestamp !== undefined) {
+    throw new ProviderError('DEPENDENCY', `VirtualMachine ${name} was deleted during boot`);
+  }
+  return machine;
+}
+
+function talosListens(host: string): Promise<boolean> {
+  const socket = connect({ host, port: TALOS_PORT });
+  return once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_MS) })
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
+}

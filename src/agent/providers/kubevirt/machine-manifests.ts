@@ -1,0 +1,137 @@
+/** The objects of one machine. It boots the Talos ISO until its own disk has a system. */
+import { ProviderError, type WorkRequest } from '../../sdk/infra-provider';
+import { leastUsedDomain } from '../../sdk/least-used-domain';
+import { requireJoin } from '../../sdk/require-join';
+import type { KubeVirtOptions } from './kubevirt-options';
+import { networkPolicy } from './network-policy';
+import { ANNOTATIONS, imageName, LABELS, machineName, type Manifest } from './resources';
+
+export interface MachineOptions extends KubeVirtOptions {
+  readonly site: string;
+  readonly link: boolean;
+}
+
+const IMAGE_BYTES = 2 * 2 ** 30;
+/** A hung guest must be off well within the minute that a power cycle has. */
+const SHUTDOWN_SECONDS = 15;
+
+/** In creation order: the machine comes last, so it never runs without its policy. */
+export function machineManifests(request: WorkRequest, options: MachineOptions): Manifest[] {
+  const { id, clusterId } = request;
+  if (clusterId === undefined) {
+    throw new ProviderError('INVALID_CONFIG', 'the request has no cluster ID; upgrade the Quorate server');
+  }
+  const name = machineName(id);
+  const labels = { [LABELS.site]: options.site, [LABELS.request]: id, [LABELS.cluster]: clusterId };
+  const zone = leastUsedDomain(options.zones, request);
+  const annotations = {
+    [ANNOTATIONS.hostname]: request.name,
+    [ANNOTATIONS.linked]: String(options.link),
+    ...(zone !== undefined && { [ANNOTATIONS.zone]: zone }),
+  };
+  const template = {
+    metadata: { labels, annotations: { 'kubevirt.io/allow-pod-bridge-network-live-migration': 'true' } },
+    spec: { ...placement(clusterId, zone, options), ...hardware(request, options) },
+  };
+  const join: Manifest[] = options.link
+    ? [
+        {
+          kind: 'Secret',
+          metadata: { name, labels },
+          stringData: { userdata: requireJoin(request).configDocuments },
+        },
+      ]
+    : [];
+  return [
+    { kind: 'NetworkPolicy', metadata: { name, labels }, spec: networkPolicy(id, clusterId, options) },
+    ...join,
+    ...volumes(request, options),
+    {
+      kind: 'VirtualMachine',
+      metadata: { name, labels, annotations },
+      spec: { runStrategy: 'Always', template },
+    },
+  ];
+}
+
+/** The VirtualMachine does not own them, so that a disk can outlive it. */
+function volumes(
+  request: WorkRequest,
+  { site, storageClass, imageFactory, link }: MachineOptions,
+): Manifest[] {
+  const volume = (name: string, bytes: number, source: object): Manifest => ({
+    kind: 'DataVolume',
+    metadata: {
+      name,
+      // No request label: on an importer pod, it would select the machine's policy.
+      labels: { [LABELS.site]: site },
+      annotations: {
+        [ANNOTATIONS.hostname]: request.name,
+        'cdi.kubevirt.io/storage.deleteAfterCompletion': 'false',
+      },
+    },
+    spec: {
+      source,
+      storage: {
+        resources: { requests: { storage: String(bytes) } },
+        ...(storageClass !== '' && { storageClassName: storageClass }),
+      },
+    },
+  });
+  const [schematic, version] = [request.schematicId, request.talosVersion].map(encodeURIComponent);
+  // The metal platform does not read user data.
+  const url = `${imageFactory}/image/${schematic}/v${version}/${link ? 'nocloud' : 'metal'}-amd64.iso`;
+  const name = machineName(request.id);
+  return [
+    volume(name, request.shape.diskBytes, { blank: {} }),
+    volume(imageName(name), IMAGE_BYTES, { http: { url } }),
+  ];
+}
+
+function placement(clusterId: string, zone: string | undefined, options: MachineOptions): object {
+  const term = {
+    topologyKey: 'kubernetes.io/hostname',
+    labelSelector: { matchLabels: { [LABELS.cluster]: clusterId } },
+  };
+  return {
+    nodeSelector: {
+      'kubernetes.io/arch': 'amd64',
+      ...(zone !== undefined && { 'topology.kubernetes.io/zone': zone }),
+    },
+    affinity: {
+      podAntiAffinity: options.requireSeparateHosts
+        ? { requiredDuringSchedulingIgnoredDuringExecution: [term] }
+        : { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: term }] },
+    },
+  };
+}
+
+function hardware({ id, shape }: WorkRequest, { binding, link }: MachineOptions): object {
+  const name = machineName(id);
+  const cdrom = { bus: 'sata', readonly: true };
+  return {
+    terminationGracePeriodSeconds: SHUTDOWN_SECONDS,
+    domain: {
+      firmware: { uuid: id },
+      cpu: { cores: shape.cpus },
+      resources: { requests: { memory: String(shape.memoryBytes) } },
+      devices: {
+        rng: {},
+        disks: [
+          { name: 'system', bootOrder: 1, disk: { bus: 'virtio' } },
+          { name: 'image', bootOrder: 2, cdrom },
+          ...(link ? [{ name: 'join', cdrom }] : []),
+        ],
+        interfaces: [
+          { name: 'default', ...(binding === 'bridge' ? { bridge: {} } : { binding: { name: binding } }) },
+        ],
+      },
+    },
+    networks: [{ name: 'default', pod: {} }],
+    volumes: [
+      { name: 'system', dataVolume: { name } },
+      { name: 'image', dataVolume: { name: imageName(name) } },
+      ...(link ? [{ name: 'join', cloudInitNoCloud: { secretRef: { name } } }] : []),
+    ],
+  };
+}

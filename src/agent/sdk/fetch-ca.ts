@@ -1,0 +1,73 @@
+/**
+ * The root of the server's certificate, from the server itself. What answers first is trusted from then on, as by SSH: the
+ * join token goes to whoever that is. Over https:// a stranger cannot be it; over http:// only the network keeps him out.
+ */
+import { mkdir, rename, stat, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { certificatesOf } from './agent-identity';
+import type { AgentLog } from './agent-log';
+import { BackOff } from './back-off';
+import { wordsOf } from './provider-connection';
+import { isAborted, pause } from './wait';
+
+const CALL_MS = 10_000;
+
+export interface CaSource {
+  readonly caUrl: string;
+  /** Kept: a root that changes later is refused until somebody removes this file. */
+  readonly caFile: string;
+  readonly log: AgentLog;
+  readonly signal: AbortSignal;
+  readonly backOff?: BackOff;
+}
+
+/** Tries until it has the file, or the signal is aborted: the server may be away for as long as it likes. */
+export async function fetchCa({
+  caUrl,
+  caFile,
+  log,
+  signal,
+  backOff = new BackOff({ firstMs: 500, maxMs: 10_000 }),
+}: CaSource): Promise<void> {
+  let said = '';
+  while (!signal.aborted && !(await exists(caFile))) {
+    try {
+      const pem = await read(caUrl, signal);
+      await keep(caFile, pem);
+      const fingerprint = certificatesOf(pem)[0]?.fingerprint256;
+      log.info('trusting the fetched server CA', { url: caUrl, file: caFile, fingerprint });
+    } catch (error) {
+      const reason = wordsOf(error);
+      if (reason !== said && !isAborted(signal)) {
+        log.warn('cannot fetch the server CA, retrying', { url: caUrl, reason });
+      }
+      said = reason;
+      await pause(backOff.nextMs(), signal);
+    }
+  }
+}
+
+async function read(url: string, signal: AbortSignal): Promise<string> {
+  const answer = await fetch(url, { signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]) });
+  const text = await answer.text();
+  if (!answer.ok) {
+    throw new Error(`HTTP ${answer.status}`);
+  }
+  if (certificatesOf(text).length === 0) {
+    throw new Error('the response contains no certificate');
+  }
+  return text;
+}
+
+async function keep(file: string, pem: string): Promise<void> {
+  await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
+  const next = `${file}.next`;
+  await writeFile(next, pem);
+  await rename(next, file);
+}
+
+const exists = (file: string): Promise<boolean> =>
+  stat(file).then(
+    () => true,
+    () => false,
+  );

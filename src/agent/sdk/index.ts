@@ -1,0 +1,24 @@
+/** The public API of `quorate/provider`. See docs/how-to/write-a-provider.md. */
+export { Agent, type AgentOptions } from './agent';
+export { AgentLog, type LogLevel } from './agent-log';
+export type { AgentSettings } from './agent-settings';
+export { PROVIDER_ERROR_CODES, ProviderError } from './infra-provider';
+export type {
+  InfraProvider,
+  InventoryMachine,
+  JoinConfiguration,
+  MachinePatch,
+  MachineShape,
+  PowerControl,
+  PowerState,
+  PowerTarget,
+  ProviderErrorCode,
+  ProvisionedMachine,
+  RetryAdvice,
+  Work,
+  WorkRequest,
+} from './infra-provider';
+export { leastUsedDomain } from './least-used-domain';
+export { requireJoin } from './require-join';
+export { runAgent, type AgentDefinition } from './run-agent';
+export { pause, throwIfAborted } from './wait';

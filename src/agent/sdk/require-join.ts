@@ -1,0 +1,9 @@
+import { ProviderError, type JoinConfiguration, type WorkRequest } from './infra-provider';
+
+/** For a provider that is set to link its machines. */
+export function requireJoin({ join }: WorkRequest): JoinConfiguration {
+  if (join === undefined) {
+    throw new ProviderError('INVALID_CONFIG', 'AGENT_LINK is set, but the server has no LINK_URL');
+  }
+  return join;
+}

@@ -1,0 +1,168 @@
+/** The checks of `quorate-admin doctor`. A ConfigError names its own fix; any other failure gets the check's `fix`. */
+import { Redis } from 'ioredis';
+import { lookup } from 'node:dns/promises';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { redisOptions } from '../../infrastructure/bullmq/redis-url';
+import { checkPooling, checkSchema, withClient } from '../../infrastructure/prisma/database-checks';
+import { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
+import { PrismaInstallationRepository } from '../../infrastructure/prisma/tenancy/prisma-installation.repository';
+import { ConfigError, type ConfigValues } from '../../platform/config/config';
+import { newId } from '../../platform/ids';
+import { splitEndpoint } from '../../platform/network/machine-dialer';
+import { storeOf } from '../backup-parts';
+import { activeExampleTokens, exampleSettings } from '../example-credentials';
+import { secretKeys } from '../secret-keys';
+
+export interface Check {
+  readonly name: string;
+  /** Skipped unless the check with this name has passed. */
+  readonly needs?: string;
+  readonly fix: string;
+  readonly run: () => Promise<unknown>;
+}
+
+const CONNECTION_FIX = 'Check the host, password and sslmode in the URL.';
+
+export const doctorChecks = (
+  values: ConfigValues,
+  resolve: (host: string) => Promise<unknown> = lookup,
+): Check[] => [
+  { name: 'DATABASE_URL', fix: CONNECTION_FIX, run: () => checkLogin(values.DATABASE_URL, false) },
+  {
+    name: 'DATABASE_SYSTEM_URL',
+    fix: CONNECTION_FIX,
+    run: () => checkLogin(values.DATABASE_SYSTEM_URL, true),
+  },
+  {
+    name: 'pooling',
+    needs: 'DATABASE_URL',
+    fix: 'Check all database URLs, including the direct ones.',
+    run: () => checkPooling(values),
+  },
+  { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
+  { name: 'secrets', needs: 'schema', fix: CONNECTION_FIX, run: () => checkSecrets(values) },
+  queueCheck(values),
+  {
+    name: 'backups',
+    fix: 'Check BACKUP_DIR, or the BACKUP_BUCKET settings. Quorate must write, list, read and delete there.',
+    run: () => checkStore(values),
+  },
+  ...namesOf(values).map(([setting, host]) => ({
+    name: `DNS ${host}`,
+    fix: `Create a DNS record for ${host}, or correct ${setting}.`,
+    run: () => resolve(host.replace('*', 'doctor').replace(/^\[|\]$/g, '')),
+  })),
+];
+
+async function checkLogin(url: string, isSystem: boolean): Promise<void> {
+  const { rows } = await withClient(url, (client) =>
+    client.query<{ seesAll: boolean }>(
+      `SELECT rolsuper OR rolbypassrls OR coalesce(pg_has_role(to_regrole('quorate_system'), 'USAGE'), false) AS "seesAll"
+       FROM pg_roles WHERE rolname = current_user`,
+    ),
+  );
+  if (rows[0]?.seesAll !== isSystem) {
+    throw new ConfigError(
+      isSystem
+        ? 'This role cannot work across tenants. Log in as quorate_system.'
+        : "This role sees every tenant's rows. Log in as quorate_app.",
+    );
+  }
+}
+
+async function checkSecrets(values: ConfigValues): Promise<void> {
+  const { SECRETS_KEY, SECRETS_KEY_SECOND } = values;
+  const { current, second = current } = secretKeys(values);
+  const prisma = new SystemPrisma({ url: values.DATABASE_SYSTEM_URL, poolSize: 1 });
+  const installation = new PrismaInstallationRepository(prisma);
+  try {
+    if (!(await installation.isSeeded())) {
+      throw new ConfigError('The database is not seeded. Run "node dist/app/seed.js".');
+    }
+    if ((await prisma.secret.count({ where: { keyId: { notIn: [current.id, second.id] } } })) > 0) {
+      throw new ConfigError(
+        'Stored secrets were encrypted with another key. Set it as SECRETS_KEY or SECRETS_KEY_SECOND.',
+      );
+    }
+    const examples = [
+      ...exampleSettings({ SECRETS_KEY, SECRETS_KEY_SECOND }),
+      ...(await activeExampleTokens(installation)),
+    ];
+    if (examples.length > 0) {
+      throw new ConfigError(
+        `Public example values are in use: ${examples.join(', ')}. See QuorateExampleCredentials in docs/how-to/alerts.md.`,
+      );
+    }
+  } finally {
+    await prisma.$disconnect();
+  }
+}
+
+function queueCheck({ QUEUE_URL, DATABASE_SYSTEM_URL }: ConfigValues): Check {
+  return QUEUE_URL !== undefined
+    ? {
+        name: 'queue',
+        fix: 'Check the host, password and TLS parameters in QUEUE_URL.',
+        run: () => checkRedis(QUEUE_URL),
+      }
+    : {
+        name: 'queue',
+        needs: 'schema',
+        fix: 'Run "GRANT ALL ON SCHEMA bullmq TO quorate_system" as the schema owner.',
+        run: () =>
+          withClient(DATABASE_SYSTEM_URL, (client) =>
+            client.query('BEGIN; CREATE TABLE bullmq.doctor (); ROLLBACK'),
+          ),
+      };
+}
+
+async function checkRedis(url: string): Promise<void> {
+  const redis = new Redis({ ...redisOptions(url), commandTimeout: 10_000 });
+  try {
+    const info = await new Promise<string>(
+      (resolve, reject) => void redis.on('error', reject).info().then(resolve, reject),
+    );
+    if (/^maxmemory_policy:(?!noeviction)/m.test(info)) {
+      throw new ConfigError('Redis may evict jobs. Set "maxmemory-policy noeviction".');
+    }
+    if (/^(role:slave|cluster_enabled:1)/m.test(info)) {
+      throw new ConfigError(
+        'This Redis is a replica or a cluster. Set QUEUE_URL to a primary or to Sentinel.',
+      );
+    }
+  } finally {
+    redis.disconnect();
+  }
+}
+
+async function checkStore(values: ConfigValues): Promise<void> {
+  const store = storeOf(values);
+  if (store === undefined) {
+    throw new ConfigError('Nothing is backed up. Set BACKUP_BUCKET or BACKUP_DIR.');
+  }
+  const id = newId();
+  const name = `doctor/${id}`;
+  await store.put(name, Readable.from([Buffer.from(id)]));
+  try {
+    if (!(await store.list('doctor')).includes(id) || (await text(store.get(name))) !== id) {
+      throw new Error('the store did not return what was written');
+    }
+  } finally {
+    await store.delete(name);
+  }
+}
+
+function namesOf(values: ConfigValues): [setting: string, host: string][] {
+  const hostOf = (url: string | undefined): string[] => (url === undefined ? [] : [new URL(url).hostname]);
+  const all = Object.entries({
+    PUBLIC_URL: hostOf(values.PUBLIC_URL),
+    KUBE_GATEWAY_ADDRESS: [splitEndpoint(values.KUBE_GATEWAY_ADDRESS).host],
+    TALOS_PROXY_ADDRESS: [splitEndpoint(values.TALOS_PROXY_ADDRESS).host],
+    PROVIDER_NAMES: values.PROVIDER_NAMES,
+    CLUSTER_DOMAIN: [`*.${values.CLUSTER_DOMAIN}`],
+    LINK_URL: hostOf(values.LINK_URL),
+    EMBEDDED_DISCOVERY_URL: hostOf(values.EMBEDDED_DISCOVERY_URL),
+  }).flatMap(([setting, hosts]) => hosts.map((host): [string, string] => [setting, host]));
+  return all.filter(([, host], at) => all.findIndex(([, other]) => other === host) === at);
+}

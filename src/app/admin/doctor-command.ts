@@ -1,0 +1,38 @@
+/** `quorate-admin doctor`: checks the services that an installation depends on. */
+import type { Command } from 'commander';
+import { ConfigError, loadConfig } from '../../platform/config/config';
+import { within } from '../../platform/within';
+import { reasonOf } from '../../reconcile/runtime/reason-of';
+import { doctorChecks, type Check } from './doctor-checks';
+
+const CHECK_LIMIT_MS = 30_000;
+
+export function declareDoctor(program: Command, env: NodeJS.ProcessEnv, say: (line: string) => void): void {
+  program
+    .command('doctor')
+    .description('Check the database, queue, backup store, DNS names and secrets')
+    .action(() => runChecks(doctorChecks(loadConfig(env).values), say));
+}
+
+/** Runs them all, and then rejects if any failed. */
+export async function runChecks(checks: readonly Check[], say: (line: string) => void): Promise<void> {
+  const passed = new Set<string>();
+  for (const { name, needs, fix, run } of checks) {
+    if (needs !== undefined && !passed.has(needs)) {
+      say(`skip  ${name}: needs ${needs}`);
+      continue;
+    }
+    try {
+      await within(CHECK_LIMIT_MS, run());
+      passed.add(name);
+      say(`ok    ${name}`);
+    } catch (error) {
+      say(
+        `FAIL  ${name}: ${error instanceof ConfigError ? error.message : `${reasonOf(error)}\n      ${fix}`}`,
+      );
+    }
+  }
+  if (passed.size < checks.length) {
+    throw new Error(`${checks.length - passed.size} of ${checks.length} checks did not pass`);
+  }
+}

@@ -1,0 +1,65 @@
+/** The discovery role: the service through which a cluster's machines find each other. */
+import { Inject, Logger, Module, type OnModuleInit } from '@nestjs/common';
+import { startDiscoveryServer } from '../gateways/discovery/discovery-server';
+import { DiscoveryService } from '../gateways/discovery/discovery-service';
+import type { Listener } from '../gateways/link/listeners';
+import {
+  DISCOVERY_CHANNEL,
+  PrismaAffiliateRepository,
+} from '../infrastructure/prisma/discovery/prisma-affiliate.repository';
+import { PgNotifications } from '../infrastructure/prisma/pg-notifications';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { Config, sessionUrls } from '../platform/config/config';
+import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+
+const SWEEP_PERIOD_MS = 60_000;
+
+@Module({})
+export class DiscoveryModule implements OnModuleInit {
+  private readonly logger = new Logger('Discovery');
+  private listener: Listener | undefined;
+  private sweeper: NodeJS.Timeout | undefined;
+
+  constructor(
+    @Inject(Config) private readonly config: Config,
+    @Inject(Lifecycle) private readonly lifecycle: Lifecycle,
+    @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
+    @Inject(ClusterSecrets) private readonly secrets: ClusterSecrets,
+  ) {}
+
+  onModuleInit(): void {
+    const { values } = this.config;
+    const { DISCOVERY_PORT: port, DISCOVERY_TLS_CERT: cert, DISCOVERY_TLS_KEY: key = '' } = values;
+    const host = values.DISCOVERY_LISTEN_HOST ?? values.LISTEN_HOST;
+    const onFault = (error: unknown): void =>
+      this.logger.error('cannot read or write discovery records', error);
+    const changes = new PgNotifications(sessionUrls(values).system, DISCOVERY_CHANNEL);
+    const affiliates = new PrismaAffiliateRepository(this.prisma, () => new Date());
+    const service = new DiscoveryService({
+      affiliates,
+      changes,
+      onFault,
+      secrets: this.secrets,
+      trustedProxies: values.TRUSTED_PROXIES,
+    });
+    this.lifecycle.register({
+      name: 'discovery',
+      stage: 'gateways',
+      start: async () => {
+        await changes.start();
+        this.listener = await startDiscoveryServer(service, {
+          host,
+          port,
+          tls: cert === undefined ? undefined : { cert, key },
+        });
+        this.sweeper = setInterval(() => void service.sweep().catch(onFault), SWEEP_PERIOD_MS);
+      },
+      stop: async () => {
+        clearInterval(this.sweeper);
+        this.listener?.close();
+        await changes.stop();
+      },
+    });
+  }
+}

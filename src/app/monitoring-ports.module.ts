@@ -1,0 +1,55 @@
+/** Binds the ports of monitoring, logs and usage in the api role. */
+import { Global, Module, type Provider } from '@nestjs/common';
+import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
+import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
+import { PrismaControlPlaneRepository } from '../infrastructure/prisma/monitoring/prisma-control-plane.repository';
+import {
+  PrismaFleetMetricsRepository,
+  PrismaMetricsRepository,
+} from '../infrastructure/prisma/monitoring/prisma-metrics.repository';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { PrismaUsageRepository } from '../infrastructure/prisma/usage/prisma-usage.repository';
+import { TalosComponentLogs } from '../infrastructure/talos/talos-component-logs';
+import { ComponentLogs } from '../modules/logs/component-logs';
+import { ControlPlaneRepository, ControlPlaneScraper } from '../modules/monitoring/control-planes';
+import { FleetMetricsRepository, MetricsRepository } from '../modules/monitoring/metrics.repository';
+import { UsageRepository } from '../modules/usage/usage.repository';
+import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+
+const providers: Provider[] = [
+  { provide: MetricsRepository, useClass: PrismaMetricsRepository },
+  {
+    provide: FleetMetricsRepository,
+    inject: [SystemPrisma],
+    useFactory: (prisma: SystemPrisma) => new PrismaFleetMetricsRepository(prisma),
+  },
+  {
+    provide: ControlPlaneRepository,
+    inject: [SystemPrisma],
+    useFactory: (prisma: SystemPrisma) => new PrismaControlPlaneRepository(prisma),
+  },
+  {
+    provide: UsageRepository,
+    inject: [SystemPrisma],
+    useFactory: (prisma: SystemPrisma) => new PrismaUsageRepository(prisma),
+  },
+  {
+    provide: ControlPlaneCredentials,
+    inject: [ClusterSecrets],
+    useFactory: (secrets: ClusterSecrets) => new ControlPlaneCredentials(secrets),
+  },
+  {
+    provide: ControlPlaneScraper,
+    inject: [ControlPlaneCredentials],
+    useFactory: (credentials: ControlPlaneCredentials) => new MachineScraper(credentials),
+  },
+  {
+    provide: ComponentLogs,
+    inject: [ControlPlaneCredentials],
+    useFactory: (credentials: ControlPlaneCredentials) => new TalosComponentLogs(credentials),
+  },
+];
+
+@Global()
+@Module({ providers, exports: providers })
+export class MonitoringPortsModule {}

@@ -1,0 +1,71 @@
+/** Metrics collection in the worker role. */
+import { Inject, Module, type OnModuleInit } from '@nestjs/common';
+import { BullmqCollectionQueue } from '../infrastructure/bullmq/bullmq-collection-queue';
+import { connectQueues } from '../infrastructure/bullmq/queue-connection';
+import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
+import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
+import { PrismaCollectionRepository } from '../infrastructure/prisma/monitoring/prisma-collection.repository';
+import { PrismaControlPlaneRepository } from '../infrastructure/prisma/monitoring/prisma-control-plane.repository';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { MetricsCollector } from '../modules/monitoring/metrics-collector';
+import { Config, sessionUrls } from '../platform/config/config';
+import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { createJsonLogger } from '../platform/logging/json-logger';
+import { Metrics } from '../platform/metrics/metrics';
+import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+import { reasonOf } from '../reconcile/runtime/reason-of';
+import { ClientIdentities } from '../infrastructure/talos/client-identities';
+
+/** Its own connections, so that collection cannot starve the reconcile queue. */
+const QUEUE_POOL = 3;
+
+@Module({})
+export class MonitoringWorkerModule implements OnModuleInit {
+  constructor(
+    @Inject(Config) private readonly config: Config,
+    @Inject(Lifecycle) private readonly lifecycle: Lifecycle,
+    @Inject(Metrics) private readonly metrics: Metrics,
+    @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
+    @Inject(ClusterSecrets) private readonly secrets: ClusterSecrets,
+    @Inject(ClientIdentities) private readonly identities: ClientIdentities,
+  ) {}
+
+  async onModuleInit(): Promise<void> {
+    const { values } = this.config;
+    const log = createJsonLogger({ level: values.LOG_LEVEL });
+    const onError = (error: unknown): void =>
+      log.warn({ error: reasonOf(error) }, 'cannot collect control-plane metrics');
+    const results = this.metrics.counter('monitoring_scrapes_total', 'Control-plane scrapes by result.', [
+      'result',
+    ]);
+    const connection = await connectQueues({
+      queueUrl: values.QUEUE_URL,
+      systemUrl: sessionUrls(values).system,
+      poolSize: QUEUE_POOL,
+    });
+    const queue = new BullmqCollectionQueue(connection, onError);
+    const scraper = new MachineScraper(new ControlPlaneCredentials(this.secrets, this.identities));
+    const collector = new MetricsCollector({
+      repository: new PrismaCollectionRepository(this.prisma),
+      planes: new PrismaControlPlaneRepository(this.prisma),
+      scraper,
+      enqueue: (jobs) => queue.add(jobs),
+      intervalMs: values.MONITORING_INTERVAL_SECONDS * 1000,
+      now: Date.now,
+      onResult: (result) => results.inc({ result }),
+      onError,
+    });
+    this.lifecycle.register({
+      name: 'metrics collector',
+      stage: 'workers',
+      start: async () => {
+        await queue.start((job) => collector.collect(job));
+        collector.start();
+      },
+      stop: async () => {
+        await collector.stop();
+        await queue.stop();
+      },
+    });
+  }
+}

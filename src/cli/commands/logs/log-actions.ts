@@ -1,0 +1,76 @@
+import type { ClusterLogs } from '../../api/api-types';
+import { isTransient } from '../../api/is-transient';
+import { CliError } from '../../cli-error';
+import { documentOf, isTable, type Shape } from '../../output/print-result';
+import type { Terminal } from '../../terminal/terminal';
+import { clusterPath } from '../clusters/cluster-path';
+import { openSession, type Session, type SessionFlags } from '../session';
+
+export interface LogFlags extends SessionFlags {
+  readonly component: string;
+  readonly machine?: string;
+  readonly tail: string;
+  readonly follow?: boolean;
+}
+
+const POLL_MS = 2_000;
+const LINE: Shape<ClusterLogs['lines'][number]> = {
+  noun: 'machine',
+  name: (line) => line.machine,
+  columns: [],
+};
+
+export async function print(terminal: Terminal, name: string, flags: LogFlags): Promise<void> {
+  const session = await openSession(terminal, flags);
+  const { component, machine, tail } = flags;
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  const read = (cursor?: string): Promise<ClusterLogs> =>
+    session.api.get(clusterPath(session, name, '/logs'), {
+      query: { component, machine, tail, cursor },
+      signal,
+    });
+  let page = await read();
+  if (flags.follow !== true && page.lines.length === 0 && page.warnings.length > 0) {
+    throw new CliError(`cannot read the logs of ${component}`, {
+      why: page.warnings,
+      next: `quorate cluster explain ${name}`,
+    });
+  }
+  await printPage(session, page, []);
+  const stopListening = terminal.onInterrupt(() => stopped.abort());
+  try {
+    while (flags.follow === true && !signal.aborted) {
+      await terminal.pause(POLL_MS, signal);
+      const { cursor, warnings } = page;
+      page = await read(cursor).catch((error: unknown) => {
+        if (!isTransient(error)) {
+          throw error;
+        }
+        return {
+          lines: [],
+          machines: [],
+          cursor,
+          warnings: signal.aborted ? [] : [`${error.message}; retrying`],
+        };
+      });
+      await printPage(session, page, warnings);
+    }
+  } finally {
+    stopListening();
+  }
+}
+
+async function printPage(
+  { terminal, format }: Session,
+  { lines, warnings, machines }: ClusterLogs,
+  shown: readonly string[],
+): Promise<void> {
+  warnings
+    .filter((warning) => !shown.includes(warning))
+    .forEach((warning) => terminal.err(`Warning: ${warning}\n`));
+  for (const line of lines) {
+    const prefix = machines.length > 1 || format === 'wide' ? `${line.machine} ` : '';
+    terminal.out(isTable(format) ? `${prefix}${line.text}\n` : await documentOf(format, line, LINE));
+  }
+}

@@ -1,0 +1,38 @@
+import type { ConvertedTemplate } from '../../api/api-types';
+import { violationLine } from '../../api/read-problem';
+import { CliError } from '../../cli-error';
+import { plain, printable } from '../../output/plain-text';
+import { printOne, type Shape } from '../../output/print-result';
+import { requoteYaml } from '../../output/yaml-text';
+import { readTemplate } from '../../template/read-template';
+import type { Terminal } from '../../terminal/terminal';
+import { openSession } from '../session';
+import type { FileFlags } from './template-views';
+
+export interface ConvertFlags extends FileFlags {
+  readonly size?: string;
+  readonly provider?: string;
+}
+
+const LABELS = { dropped: 'Dropped', moved: 'Moved', changed: 'Changed' } as const;
+
+/** Prints the template to standard output and the notes to standard error. */
+export async function convert(terminal: Terminal, flags: ConvertFlags): Promise<void> {
+  const { api, format } = await openSession(terminal, flags);
+  const body = await readTemplate(terminal, flags.file);
+  const query = { size: flags.size, provider: flags.provider };
+  const converted = await api.post<ConvertedTemplate>(api.inTenant('templates:convert'), body, { query });
+  const { template, notes, violations } = converted;
+  notes.forEach(({ action, path, reason }) =>
+    terminal.err(`${plain(`${LABELS[action]} ${path}: ${reason}`)}\n`),
+  );
+  const text = printable(template) === template ? template : await requoteYaml(template);
+  const shape: Shape<ConvertedTemplate> = { noun: 'template', name: () => body.fileName, columns: [] };
+  await printOne(terminal, format, converted, shape, () => text);
+  if (violations.length > 0) {
+    throw new CliError('the template has errors that the conversion cannot fix', {
+      why: violations.map(violationLine),
+      next: 'fix them and convert again',
+    });
+  }
+}

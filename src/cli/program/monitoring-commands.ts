@@ -1,0 +1,66 @@
+import type { Command } from 'commander';
+import type * as logActions from '../commands/logs/log-actions';
+import type * as metricsActions from '../commands/monitoring/metrics-actions';
+import type * as usageActions from '../commands/usage/usage-actions';
+import { leaf, option, type ProgramContext } from './declare-leaf';
+
+const metrics = (): typeof metricsActions =>
+  require('../commands/monitoring/metrics-actions') as typeof metricsActions;
+const logs = (): typeof logActions => require('../commands/logs/log-actions') as typeof logActions;
+const usage = (): typeof usageActions => require('../commands/usage/usage-actions') as typeof usageActions;
+
+export function declareMonitoringCommands(cluster: Command, { terminal }: ProgramContext): void {
+  leaf(cluster, {
+    usage: 'metrics <name>',
+    about: 'Show control-plane metrics, availability and sizing advice',
+    examples: ['quorate cluster metrics shop', 'quorate cluster metrics shop --range 7d -o json'],
+    options: [option('--range <duration>', '15m, 1h, 6h, 24h, 7d or 30d', '1h')],
+    run: ([name = ''], flags: Parameters<typeof metricsActions.cluster>[2]) =>
+      metrics().cluster(terminal, name, flags),
+  });
+  leaf(cluster, {
+    usage: 'logs <name>',
+    about: 'Print the logs of a control-plane component',
+    examples: ['quorate cluster logs shop', 'quorate cluster logs shop --component kube-scheduler --follow'],
+    options: [
+      option(
+        '--component <name>',
+        'kube-apiserver, kube-controller-manager or kube-scheduler',
+        'kube-apiserver',
+      ),
+      option('--machine <name>', 'read one machine only'),
+      option('--tail <lines>', 'number of recent lines, at most 1000', '200'),
+      option('-f, --follow', 'keep printing new lines'),
+    ],
+    run: ([name = ''], flags: logActions.LogFlags) => logs().print(terminal, name, flags),
+  });
+}
+
+export function declareFleetMetricsCommand(fleet: Command, { terminal }: ProgramContext): void {
+  leaf(fleet, {
+    usage: 'metrics',
+    about: 'List managed control planes, worst first',
+    examples: ['quorate fleet metrics --tenant platform'],
+    options: [option('--limit <count>', 'number of clusters, at most 500', '50')],
+    run: (_, flags: Parameters<typeof metricsActions.fleet>[1]) => metrics().fleet(terminal, flags),
+  });
+}
+
+export function declareUsageCommand(
+  parent: Command,
+  { terminal }: ProgramContext,
+  scope: 'tenant' | 'fleet',
+): void {
+  const command = scope === 'fleet' ? 'quorate fleet usage --tenant platform' : 'quorate usage';
+  leaf(parent, {
+    usage: 'usage',
+    about: 'Report control-plane hours by cluster and tier',
+    examples: [command, `${command} --from 2026-03-01 --to 2026-04-01 --csv`],
+    options: [
+      option('--from <date>', 'start of the period, in UTC (default: start of the month)'),
+      option('--to <date>', 'end of the period, exclusive (default: now)'),
+      option('--csv', 'print CSV').conflicts('output'),
+    ],
+    run: (_, flags: usageActions.UsageFlags) => usage().report(terminal, scope, flags),
+  });
+}

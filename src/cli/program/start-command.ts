@@ -1,0 +1,25 @@
+import type { Command } from 'commander';
+import type * as embedded from '../../embedded/start';
+import { leaf, type ProgramContext } from './declare-leaf';
+
+const ENVIRONMENT = `
+Environment:
+  QUORATE_DATA_DIR      data directory (default ./.data)
+  QUORATE_PORT          HTTP port (default 8080); the other ports follow it
+  AGENT_PROVIDER        libvirt uses real VMs on this host
+  SIMULATOR_KUBERNETES  simulated skips real control planes and their downloads
+`;
+
+export function declareStartCommand(program: Command, { terminal }: ProgramContext): void {
+  leaf(program, {
+    usage: 'start',
+    about: 'Run Quorate on this host, with embedded PostgreSQL and simulated machines',
+    examples: ['quorate start', 'QUORATE_PORT=9000 quorate start'],
+    local: 'no-output',
+    run: () => {
+      // The data directory lock identifies its holder by this title.
+      process.title = 'quorate start';
+      return (require('../../embedded/start') as typeof embedded).start(terminal.cwd);
+    },
+  }).addHelpText('after', ENVIRONMENT);
+}

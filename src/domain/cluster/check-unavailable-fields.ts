@@ -1,0 +1,64 @@
+/**
+ * Fields that the template language has and that this release does not act on. Where ignoring one would harm (a restore,
+ * encryption) the template is refused; the others are kept, and a warning says so. Listed in docs/known-gaps.md.
+ */
+import type { Violation } from '../shared/errors';
+import type { ClusterSpec, MachineSetSpec } from './cluster-spec';
+import { setPath } from './set-path';
+
+export interface FieldVerdict {
+  readonly violations: readonly Violation[];
+  readonly warnings: readonly Violation[];
+}
+
+/** @param hasKms the installation has the link role and an Image Factory. */
+export function checkUnavailableFields(spec: ClusterSpec, hasKms = false): FieldVerdict {
+  const encryption = refused(
+    'Cluster.features.diskEncryption',
+    'Disk encryption needs SideroLink, which is not set up in this installation.',
+    'Remove the field, or ask the operator to set LINK_URL and IMAGE_FACTORY_URL.',
+  );
+  return {
+    violations: spec.features.diskEncryption && !hasKms ? [encryption] : [],
+    warnings: ofCluster(spec),
+  };
+}
+
+const refused = (path: string, reason: string, remedy: string): Violation => ({
+  path,
+  code: 'FIELD_UNAVAILABLE',
+  reason,
+  remedy,
+});
+
+const kept = (path: string): Violation => ({
+  path,
+  code: 'FIELD_WITHOUT_EFFECT',
+  reason: 'This field is stored but has no effect yet.',
+  remedy: 'You can keep or remove it.',
+});
+
+/** For a set whose machine class has a provider. */
+export function refuseUnlimited(set: MachineSetSpec): Violation[] {
+  const path = setPath(set);
+  const isUnlimited = set.source.kind === 'class' && set.source.size === 'unlimited';
+  return isUnlimited
+    ? [
+        refused(
+          `${path}.machineClass.size`,
+          '"unlimited" is not supported because this machine class creates machines on demand',
+          'Specify a number, or use a class that selects machines by label.',
+        ),
+      ]
+    : [];
+}
+
+function ofCluster({ features }: ClusterSpec): Violation[] {
+  const set: Readonly<Record<string, boolean>> = {
+    'Cluster.features.enableWorkloadProxy': features.enableWorkloadProxy,
+    'Cluster.features.enableNodeAuditSkip': features.enableNodeAuditSkip,
+  };
+  return Object.keys(set)
+    .filter((path) => set[path])
+    .map(kept);
+}

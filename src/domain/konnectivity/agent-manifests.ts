@@ -1,0 +1,166 @@
+/** The in-cluster half: an agent and a proxy on every node, and the endpoints of the `kubernetes` Service. */
+import type { ManifestSpec } from '../cluster/cluster-spec';
+import {
+  AGENT,
+  KONNECTIVITY_ALPN,
+  KONNECTIVITY_IMAGES as IMAGES,
+  KONNECTIVITY_PORTS as PORTS,
+  RELOADS_CA,
+  securityContext,
+  toFlags,
+} from './konnectivity';
+import { ADD_ROUTES, haproxyConfig, NODE_LOCAL_API } from './node-proxy';
+
+export const AGENTS_MANIFEST = 'quorate:konnectivity';
+export const ENDPOINTS_MANIFEST = 'quorate:kubernetes-service';
+
+type Role = 'control-plane' | 'worker';
+
+/** @param gateway host:port of the cluster's own gateway port. */
+export function konnectivityManifests(gateway: string, hiddenNodes: boolean): ManifestSpec[] {
+  const account = {
+    apiVersion: 'v1',
+    kind: 'ServiceAccount',
+    metadata: { name: AGENT.name, namespace: AGENT.namespace },
+  };
+  const roles: Role[] = hiddenNodes ? ['worker'] : ['worker', 'control-plane'];
+  return [
+    manifest(AGENTS_MANIFEST, [account, ...roles.map((role) => daemonSet(role, gateway))]),
+    manifest(ENDPOINTS_MANIFEST, serviceEndpoints()),
+  ];
+}
+
+const manifest = (name: string, objects: readonly object[]): ManifestSpec => ({
+  name,
+  mode: 'full',
+  content: objects.map((object) => JSON.stringify(object)).join('\n---\n'),
+});
+
+const CREDENTIALS_MOUNT = { name: 'credentials', mountPath: '/credentials', readOnly: true };
+const CREDENTIALS = {
+  name: 'credentials',
+  projected: {
+    sources: [
+      { serviceAccountToken: { path: 'token', audience: AGENT.audience } },
+      { configMap: { name: 'kube-root-ca.crt' } },
+    ],
+  },
+};
+
+function daemonSet(role: Role, gateway: string): object {
+  const name = role === 'worker' ? AGENT.name : `${AGENT.name}-control-plane`;
+  const labels = { 'k8s-app': name };
+  const matchExpressions = [
+    { key: 'node-role.kubernetes.io/control-plane', operator: role === 'worker' ? 'DoesNotExist' : 'Exists' },
+  ];
+  const spec = {
+    hostNetwork: true,
+    dnsPolicy: 'Default',
+    shareProcessNamespace: true,
+    priorityClassName: 'system-node-critical',
+    serviceAccountName: AGENT.name,
+    automountServiceAccountToken: false,
+    terminationGracePeriodSeconds: 2,
+    tolerations: [{ operator: 'Exists' }],
+    affinity: {
+      nodeAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+      },
+    },
+    initContainers: [
+      {
+        name: 'routes',
+        image: IMAGES.haproxy,
+        command: ['sh', '-ec', ADD_ROUTES],
+        securityContext: securityContext('NET_ADMIN'),
+      },
+    ],
+    containers: [proxy(gateway), agent(role)],
+    volumes: [CREDENTIALS, { name: 'config', emptyDir: {} }],
+  };
+  const annotations = { 'kubectl.kubernetes.io/default-container': 'agent' };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'DaemonSet',
+    metadata: { name, namespace: AGENT.namespace, labels, annotations: { [RELOADS_CA]: 'true' } },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels, annotations }, spec } },
+  };
+}
+
+/** The agent reads its CA only at start. It restarts in place, because a new pod could need a webhook that needs the agent. */
+const RUN_PROXY = `echo "$CONFIG" > /config/haproxy.cfg
+[ -f /config/ca.crt ] || cp /credentials/ca.crt /config
+while sleep 5; do
+  cmp -s /credentials/ca.crt /config/ca.crt || { cp /credentials/ca.crt /config && kill -KILL $(pidof proxy-agent); } || true
+done &
+exec haproxy -db -f /config/haproxy.cfg
+`;
+
+const proxy = (gateway: string): object => ({
+  name: 'proxy',
+  image: IMAGES.haproxy,
+  command: ['sh', '-ec', RUN_PROXY],
+  env: [{ name: 'CONFIG', value: haproxyConfig(gateway) }],
+  resources: { requests: { cpu: '5m', memory: '16Mi' } },
+  securityContext: securityContext(),
+  volumeMounts: [CREDENTIALS_MOUNT, { name: 'config', mountPath: '/config' }],
+});
+
+const agent = (role: Role): object => ({
+  name: 'agent',
+  image: IMAGES.agent,
+  command: ['/proxy-agent'],
+  args: toFlags({
+    // Talos puts this address in every API server certificate.
+    'proxy-server-host': '127.0.0.1',
+    'proxy-server-port': PORTS.agentProxy,
+    'alpn-proto': KONNECTIVITY_ALPN,
+    'ca-cert': '/credentials/ca.crt',
+    'service-account-token-path': '/credentials/token',
+    // A control-plane node may have no route to the workers' pods.
+    'agent-identifiers': `host=$(NODE_IP)${role === 'worker' ? '&default-route=true' : ''}`,
+    // Each connection goes to a random server. Redialing finds new servers without a count in the machine config.
+    'sync-forever': true,
+    'sync-interval': '3s',
+    // The default logs every packet.
+    v: 1,
+    'keepalive-time': '1m',
+    'health-server-host': '127.0.0.1',
+    'health-server-port': PORTS.agentHealth,
+    'admin-bind-address': '127.0.0.1',
+    'admin-server-port': PORTS.agentAdmin,
+  }),
+  env: [{ name: 'NODE_IP', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } }],
+  readinessProbe: {
+    httpGet: { host: '127.0.0.1', port: PORTS.agentHealth, path: '/readyz' },
+    periodSeconds: 5,
+    timeoutSeconds: 5,
+  },
+  resources: { requests: { cpu: '5m', memory: '32Mi' } },
+  securityContext: securityContext(),
+  volumeMounts: [CREDENTIALS_MOUNT],
+});
+
+/** kube-proxy uses the slice of the Service's address family. */
+function serviceEndpoints(): object[] {
+  const ports = [{ name: 'https', port: PORTS.apiProxy, protocol: 'TCP' }];
+  const slice = (name: string, addressType: keyof typeof NODE_LOCAL_API): object => ({
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { name, namespace: 'default', labels: { 'kubernetes.io/service-name': 'kubernetes' } },
+    addressType,
+    endpoints: [{ addresses: [NODE_LOCAL_API[addressType]], conditions: { ready: true } }],
+    ports,
+  });
+  const endpoints = {
+    apiVersion: 'v1',
+    kind: 'Endpoints',
+    metadata: {
+      name: 'kubernetes',
+      namespace: 'default',
+      labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' },
+    },
+    subsets: [{ addresses: [{ ip: NODE_LOCAL_API.IPv4 }], ports }],
+  };
+  return [endpoints, slice('kubernetes-ipv6', 'IPv6'), slice('kubernetes', 'IPv4')];
+}

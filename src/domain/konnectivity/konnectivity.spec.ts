@@ -1,0 +1,104 @@
+import { aCluster, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
+import type { ClusterSpec } from '../cluster/cluster-spec';
+import { readManifest } from '../manifest/read-manifest';
+import { planManifests } from '../planner/manifests/plan-manifests';
+import { planCluster } from '../planner/plan-cluster';
+import { previewConfigs } from '../preview/preview-configs';
+import { parseTemplate } from '../template/parse-template';
+import { printTemplate } from '../template/print-template';
+import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST, konnectivityManifests } from './agent-manifests';
+
+const parse = (
+  konnectivity?: boolean,
+  source = 'managed: {enabled: true}',
+): ReturnType<typeof parseTemplate> =>
+  parseTemplate({
+    text: `kind: Cluster
+name: demo
+kubernetes: {version: v1.34.3}
+talos: {version: v1.13.9}
+features: ${JSON.stringify({ konnectivity })}
+---
+kind: ControlPlane
+${source}
+---
+kind: Workers
+machines: [22222222-2222-2222-2222-222222222222]
+`,
+  });
+const spec = (konnectivity?: boolean): ClusterSpec => parse(konnectivity).spec as ClusterSpec;
+
+test.each([true, false, undefined])('an exported template keeps konnectivity: %s', (value) => {
+  expect(parseTemplate({ text: printTemplate(spec(value)).template }).spec?.features.konnectivity).toBe(
+    value,
+  );
+});
+
+test('an unmanaged cluster cannot turn it on', () => {
+  expect(parse(true, 'machines: [11111111-1111-1111-1111-111111111111]').violations).toMatchObject([
+    { code: 'KONNECTIVITY_UNMANAGED', path: 'Cluster.features.konnectivity' },
+  ]);
+});
+
+test.each([
+  [false, true, 'reboot'],
+  [false, false, 'none'],
+  [true, true, 'none'],
+  [true, false, 'reboot'],
+])(
+  'with default %s, setting it to %s has the effect %s on the control plane',
+  (konnectivityDefault, value, effect) => {
+    const change = { before: spec(), after: spec(value), contractVersion: '1.13.9', konnectivityDefault };
+    expect(previewConfigs(change).map((group) => group.effect)).toEqual([effect, 'none']);
+  },
+);
+
+test.each([
+  [true, ['konnectivity-agent']],
+  [false, ['konnectivity-agent', 'konnectivity-agent-control-plane']],
+])('with hidden nodes %s, the DaemonSets are %j', (hidden, names) => {
+  const read = konnectivityManifests('demo.test:8200', hidden).map(({ content }) => readManifest(content));
+  expect(read.flatMap(({ faults }) => faults)).toEqual([]);
+  const daemonSets = read.flatMap(({ objects }) => objects).filter(({ kind }) => kind === 'DaemonSet');
+  expect(daemonSets).toMatchObject(names.map((name) => ({ name })));
+});
+
+test.each([
+  '{machine: {pods: {$patch: delete}}}',
+  '{machine: {files: [{path: /var/lib/konnectivity/egress.json, op: create, content: x}]}}',
+  '{cluster: {apiServer: {$patch: delete}}}',
+  '{cluster: {apiServer: {extraArgs: {egress-selector-config-file: /x}}}}',
+  '{cluster: {apiServer: {extraArgs: {endpoint-reconciler-type: lease}}}}',
+  '{cluster: {apiServer: {extraVolumes: [{hostPath: /x, mountPath: /var/lib/konnectivity}]}}}',
+])('a tenant cannot patch the control plane with %s', (inline) => {
+  const { violations } = parse(true, `managed: {enabled: true}\npatches: [{name: p, inline: ${inline}}]`);
+  expect(violations).toMatchObject([{ code: expect.stringContaining('RESERVED') }]);
+});
+
+const ready = (): SnapshotBuilder =>
+  aCluster(1).with({ bootstrappedAt: T0, wasReady: true, konnectivity: true }).machine('a', 'ready');
+
+test.each([
+  ['application', [AGENTS_MANIFEST]],
+  ['removal', []],
+] as const)('during the control-plane rollout, %s is limited to %j', (need, early) => {
+  const both = [AGENTS_MANIFEST, ENDPOINTS_MANIFEST];
+  const cluster = ready().applies(...both.map((name) => ({ name, mode: 'full' as const, need })));
+  expect(planManifests(cluster.build()).steps).toMatchObject(both.map((name) => ({ name })));
+  cluster.marked('a', { desiredConfigHash: 'next' });
+  expect(planManifests(cluster.build()).steps).toMatchObject(early.map((name) => ({ name })));
+});
+
+test.each([
+  [{ konnectivityAgents: 1 }, 'True', 0],
+  [{ konnectivityAgents: 0 }, 'False', 1],
+  [{}, 'Unknown', 0],
+])('with one worker and the facts %j, KonnectivityReady is %s', (facts, status, explained) => {
+  const cluster = ready()
+    .set({ id: 'w', name: 'workers', role: 'worker', replicas: 1 })
+    .machine('b', 'ready', { setId: 'w' });
+  const { conditions, explain, state } = planCluster(cluster.seen('a', facts).build());
+  expect(conditions.find(({ type }) => type === 'KonnectivityReady')?.status).toBe(status);
+  expect(explain.waiting.filter(({ on }) => on === 'konnectivity')).toHaveLength(explained);
+  expect(state).toBe('Ready');
+});

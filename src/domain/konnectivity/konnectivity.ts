@@ -1,0 +1,56 @@
+/** Shared by the konnectivity server, its agents and the gateways between them. See ADR 31. */
+import type { ClusterSpec } from '../cluster/cluster-spec';
+
+/** Changing an image rolls it out to every cluster that uses konnectivity. */
+export const KONNECTIVITY_IMAGES = {
+  server: 'registry.k8s.io/kas-network-proxy/proxy-server:v0.36.0',
+  agent: 'registry.k8s.io/kas-network-proxy/proxy-agent:v0.36.0',
+  /** Also provides the shell that the other two lack. */
+  haproxy: 'docker.io/library/haproxy:3.2.4-alpine',
+} as const;
+
+/** Agents connect to the cluster's API endpoint. This ALPN protocol routes them to the server's port instead. */
+export const KONNECTIVITY_ALPN = 'konnectivity';
+
+/** All are on the host network, and a registered control-plane node uses all. Only `server` accepts other hosts. */
+export const KONNECTIVITY_PORTS = {
+  server: 8132,
+  serverHealth: 8133,
+  serverAdmin: 8134,
+  agentProxy: 8135,
+  agentHealth: 8136,
+  agentAdmin: 8137,
+  apiProxy: 7446,
+} as const;
+
+export const AGENT = {
+  namespace: 'kube-system',
+  name: 'konnectivity-agent',
+  audience: 'system:konnectivity-server',
+} as const;
+
+/** Marks a workload that a CA rotation must not restart. */
+export const RELOADS_CA = 'quorate/reloads-ca';
+
+/** The user of the API server in Talos. */
+export const NOBODY = 65_534;
+
+export function usesKonnectivity(cluster: {
+  readonly spec: ClusterSpec;
+  readonly konnectivityDefault: boolean;
+}): boolean {
+  return cluster.spec.features.konnectivity ?? cluster.konnectivityDefault;
+}
+
+/** A container that needs capabilities runs as root. */
+export const securityContext = (...capabilities: readonly string[]): object => ({
+  runAsUser: capabilities.length === 0 ? NOBODY : 0,
+  runAsGroup: NOBODY,
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  seccompProfile: { type: 'RuntimeDefault' },
+  capabilities: { drop: ['ALL'], ...(capabilities.length > 0 && { add: capabilities }) },
+});
+
+export const toFlags = (flags: Readonly<Record<string, string | number | boolean>>): string[] =>
+  Object.entries(flags).map(([name, value]) => `--${name}=${String(value)}`);

@@ -1,0 +1,51 @@
+/** HAProxy on each node. It carries the agent's connections and the `kubernetes` Service to the control plane. */
+import { serverEndpoint } from '../link/link-addresses';
+import { KONNECTIVITY_PORTS as PORTS } from './konnectivity';
+
+/** The endpoints of the `kubernetes` Service, local to every node. Kubernetes refuses loopback and link-local ones. */
+export const NODE_LOCAL_API = { IPv4: '240.81.0.1', IPv6: 'fd71:756f:7261:7405::1' } as const;
+
+/** Routes, because Talos would take interface addresses for addresses of the node and announce them to KubeSpan. */
+export const ADD_ROUTES = `ip route replace local ${NODE_LOCAL_API.IPv4}/32 dev lo
+ip -6 route replace local ${NODE_LOCAL_API.IPv6}/128 dev lo
+`;
+
+/**
+ * One config serves linked and direct nodes: the first healthy server is used, and the gateway is the last resort.
+ * The `hold` lines keep an address that came from the hosts file.
+ * @param gateway host:port of the cluster's own gateway port.
+ */
+export function haproxyConfig(gateway: string): string {
+  const tunnel = `server siderolink ${serverEndpoint('kubernetes')} check`;
+  const lastResort = `server gateway ${gateway} backup resolvers node resolve-prefer ipv4 init-addr libc,none`;
+  return `global
+  maxconn 2000
+  nbthread 1
+resolvers node
+  parse-resolv-conf
+  timeout resolve 30s
+${['nx', 'other', 'refused', 'timeout'].map((failure) => `  hold ${failure} 24d`).join('\n')}
+defaults
+  mode tcp
+  timeout connect 5s
+  timeout client 24h
+  timeout server 24h
+  timeout client-fin 30s
+  timeout server-fin 30s
+  option tcpka
+  srvtcpka-idle 10s
+  srvtcpka-intvl 5s
+  srvtcpka-cnt 6
+  default-server inter 5s rise 1 fall 2
+listen konnectivity
+  bind 127.0.0.1:${PORTS.agentProxy}
+  ${tunnel}
+  ${lastResort}
+listen kubernetes
+  bind ${NODE_LOCAL_API.IPv4}:${PORTS.apiProxy} transparent
+  bind [${NODE_LOCAL_API.IPv6}]:${PORTS.apiProxy} transparent
+  server kubeprism 127.0.0.1:7445 check
+  ${tunnel} backup
+  ${lastResort}
+`;
+}

@@ -1,0 +1,136 @@
+/** The control-plane half: the konnectivity server as a static pod, and an API server that dials the cluster through it. */
+import type { WeightedPatch } from '../machine-config/machine-config-input';
+import { MANAGED_PATCH_WEIGHT } from '../patch/managed-patches';
+import {
+  AGENT,
+  KONNECTIVITY_IMAGES as IMAGES,
+  KONNECTIVITY_PORTS as PORTS,
+  NOBODY,
+  securityContext,
+  toFlags,
+} from './konnectivity';
+
+const DIRECTORY = '/var/lib/konnectivity';
+const EGRESS_FILE = `${DIRECTORY}/egress.json`;
+const SOCKET_DIRECTORY = `${DIRECTORY}/run`;
+const SOCKET = `${SOCKET_DIRECTORY}/server.socket`;
+
+const EGRESS = {
+  apiVersion: 'apiserver.k8s.io/v1beta1',
+  kind: 'EgressSelectorConfiguration',
+  egressSelections: [
+    { name: 'cluster', connection: { proxyProtocol: 'GRPC', transport: { uds: { udsName: SOCKET } } } },
+  ],
+};
+
+/**
+ * Talos renews these files. The server faces the internet, so it gets copies and does not see the keys next to them.
+ * The scheduler is the least privileged Talos identity that may review tokens.
+ */
+const SCRIPT_PRELUDE = `files="/apiserver/apiserver.crt /apiserver/apiserver.key /scheduler/kubeconfig"
+copy() { cp $files /credentials && chmod 440 /credentials/*; }
+current() { for file in $files; do cmp -s $file /credentials/\${file##*/} || return 1; done; }
+`;
+const PREPARE = `chown ${NOBODY} ${SOCKET_DIRECTORY}
+until copy; do sleep 1; done
+`;
+/** The server reads its credentials only at start, and a graceful stop waits for every open stream. */
+const RELOAD = `while sleep 5; do
+  current || { copy && kill -KILL $(pidof proxy-server); } || true
+done
+`;
+
+const SHARED_MOUNTS = [
+  { name: 'credentials', mountPath: '/credentials' },
+  { name: 'socket', mountPath: SOCKET_DIRECTORY },
+];
+
+const helper = (name: string, script: string, capability: string): object => ({
+  name,
+  image: IMAGES.haproxy,
+  command: ['sh', '-ec', SCRIPT_PRELUDE + script],
+  securityContext: securityContext('DAC_OVERRIDE', capability),
+  volumeMounts: [
+    ...SHARED_MOUNTS,
+    { name: 'apiserver', mountPath: '/apiserver', readOnly: true },
+    { name: 'scheduler', mountPath: '/scheduler', readOnly: true },
+  ],
+});
+
+/** No readiness probe: it would need an agent, and Talos counts static pods toward the machine's readiness. */
+const SERVER = {
+  name: 'server',
+  image: IMAGES.server,
+  command: ['/proxy-server'],
+  args: toFlags({
+    mode: 'grpc',
+    'uds-name': SOCKET,
+    'server-port': 0,
+    'agent-port': PORTS.server,
+    'health-bind-address': '127.0.0.1',
+    'health-port': PORTS.serverHealth,
+    'admin-bind-address': '127.0.0.1',
+    'admin-port': PORTS.serverAdmin,
+    'cluster-cert': '/credentials/apiserver.crt',
+    'cluster-key': '/credentials/apiserver.key',
+    kubeconfig: '/credentials/kubeconfig',
+    'kubeconfig-qps': 100,
+    'kubeconfig-burst': 200,
+    'agent-namespace': AGENT.namespace,
+    'agent-service-account': AGENT.name,
+    'authentication-audience': AGENT.audience,
+    // A kubelet is reached through the agent on its own node, and anything else through any worker.
+    'proxy-strategies': 'destHost,defaultRoute',
+    // The default logs every redial.
+    v: 0,
+    'keepalive-time': '15s',
+  }),
+  resources: { requests: { cpu: '10m', memory: '32Mi' } },
+  securityContext: securityContext(),
+  // Read-only, because a helper with more privileges writes to the credentials.
+  volumeMounts: SHARED_MOUNTS.map((mount) => ({ ...mount, readOnly: mount.name === 'credentials' })),
+};
+
+const POD = {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'konnectivity-server', namespace: 'kube-system' },
+  spec: {
+    hostNetwork: true,
+    shareProcessNamespace: true,
+    priority: 2_000_000_000,
+    priorityClassName: 'system-cluster-critical',
+    terminationGracePeriodSeconds: 5,
+    initContainers: [helper('prepare', PREPARE, 'CHOWN')],
+    containers: [SERVER, helper('reload', RELOAD, 'KILL')],
+    // Host paths have no type: the kubelet would check it in its own container, where Talos does not mount them.
+    volumes: [
+      { name: 'credentials', emptyDir: { medium: 'Memory' } },
+      { name: 'socket', hostPath: { path: SOCKET_DIRECTORY } },
+      { name: 'apiserver', hostPath: { path: '/system/secrets/kubernetes/kube-apiserver' } },
+      { name: 'scheduler', hostPath: { path: '/system/secrets/kubernetes/kube-scheduler' } },
+    ],
+  },
+};
+
+const CONFIG = {
+  machine: {
+    files: [{ path: EGRESS_FILE, op: 'create', permissions: 0o644, content: JSON.stringify(EGRESS) }],
+    pods: [POD],
+  },
+  cluster: {
+    apiServer: {
+      // The endpoints of the `kubernetes` Service come from a manifest instead.
+      extraArgs: { 'egress-selector-config-file': EGRESS_FILE, 'endpoint-reconciler-type': 'none' },
+      extraVolumes: [{ hostPath: DIRECTORY, mountPath: DIRECTORY, readonly: true }],
+    },
+  },
+};
+
+/** JSON, because the text is part of the config hash and must not depend on a library's formatting. */
+export const KONNECTIVITY_PATCH: WeightedPatch = {
+  name: 'managed-konnectivity',
+  weight: MANAGED_PATCH_WEIGHT,
+  origin: 'managed',
+  content: JSON.stringify(CONFIG),
+};

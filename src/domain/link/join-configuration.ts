@@ -1,0 +1,80 @@
+/** The kernel arguments and config documents that connect Talos to the link role. */
+import type { ClusterSpec } from '../cluster/cluster-spec';
+import type { Schematic } from '../schematic/schematic';
+import type { WeightedPatch } from '../machine-config/machine-config-input';
+import { MANAGED_PATCH_WEIGHT } from '../patch/managed-patches';
+import { serverEndpoint } from './link-addresses';
+
+export interface JoinConfiguration {
+  readonly kernelArgs: string[];
+  readonly configDocuments: string;
+}
+
+const EVENTS = serverEndpoint('events');
+const KERNEL_LOG = `tcp://${serverEndpoint('kernelLog')}`;
+
+/** A machine that has joined needs no token in `apiUrl`: its identity is in its META partition. */
+export const linkKernelArgs = (apiUrl: string): string[] => [
+  `siderolink.api=${apiUrl}`,
+  `talos.events.sink=${EVENTS}`,
+  `talos.logging.kernel=${KERNEL_LOG}`,
+];
+
+const linkDocuments = (apiUrl: string): string => `apiVersion: v1alpha1
+kind: SideroLinkConfig
+apiUrl: ${apiUrl}
+---
+apiVersion: v1alpha1
+kind: EventSinkConfig
+endpoint: "${EVENTS}"
+---
+apiVersion: v1alpha1
+kind: KmsgLogConfig
+name: quorate
+url: ${KERNEL_LOG}
+`;
+
+export function joinConfiguration(linkUrl: string, token: string, grpcTunnel = false): JoinConfiguration {
+  const apiUrl = `${linkUrl}/?jointoken=${token}${grpcTunnel ? '&grpc_tunnel=true' : ''}`;
+  return { kernelArgs: linkKernelArgs(apiUrl), configDocuments: linkDocuments(apiUrl) };
+}
+
+/**
+ * An image that replaces a linked machine's own must link it again after a reset. With disk encryption the image is always
+ * replaced, because the config cannot be read before the link is up.
+ */
+export function withLinkArgs(
+  schematic: Schematic | undefined,
+  linkArgs: readonly string[] | undefined,
+  spec: ClusterSpec,
+): Schematic | undefined {
+  if (linkArgs === undefined || (schematic === undefined && !spec.features.diskEncryption)) {
+    return schematic;
+  }
+  return {
+    extensions: schematic?.extensions ?? [],
+    kernelArgs: [...linkArgs, ...(schematic?.kernelArgs ?? [])],
+  };
+}
+
+/** Talos asks the host of the cluster endpoint for a worker's certificate, so this address serves trustd too. */
+export const LINKED_WORKER_ENDPOINT = `https://${serverEndpoint('kubernetes')}`;
+
+/** API server certificates name localhost but not the tunnel address, so a linked worker needs KubePrism. */
+const KUBE_PRISM = 'machine: {features: {kubePrism: {enabled: true}}}\n';
+
+const VOLUME = `{provider: luks2, keys: [{slot: 0, kms: {endpoint: "grpc://${serverEndpoint('kms')}"}}]}`;
+const ENCRYPTION = `machine: {systemDiskEncryption: {state: ${VOLUME}, ephemeral: ${VOLUME}}}\n`;
+
+/** The platform's patches for a linked machine. */
+export function linkPatches(
+  linkUrl: string,
+  role: 'control-plane' | 'worker',
+  diskEncryption: boolean,
+): WeightedPatch[] {
+  return Object.entries({
+    link: linkDocuments(linkUrl),
+    ...(role === 'worker' && { 'link-kubeprism': KUBE_PRISM }),
+    ...(diskEncryption && { 'link-encryption': ENCRYPTION }),
+  }).map(([name, content]) => ({ name, content, weight: MANAGED_PATCH_WEIGHT, origin: 'managed' }));
+}

@@ -1,0 +1,20 @@
+/** Whether a machine's tunnel works. */
+
+/** Talos itself gives up on a tunnel whose last handshake is this old. */
+export const HANDSHAKE_LIMIT_MS = 275_000;
+
+export const LINK_STATES = ['Connected', 'Joining', 'Disconnected'] as const;
+export type LinkState = (typeof LINK_STATES)[number];
+
+/** `Unknown`: the link role is down, or started so recently that the machine may not have reconnected. */
+export type ObservedLink = LinkState | 'Unknown';
+
+export function linkStateOf(
+  link: { readonly identified: boolean; readonly seenAt: Date | null },
+  now: Date,
+): LinkState {
+  if (link.seenAt === null || now.getTime() - link.seenAt.getTime() >= HANDSHAKE_LIMIT_MS) {
+    return 'Disconnected';
+  }
+  return link.identified ? 'Connected' : 'Joining';
+}

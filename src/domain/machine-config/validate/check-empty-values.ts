@@ -1,0 +1,42 @@
+/** Empty values that talosctl refuses in a patch. The merge keeps the earlier value, so its result does not show them. */
+import { identityOf, isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
+import { shapeAt, shapeBelow } from '../schema/document-fields';
+import type { FieldShape } from '../schema/field-shape';
+import type { Finding } from './config-rules';
+
+/** An empty selector erases the earlier one in Talos, and these kinds need one. */
+const SELECTORS = new Map([
+  ['ExistingVolumeConfig', 'discovery.volumeSelector'],
+  ['LinkAliasConfig', 'selector'],
+  ['RawVolumeConfig', 'provisioning.diskSelector'],
+  ['SwapVolumeConfig', 'provisioning.diskSelector'],
+  ['UserVolumeConfig', 'provisioning.diskSelector'],
+]);
+
+/** @param earlier the document that `patch` merges into. */
+export function checkEmptyValues(patch: ConfigMap, earlier: ConfigMap): Finding[] {
+  const { kind } = identityOf(patch);
+  // The enums of v1alpha1 are plain strings in Talos.
+  const enums = kind === '' ? [] : emptyEnums(patch, shapeAt(kind, []), kind);
+  const at = SELECTORS.get(kind);
+  const erases =
+    at !== undefined && isEmptySelector(valueAt(patch, at)) && Boolean(valueAt(earlier, `${at}.match`));
+  return [...enums, ...(erases ? [`${kind}.${at}`] : [])].map((path) => ({
+    path,
+    code: 'CONFIG_VALUE_INVALID',
+    reason: 'must not be empty',
+    remedy: 'Set a value, or remove the field to keep the earlier one.',
+  }));
+}
+
+const isEmptySelector = (value: ConfigValue | undefined): boolean =>
+  isMap(value) && Object.values(value).every((inner) => inner === '' || inner === null);
+
+function emptyEnums(value: ConfigValue, shape: FieldShape | undefined, path: string): string[] {
+  if (isMap(value)) {
+    return Object.entries(value).flatMap(([key, inner]) =>
+      emptyEnums(inner, shapeBelow(shape, key), `${path}.${key}`),
+    );
+  }
+  return value === '' && shape?.kind === 'one-of' ? [path] : [];
+}

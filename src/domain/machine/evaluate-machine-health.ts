@@ -1,0 +1,162 @@
+/**
+ * Whether one machine is as it should be: a condition for each thing that must hold, and their sum. What
+ * cannot be told is `Unknown`, which is neither healthy nor a reason to act.
+ */
+import type { ConditionDraft, ConditionStatus } from '../shared/condition';
+import { oncePer } from '../shared/once-per';
+import type { MachineFacts } from './machine-facts';
+import type { ConditionType, ConditionReason } from '../shared/condition-names';
+
+export type MachineRole = 'control-plane' | 'worker';
+
+export interface HealthVerdict {
+  readonly status: ConditionStatus;
+  /** CamelCase, stable. */
+  readonly reason: ConditionReason;
+  readonly message: string;
+}
+
+const verdict = (status: ConditionStatus, reason: ConditionReason, message: string): HealthVerdict => ({
+  status,
+  reason,
+  message,
+});
+
+const NEEDED: Readonly<Record<MachineRole, readonly string[]>> = {
+  worker: ['apid', 'kubelet'],
+  'control-plane': ['apid', 'kubelet', 'trustd', 'etcd'],
+};
+
+interface Check {
+  readonly type: ConditionType;
+  readonly of: readonly MachineRole[];
+  readonly judge: (facts: MachineFacts, role: MachineRole) => HealthVerdict;
+}
+
+const EVERY: readonly MachineRole[] = ['control-plane', 'worker'];
+const CONTROL_PLANE: readonly MachineRole[] = ['control-plane'];
+
+/** In the order in which one explains the next: the first that does not hold names the reason. */
+const CHECKS: readonly Check[] = [
+  { type: 'TalosAnswers', of: EVERY, judge: evaluateContact },
+  { type: 'Running', of: EVERY, judge: evaluateStage },
+  { type: 'ServicesHealthy', of: EVERY, judge: evaluateServices },
+  { type: 'EtcdMemberHealthy', of: CONTROL_PLANE, judge: evaluateMember },
+  { type: 'StaticPodsReady', of: CONTROL_PLANE, judge: evaluateStaticPods },
+  { type: 'NodeReady', of: EVERY, judge: evaluateNode },
+  { type: 'TalosReady', of: EVERY, judge: evaluateReadiness },
+];
+
+/** @param facts undefined: nobody has looked at it yet. */
+export function evaluateMachineConditions(
+  facts: MachineFacts | undefined,
+  role: MachineRole,
+): readonly ConditionDraft[] {
+  const unseen = verdict('Unknown', 'NotSeenYet', 'not probed yet');
+  return facts === undefined ? checksOf(role).map(({ type }) => ({ type, ...unseen })) : JUDGED[role](facts);
+}
+
+const checksOf = (role: MachineRole): readonly Check[] => CHECKS.filter(({ of }) => of.includes(role));
+
+const checkAs = (role: MachineRole): ((facts: MachineFacts) => readonly ConditionDraft[]) =>
+  oncePer((facts) => checksOf(role).map(({ type, judge }) => ({ type, ...judge(facts, role) })));
+
+const JUDGED = { worker: checkAs('worker'), 'control-plane': checkAs('control-plane') } as const;
+
+/** The first condition that is False, else the first that is Unknown. */
+export function evaluateMachineHealth(facts: MachineFacts, role: MachineRole): HealthVerdict {
+  const conditions = evaluateMachineConditions(facts, role);
+  const worst =
+    conditions.find((c) => c.status === 'False') ?? conditions.find((c) => c.status === 'Unknown');
+  return worst === undefined
+    ? verdict('True', 'Healthy', 'the machine is healthy')
+    : verdict(worst.status, worst.reason, worst.message);
+}
+
+function evaluateContact({ contact, answeredBy }: MachineFacts): HealthVerdict {
+  switch (contact) {
+    case 'configured':
+      return verdict('True', 'Answers', 'the Talos API is reachable');
+    case 'unreachable':
+      return answeredBy === undefined
+        ? verdict('False', 'NoAnswer', 'the Talos API is unreachable')
+        : verdict('False', 'OtherMachineAnswers', 'a different machine responds at this address');
+    case 'maintenance':
+    case 'foreign':
+      return verdict('False', 'NotConfigured', "the machine is not running this cluster's config");
+  }
+}
+
+function evaluateStage({ stage }: MachineFacts): HealthVerdict {
+  if (stage === undefined) {
+    return verdict('Unknown', 'StageUnknown', 'the boot stage is unknown');
+  }
+  return stage === 'running'
+    ? verdict('True', 'Running', 'the machine is running')
+    : verdict('False', 'NotRunning', `the machine is ${stage}`);
+}
+
+/** Falls back on Talos's own readiness, which covers its services, its Node and the static pods that it knows of. */
+const untold = ({ contact, stage, ready }: MachineFacts, what: string): HealthVerdict =>
+  contact === 'configured' && stage === 'running' && ready === true
+    ? verdict('True', 'TalosReady', `Talos reports ready, which covers ${what}`)
+    : verdict('Unknown', 'NotTold', `no status reported for ${what}`);
+
+function evaluateServices(facts: MachineFacts, role: MachineRole): HealthVerdict {
+  const { services = {} } = facts;
+  const failed = NEEDED[role].filter((id) => services[id]?.healthy === false);
+  if (failed.length > 0) {
+    return verdict('False', 'ServicesUnhealthy', `${failed.join(', ')} is not healthy`);
+  }
+  return NEEDED[role].every((id) => services[id]?.healthy === true)
+    ? verdict('True', 'ServicesHealthy', 'all required services are healthy')
+    : untold(facts, 'the services');
+}
+
+function evaluateMember({ contact, stage, etcd }: MachineFacts): HealthVerdict {
+  if (etcd === undefined) {
+    return contact === 'configured' && stage !== undefined
+      ? verdict('False', 'NotEtcdMember', 'etcd is not responding')
+      : verdict('Unknown', 'NotTold', 'no status reported for the etcd member');
+  }
+  if (etcd.alarms.length > 0 || etcd.leaderId === undefined) {
+    const message = etcd.alarms.length > 0 ? etcd.alarms.join(', ') : 'the etcd member has no leader';
+    return verdict('False', 'MemberUnhealthy', message);
+  }
+  return etcd.isLearner
+    ? verdict('False', 'Learner', 'the etcd member is a learner awaiting promotion')
+    : verdict('True', 'MemberHealthy', 'the etcd member is a voter and has a leader');
+}
+
+function evaluateStaticPods(facts: MachineFacts): HealthVerdict {
+  const pods = Object.entries(facts.staticPods ?? {});
+  const failed = pods.filter(([, isReady]) => !isReady).map(([name]) => name);
+  if (failed.length > 0) {
+    return verdict('False', 'StaticPodsNotReady', `${failed.join(', ')} is not ready`);
+  }
+  if (pods.length === 0 && facts.kubernetesReady === false) {
+    return verdict('Unknown', 'NotTold', 'no static pods are reported and the API server is not ready');
+  }
+  return pods.length > 0
+    ? verdict('True', 'StaticPodsReady', 'the control plane components are ready')
+    : untold(facts, 'the static pods');
+}
+
+/** One that does not register has none: Talos asks for it only where it does. */
+function evaluateNode(facts: MachineFacts): HealthVerdict {
+  if (facts.nodeReady === undefined) {
+    return untold(facts, 'the Kubernetes Node');
+  }
+  return facts.nodeReady
+    ? verdict('True', 'NodeReady', 'the Kubernetes Node is ready')
+    : verdict('False', 'NodeNotReady', 'the Kubernetes Node is not ready');
+}
+
+function evaluateReadiness({ contact, ready, unmetConditions = [] }: MachineFacts): HealthVerdict {
+  if (contact !== 'configured' || ready === undefined) {
+    return verdict('Unknown', 'NotTold', 'Talos has not reported readiness');
+  }
+  return ready
+    ? verdict('True', 'TalosReady', 'Talos reports ready')
+    : verdict('False', 'NotReady', `waiting for ${unmetConditions.join(', ') || 'itself'}`);
+}

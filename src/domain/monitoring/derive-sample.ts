@@ -1,0 +1,135 @@
+/** Turns two scrapes of a control plane into one sample. Requests are summed; other metrics take the worst machine. */
+import { type Buckets, quantileOfIncrease } from './histogram';
+import { HOUR_MS, type MetricValues, rollUp, type Rollup, type Sample } from './samples';
+
+export interface ApiServerCounters {
+  /** Changes when the process restarts and its counters reset. */
+  readonly startTime: number;
+  readonly requests: number;
+  readonly errors: number;
+  readonly latency: Buckets;
+}
+
+export interface EtcdCounters {
+  readonly startTime: number;
+  readonly quotaBytes: number;
+  readonly leaderChanges: number;
+  readonly fsync: Buckets;
+}
+
+/** A part that could not be read is absent. */
+export interface MachineReading {
+  readonly apiReady: boolean;
+  readonly api?: ApiServerCounters;
+  readonly etcd?: EtcdCounters;
+  readonly etcdSizeBytes?: number;
+  readonly etcdUsedBytes?: number;
+  readonly cpu?: { readonly busySeconds: number; readonly totalSeconds: number };
+  readonly memoryRatio?: number;
+  readonly diskRatio?: number;
+  readonly certificateExpiresAt?: number;
+}
+
+/** Times are milliseconds since the epoch. */
+export interface Scrape {
+  readonly at: number;
+  readonly caExpiresAt: number;
+  /** By hostname. */
+  readonly machines: Readonly<Record<string, MachineReading>>;
+}
+
+/** What the next collection continues from. */
+export interface MonitorState {
+  readonly scrape: Scrape;
+  readonly latest: Sample;
+  readonly hour: Rollup;
+}
+
+/** After this many intervals, a scrape neither starts a rate nor describes the present. */
+const STALE_INTERVALS = 2.5;
+
+export const isFresh = (scrapedAt: number, now: number, intervalMs: number): boolean =>
+  now - scrapedAt <= STALE_INTERVALS * intervalMs;
+
+/** @param slot the start of the interval that the scrape stands for. */
+export function advanceMonitor(
+  state: MonitorState | undefined,
+  scrape: Scrape,
+  slot: number,
+  intervalMs: number,
+): MonitorState {
+  const previous = state?.scrape;
+  const isComparable =
+    previous !== undefined && previous.at < scrape.at && isFresh(previous.at, scrape.at, intervalMs);
+  const isUp = Object.values(scrape.machines).some(({ apiReady }) => apiReady);
+  const latest = {
+    at: slot,
+    upSeconds: isUp ? intervalMs / 1000 : 0,
+    downSeconds: isUp ? 0 : intervalMs / 1000,
+    values: { ...gauges(scrape), ...(isComparable && rates(previous, scrape)) },
+  };
+  return { scrape, latest, hour: rollUp(state?.hour, latest, HOUR_MS) };
+}
+
+function gauges({ at, caExpiresAt, machines }: Scrape): MetricValues {
+  const all = Object.values(machines);
+  const expiresAt = Math.min(caExpiresAt, ...all.flatMap((m) => m.certificateExpiresAt ?? []));
+  const isCertificateKnown = all.some((m) => m.certificateExpiresAt !== undefined) || caExpiresAt <= at;
+  return {
+    etcdSizeBytes: worst(all, (m) => m.etcdSizeBytes),
+    etcdUsedBytes: worst(all, (m) => m.etcdUsedBytes),
+    etcdQuotaRatio: worst(all, ({ etcd, etcdSizeBytes = NaN }) => etcd && etcdSizeBytes / etcd.quotaBytes),
+    memoryRatio: worst(all, (m) => m.memoryRatio),
+    diskRatio: worst(all, (m) => m.diskRatio),
+    certificateValidSeconds: isCertificateKnown ? (expiresAt - at) / 1000 : undefined,
+  };
+}
+
+type Pair = readonly [before: MachineReading | undefined, after: MachineReading];
+
+function rates(before: Scrape, after: Scrape): MetricValues {
+  const pairs = Object.entries(after.machines).map(([name, now]): Pair => [before.machines[name], now]);
+  const etcd = pairs.flatMap(([a, b]) => sameProcess(a?.etcd, b.etcd));
+  return {
+    ...requestRates(pairs, (after.at - before.at) / 1000),
+    etcdFsyncP99Seconds: worst(etcd, ([a, b]) => quantileOfIncrease(0.99, [[a.fsync, b.fsync]])),
+    etcdLeaderChanges: worst(etcd, ([a, b]) => b.leaderChanges - a.leaderChanges),
+    cpuRatio: worst(pairs, ([a, b]) =>
+      a?.cpu && b.cpu && b.cpu.totalSeconds > a.cpu.totalSeconds
+        ? Math.min(1, (b.cpu.busySeconds - a.cpu.busySeconds) / (b.cpu.totalSeconds - a.cpu.totalSeconds))
+        : undefined,
+    ),
+  };
+}
+
+/** A sum that misses a serving API server would be too low, so it is a gap. */
+function requestRates(pairs: readonly Pair[], seconds: number): MetricValues {
+  const serving = pairs.filter(([, b]) => b.apiReady);
+  const api = serving
+    .flatMap(([a, b]) => sameProcess(a?.api, b.api))
+    .filter(([a, b]) => b.requests >= a.requests && b.errors >= a.errors);
+  if (api.length === 0 || api.length < serving.length) {
+    return {};
+  }
+  const rate = (counter: 'requests' | 'errors'): number =>
+    api.reduce((sum, [a, b]) => sum + b[counter] - a[counter], 0) / seconds;
+  const latencies = api.map(([a, b]) => [a.latency, b.latency] as const);
+  return {
+    requestsPerSecond: rate('requests'),
+    errorsPerSecond: rate('errors'),
+    latencyP50Seconds: quantileOfIncrease(0.5, latencies),
+    latencyP99Seconds: quantileOfIncrease(0.99, latencies),
+  };
+}
+
+const sameProcess = <T extends { readonly startTime: number }>(
+  a: T | undefined,
+  b: T | undefined,
+): [T, T][] => (a !== undefined && a.startTime === b?.startTime ? [[a, b]] : []);
+
+function worst<T>(items: readonly T[], valueOf: (item: T) => number | undefined): number | undefined {
+  const values = items
+    .flatMap((item) => valueOf(item) ?? [])
+    .filter((value) => Number.isFinite(value) && value >= 0);
+  return values.length === 0 ? undefined : Math.max(...values);
+}

@@ -1,0 +1,42 @@
+/** Scores a control plane by its worst signal, so that operators see the worst clusters first. */
+import { availabilityOf, type MetricName, type Sample, type Uptime } from './samples';
+
+export interface HealthRank {
+  /** Higher is worse; 1 is a signal at its limit. */
+  readonly score: number;
+  /** The signal that is furthest past its limit. */
+  readonly concern: string | null;
+}
+
+/** Keeps every signal below an unknown or unavailable API. */
+const MAX_SIGNAL_SCORE = 1_000;
+const CERTIFICATE_WARNING_SECONDS = 30 * 86_400;
+const LIMITS: readonly (readonly [MetricName, number, string])[] = [
+  ['latencyP99Seconds', 1, 'Slow API'],
+  ['etcdQuotaRatio', 0.8, 'etcd near quota'],
+  ['etcdFsyncP99Seconds', 0.1, 'Slow etcd disk'],
+  ['cpuRatio', 0.8, 'High CPU use'],
+  ['memoryRatio', 0.85, 'High memory use'],
+  ['diskRatio', 0.8, 'High disk use'],
+];
+
+/** @param latest undefined without a recent sample. */
+export function rankHealth(latest: Sample | undefined, lastDay: Uptime): HealthRank {
+  if (latest === undefined) {
+    return { score: MAX_SIGNAL_SCORE + 1, concern: 'No recent data' };
+  }
+  if (latest.downSeconds > 0) {
+    return { score: MAX_SIGNAL_SCORE + 2, concern: 'API unavailable' };
+  }
+  const { errorsPerSecond = 0, requestsPerSecond = 0, certificateValidSeconds = Infinity } = latest.values;
+  const { score, concern } = [
+    ...LIMITS.map(([name, limit, text]) => ({ score: (latest.values[name] ?? 0) / limit, concern: text })),
+    { score: (1 - (availabilityOf(lastDay) ?? 1)) / 0.001, concern: 'Recent downtime' },
+    { score: errorsPerSecond / Math.max(1, requestsPerSecond) / 0.05, concern: 'API errors' },
+    {
+      score: CERTIFICATE_WARNING_SECONDS / Math.max(1, certificateValidSeconds),
+      concern: 'Certificate expiring',
+    },
+  ].reduce((a, b) => (b.score > a.score ? b : a));
+  return { score: Math.min(score, MAX_SIGNAL_SCORE), concern: score >= 1 ? concern : null };
+}

@@ -1,0 +1,85 @@
+/** The metrics kept for each control plane, and how samples combine over time. An absent value is a gap. */
+
+/** Values are stored by position: only append to this list. */
+export const METRIC_NAMES = [
+  'requestsPerSecond',
+  'errorsPerSecond',
+  'latencyP50Seconds',
+  'latencyP99Seconds',
+  'etcdSizeBytes',
+  'etcdUsedBytes',
+  'etcdQuotaRatio',
+  'etcdFsyncP99Seconds',
+  'etcdLeaderChanges',
+  'cpuRatio',
+  'memoryRatio',
+  'diskRatio',
+  'certificateValidSeconds',
+] as const;
+export type MetricName = (typeof METRIC_NAMES)[number];
+export type MetricValues = Readonly<Partial<Record<MetricName, number | undefined>>>;
+
+/** The others are averaged. Tail latencies and sizes keep their peak, so that downsampling hides no spike. */
+const COMBINED: Partial<Record<MetricName, (a: number, b: number) => number>> = {
+  latencyP99Seconds: Math.max,
+  etcdSizeBytes: Math.max,
+  etcdUsedBytes: Math.max,
+  etcdQuotaRatio: Math.max,
+  etcdFsyncP99Seconds: Math.max,
+  etcdLeaderChanges: (a, b) => a + b,
+  certificateValidSeconds: Math.min,
+};
+
+export const HOUR_MS = 3_600_000;
+export const RAW_RETENTION_MS = 24 * HOUR_MS;
+export const HOURLY_RETENTION_MS = 30 * 24 * HOUR_MS;
+
+export interface Uptime {
+  readonly upSeconds: number;
+  readonly downSeconds: number;
+}
+
+export interface Sample extends Uptime {
+  /** The start of its period, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly values: MetricValues;
+}
+
+/** Several samples combined. */
+export interface Rollup extends Sample {
+  /** How many samples had each metric. */
+  readonly counts: MetricValues;
+}
+
+export const floorTo = (ms: number, stepMs: number): number => ms - (ms % stepMs);
+
+/** Adds a sample to the rollup of its period. A rollup of another period is discarded. */
+export function rollUp(rollup: Rollup | undefined, sample: Sample, stepMs: number): Rollup {
+  const at = floorTo(sample.at, stepMs);
+  const base: Rollup =
+    rollup?.at === at ? rollup : { at, upSeconds: 0, downSeconds: 0, values: {}, counts: {} };
+  const [values, counts] = [{ ...base.values }, { ...base.counts }];
+  for (const name of METRIC_NAMES) {
+    const [before, value] = [values[name], sample.values[name]];
+    if (value !== undefined) {
+      const count = (counts[name] ?? 0) + 1;
+      counts[name] = count;
+      values[name] =
+        before === undefined ? value : (COMBINED[name]?.(before, value) ?? before + (value - before) / count);
+    }
+  }
+  return {
+    at,
+    upSeconds: base.upSeconds + sample.upSeconds,
+    downSeconds: base.downSeconds + sample.downSeconds,
+    values,
+    counts,
+  };
+}
+
+/** The share of the observed time in which the API was available. Undefined if nothing was observed. */
+export const availabilityOf = ({ upSeconds, downSeconds }: Uptime): number | undefined =>
+  upSeconds + downSeconds === 0 ? undefined : upSeconds / (upSeconds + downSeconds);
+
+export const byMetric = <T>(make: (name: MetricName, index: number) => T): Record<MetricName, T> =>
+  Object.fromEntries(METRIC_NAMES.map((name, index) => [name, make(name, index)])) as Record<MetricName, T>;

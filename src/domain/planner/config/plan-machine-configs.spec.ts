@@ -1,0 +1,17 @@
+import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import { planMachineConfigs } from './plan-machine-configs';
+
+test.each([
+  [1, {}, 'installing or rebooting'],
+  [20, {}, 'the machine is unreachable'],
+  [1, { healthyAt: T0 }, 'the machine is unreachable'],
+])('%i minutes after its config, an unreachable machine with history %j: %s', (minutes, history, message) => {
+  const cluster = aCluster(1).machine('a', 'ready', {
+    history,
+    configAppliedAt: T0,
+    facts: { contact: 'unreachable' },
+  });
+  expect(planMachineConfigs(cluster.at(later(minutes * 60_000)).build()).waiting).toEqual([
+    { on: 'a', message },
+  ]);
+});

@@ -1,0 +1,62 @@
+/** The parts that NOSPACE recovery and routine defragmentation share. */
+import { leaderLast } from '../disruption/disruption-safety';
+import { type Decision, NOTHING } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { step } from '../model/cluster-step';
+import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
+import { type ServingMember, servingMembers } from '../observe/observe-etcd-space';
+
+/** An unconfirmed defragmentation blocks other disruptions at most this long. */
+const DEFRAGMENT_LIMIT_MS = 10 * 60_000;
+/** A call whose response was lost has reached etcd by then, so a member that answers later has finished. */
+const DELIVERY_MS = 60_000;
+/** A round that was interrupted for this long is dropped, because its backup and compaction are outdated. */
+const ABANDON_AFTER_MS = 60 * 60_000;
+
+export function openRound(
+  { cluster, now }: ClusterSnapshot,
+  cause: EtcdUpkeep['cause'],
+): EtcdUpkeep | undefined {
+  const round = cluster.etcdUpkeep;
+  return round?.cause === cause && round.outcome === undefined && ageMs(round, now) < ABANDON_AFTER_MS
+    ? round
+    : undefined;
+}
+
+export const ageMs = ({ updatedAt }: EtcdUpkeep, now: Date): number => now.getTime() - updatedAt.getTime();
+
+export const waitForEtcd = (message: string): Decision => ({ steps: [], waiting: [{ on: 'etcd', message }] });
+
+/** Waits until the result of the round's latest action is visible. Undefined once it is. */
+export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision | undefined {
+  const members = servingMembers(snapshot);
+  const probedAfter = ({ factsAt }: MachineView, ms: number): boolean =>
+    factsAt !== undefined && ageMs(round, factsAt) > ms;
+  const isBack = members.some((m) => m.etcd.memberId === round.pending && probedAfter(m, DELIVERY_MS));
+  if (round.pending !== undefined && !isBack && ageMs(round, snapshot.now) < DEFRAGMENT_LIMIT_MS) {
+    const inFlight = `etcd member ${round.pending} is being defragmented`;
+    return { ...waitForEtcd(inFlight), inFlight };
+  }
+  return members.every((m) => probedAfter(m, 0)) ? undefined : waitForEtcd('checking the etcd members');
+}
+
+/** Followers first, so that the leader blocks only once. */
+export const nextMember = (members: readonly ServingMember[], round: EtcdUpkeep): ServingMember | undefined =>
+  members.filter(({ etcd }) => !round.attempted.includes(etcd.memberId)).sort(leaderLast)[0];
+
+export function defragment({ id: machineId, hostname, etcd }: ServingMember, because: string): Decision {
+  const next = step('DefragmentEtcd', hostname, because, { machineId, memberId: etcd.memberId });
+  return { steps: [{ ...next, disruptive: true }], waiting: [] };
+}
+
+export const beginRound = (cause: EtcdUpkeep['cause'], because: string): Decision => ({
+  steps: [step('BeginEtcdUpkeep', 'etcd', because, { cause })],
+  waiting: [],
+});
+
+export const endRound = (outcome: 'done' | 'full', because: string): Decision => ({
+  ...NOTHING,
+  followUps: [step('EndEtcdUpkeep', 'etcd', because, { outcome })],
+});
+
+export const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;

@@ -1,0 +1,40 @@
+import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import { planRemediation } from './plan-remediation';
+
+const NOW = later(2 * 3_600_000);
+const replacementAsked = { by: 'token:admin', at: NOW, reason: 'lost' };
+
+/** Worker `x` is lost. Worker `y` replaces an earlier one. */
+const replacing = (replicas: number, replacement: 'gone' | 'installing') =>
+  aCluster(1)
+    .at(NOW)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready', { history: { healthyAt: T0, memberId: 'a' } })
+    .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas })
+    .machine('x', 'gone', { setId: 'w', history: { unhealthySince: T0 } })
+    .machine('y', replacement, { setId: 'w', configAppliedAt: NOW })
+    .remediated({ hostname: 'old-y', setId: 'w', replacementRequestId: 'request-y' });
+
+test.each([
+  ['above the unhealthy limit, nothing is replaced automatically', replacing(2, 'gone'), []],
+  [
+    'a request does not wait for a lost replacement',
+    replacing(2, 'gone').marked('x', { replacementAsked }),
+    ['x'],
+  ],
+  [
+    'a request waits for a replacement that is starting',
+    replacing(2, 'installing').marked('x', { replacementAsked }),
+    [],
+  ],
+  ['a lost replacement is retried before another worker is replaced', replacing(5, 'gone'), ['y']],
+  [
+    'two lost replacements do not wait for each other',
+    replacing(5, 'gone').remediated({ hostname: 'old-x', setId: 'w', replacementRequestId: 'request-x' }),
+    ['x'],
+  ],
+])('%s', (_name, cluster, replaced) => {
+  expect(planRemediation(cluster.build()).steps).toMatchObject(
+    replaced.map((target) => ({ type: 'Remediate', target })),
+  );
+});

@@ -1,0 +1,60 @@
+import { A_SPEC, aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import type { ObservedLink } from '../../link/link-state';
+import type { MachineFacts } from '../../machine/machine-facts';
+import { remember, type Known } from '../../machine/machine-history';
+import { planCluster } from '../plan-cluster';
+
+const MINUTE = 60_000;
+
+/** The plan after a linked member has been unreachable at one probe a minute, with these tunnel states. */
+function planAfter(links: readonly ObservedLink[], wasHealthy = true) {
+  const seen = links.reduce<Known>(
+    (known, link, minute) => {
+      const facts: MachineFacts = { contact: 'unreachable', link };
+      const factsAt = later((minute + 1) * MINUTE);
+      return { facts, factsAt, history: remember(known, facts, 'control-plane', factsAt) };
+    },
+    { history: wasHealthy ? { healthyAt: T0 } : {} },
+  );
+  const given = aCluster(3)
+    .at(later(links.length * MINUTE))
+    .with({ wasReady: true, bootstrappedAt: T0 })
+    .machine('a', 'ready')
+    .machine('b', 'ready')
+    .machine('c', 'down')
+    .marked('c', { ...seen, linked: true, configAppliedAt: T0 });
+  return planCluster(given.build());
+}
+
+const minutes = (count: number, link: ObservedLink) => Array<ObservedLink>(count).fill(link);
+
+it.each([true, false])(
+  'counts no time of a link outage against a machine (healthy before: %s)',
+  (wasHealthy) => {
+    const replaces = (links: ObservedLink[]) =>
+      planAfter(links, wasHealthy).steps.some(({ type }) => type === 'Remediate');
+    expect(replaces(minutes(120, 'Unknown'))).toBe(false);
+    expect(replaces([...minutes(120, 'Unknown'), ...minutes(2, 'Disconnected')])).toBe(false);
+    expect(replaces([...minutes(120, 'Unknown'), ...minutes(25, 'Disconnected')])).toBe(true);
+  },
+);
+
+it.each([
+  ['Unknown', 'link service is down'],
+  ['Disconnected', 'SideroLink tunnel is down'],
+  ['Joining', 'has not accepted its identity'],
+  ['Connected', 'TCP 50000'],
+] as const)('names the broken path when the link is %s', (link, words) => {
+  expect(JSON.stringify(planAfter(minutes(4, link)).explain.waiting)).toContain(words);
+});
+
+it('installs no machine unencrypted because it lacks a link', () => {
+  const spec = { ...A_SPEC, features: { ...A_SPEC.features, diskEncryption: true } };
+  const given = () => aCluster(1).with({ spec }).machine('a', 'maintenance');
+  const direct = planCluster(given().build());
+  expect(direct.steps).toEqual([]);
+  expect(JSON.stringify(direct.explain.waiting)).toContain('disk encryption needs');
+  expect(planCluster(given().marked('a', { linked: true }).build()).steps).toMatchObject([
+    { type: 'ApplyConfig' },
+  ]);
+});

@@ -1,0 +1,53 @@
+/** Names the network path that keeps a machine from working. docs/networking.md describes each path. */
+import type { ObservedLink } from '../../link/link-state';
+import type { Contribution } from '../model/cluster-plan';
+import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { konnectivityConditions } from './konnectivity-condition';
+
+/** A shorter failure is usually an installation or a reboot. */
+const SETTLE_MS = 3 * 60_000;
+
+const LINK_PROBLEMS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, string>> = {
+  Unknown: "Quorate's link service is down or restarting; the machine is not replaced meanwhile",
+  Disconnected: 'the SideroLink tunnel is down: check that the machine is on and can connect to Quorate',
+  Joining:
+    'the SideroLink tunnel is up, but the machine has not accepted its identity: it must be in maintenance mode',
+};
+
+export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
+  const waiting = livingMachines(snapshot).flatMap((machine) => {
+    const message = brokenPath(snapshot, machine);
+    return message === undefined ? [] : [{ on: machine.hostname, message }];
+  });
+  const agents = konnectivityConditions(snapshot)
+    .filter(({ status }) => status === 'False')
+    .map(({ message }) => ({ on: 'konnectivity', message }));
+  return { steps: [], waiting: [...waiting, ...agents] };
+}
+
+function brokenPath({ now, cluster }: ClusterSnapshot, machine: MachineView): string | undefined {
+  const { facts, history, role, configAppliedAt, linked } = machine;
+  if (facts?.link !== undefined && facts.link !== 'Connected') {
+    return LINK_PROBLEMS[facts.link];
+  }
+  if (facts === undefined || now.getTime() - (history.unhealthySince ?? now).getTime() < SETTLE_MS) {
+    return undefined;
+  }
+  const isNewWorker = role === 'worker' && configAppliedAt !== undefined && history.healthyAt === undefined;
+  if (facts.contact === 'unreachable') {
+    return talosApiProblem(linked === true, isNewWorker);
+  }
+  const hasNoNode = facts.nodeReady === undefined && facts.services?.['kubelet']?.state === 'Running';
+  return isNewWorker && hasNoNode && cluster.availableSince !== undefined
+    ? `its kubelet has not registered: check the path to the API server through ${linked === true ? 'the SideroLink tunnel' : "the cluster's endpoint name and gateway port"}`
+    : undefined;
+}
+
+function talosApiProblem(linked: boolean, isNewWorker: boolean): string {
+  if (linked) {
+    return 'the Talos API (TCP 50000) does not answer in the SideroLink tunnel: check the ingress firewall and the kernel log';
+  }
+  const trustd =
+    ', which starts only after the worker has reached trustd (TCP 50001) on a control-plane machine';
+  return `Quorate cannot reach the Talos API (TCP 50000)${isNewWorker ? trustd : ''}`;
+}

@@ -1,0 +1,40 @@
+import type { Consequence } from './list-consequences';
+import { previewForcedEnd, previewReplacement, previewResume } from './dry-run';
+
+const textOf = (consequences: readonly Consequence[]): string =>
+  consequences.map(({ what, destructive }) => `${destructive ? '! ' : ''}${what}`).join('\n');
+
+const RUNS_ON = '! cp-1 may still be running and, unless wiped, contain the secrets of shop: power it off';
+const FORGOTTEN = 'the record of cp-1 is deleted without waiting for its provider';
+
+test.each([
+  { what: 'of a living cluster', isClusterDeleted: false, others: 2, then: [] },
+  {
+    what: 'one of several of a cluster that goes',
+    isClusterDeleted: true,
+    others: 2,
+    then: ['cluster deletion waits for 2 other machines'],
+  },
+  { what: 'the last one', isClusterDeleted: true, others: 0, then: ['cluster shop is deleted'] },
+])('a forced end, $what', ({ isClusterDeleted, others, then }) => {
+  const foreseen = previewForcedEnd({ machine: 'cp-1', cluster: 'shop', isClusterDeleted, others });
+  expect(textOf(foreseen)).toBe([FORGOTTEN, RUNS_ON, ...then].join('\n'));
+});
+
+const refused = [
+  { action: 'Remediate', target: 'cp-1', reason: 'Kept' },
+  { action: 'ResetMachine', target: 'cp-2', reason: 'Paused' },
+  { action: 'ApplyConfig', target: 'cp-3', reason: 'Paused' },
+];
+
+test.each([
+  { machine: 'cp-1', first: 'no change: replacement is currently blocked (Kept)' },
+  { machine: 'cp-2', first: 'cp-2 is drained for up to 5 minutes' },
+])('a replacement of $machine', ({ machine, first }) => {
+  expect(previewReplacement(machine, refused)[0]?.what).toBe(first);
+});
+
+test('the end of a pause lets those steps begin that it holds', () => {
+  expect(textOf(previewResume(refused))).toBe('! ResetMachine cp-2\nApplyConfig cp-3');
+  expect(textOf(previewResume([]))).toBe('no change: no steps are pending');
+});

@@ -1,0 +1,150 @@
+/**
+ * What a complete inventory of a provider says of the machines that are known: one that nobody asked
+ * for is recorded and never adopted; one that two reports in a row do not name is gone; one that comes back under the
+ * same reference and id is there again, unless it went while the report was on its way. Rows of other providers are not
+ * touched.
+ */
+import { isLinked } from '../link/link-addresses';
+
+export interface InventoryItem {
+  readonly ref: string;
+  readonly machineId: string;
+  readonly addresses: readonly string[];
+  readonly talosEndpoint: string;
+  readonly kubernetesEndpoint: string;
+  /** Set by the server, for a machine that was provisioned to connect by SideroLink. */
+  readonly linkAddress?: string;
+  /** null: the provider has one only. */
+  readonly failureDomain: string | null;
+}
+
+/** A machine without a usable address still exists. If it is known, it keeps its address. */
+export type ListedMachine = InventoryItem | Pick<InventoryItem, 'ref' | 'machineId'>;
+
+export const hasAddress = (item: ListedMachine): item is InventoryItem => 'talosEndpoint' in item;
+
+/** The SDK's limit for one listing. */
+const LONGEST_LISTING_MS = 10 * 60_000;
+
+export interface InventoryRow {
+  readonly machineId: string;
+  readonly ref: string;
+  readonly addresses: readonly string[];
+  readonly talosEndpoint: string;
+  readonly kubernetesEndpoint: string;
+  readonly failureDomain: string | null;
+  /** Another transaction is writing it. It is left to the next inventory. */
+  readonly isBusy?: boolean;
+  readonly firstSeenAt: Date;
+  readonly lastSeenAt: Date | null;
+  readonly missingSince: Date | null;
+  readonly goneAt: Date | null;
+}
+
+export interface InventoryVerdict {
+  readonly seen: readonly string[];
+  /** Seen ones that were gone. */
+  readonly returned: readonly string[];
+  /** Seen ones whose addresses differ from what is known. */
+  readonly moved: readonly InventoryItem[];
+  readonly appeared: readonly InventoryItem[];
+  /** Not named for the first time. */
+  readonly missing: readonly string[];
+  readonly gone: readonly string[];
+  /** Named with a reference or an id that belongs to another machine; nothing is done with them. */
+  readonly disputed: readonly ListedMachine[];
+}
+
+export interface Inventory {
+  readonly items: readonly ListedMachine[];
+  /** All machines of this provider. */
+  readonly rows: readonly InventoryRow[];
+  /** Ids of the items that machines of the owner's other providers have. */
+  readonly idsElsewhere: ReadonlySet<string>;
+  readonly now: Date;
+  /** How long ago the listing began; it says nothing about what happened since. Older agents do not report it. */
+  readonly ageMs?: number | undefined;
+  /**
+   * A report was made before it arrives, and several agents may send theirs at once: what was seen, or missed, more
+   * recently than this does not count (again).
+   */
+  readonly settleMs: number;
+}
+
+export function evaluateInventory({
+  items,
+  rows,
+  idsElsewhere,
+  now,
+  ageMs,
+  settleMs,
+}: Inventory): InventoryVerdict {
+  const settled = (since: Date | null): boolean =>
+    since === null || now.getTime() - (ageMs ?? 0) - since.getTime() >= settleMs;
+  const mayBeNewer = (row: InventoryRow): boolean =>
+    ageMs === undefined && now.getTime() - row.firstSeenAt.getTime() < LONGEST_LISTING_MS;
+  const byRef = new Map(rows.map((row) => [row.ref, row]));
+  const byId = new Map(rows.map((row) => [row.machineId, row]));
+  const verdict = {
+    seen: [] as string[],
+    returned: [] as string[],
+    moved: [] as InventoryItem[],
+    appeared: [] as InventoryItem[],
+    disputed: [] as ListedMachine[],
+  };
+  for (const item of unique(items)) {
+    const row = byRef.get(item.ref);
+    if (row === undefined) {
+      const isTaken = byId.has(item.machineId) || idsElsewhere.has(item.machineId);
+      if (isTaken) {
+        verdict.disputed.push(item);
+      } else if (hasAddress(item)) {
+        verdict.appeared.push(item);
+      }
+    } else if (row.machineId !== item.machineId) {
+      verdict.disputed.push(item);
+    } else if (row.isBusy !== true && settled(row.goneAt)) {
+      verdict.seen.push(row.machineId);
+      if (row.goneAt !== null) {
+        verdict.returned.push(row.machineId);
+      }
+      if (hasAddress(item) && !isLinked(row.talosEndpoint) && isElsewhere(row, item)) {
+        verdict.moved.push(item);
+      }
+    }
+  }
+  const named = new Set(items.map((item) => item.ref));
+  const absent = rows.filter(
+    (row) => !named.has(row.ref) && row.goneAt === null && row.isBusy !== true && !mayBeNewer(row),
+  );
+  return {
+    ...verdict,
+    missing: absent
+      .filter((row) => row.missingSince === null && settled(row.lastSeenAt))
+      .map((row) => row.machineId),
+    gone: absent
+      .filter((row) => row.missingSince !== null && settled(row.missingSince))
+      .map((row) => row.machineId),
+  };
+}
+
+/** The first of several items with one reference or one id counts. */
+function unique(items: readonly ListedMachine[]): ListedMachine[] {
+  const refs = new Set<string>();
+  const ids = new Set<string>();
+  return items.filter(({ ref, machineId }) => {
+    const isNew = !refs.has(ref) && !ids.has(machineId);
+    refs.add(ref);
+    ids.add(machineId);
+    return isNew;
+  });
+}
+
+function isElsewhere(row: InventoryRow, item: InventoryItem): boolean {
+  return (
+    row.talosEndpoint !== item.talosEndpoint ||
+    row.kubernetesEndpoint !== item.kubernetesEndpoint ||
+    row.failureDomain !== item.failureDomain ||
+    row.addresses.join() !== item.addresses.join()
+  );
+}

@@ -1,0 +1,38 @@
+/** How fast a tenant may ask: for each class of routes a bucket that holds some seconds' worth and fills evenly. */
+
+export const ROUTE_CLASSES = ['read', 'write'] as const;
+export type RouteClass = (typeof ROUTE_CLASSES)[number];
+
+/** Writes lock, render and audit: they cost several times what a read does. */
+const SHARE: Readonly<Record<RouteClass, number>> = { read: 1, write: 0.2 };
+/** Scripts come in bursts, people as well. */
+const BURST_SECONDS = 10;
+
+export interface Bucket {
+  readonly left: number;
+  /** Milliseconds of the same clock as `now`. */
+  readonly at: number;
+}
+
+export interface RateVerdict {
+  readonly allowed: boolean;
+  readonly bucket: Bucket;
+  /** Requests that one burst may hold. */
+  readonly limit: number;
+  /** Until the next request is allowed; 0 when it is already. */
+  readonly waitMs: number;
+}
+
+/** `perSecond` is for reads; `before` undefined: nobody has asked for long. */
+export function checkRate(
+  before: Bucket | undefined,
+  { perSecond, routeClass, now }: { perSecond: number; routeClass: RouteClass; now: number },
+): RateVerdict {
+  const rate = perSecond * SHARE[routeClass];
+  const limit = Math.max(1, Math.floor(rate * BURST_SECONDS));
+  const filled = before === undefined ? limit : before.left + ((now - before.at) / 1000) * rate;
+  const held = Math.min(limit, filled);
+  const allowed = held >= 1;
+  const left = allowed ? held - 1 : held;
+  return { allowed, limit, bucket: { left, at: now }, waitMs: left >= 1 ? 0 : ((1 - left) / rate) * 1000 };
+}

@@ -1,0 +1,60 @@
+import type { ClusterSpec } from '../cluster/cluster-spec';
+import { parseTemplate } from '../template/parse-template';
+import { checkImageFields } from './check-image-fields';
+
+const KNOWN = ['siderolabs/iscsi-tools', 'siderolabs/zfs'];
+const MANAGED = 'managed: {enabled: true}';
+const OWN = 'machineClass: {name: a, size: 1}';
+
+function spec(cluster: string, controlPlane = OWN): ClusterSpec {
+  const head = 'kind: Cluster\nname: a\nkubernetes: {version: v1.36.3}\ntalos: {version: v1.13.9}\n';
+  return parseTemplate({ text: `${head}${cluster}\n---\nkind: ControlPlane\n${controlPlane}\n` })
+    .spec as ClusterSpec;
+}
+
+test.each<[string, ClusterSpec, readonly string[] | 'none' | 'unknown', string[], string[]]>([
+  ['nothing asked for', spec(''), 'none', [], []],
+  ['none asked for', spec('systemExtensions: []'), 'none', [], []],
+  ['one that there is', spec('systemExtensions: [siderolabs/zfs]'), KNOWN, [], []],
+  [
+    'one that there is not',
+    spec('systemExtensions: [siderolabs/zfs, siderolabs/iscsi-tool]'),
+    KNOWN,
+    ['Cluster.systemExtensions[1] EXTENSION_UNKNOWN Did you mean siderolabs/iscsi-tools?'],
+    [],
+  ],
+  [
+    'one without its owner',
+    spec('systemExtensions: [zfs]'),
+    KNOWN,
+    ['Cluster.systemExtensions[0] EXTENSION_UNKNOWN Did you mean siderolabs/zfs?'],
+    [],
+  ],
+  [
+    'no factory to make the image',
+    spec('', `${MANAGED}\n---\nkind: Workers\n${OWN}\nsystemExtensions: [siderolabs/zfs]`),
+    'none',
+    [
+      'Workers[workers].systemExtensions FIELD_UNAVAILABLE Remove the field, or ask the platform operator to set IMAGE_FACTORY_URL.',
+    ],
+    [],
+  ],
+  [
+    'a factory that does not answer',
+    spec('systemExtensions: [siderolabs/anything]'),
+    'unknown',
+    [],
+    ['Cluster.systemExtensions EXTENSIONS_UNCHECKED'],
+  ],
+  [
+    'for all machines of a managed cluster',
+    spec('systemExtensions: [siderolabs/zfs]', MANAGED),
+    KNOWN,
+    [],
+    ['Cluster.systemExtensions IMAGE_WORKERS_ONLY'],
+  ],
+])('%s', (_what, given, known, refused, told) => {
+  const { violations, warnings } = checkImageFields(given, known);
+  expect(violations.map(({ path, code, remedy }) => `${path} ${code} ${remedy}`)).toEqual(refused);
+  expect(warnings.map(({ path, code }) => `${path} ${code}`)).toEqual(told);
+});

@@ -1,0 +1,73 @@
+/** When a support session may be opened and elevated: managed control planes or the tenant's word. */
+import { DomainError } from '../shared/errors';
+
+export const SUPPORT_SECONDS = { default: 3600, longest: 8 * 3600 } as const;
+
+export interface NamedCluster {
+  readonly name: string;
+  /** Undefined when the tenant has none of that name. */
+  readonly found: { readonly id: string; readonly managed: boolean } | undefined;
+}
+
+export interface SupportConsent {
+  /** null = until it is withdrawn. */
+  readonly until: Date | null;
+}
+
+/** The clusters of the session. @throws SUPPORT_NOT_ALLOWED */
+export function admitSupport(
+  named: readonly NamedCluster[],
+  consent: SupportConsent | undefined,
+  now: Date,
+): readonly { readonly id: string; readonly name: string }[] {
+  const consents = consent !== undefined && (consent.until === null || consent.until > now);
+  return named.map(({ name, found }) => {
+    // One answer for both: what the platform does not manage is the tenant's, its names included.
+    if (found === undefined || !(found.managed || consents)) {
+      const message = `support cannot access cluster ${name}: it needs a managed control plane or the tenant's consent`;
+      throw new DomainError('refused', 'SUPPORT_NOT_ALLOWED', message);
+    }
+    return { id: found.id, name };
+  });
+}
+
+/** A session on clusters that the platform does not manage rests on the tenant's consent, and ends with it. */
+export function endOfSupport(
+  named: readonly NamedCluster[],
+  consent: SupportConsent | undefined,
+  wanted: Date,
+): Date {
+  const until = named.every(({ found }) => found?.managed) ? null : (consent?.until ?? null);
+  return until !== null && until < wanted ? until : wanted;
+}
+
+export interface SessionState {
+  readonly clusters: readonly { readonly id: string; readonly name: string }[];
+  readonly expiresAt: Date;
+  readonly endedAt: Date | null;
+}
+
+export const isOpen = ({ expiresAt, endedAt }: SessionState, now: Date): boolean =>
+  endedAt === null && expiresAt > now;
+
+/** Ids of the clusters to act on. @throws SUPPORT_SESSION_CLOSED | SUPPORT_OUT_OF_SCOPE */
+export function admitElevation(
+  session: SessionState,
+  names: readonly string[],
+  now: Date,
+): readonly string[] {
+  if (!isOpen(session, now)) {
+    throw new DomainError('refused', 'SUPPORT_SESSION_CLOSED', 'the support session has ended');
+  }
+  return names.map((name) => {
+    const named = session.clusters.find((cluster) => cluster.name === name);
+    if (named === undefined) {
+      throw new DomainError(
+        'refused',
+        'SUPPORT_OUT_OF_SCOPE',
+        `the support session does not include cluster ${name}`,
+      );
+    }
+    return named.id;
+  });
+}

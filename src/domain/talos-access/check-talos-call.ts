@@ -1,0 +1,114 @@
+/**
+ * Whether a call of the Talos API may pass, to which machines, and with which role there. A tenant never reaches the
+ * machines of a managed control plane: not by name, id or address, not in a list, not for a call that names nobody.
+ */
+import { decideAccess } from '../access/decide-access';
+import { type AccessRole, isSupportRole } from '../access/roles';
+import { DomainError } from '../shared/errors';
+import { findNode, reachable, type NamedCluster, type TalosNode } from './find-nodes';
+import { answersInStream, isForAdminsOnly, isForSeveral, onlyReads } from './talos-methods';
+
+export interface TalosCall<N extends TalosNode> {
+  readonly role: AccessRole;
+  readonly cluster: NamedCluster<N>;
+  /** `/machine.MachineService/Version` */
+  readonly method: string;
+  /** The values of the metadata keys of the same names. */
+  readonly node: readonly string[];
+  readonly nodes: readonly string[];
+}
+
+/** What the machine is told of the caller. Never os:admin: the life and the secrets of a machine are the platform's. */
+export type TalosRole = 'os:reader' | 'os:operator';
+
+export type TalosRoute<N extends TalosNode> =
+  /** The answer passes as it is. */
+  | { readonly kind: 'one'; readonly node: N; readonly role: TalosRole }
+  /** The answers are merged, each under the name by which its machine was called. */
+  | {
+      readonly kind: 'several';
+      readonly targets: readonly { readonly name: string; readonly node: N }[];
+      readonly streams: boolean;
+      readonly role: TalosRole;
+    };
+
+const MOST_NODES = 100;
+
+export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRoute<N> {
+  const role = roleFor(call.role);
+  const names = [...new Set(call.nodes.flatMap((value) => value.split(',')))].filter((name) => name !== '');
+  // Who names a machine of the platform is told so first, whatever the method.
+  const route: TalosRoute<N> =
+    names.length > 0
+      ? { kind: 'several', targets: findAll(call, names), streams: answersInStream(call.method), role }
+      : { kind: 'one', node: findOne(call), role };
+  if (isSupportRole(call.role) && !onlyReads(call.method)) {
+    throw new DomainError(
+      'forbidden',
+      'TALOS_METHOD_CLOSED',
+      'a support session has read-only access to the Talos API',
+      { help: 'To replace a machine, run quorate cluster remediate-machine.' },
+    );
+  }
+  if (isForAdminsOnly(call.method)) {
+    const name = call.method.split('/').at(-1) ?? '';
+    throw new DomainError('forbidden', 'TALOS_METHOD_CLOSED', `${name} is not available to tenants`, {
+      help: 'Change configs, versions and machines in the cluster template: quorate template sync.',
+    });
+  }
+  return route;
+}
+
+/** By the rows of the access matrix. */
+function roleFor(role: AccessRole): TalosRole {
+  const may = (verb: 'read' | 'operate'): boolean =>
+    decideAccess({
+      role,
+      ownTenant: true,
+      managed: isSupportRole(role),
+      access: { resource: 'talos-api', verb },
+    }) === 'allowed';
+  if (may('operate')) {
+    return 'os:operator';
+  }
+  if (may('read')) {
+    return 'os:reader';
+  }
+  throw new DomainError('forbidden', 'FORBIDDEN', `role ${role} may not use the Talos API`);
+}
+
+function findAll<N extends TalosNode>(
+  { cluster, method }: TalosCall<N>,
+  names: readonly string[],
+): { name: string; node: N }[] {
+  if (names.length > MOST_NODES) {
+    throw new DomainError('invalid', 'TOO_MANY_NODES', `a call can target at most ${MOST_NODES} machines`, {
+      help: 'Call them in groups.',
+    });
+  }
+  const targets = names.map((name) => ({ name, node: findNode(cluster, name) }));
+  if (!isForSeveral(method)) {
+    // In Talos's own words: clients know them.
+    const message = `one-2-many proxying is not supported for method ${method}`;
+    throw new DomainError('invalid', 'ONE_NODE_ONLY', message, { help: 'Target one machine.' });
+  }
+  return targets;
+}
+
+/** Without a name the endpoint itself would answer; here that is a control-plane machine, if the tenant has one. */
+function findOne<N extends TalosNode>({ cluster, node }: TalosCall<N>): N {
+  const [name, second] = node;
+  if (second !== undefined) {
+    throw new DomainError('invalid', 'ONE_NODE_ONLY', 'node metadata must be single-valued');
+  }
+  if (name !== undefined) {
+    return findNode(cluster, name);
+  }
+  const endpoint = cluster.nodes.find((one) => one.role === 'control-plane' && one.configured);
+  if (endpoint === undefined || cluster.nodes.some((one) => one.managed)) {
+    throw new DomainError('invalid', 'NODE_MISSING', 'the call has no target machine', {
+      help: reachable(cluster),
+    });
+  }
+  return endpoint;
+}

@@ -1,0 +1,49 @@
+/** Checks the manifests, health checks and disk selectors of a template. Contents that are already stored pass. */
+import type { ClusterSpec } from '../cluster/cluster-spec';
+import { findSelectorFault } from '../disk/disk-selector';
+import { readHealthCheck } from '../manifest/read-health-check';
+import { readManifest } from '../manifest/read-manifest';
+import type { Violation } from '../shared/errors';
+
+export async function checkContents(
+  spec: ClusterSpec,
+  stored: ClusterSpec | undefined,
+): Promise<Violation[]> {
+  const [manifests, checks] = [stored?.manifests, stored?.healthChecks].map(
+    (list) => new Set(list?.map(({ content }) => content)),
+  );
+  const ofManifests = spec.manifests.flatMap(({ name, content }, index) =>
+    (manifests?.has(content) ? [] : readManifest(content).faults).map(({ line, code, reason, remedy }) => ({
+      path: `Cluster.kubernetes.manifests[${index}]`,
+      code,
+      reason: `manifest ${name}${line === undefined ? '' : `, line ${line}`}: ${reason}`,
+      remedy,
+    })),
+  );
+  const ofChecks = (spec.healthChecks ?? []).flatMap(({ name, content }, index) =>
+    checks?.has(content) || readHealthCheck(content) !== undefined
+      ? []
+      : [
+          {
+            path: `Cluster.kubernetes.healthchecks[${index}]`,
+            code: 'HEALTH_CHECK_JOB',
+            reason: `Health check ${name} is not a Kubernetes Job.`,
+            remedy: 'Give one batch/v1 Job of at most 256 KiB, with spec.template.spec.containers.',
+          },
+        ],
+  );
+  return [...ofManifests, ...ofChecks, ...(await checkSelectors(spec))];
+}
+
+async function checkSelectors({ machines }: ClusterSpec): Promise<Violation[]> {
+  const violations: Violation[] = [];
+  for (const { machineId, installDiskSelector: selector } of machines) {
+    const fault = selector === undefined ? undefined : await findSelectorFault(selector);
+    if (fault !== undefined) {
+      const path = `Machine[${machineId}].install.diskSelector`;
+      const remedy = 'Use a boolean expression, such as disk.transport == "nvme".';
+      violations.push({ path, code: 'DISK_SELECTOR', reason: `invalid disk selector: ${fault}`, remedy });
+    }
+  }
+  return violations;
+}

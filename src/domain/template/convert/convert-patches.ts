@@ -1,0 +1,184 @@
+/** Decides where each field of a patch goes in a managed cluster: to the control plane, to workers, or nowhere. */
+import { Document, isMap, isScalar, isSeq, Scalar, type Node, type YAMLMap } from 'yaml';
+import { DOCUMENT_KINDS } from '../../machine-config/schema/document-kinds';
+import { limited, OPEN, policyOf, reserved, rows, type PolicyRow } from '../../patch/field-policy';
+import type { Touched } from '../../patch/find-reserved';
+import { reservedFor } from '../../patch/reserved-fields';
+import { resolveFilePath } from '../resolve-file-path';
+import { createNode, parseEditable, printEditable, textOfNode } from './editable-yaml';
+import { partitionPatch, type Partition } from './partition-patch';
+
+export interface ConversionNote {
+  readonly action: 'dropped' | 'moved' | 'changed';
+  readonly path: string;
+  readonly reason: string;
+}
+
+const HOSTED = reservedFor({ role: 'control-plane', managed: true });
+const WORKER = reservedFor({ role: 'worker', managed: true });
+const NOT_FOR_WORKERS = reserved('it applies only to a control plane');
+const VIP = reserved('the gateway provides the cluster endpoint');
+const NOT_DELETED = limited((value) => value.kind === 'scalar', 'workers do not have this label');
+const LOAD_BALANCER_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers';
+
+/** What has a meaning on a worker. */
+const OF_MACHINE = policyOf(
+  [
+    ['cluster', NOT_FOR_WORKERS],
+    ...rows('machine', 'controlPlane features.kubernetesTalosAPIAccess', NOT_FOR_WORKERS),
+    ...rows('machine.network.interfaces', 'vip vlans.vip', VIP),
+    [['machine', 'nodeLabels', LOAD_BALANCER_LABEL], NOT_DELETED],
+    ['Layer2VIPConfig', VIP],
+    ['HCloudVIPConfig', VIP],
+    ...DOCUMENT_KINDS.filter((kind) => /^Kube(?!let|Node|Prism|Span|StaticPod|Credential)/.test(kind)).map(
+      (kind): PolicyRow => [kind, NOT_FOR_WORKERS],
+    ),
+  ],
+  OPEN,
+);
+const OF_CLUSTER = policyOf(
+  [
+    ['cluster', OPEN],
+    ['KubeInlineManifestConfig', OPEN],
+  ],
+  reserved('it is specific to one machine'),
+);
+
+/** Each method takes an entry of `patches` and returns the entries that replace it. */
+export class PatchConverter {
+  constructor(
+    private readonly files: ReadonlyMap<string, string>,
+    private readonly notes: ConversionNote[],
+  ) {}
+
+  /** From the Cluster document. */
+  split(entry: YAMLMap, path: string): { hosted: YAMLMap[]; workers: YAMLMap[] } {
+    const hosted = this.forControlPlane(entry, path);
+    const workers = this.forWorkers(hosted.rest);
+    this.noteMoves(path, hosted.reasons, workers.reasons, 'the workers');
+    const isWhole = hosted.allowed.length === 0 && workers.reasons.length === 0;
+    return { hosted: rewritten(entry, hosted), workers: isWhole ? [entry] : inlined(entry, workers.allowed) };
+  }
+
+  /** From the ControlPlane document. `heir` is the Workers document that takes over its machines, if any. */
+  share(entry: YAMLMap, path: string, heir: string | undefined): { hosted: YAMLMap[]; workers: YAMLMap[] } {
+    const hosted = this.forControlPlane(entry, path);
+    const lost = heir === undefined ? hosted.reasons : this.forWorkers(hosted.rest).reasons;
+    this.noteMoves(path, hosted.reasons, lost, heir ?? '');
+    return { hosted: rewritten(entry, hosted), workers: rewritten(entry, this.forWorkers(this.read(entry))) };
+  }
+
+  /** From the Machine document of a control-plane machine. Only its cluster settings can stay on the control plane. */
+  shareOfMachine(entry: YAMLMap, path: string): { hosted: YAMLMap[]; workers: YAMLMap[] } {
+    const hosted = this.forControlPlane(entry, path);
+    const lost = this.forWorkers(hosted.rest).reasons;
+    this.noteMoves(
+      path,
+      hosted.reasons.filter((one) => lost.some((other) => covers(other, one))),
+      lost,
+      '',
+    );
+    const shared = partitionPatch(hosted.allowed, OF_CLUSTER);
+    if (shared.allowed.length > 0) {
+      this.notes.push({
+        action: 'moved',
+        path: `${path}: cluster`,
+        reason: 'now in the ControlPlane patches',
+      });
+    }
+    return {
+      hosted: rewritten(entry, { ...shared, reasons: [...hosted.reasons, ...shared.reasons] }),
+      workers: rewritten(entry, this.forWorkers(this.read(entry))),
+    };
+  }
+
+  /** From a Workers document, or the Machine document of a worker. */
+  keep(entry: YAMLMap, path: string): YAMLMap[] {
+    const parts = partitionPatch(this.read(entry), WORKER);
+    this.noteMoves(path, parts.reasons, parts.reasons, '');
+    return rewritten(entry, parts);
+  }
+
+  allowsWorkloads(entry: YAMLMap): boolean {
+    return this.read(entry).some((document) =>
+      ['ControlPlanes', 'Masters'].some((on) =>
+        /^(?:true|yes|on)$/i.test(textOfNode(document.getIn(['cluster', `allowSchedulingOn${on}`]))),
+      ),
+    );
+  }
+
+  private forControlPlane(entry: YAMLMap, path: string): Partition<Document> {
+    const documents = this.read(entry);
+    const field = ['cluster', 'network', 'cni', 'name'];
+    const custom = documents.find((document) => document.getIn(field) === 'custom');
+    // Dropping it would install flannel next to the user's CNI.
+    if (custom !== undefined) {
+      Object.assign(custom.getIn(field, true) as Scalar, { value: 'none', source: 'none' });
+      custom.setIn(field.with(-1, 'urls'), createNode([]));
+      this.notes.push({
+        action: 'changed',
+        path: `${path}: ${field.join('.')}`,
+        reason: 'now none; add your CNI to kubernetes.manifests',
+      });
+    }
+    return partitionPatch(documents, HOSTED);
+  }
+
+  private forWorkers(documents: readonly Document[]): Partition<Document> {
+    const permitted = partitionPatch(documents, WORKER);
+    const useful = partitionPatch(permitted.allowed, OF_MACHINE);
+    return { ...useful, reasons: [...permitted.reasons, ...useful.reasons] };
+  }
+
+  /** `lost` are the parts of the `removed` fields that workers do not get either. */
+  private noteMoves(
+    path: string,
+    removed: readonly Touched[],
+    lost: readonly Touched[],
+    destination: string,
+  ): void {
+    const dropped = removed.filter((one) => lost.some((other) => covers(other, one)));
+    const parts = lost.filter((one) => !dropped.some((other) => covers(one, other)));
+    for (const one of [...removed, ...parts]) {
+      const isMoved = !dropped.includes(one) && !parts.includes(one);
+      this.notes.push({
+        action: isMoved ? 'moved' : 'dropped',
+        path: `${path}: ${one.field}`,
+        reason: isMoved ? `now applies only to ${destination}` : one.why,
+      });
+    }
+  }
+
+  private read(entry: YAMLMap): Document[] {
+    const inline = entry.get('inline', true) as Node | undefined;
+    if (isMap(inline) || isSeq(inline)) {
+      const isStream = isSeq(inline) && !inline.items.some((item) => isMap(item) && item.has('op'));
+      return (isStream ? (inline.items as Node[]) : [inline]).map(
+        (node) => new Document(node.clone(), { schema: 'failsafe' }),
+      );
+    }
+    const file = resolveFilePath(textOfNode(entry.get('file')), Infinity);
+    const text = file.kind === 'inside' ? (this.files.get(file.path) ?? '') : textOfNode(inline);
+    return parseEditable(text).filter(({ contents }) => !isScalar(contents));
+  }
+}
+
+const covers = (outer: Touched, inner: Touched): boolean => `${inner.field}.`.startsWith(`${outer.field}.`);
+
+const rewritten = (entry: YAMLMap, { allowed, reasons }: Partition<Document>): YAMLMap[] =>
+  reasons.length === 0 ? [entry] : inlined(entry, allowed);
+
+/** A file may be shared with other templates, so a part of it goes into the template instead. */
+function inlined(entry: YAMLMap, documents: readonly Document[]): YAMLMap[] {
+  if (documents.length === 0) {
+    return [];
+  }
+  const copy = Object.assign(entry.clone() as YAMLMap, { flow: false });
+  if (!copy.has('name') && copy.has('file')) {
+    copy.set('name', copy.get('file', true));
+  }
+  copy.delete('file');
+  const text = Object.assign(new Scalar(printEditable(documents)), { type: Scalar.BLOCK_LITERAL });
+  copy.set('inline', isMap(entry.get('inline')) ? documents[0]?.contents : text);
+  return [copy];
+}

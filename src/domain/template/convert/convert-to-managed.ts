@@ -1,0 +1,214 @@
+/** Rewrites a template for a managed control plane. It edits the YAML in place, so comments and order survive. */
+import { Document, isMap, isSeq, Pair, type YAMLMap } from 'yaml';
+import type { Violation } from '../../shared/errors';
+import { SIZE_TIERS } from '../../tiers/size-tiers';
+import { Report } from '../../yaml/report';
+import { checkResults } from '../check-results';
+import { collectFiles } from '../collect-files';
+import { parseTemplate, type TemplateInput } from '../parse-template';
+import { DEFAULT_SIZE, EXCLUDED } from '../read-managed';
+import { PatchConverter, type ConversionNote } from './convert-patches';
+import { createNode, itemsAt, parseEditable, printEditable, setItems, textOfNode } from './editable-yaml';
+
+export interface ManagedOptions {
+  readonly provider?: string | undefined;
+  readonly size?: string | undefined;
+}
+
+export interface Conversion {
+  /** Empty if the input could not be read. */
+  readonly template: string;
+  readonly notes: ConversionNote[];
+  readonly violations: Violation[];
+}
+
+/** Errors about what the conversion drops or moves. */
+const CONVERTIBLE = [
+  'PATCH_RESERVED_FIELD',
+  'PATCH_INSTALLER_TAG',
+  'MANAGED_EXCLUDES',
+  'MACHINE_UNUSED',
+  'KONNECTIVITY_UNMANAGED',
+  'INVISIBLE_CHARACTER',
+  'TOO_MANY_FAULTS',
+];
+const HEIR = 'former-control-plane';
+const PLATFORM_MACHINES = 'the platform provides the control-plane machines';
+
+export function convertToManaged(input: TemplateInput, options: ManagedOptions): Conversion {
+  const unreadable = parseTemplate(input).violations.filter(({ code }) => !CONVERTIBLE.includes(code));
+  if (unreadable.length > 0) {
+    return { template: '', notes: [], violations: unreadable };
+  }
+  const converter = new TemplateConverter(input);
+  const template = converter.convert(options);
+  const parsed = parseTemplate({ ...input, text: template, fileName: '<converted>' });
+  const { violations } = parsed.spec === undefined ? parsed : checkResults(parsed.spec, parsed);
+  return { template, notes: converter.notes, violations: [...violations] };
+}
+
+const patchesOf = (document: YAMLMap): YAMLMap[] => itemsAt(document, 'patches').filter(isMap);
+const nameOf = (document: YAMLMap): string => textOfNode(document.get('name'));
+const machinesOf = (set: YAMLMap): string[] =>
+  itemsAt(set, 'machines').map((id) => textOfNode(id).toLowerCase());
+const sizeOf = (set: YAMLMap): number =>
+  set.has('machineClass') ? Number(set.getIn(['machineClass', 'size'])) : machinesOf(set).length;
+
+class TemplateConverter {
+  readonly notes: ConversionNote[] = [];
+  private documents: Document[];
+  private readonly patches: PatchConverter;
+
+  constructor({ text, files = {} }: TemplateInput) {
+    this.documents = parseEditable(text);
+    this.patches = new PatchConverter(collectFiles(files, new Report()), this.notes);
+  }
+
+  convert(options: ManagedOptions): string {
+    const workers = this.ofKind('Workers');
+    const ids = new Set(workers.flatMap(machinesOf));
+    const isWorker = (machine: YAMLMap): boolean => ids.has(nameOf(machine).toLowerCase());
+    for (const document of [...workers, ...this.ofKind('Machine').filter(isWorker)]) {
+      const path = `${textOfNode(document.get('kind'))}[${nameOf(document) || 'workers'}]`;
+      setItems(
+        document,
+        'patches',
+        patchesOf(document).flatMap((entry, i) => this.patches.keep(entry, `${path}.patches[${i}]`)),
+      );
+    }
+    for (const controlPlane of this.ofKind('ControlPlane')) {
+      setManaged(controlPlane, options);
+      this.convertControlPlane(
+        controlPlane,
+        this.ofKind('Machine').filter((machine) => !isWorker(machine)),
+      );
+    }
+    this.ofKind('Cluster').forEach((cluster) => this.convertCluster(cluster));
+    return printEditable(this.documents);
+  }
+
+  private convertControlPlane(controlPlane: YAMLMap, machines: readonly YAMLMap[]): void {
+    const runsWorkloads =
+      this.ofKind('Workers').every((set) => sizeOf(set) === 0) ||
+      [...this.ofKind('Cluster'), controlPlane, ...machines]
+        .flatMap(patchesOf)
+        .some((entry) => this.patches.allowsWorkloads(entry));
+    const heir =
+      runsWorkloads && sizeOf(controlPlane) !== 0 ? this.addWorkers(HEIR, controlPlane) : undefined;
+    const heirPath = heir && `Workers[${HEIR}]`;
+    for (const pair of controlPlane.items.filter(({ key }) =>
+      EXCLUDED.some((one) => one === textOfNode(key)),
+    )) {
+      controlPlane.delete(pair.key);
+      heir?.items.push(pair);
+      const reason = heir
+        ? `now in ${heirPath}, so that these machines keep running your workloads`
+        : PLATFORM_MACHINES;
+      this.notes.push({
+        action: heir ? 'moved' : 'dropped',
+        path: `ControlPlane.${textOfNode(pair.key)}`,
+        reason,
+      });
+    }
+    const parts = patchesOf(controlPlane).map((entry, i) =>
+      this.patches.share(entry, `ControlPlane.patches[${i}]`, heirPath),
+    );
+    const kept = new Set(heir && machinesOf(heir));
+    const ofMachines = machines.flatMap((machine) =>
+      this.convertMachine(machine, kept.has(nameOf(machine).toLowerCase())),
+    );
+    // Machines often repeat one patch, and lists must not be appended twice.
+    const distinct = new Map(
+      ofMachines.map((entry) => [JSON.stringify(entry.get('inline') ?? entry.get('file')), entry]),
+    );
+    setItems(controlPlane, 'patches', [...parts.flatMap(({ hosted }) => hosted), ...distinct.values()]);
+    if (heir !== undefined) {
+      setItems(
+        heir,
+        'patches',
+        parts.flatMap(({ workers }) => workers),
+      );
+    }
+  }
+
+  /** Returns its patches for the control plane. */
+  private convertMachine(machine: YAMLMap, becomesWorker: boolean): YAMLMap[] {
+    const path = `Machine[${nameOf(machine)}]`;
+    const parts = patchesOf(machine).map((entry, i) =>
+      this.patches.shareOfMachine(entry, `${path}.patches[${i}]`),
+    );
+    setItems(
+      machine,
+      'patches',
+      parts.flatMap(({ workers }) => workers),
+    );
+    if (!becomesWorker) {
+      this.documents = this.documents.filter(({ contents }) => contents !== machine);
+      this.notes.push({ action: 'dropped', path, reason: PLATFORM_MACHINES });
+    }
+    return parts.flatMap(({ hosted }) => hosted);
+  }
+
+  private convertCluster(cluster: YAMLMap): void {
+    const parts = patchesOf(cluster).map((entry, i) => this.patches.split(entry, `Cluster.patches[${i}]`));
+    const moved = parts.flatMap(({ workers }) => workers);
+    setItems(
+      cluster,
+      'patches',
+      parts.flatMap(({ hosted }) => hosted),
+    );
+    const images = cluster.items.filter(({ key }) =>
+      ['systemExtensions', 'kernelArgs'].includes(textOfNode(key)),
+    );
+    if (moved.length + images.length > 0 && this.ofKind('Workers').length === 0) {
+      this.addWorkers('workers', cluster);
+    }
+    for (const set of this.ofKind('Workers')) {
+      // A set's own list replaces the cluster's.
+      for (const pair of images.filter(({ key }) => !isSeq(set.get(textOfNode(key))))) {
+        set.delete(textOfNode(pair.key));
+        set.items.push(pair);
+      }
+      setItems(set, 'patches', [...moved, ...patchesOf(set)]);
+    }
+    for (const { key } of images) {
+      cluster.delete(key);
+      this.notes.push({
+        action: 'moved',
+        path: `Cluster.${textOfNode(key)}`,
+        reason: 'now applies only to the workers',
+      });
+    }
+  }
+
+  private addWorkers(name: string, after: YAMLMap): YAMLMap {
+    const document = new Document({ kind: 'Workers', name }, { schema: 'failsafe' });
+    this.documents.splice(this.documents.findIndex(({ contents }) => contents === after) + 1, 0, document);
+    return document.contents as YAMLMap;
+  }
+
+  private ofKind(kind: string): YAMLMap[] {
+    return this.documents.flatMap(({ contents }) =>
+      isMap(contents) && contents.get('kind') === kind ? [contents] : [],
+    );
+  }
+}
+
+/** By default the control plane tolerates as many failures as before. */
+function setManaged(controlPlane: YAMLMap, { provider, size }: ManagedOptions): void {
+  if (!isMap(controlPlane.get('managed'))) {
+    const count = Math.min(5, sizeOf(controlPlane));
+    const similar = SIZE_TIERS.find(({ machines }) => machines + 1 >= count)?.name ?? DEFAULT_SIZE;
+    controlPlane.delete('managed');
+    controlPlane.items.splice(
+      1,
+      0,
+      new Pair(createNode('managed'), createNode({ enabled: 'true', size: similar })),
+    );
+  }
+  for (const [key, value] of Object.entries({ enabled: 'true', provider, size }).filter(
+    ([, given]) => given !== undefined,
+  )) {
+    controlPlane.setIn(['managed', key], value);
+  }
+}

@@ -1,0 +1,89 @@
+/** Splits a patch into what a field policy allows and the rest, field by field. */
+import { isMap, isNode, isSeq, Pair, type Document, type Node, type YAMLMap } from 'yaml';
+import { parsePointer } from '../../machine-config/merge/json-pointer';
+import { stepInto, type FieldPolicy } from '../../patch/field-policy';
+import { findReservedAt, findReservedBelow, type Touched } from '../../patch/find-reserved';
+import { TreeBuilder } from '../../yaml/build-yaml-tree';
+import { Report } from '../../yaml/report';
+import { entryOf, type YamlNode } from '../../yaml/yaml-tree';
+import { textOfNode, withItems } from './editable-yaml';
+
+export interface Partition<T> {
+  readonly allowed: T[];
+  readonly rest: T[];
+  /** Why each field of `rest` is not allowed. */
+  readonly reasons: Touched[];
+}
+
+const NOWHERE = { file: '', line: 1, column: 1 };
+const treeOf = (node: unknown): YamlNode =>
+  new TreeBuilder(() => NOWHERE, new Report()).build(isNode(node) ? node : null, 0);
+const whole = <T>(item: T, reasons: Touched[]): Partition<T> =>
+  reasons.length === 0 ? { allowed: [item], rest: [], reasons } : { allowed: [], rest: [item], reasons };
+
+/** Joins the parts of the children, and wraps each side that is not empty. */
+function wrapped<T, U>(parts: readonly Partition<T>[], wrap: (items: T[]) => U[]): Partition<U> {
+  const side = (items: T[]): U[] => (items.length === 0 ? [] : wrap(items));
+  return {
+    allowed: side(parts.flatMap((p) => p.allowed)),
+    rest: side(parts.flatMap((p) => p.rest)),
+    reasons: parts.flatMap((p) => p.reasons),
+  };
+}
+
+export function partitionPatch(documents: readonly Document[], policy: FieldPolicy): Partition<Document> {
+  const parts = documents.map((document) =>
+    wrapped([ofDocument(document.contents, policy)], ([contents]) => [
+      Object.assign(document.clone(), { contents }),
+    ]),
+  );
+  return wrapped(parts, (all) => all);
+}
+
+function ofDocument(root: Node | null, policy: FieldPolicy): Partition<unknown> {
+  if (isSeq(root)) {
+    const operations = root.items.map((item) => {
+      const pointer = parsePointer(isMap(item) ? textOfNode(item.get('path')) : '') ?? [];
+      return whole(item, findReservedAt(pointer, entryOf(treeOf(item), 'value')?.value, policy, NOWHERE));
+    });
+    return wrapped(operations, (items) => [withItems(root, items)]);
+  }
+  const kind = isMap(root) ? textOfNode(root.get('kind')) : '';
+  const own = kind === '' ? policy : stepInto(policy, kind);
+  return kind !== '' && own.below.size > 0 && isMap(root) && !root.has('$patch')
+    ? ofMap(root, own, kind, ['apiVersion', 'kind', 'name'])
+    : ofNode(root, own, kind);
+}
+
+function ofNode(node: unknown, policy: FieldPolicy, field: string): Partition<unknown> {
+  const reasons = findReservedBelow(treeOf(node), policy, field);
+  if (reasons.length > 0 && isSeq(node) && (policy.below.size > 0 || policy.verdict.kind === 'limited')) {
+    return wrapped(
+      node.items.map((item) => ofNode(item, policy, field)),
+      (items) => [withItems(node, items)],
+    );
+  }
+  return reasons.length > 0 && isMap(node) && policy.below.size > 0 && !node.has('$patch')
+    ? ofMap(node, policy, field, [])
+    : whole(node, reasons);
+}
+
+/** Both sides keep the `identity` keys. */
+function ofMap(
+  map: YAMLMap,
+  policy: FieldPolicy,
+  field: string,
+  identity: readonly string[],
+): Partition<unknown> {
+  const shared = map.items.filter(({ key }) => identity.includes(textOfNode(key)));
+  const parts = map.items
+    .filter((pair) => !shared.includes(pair))
+    .map(({ key, value }) => {
+      const name = textOfNode(key);
+      return wrapped(
+        [ofNode(value, stepInto(policy, name), field === '' ? name : `${field}.${name}`)],
+        ([part]) => [new Pair(key, part)],
+      );
+    });
+  return wrapped(parts, (pairs) => [withItems(map, [...shared, ...pairs])]);
+}

@@ -1,0 +1,44 @@
+/** May Kubernetes go from one version to another? At most one minor up; down only in the same minor and unmanaged. */
+import { compareVersions, minorOf, minorsUp } from './parse-version';
+import {
+  KUBERNETES_PATH,
+  type VersionChange,
+  type VersionContext,
+  type VersionFindings,
+} from './version-verdict';
+
+export function checkKubernetesStep(
+  change: VersionChange,
+  context: VersionContext,
+  findings: VersionFindings,
+): boolean {
+  const from = change.from.kubernetesVersion;
+  const to = change.to.kubernetesVersion;
+  const step = `Kubernetes ${from} to ${to}`;
+  const refuse = (code: string, reason: string, remedy: string): false => {
+    findings.refuse(KUBERNETES_PATH, code, reason, remedy);
+    return false;
+  };
+  const minors = minorsUp(from, to);
+  if (compareVersions(to, from) < 0) {
+    if (context.managed) {
+      return refuse(
+        'DOWNGRADE_REFUSED',
+        `${step} is a downgrade, which managed clusters do not support.`,
+        `Use ${from} or newer.`,
+      );
+    }
+    if (minors !== 0) {
+      const remedy = 'An upgrade can only be reverted before the first API server runs the new version.';
+      return refuse('DOWNGRADE_REFUSED', `${step} is a minor version downgrade.`, remedy);
+    }
+    findings.warn(KUBERNETES_PATH, 'DOWNGRADE', `${step} is a downgrade.`, 'Take a backup first.');
+    return true;
+  }
+  if (minors === undefined || minors > 1) {
+    const [major = '1', minor = '0'] = minorOf(from).split('.');
+    const remedy = `Upgrade to a release of Kubernetes ${major}.${Number(minor) + 1} first.`;
+    return refuse('MINOR_SKIPPED', `Upgrading Kubernetes ${from} to ${to} skips a minor version.`, remedy);
+  }
+  return true;
+}

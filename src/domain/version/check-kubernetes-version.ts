@@ -1,0 +1,106 @@
+/** Does this Talos run this Kubernetes? Ranges are per Talos minor; Kubernetes patch releases are not catalogued. */
+import type { KubernetesRange } from '../releases/release';
+import { kubernetesRange } from './kubernetes-range';
+import { listRemedies, runs } from './offer-talos';
+import { compareVersions, minorOf, readVersion, type ReadVersion } from './parse-version';
+import {
+  KUBERNETES_PATH,
+  type VersionContext,
+  type VersionFindings,
+  type VersionPair,
+} from './version-verdict';
+
+/** No Kubernetes minor ever had as many patch releases; x.y.99 is a bound in tables, not a release. */
+const IMPLAUSIBLE_PATCH = 40;
+
+export interface KubernetesTarget extends VersionPair {
+  /** Talos that the cluster has now; absent for a new one. */
+  readonly from?: string;
+}
+
+export function checkKubernetesVersion(
+  target: KubernetesTarget,
+  context: VersionContext,
+  findings: VersionFindings,
+): boolean {
+  const read = readRelease(target.kubernetesVersion, findings);
+  if (read === undefined) {
+    return false;
+  }
+  if (read.semver.prerelease.length > 0 && !context.policy.allowPrereleases) {
+    const reason = `Kubernetes ${read.text} is a pre-release.`;
+    const remedy = `Use a release of Kubernetes ${minorOf(read.text)} or older.`;
+    if (context.managed) {
+      findings.refuse(KUBERNETES_PATH, 'KUBERNETES_PRERELEASE', reason, remedy);
+      return false;
+    }
+    findings.warn(KUBERNETES_PATH, 'KUBERNETES_PRERELEASE', reason, remedy);
+  }
+  return checkRange({ ...target, kubernetesVersion: read.text }, context, findings);
+}
+
+function readRelease(written: string, findings: VersionFindings): ReadVersion | undefined {
+  const read = readVersion(written);
+  if (read === undefined) {
+    const reason = `"${written.slice(0, 80)}" is not a version.`;
+    findings.refuse(KUBERNETES_PATH, 'VERSION_SYNTAX', reason, 'Use major.minor.patch.');
+    return undefined;
+  }
+  if (!read.full || read.semver.patch >= IMPLAUSIBLE_PATCH) {
+    const reason = `Unknown Kubernetes release ${read.text}.`;
+    const remedy = read.full
+      ? 'Use a published patch release.'
+      : `Add the patch version, such as ${read.text}.0.`;
+    findings.refuse(KUBERNETES_PATH, 'KUBERNETES_UNKNOWN', reason, remedy);
+    return undefined;
+  }
+  return read;
+}
+
+function checkRange(target: KubernetesTarget, context: VersionContext, findings: VersionFindings): boolean {
+  const { kubernetesVersion, talosVersion } = target;
+  const range = kubernetesRange(talosVersion, context);
+  if (range === undefined) {
+    // The Talos version has its own refusal.
+    return true;
+  }
+  const minor = minorOf(kubernetesVersion);
+  const tooNew = compareVersions(minor, range.max) > 0;
+  if (tooNew || compareVersions(minor, range.min) < 0) {
+    const reason = `Kubernetes ${kubernetesVersion} is too ${tooNew ? 'new' : 'old'} for Talos ${talosVersion.replace(/^v/, '')}, which supports Kubernetes ${range.min} to ${range.max}.`;
+    findings.refuse(KUBERNETES_PATH, 'KUBERNETES_UNSUPPORTED', reason, remedyFor(target, range, context));
+    return false;
+  }
+  return checkDocumented(target, range, context, findings);
+}
+
+/** Another Kubernetes, or the newest Talos within reach that runs this one. */
+function remedyFor(
+  target: KubernetesTarget,
+  { min, max }: Pick<KubernetesRange, 'min' | 'max'>,
+  context: VersionContext,
+): string {
+  const other = listRemedies(target.from, context).find((offer) => runs(offer, target.kubernetesVersion));
+  return `Choose a version from ${min} to ${max}${other === undefined ? '' : `, or Talos v${other.version}`}.`;
+}
+
+/** What the node accepts beyond its documentation: nothing to build a managed control plane on. */
+function checkDocumented(
+  target: KubernetesTarget,
+  { documentedMin, max }: KubernetesRange,
+  context: VersionContext,
+  findings: VersionFindings,
+): boolean {
+  const minor = minorOf(target.kubernetesVersion);
+  if (documentedMin === undefined || compareVersions(minor, documentedMin) >= 0) {
+    return true;
+  }
+  const reason = `This Talos version officially supports Kubernetes ${documentedMin} to ${max}, not ${minor}.`;
+  const remedy = remedyFor(target, { min: documentedMin, max }, context);
+  if (context.managed) {
+    findings.refuse(KUBERNETES_PATH, 'KUBERNETES_UNSUPPORTED', reason, remedy);
+    return false;
+  }
+  findings.warn(KUBERNETES_PATH, 'KUBERNETES_UNSUPPORTED', reason, remedy);
+  return true;
+}

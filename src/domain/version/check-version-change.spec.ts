@@ -1,0 +1,43 @@
+import { spanOf } from '../kubernetes/components';
+import { SHIPPED_RELEASES } from '../releases/shipped-releases';
+import { checkLivingChange } from './check-version-change';
+import { DEFAULT_VERSION_POLICY } from './version-policy';
+
+const context = {
+  catalogue: SHIPPED_RELEASES,
+  policy: DEFAULT_VERSION_POLICY,
+  managed: true,
+  now: new Date('2026-10-01T00:00:00Z'),
+};
+const at = (kubernetesVersion: string) => ({ talosVersion: '1.13.9', kubernetesVersion });
+
+test.each([
+  // what the spec says, what the kubelet of one worker has, what is asked for
+  ['1.35.4', '1.35.4', '1.36.3', undefined],
+  ['1.36.0', '1.35.4', '1.36.3', undefined],
+  ['1.35.4', '1.33.2', '1.35.5', 'The kubelet of w1 still runs Kubernetes 1.33.2.'],
+  ['1.35.4', '1.34.1', '1.36.3', 'The kubelet of w1 still runs Kubernetes 1.34.1.'],
+  // Nobody is behind: the step itself is wrong.
+  ['1.34.1', '1.34.1', '1.36.3', 'Upgrading Kubernetes 1.34.1 to 1.36.3 skips a minor version.'],
+])('%s with a kubelet of %s to %s: %s', (spec, kubelet, to, reason) => {
+  const kubernetesSpan = spanOf([
+    { hostname: 'cp', versions: { apiServer: spec, kubelet: spec } },
+    { hostname: 'w1', versions: { kubelet } },
+  ]);
+  const change = { from: at(spec), to: at(to), observedTalos: [], kubernetesSpan };
+  const [refusal] = checkLivingChange(change, context).violations;
+  expect(refusal?.reason.slice(0, reason?.length)).toBe(reason);
+});
+
+test.each([
+  // Kubernetes 1.36 was asked for, and its first API server has it, or has not yet
+  ['1.35.4', undefined],
+  ['1.36.3', 'DOWNGRADE_REFUSED'],
+])('back to 1.35 while the newest API server has %s: %s', (apiServer, code) => {
+  const kubernetesSpan = spanOf([
+    { hostname: 'a', versions: { apiServer } },
+    { hostname: 'b', versions: { apiServer: '1.35.4' } },
+  ]);
+  const change = { from: at('1.36.3'), to: at('1.35.4'), observedTalos: [], kubernetesSpan };
+  expect(checkLivingChange(change, context).violations[0]?.code).toBe(code);
+});

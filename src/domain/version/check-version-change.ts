@@ -1,0 +1,72 @@
+/**
+ * A change of a cluster that runs: what was asked for last may not have reached every machine, so that a step is legal from
+ * where each of them is, or not at all. What no machine was ever sent is nothing to go down from.
+ */
+import type { VersionSpan } from '../kubernetes/components';
+import type { Violation } from '../shared/errors';
+import { checkChange } from './check-versions';
+import { readVersion, sameVersion } from './parse-version';
+import {
+  KUBERNETES_PATH,
+  type VersionChange,
+  type VersionContext,
+  type VersionPair,
+  type VersionVerdict,
+} from './version-verdict';
+
+export interface LivingChange extends VersionChange {
+  /** What its machines run now; some may be behind while an upgrade runs. */
+  readonly observedTalos: readonly string[];
+  /** What of Kubernetes is in their configs; absent before there are any. */
+  readonly kubernetesSpan?: VersionSpan | undefined;
+}
+
+export function checkLivingChange(change: LivingChange, context: VersionContext): VersionVerdict {
+  const { from, to } = change;
+  if (!isLegible(from) || !isLegible(to) || isSame(from, to)) {
+    return checkChange(change, context);
+  }
+  const verdicts = whereMachinesAre(change).map((pair) => {
+    const verdict = checkChange({ ...change, from: pair }, context);
+    return { ...verdict, violations: verdict.violations.map((one) => blame(one, pair, change)) };
+  });
+  const refused = verdicts.find(({ violations }) => violations.length > 0);
+  return { warnings: verdicts[0]?.warnings ?? [], violations: refused?.violations ?? [] };
+}
+
+/** Refused for one part alone, which nobody would look for: the versions that were asked for say nothing of it. */
+function blame(violation: Violation, { kubernetesVersion }: VersionPair, change: LivingChange): Violation {
+  const { lagging, lowest } = change.kubernetesSpan ?? {};
+  const isForIt =
+    violation.path === KUBERNETES_PATH &&
+    lagging !== undefined &&
+    kubernetesVersion === lowest &&
+    !sameVersion(kubernetesVersion, change.from.kubernetesVersion);
+  return isForIt
+    ? {
+        ...violation,
+        reason: `The ${lagging} still runs Kubernetes ${lowest}. ${violation.reason}`,
+        remedy: 'Wait for it to be upgraded. If its machine is locked, unlock or replace it.',
+      }
+    : violation;
+}
+
+const isLegible = ({ talosVersion, kubernetesVersion }: VersionPair): boolean =>
+  readVersion(talosVersion) !== undefined && readVersion(kubernetesVersion) !== undefined;
+
+const isSame = (a: VersionPair, b: VersionPair): boolean =>
+  sameVersion(a.talosVersion, b.talosVersion) && sameVersion(a.kubernetesVersion, b.kubernetesVersion);
+
+function whereMachinesAre({ from, to, observedTalos, kubernetesSpan }: LivingChange): VersionPair[] {
+  // Who asks for no other Talos is not answerable for machines that are still behind.
+  const isNewTalos = !sameVersion(from.talosVersion, to.talosVersion);
+  const observed = isNewTalos ? observedTalos.filter((version) => readVersion(version) !== undefined) : [];
+  const talos = new Set([from.talosVersion, ...observed]);
+  const { highest, lowest } = kubernetesSpan ?? {
+    highest: from.kubernetesVersion,
+    lowest: from.kubernetesVersion,
+  };
+  return [...talos].flatMap((talosVersion) =>
+    [...new Set([highest, lowest])].map((kubernetesVersion) => ({ talosVersion, kubernetesVersion })),
+  );
+}

@@ -1,0 +1,90 @@
+/** `quorate-admin` for an embedded installation. Starts its PostgreSQL if necessary. */
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { serverEnv } from './child-env';
+import { lockDataDirectory, stopOrphans } from './data-directory';
+import { ensureDatabase, migrate, setLogins, withClient } from './database/migrate';
+import { startPostgres, type Postgres } from './database/postgres';
+import { log, logFailure, StartError } from './messages';
+import { LOOPBACK } from './network';
+import { distFile, findDataDirectory } from './paths';
+import { readPorts } from './ports';
+import { loadSecrets, type Secrets } from './secrets';
+
+const isRestore = (args: readonly string[]): boolean => args[0] === 'platform' && args[1] === 'restore';
+
+const isHelp = (args: readonly string[]): boolean =>
+  args.length === 0 || args[0] === 'help' || args.includes('--help') || args.includes('-h');
+
+function spawnAdmin(args: readonly string[], env: NodeJS.ProcessEnv): number {
+  const argv = ['--enable-source-maps', distFile('app/admin/main.js'), ...args];
+  return spawnSync(process.execPath, argv, { env, stdio: 'inherit' }).status ?? 1;
+}
+
+/** Runs `work` on an empty database. The old one is renamed, and put back unless `work` returns 0. */
+async function withNewDatabase(postgres: Postgres, secrets: Secrets, work: () => number): Promise<number> {
+  const old = `quorate_until_${new Date().toISOString().replace(/\D/g, '').slice(0, 14)}`;
+  await ensureDatabase(postgres.url(), 'quorate');
+  await withClient(postgres.url(), (client) => client.query(`ALTER DATABASE quorate RENAME TO ${old}`));
+  let status = 1;
+  try {
+    await ensureDatabase(postgres.url(), 'quorate');
+    await migrate(postgres.url('quorate'));
+    await setLogins(postgres.url('quorate'), secrets.passwords);
+    status = work();
+  } finally {
+    if (status === 0) {
+      log(`the previous database is kept as ${old}`);
+    } else {
+      await withClient(postgres.url(), async (client) => {
+        await client.query('DROP DATABASE IF EXISTS quorate WITH (FORCE)');
+        await client.query(`ALTER DATABASE ${old} RENAME TO quorate`);
+      });
+    }
+  }
+  return status;
+}
+
+async function run(args: readonly string[], dir: string): Promise<number> {
+  const secrets = loadSecrets(dir);
+  const ports = readPorts();
+  const options = { dir: path.join(dir, 'pg'), id: secrets.installation, port: ports.postgres };
+  const postgres = await startPostgres(options);
+  const databaseUrl = postgres.url('quorate');
+  const env = {
+    ...serverEnv({ ports, secrets, databaseUrl, dir, network: LOOPBACK }),
+    DATABASE_OWNER_URL: databaseUrl,
+  };
+  const command = (): number => spawnAdmin(args, env);
+  try {
+    return isRestore(args) ? await withNewDatabase(postgres, secrets, command) : command();
+  } finally {
+    if (!postgres.attached) {
+      await postgres.stop();
+    }
+  }
+}
+
+/** Returns the exit code. */
+export async function runAdmin(args: readonly string[]): Promise<number> {
+  if (isHelp(args)) {
+    return spawnAdmin(args, process.env);
+  }
+  const dir = findDataDirectory();
+  try {
+    if (!fs.existsSync(path.join(dir, 'secrets.json'))) {
+      throw new StartError(
+        `no installation found in ${dir}: set QUORATE_DATA_DIR, or DATABASE_SYSTEM_URL and the other settings in .env.example`,
+      );
+    }
+    if (isRestore(args)) {
+      lockDataDirectory(dir);
+      await stopOrphans(dir);
+    }
+    return await run(args, dir);
+  } catch (error) {
+    logFailure(error);
+    return 1;
+  }
+}

@@ -1,0 +1,134 @@
+/** The environment of each process of an embedded installation. */
+import path from 'node:path';
+import { LOOPBACK, type Network } from './network';
+import { IS_CHECKOUT, PACKAGE_ROOT } from './paths';
+import type { Ports } from './ports';
+import type { Secrets } from './secrets';
+
+type Env = NodeJS.ProcessEnv;
+
+export interface Installation {
+  readonly dir: string;
+  readonly ports: Ports;
+  readonly secrets: Secrets;
+  readonly network: Network;
+  /** The superuser's URL. */
+  readonly databaseUrl: string;
+}
+
+/** Children inherit settings such as LOG_LEVEL and QUEUE_URL. */
+const inherit = (dir: string, env: Env): Env => ({
+  // Saves a third of the module load time on Node 22 and newer.
+  NODE_COMPILE_CACHE: IS_CHECKOUT
+    ? path.join(PACKAGE_ROOT, 'node_modules/.cache/node')
+    : path.join(dir, 'compile-cache'),
+  ...process.env,
+  ...env,
+});
+
+const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
+  machineNetwork === undefined
+    ? {
+        DISCOVERY_URL: `http://${host}:${ports.discovery}/`,
+        EMBEDDED_DISCOVERY_URL: `http://${host}:${ports.discovery}/`,
+        DISCOVERY_PORT: String(ports.discovery),
+        IMAGE_FACTORY_URL: `http://${host}:${ports.simulator}/image-factory/`,
+        // The simulated machines of the demo tenant.
+        TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
+        // A drill needs a snapshot of a real etcd.
+        BACKUP_DRILLS: String(process.env.SIMULATOR_ETCD === 'real'),
+      }
+    : {
+        IMAGE_FACTORY_URL: process.env.IMAGE_FACTORY_URL || 'https://factory.talos.dev',
+        TENANT_MACHINE_NETWORKS: machineNetwork,
+        DISCOVERY_PORT: process.env.DISCOVERY_PORT || String(ports.discovery),
+      };
+
+/** With LINK_URL, only its port and WireGuard's are open to other hosts. */
+function linkEnv(host: string, dialerPort: number): Env {
+  const { LINK_URL = '', LINK_PORT, LINK_LISTEN_HOST, LINK_DIALER_ADDRESS, IMAGE_FACTORY_URL } = process.env;
+  return !URL.canParse(LINK_URL)
+    ? {}
+    : {
+        LINK_LISTEN_HOST: LINK_LISTEN_HOST || '::',
+        LINK_PORT: LINK_PORT || new URL(LINK_URL).port || '443',
+        // Real machines cannot install from the simulated factory.
+        ...(IMAGE_FACTORY_URL && { IMAGE_FACTORY_URL }),
+        LINK_DIALER_PORT: String(dialerPort),
+        LINK_DIALER_ADDRESS: LINK_DIALER_ADDRESS || `${host}:${dialerPort}`,
+      };
+}
+
+export function serverEnv({ ports, secrets, databaseUrl, dir, network }: Installation): Env {
+  const { host } = network;
+  const urlFor = (role: keyof Secrets['passwords']): string => {
+    const url = new URL(databaseUrl);
+    url.username = role;
+    url.password = secrets.passwords[role];
+    return url.toString();
+  };
+  return inherit(dir, {
+    LISTEN_HOST: host,
+    HTTP_PORT: String(ports.http),
+    PROVIDER_PORT: String(ports.providers),
+    KUBE_GATEWAY_PORT: String(ports.kube),
+    KUBE_GATEWAY_CLUSTER_PORTS: process.env.KUBE_GATEWAY_CLUSTER_PORTS || ports.clusters,
+    TALOS_PROXY_PORT: String(ports.talos),
+    PUBLIC_URL: `http://${host}:${ports.http}`,
+    KUBE_GATEWAY_ADDRESS: `${host}:${ports.kube}`,
+    TALOS_PROXY_ADDRESS: `${host}:${ports.talos}`,
+    PROVIDER_NAMES: `localhost,${host}`,
+    PROVIDER_ALIASES: process.env.PROVIDER_ALIASES ?? 'SideroLabs=default',
+    ...machinesEnv(network, ports),
+    ...linkEnv(host, ports.dialer),
+    DATABASE_URL: urlFor('quorate_app'),
+    DATABASE_SYSTEM_URL: urlFor('quorate_system'),
+    SECRETS_KEY: secrets.secretsKey,
+    BACKUP_DIR: process.env.BACKUP_DIR ?? path.join(dir, 'backups'),
+    // A single user needs no rate limit.
+    REQUESTS_PER_SECOND: '0',
+    SIGN_IN_LINKS: 'true',
+    // A fixed name is safe: only one server runs at a time.
+    WORKER_NAME: 'embedded',
+  });
+}
+
+export function simulatorEnv({ ports, secrets, dir }: Omit<Installation, 'databaseUrl'>, etcd?: string): Env {
+  return inherit(dir, {
+    SIMULATOR_KUBERNETES: process.env.SIMULATOR_KUBERNETES || 'auto',
+    ...(etcd && { ETCD_BIN: etcd }),
+    SIMULATOR_HOST: LOOPBACK.host,
+    SIMULATOR_PORT: String(ports.simulator),
+    SIMULATOR_DISCOVERY_PORT: String(ports.discovery),
+    SIMULATOR_TOKEN: secrets.simulatorToken,
+    SIMULATOR_STATE_DIR: path.join(dir, 'simulator'),
+  });
+}
+
+export function seedEnv(installation: Installation): Env {
+  const { operatorToken, demoToken, joinTokens } = installation.secrets;
+  const seed = {
+    operatorToken,
+    demoToken,
+    hiddenProviderJoinToken: joinTokens['platform'],
+    demoProviderJoinToken: joinTokens['demo-lab'],
+  };
+  return { ...serverEnv(installation), SEED_JSON: JSON.stringify(seed) };
+}
+
+export function agentEnv(
+  { ports, secrets, dir, network }: Installation,
+  provider: string,
+  caFile: string,
+): Env {
+  return inherit(dir, {
+    AGENT_NAME: `${provider}-1`,
+    AGENT_ENDPOINT: `${network.name}:${ports.providers}`,
+    AGENT_CA_FILE: caFile,
+    AGENT_JOIN_TOKEN: secrets.joinTokens[provider],
+    AGENT_STATE_DIR: path.join(dir, 'agents', provider),
+    AGENT_SITE: provider,
+    SIMULATOR_URL: `http://${LOOPBACK.host}:${ports.simulator}`,
+    SIMULATOR_TOKEN: secrets.simulatorToken,
+  });
+}

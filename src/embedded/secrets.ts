@@ -1,0 +1,47 @@
+/** The secrets of an embedded installation, generated at its first start. */
+import { randomBytes } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { readJson, writePrivateJson } from './data-directory';
+import type { RolePasswords } from './database/migrate';
+import { StartError } from './messages';
+
+export interface Secrets {
+  readonly installation: string;
+  readonly secretsKey: string;
+  readonly passwords: RolePasswords;
+  readonly operatorToken: string;
+  readonly demoToken: string;
+  readonly simulatorToken: string;
+  /** By provider: `platform` hosts managed control planes, and `demo-lab` belongs to the demo tenant. */
+  readonly joinTokens: Readonly<Record<string, string>>;
+}
+
+const random = (prefix = '') => `${prefix}${randomBytes(24).toString('base64url')}`;
+
+const generate = (): Secrets => ({
+  installation: randomBytes(8).toString('hex'),
+  secretsKey: randomBytes(32).toString('base64'),
+  passwords: { quorate_app: random(), quorate_system: random() },
+  operatorToken: random('qt_'),
+  demoToken: random('qt_'),
+  simulatorToken: random(),
+  joinTokens: { platform: random('qj_'), 'demo-lab': random('qj_') },
+});
+
+export function loadSecrets(dir: string): Secrets {
+  const file = path.join(dir, 'secrets.json');
+  const found = readJson(file) as Secrets | undefined;
+  if (found?.secretsKey !== undefined) {
+    return found;
+  }
+  // A new key could not decrypt the existing database.
+  if (fs.existsSync(path.join(dir, 'pg', 'initdb.complete'))) {
+    throw new StartError(
+      `${file} is missing or corrupt; restore it, or delete ${dir} to start over without its data`,
+    );
+  }
+  const secrets = generate();
+  writePrivateJson(file, secrets);
+  return secrets;
+}

@@ -1,0 +1,163 @@
+/** `quorate-simulator` and `npm run simulator`: a client of the running simulator's control API. */
+import { randomUUID } from 'node:crypto';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import type { ControlApiProblem, MachineList, MachineView } from '../simulator/control-api/control-api-types';
+import { readJson } from './data-directory';
+import { errorMessage } from './messages';
+import { findDataDirectory } from './paths';
+
+const USAGE = `usage: quorate-simulator <command>
+  machines list [--site SITE]
+  machines add [--uuid UUID] [--site SITE] [--talos-version X.Y.Z] [--schematic ID] [--cpus N] [--count N]
+  machines remove REF
+  faults set KIND [--machine REF] [--delay MS]    KIND: unreachable hang slow reject-config roll-back die none
+                                                  without --machine: every machine
+  info
+The simulator is found through simulator.json in QUORATE_DATA_DIR (default .data), which \`quorate start\` writes.`;
+
+const DEFAULT_TALOS = '1.13.9';
+/** The site of the demo tenant's provider. */
+const DEFAULT_SITE = 'demo-lab';
+
+function fail(message: string): never {
+  console.error(message);
+  process.exit(1);
+}
+
+function findSimulator(): { url: string; token: string } {
+  const file = path.join(findDataDirectory(), 'simulator.json');
+  return (
+    (readJson(file) as { url: string; token: string } | undefined) ??
+    fail(`simulator: cannot read ${file}. Check that Quorate is running with the same QUORATE_DATA_DIR.`)
+  );
+}
+
+async function call<T>(method: string, target: string, body?: object): Promise<T> {
+  const { url, token } = findSimulator();
+  let response;
+  try {
+    response = await fetch(url + target, {
+      method,
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      body: body === undefined ? undefined : JSON.stringify(body),
+    });
+  } catch {
+    return fail(`simulator: cannot connect to ${url}. Start it with quorate start.`);
+  }
+  const text = await response.text();
+  const result: unknown = text === '' ? undefined : JSON.parse(text);
+  if (!response.ok) {
+    fail(`simulator: ${(result as ControlApiProblem | undefined)?.error ?? `HTTP ${response.status}`}`);
+  }
+  return result as T;
+}
+
+function printTable(head: string[], body: string[][]): void {
+  const rows = [head, ...body];
+  const widths = head.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
+  for (const row of rows) {
+    const cells = row.map((cell, i) => cell.padEnd(widths[i] ?? 0));
+    console.log(cells.join('  ').trimEnd());
+  }
+}
+
+function printMachines(machines: readonly MachineView[]): void {
+  const head = [
+    'REF',
+    'UUID',
+    'SITE',
+    'STATE',
+    'STAGE',
+    'HOSTNAME',
+    'TALOS',
+    'TALOS API',
+    'KUBERNETES API',
+    'FAULT',
+    'KUBERNETES',
+  ];
+  const rows = machines.map((m) => {
+    const backend =
+      m.kubernetes?.kind === 'simulated' ? `simulated: ${m.kubernetes.reason}` : (m.kubernetes?.kind ?? '-');
+    const apis = [m.talosEndpoint, m.kubernetesEndpoint];
+    return [
+      m.ref,
+      m.machineId,
+      m.site,
+      m.state,
+      m.stage,
+      m.hostname,
+      m.talosVersion,
+      ...apis,
+      m.fault.kind,
+      backend,
+    ];
+  });
+  printTable(head, rows);
+}
+
+async function add(values: ReturnType<typeof parse>['values']): Promise<void> {
+  const count = Number(values.count ?? 1);
+  if (!Number.isInteger(count) || count < 1 || count > 1000) {
+    fail('simulator: --count must be 1 to 1000');
+  }
+  if (values.uuid !== undefined && count > 1) {
+    fail('simulator: --uuid requires --count 1');
+  }
+  const added = [];
+  for (let i = 0; i < count; i += 1) {
+    const machineId = values.uuid ?? randomUUID();
+    added.push(
+      await call<MachineView>('PUT', `/machines/${encodeURIComponent(machineId)}`, {
+        machineId,
+        site: values.site ?? DEFAULT_SITE,
+        talosVersion: values['talos-version'] ?? DEFAULT_TALOS,
+        schematicId: values.schematic,
+        cpus: values.cpus === undefined ? undefined : Number(values.cpus),
+      }),
+    );
+  }
+  printMachines(added);
+}
+
+function parse(args: string[]) {
+  const text = { type: 'string' } as const;
+  const options = {
+    site: text,
+    uuid: text,
+    'talos-version': text,
+    schematic: text,
+    cpus: text,
+    count: text,
+    machine: text,
+    delay: text,
+    help: { type: 'boolean', short: 'h' },
+  } as const;
+  try {
+    return parseArgs({ args, options, allowPositionals: true });
+  } catch (error) {
+    return fail(`simulator: ${errorMessage(error)}\n${USAGE}`);
+  }
+}
+
+export async function runSimulatorCommand(args: string[]): Promise<void> {
+  const { values, positionals } = parse(args);
+  const [noun, verb, name] = positionals;
+  if (values.help) {
+    console.log(USAGE);
+  } else if (noun === 'info') {
+    console.log(JSON.stringify(await call('GET', '/'), null, 2));
+  } else if (noun === 'machines' && verb === 'list') {
+    const site = values.site === undefined ? '' : `?site=${encodeURIComponent(values.site)}`;
+    printMachines((await call<MachineList>('GET', `/machines${site}`)).machines);
+  } else if (noun === 'machines' && verb === 'add') {
+    await add(values);
+  } else if (noun === 'machines' && verb === 'remove' && name !== undefined) {
+    await call('DELETE', `/machines/${encodeURIComponent(name)}`);
+  } else if (noun === 'faults' && verb === 'set' && name !== undefined) {
+    const delayMs = values.delay === undefined ? undefined : Number(values.delay);
+    await call('PUT', '/faults', { kind: name, machine: values.machine, delayMs });
+  } else {
+    fail(USAGE);
+  }
+}

@@ -1,0 +1,82 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { Installation } from '../child-env';
+import { writePrivateJson } from '../data-directory';
+import type { Network } from '../network';
+import { PACKAGE_ROOT } from '../paths';
+import { cliCommand, shellQuote } from './cli-command';
+import type { Binaries } from './find-binaries';
+
+const CLI = path.join(PACKAGE_ROOT, 'bin/quorate.mjs');
+const STARTER = 'templates/managed-xs.yaml';
+const SIMULATED = 'Machines are simulated: they serve the Talos API but run no containers.';
+
+async function signInLink(url: string, token: string): Promise<string> {
+  const response = await fetch(`${url}/api/v1/sign-in-links`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}` },
+  });
+  return response.ok ? ((await response.json()) as { url: string }).url : url;
+}
+
+function linkHint(quorate: string, { machineNetwork }: Network): string {
+  const { LINK_URL, IMAGE_FACTORY_URL } = process.env;
+  if (!LINK_URL) {
+    return 'To let your own machines join, start as root with LINK_URL set: see docs/networking.md.';
+  }
+  const simulated =
+    '\nThe Image Factory is simulated and serves no images. Real machines need IMAGE_FACTORY_URL.';
+  return `Add your own machines: ${quorate} machine join${IMAGE_FACTORY_URL || machineNetwork ? '' : simulated}`;
+}
+
+const syncHint = (quorate: string): string =>
+  existsSync(STARTER)
+    ? `${quorate} template sync -f ${STARTER} --wait`
+    : `${quorate} template init > demo-xs.yaml\n  ${quorate} template sync -f demo-xs.yaml --wait`;
+
+/** Writes quickstart.json for the CLI and prints the next steps. Real machines have no `binaries`. */
+export async function announce(
+  { dir, ports, secrets, network }: Installation,
+  binaries?: Binaries,
+): Promise<void> {
+  // The CLI finds only ./.data by itself.
+  const prefix = dir === path.resolve('.data') ? '' : `QUORATE_DATA_DIR=${shellQuote(dir)} `;
+  const quorate = prefix + cliCommand(CLI, process.cwd(), process.env.PATH ?? '');
+  const url = `http://${network.host}:${ports.http}`;
+  writePrivateJson(path.join(dir, 'quickstart.json'), {
+    url,
+    tenant: 'demo',
+    token: secrets.demoToken,
+    operatorToken: secrets.operatorToken,
+  });
+  if (network.externalAgents) {
+    console.log(`Quorate is ready at ${url}. It has no machines until a provider agent connects.`);
+    return;
+  }
+  console.log(`
+Quorate is ready.
+
+  Console  ${await signInLink(url, secrets.demoToken)}
+           Single-use link for tenant demo, valid for 10 minutes. New link: ${quorate} console
+           Sign in as platform operator: ${quorate} console --tenant platform
+
+  API      ${url}/api/v1
+           Tokens: ${path.join(dir, 'quickstart.json')}
+
+${binaries ? `${SIMULATED}\n${binaries.summary}` : 'Machines are VMs on this host. List them with `virsh list`.'}
+
+Create a cluster from another shell:
+
+  ${syncHint(quorate)}
+  ${quorate} cluster kubeconfig demo-xs --file kubeconfig
+  kubectl --kubeconfig kubeconfig get nodes -o wide
+
+To run \`quorate\` from any directory:
+
+  alias quorate=${shellQuote(`QUORATE_DATA_DIR="${dir}" "${CLI}"`)}
+
+${linkHint(quorate, network)}
+
+Press Ctrl-C to stop. Data is kept in ${dir}
+`);
+}

@@ -1,0 +1,24 @@
+import { createHash } from 'node:crypto';
+import type { AffiliateUpdate, StoredAffiliate } from '../../domain/discovery/affiliate';
+
+/** `cluster.id` is the protocol's only credential, so records are stored under its hash. */
+export const clusterKeyOf = (discoveryId: string): string =>
+  createHash('sha256').update(discoveryId).digest('hex');
+
+export abstract class AffiliateRepository {
+  /** Fails if the store is unavailable. */
+  abstract ping(): Promise<void>;
+  /** The clusters that have secrets. */
+  abstract clusterIds(): Promise<readonly string[]>;
+  /** Omits expired records and endpoints. */
+  abstract list(clusterKey: string): Promise<readonly StoredAffiliate[]>;
+  /** @throws DomainError `limited` if the cluster has too many affiliates. */
+  abstract update(clusterKey: string, update: AffiliateUpdate): Promise<void>;
+  abstract delete(clusterKey: string, id: string): Promise<void>;
+  abstract deleteExpired(): Promise<void>;
+}
+
+/** Reports writes by any process. */
+export interface AffiliateChanges {
+  subscribe(clusterKey: string, listener: () => void): () => void;
+}

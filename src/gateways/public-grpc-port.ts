@@ -1,0 +1,33 @@
+/** A gRPC port that machines reach from anywhere, with a connection limit for each source. */
+import { ServerCredentials, type Server } from '@grpc/grpc-js';
+import { createServer } from 'node:net';
+import { sourceOf } from '../domain/quota/source-of';
+import type { Target } from '../platform/network/machine-dialer';
+import { Places } from '../platform/places';
+import { listen, type Listener } from './link/listeners';
+
+/** A whole site, or a load balancer, can share one address. */
+const CONNECTIONS_PER_SOURCE = 5_000;
+
+export interface PublicPort extends Target {
+  /** PEM. Undefined: plaintext, for a trusted network or behind a proxy that terminates TLS. */
+  readonly tls: { readonly cert: string; readonly key: string } | undefined;
+}
+
+export function listenPublicly(server: Server, { host, port, tls }: PublicPort): Promise<Listener> {
+  const injector = server.createConnectionInjector(
+    tls === undefined
+      ? ServerCredentials.createInsecure()
+      : ServerCredentials.createSsl(null, [
+          { cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) },
+        ]),
+  );
+  const sources = new Places(CONNECTIONS_PER_SOURCE);
+  const tcp = createServer((socket) => {
+    const release = sources.take(sourceOf(socket.remoteAddress));
+    return release === undefined
+      ? socket.destroy()
+      : injector.injectConnection(socket.once('close', release));
+  });
+  return listen(tcp, { host, port });
+}

@@ -1,0 +1,54 @@
+/**
+ * Talos shows `os:reader` a linked machine's join token (kernel command line, logs) and identity token (the MetaKey and
+ * UniqueMachineToken resources). This overwrites their signatures in a response. Lengths do not change, so no message
+ * is decoded or held back.
+ */
+
+/** The format of LinkKeys.token, or the part of it that has arrived. */
+const TOKEN = /q[mri]_[0-9a-f-]{36}\.([\w-]{1,22})/g;
+const TOKEN_LENGTH = 62;
+const GRPC_PREFIX = 5;
+const MAX_VARINT = 5;
+
+/** For the uncompressed response of one call. */
+export class LinkTokenMask {
+  /** The gRPC prefix of the current message, and the tag and length of its first field. */
+  private readonly header = Buffer.alloc(GRPC_PREFIX + 1 + MAX_VARINT);
+  private headerLength = 0;
+  private contentLeft = 0;
+  private previous = '';
+
+  /** Changes the chunk in place. Headers are skipped, because Talos cuts a log into messages at any byte. */
+  apply(chunk: Buffer): void {
+    for (let at = 0; at < chunk.length; ) {
+      if (this.contentLeft === 0) {
+        this.readHeader(chunk.readUInt8(at++));
+      } else {
+        const content = chunk.subarray(at, at + this.contentLeft);
+        this.maskContent(content);
+        this.contentLeft -= content.length;
+        at += content.length;
+      }
+    }
+  }
+
+  private readHeader(byte: number): void {
+    this.header[this.headerLength++] = byte;
+    const read = this.headerLength - GRPC_PREFIX;
+    const left = this.header.readUInt32BE(1) - read;
+    const endsVarint = read > 1 && byte < 0x80;
+    if (left === 0 || endsVarint || this.headerLength === this.header.length) {
+      this.contentLeft = left;
+      this.headerLength = 0;
+    }
+  }
+
+  private maskContent(content: Buffer): void {
+    const text = this.previous + content.toString('latin1');
+    for (const { index, 0: token, 1: signature = '' } of text.matchAll(TOKEN)) {
+      const end = index + token.length - this.previous.length;
+      content.fill('x', Math.max(0, end - signature.length), Math.max(0, end));
+    }
+    this.previous = text.slice(-TOKEN_LENGTH);
+  }
+}

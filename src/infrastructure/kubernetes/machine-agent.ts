@@ -1,0 +1,19 @@
+import { Agent, type RequestOptions } from 'node:https';
+import type { Duplex } from 'node:stream';
+import { connect, type ConnectionOptions } from 'node:tls';
+import { dialMachine } from '../../platform/network/machine-dialer';
+
+const CONNECT_MS = 5_000;
+
+/** An HTTPS agent that connects through the machine dialer. A request notices its abort signal only once it is connected. */
+export class MachineAgent extends Agent {
+  override createConnection(
+    options: RequestOptions,
+    done: (error: Error | null, socket: Duplex) => void,
+  ): undefined {
+    dialMachine({ host: options.host ?? '', port: Number(options.port) }, CONNECT_MS).then(
+      (socket) => done(null, connect({ ...(options as ConnectionOptions), socket })),
+      done as (error: unknown) => void,
+    );
+  }
+}

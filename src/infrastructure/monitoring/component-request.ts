@@ -1,0 +1,138 @@
+/** One streamed HTTPS request to the API server or etcd of a machine, on a connection of its own. */
+import { request, type IncomingMessage } from 'node:http';
+import { pipeline, type Readable } from 'node:stream';
+import { checkServerIdentity, connect } from 'node:tls';
+import { createGunzip } from 'node:zlib';
+import { dialMachine, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
+import { minorsUp } from '../../domain/version/parse-version';
+import { type ClientIdentity, contextOf } from '../talos/talos-connection';
+
+export interface ComponentTarget extends Target {
+  /** A name that Talos puts into the component's certificate on every machine. */
+  readonly servername: string;
+  readonly identity: ClientIdentity;
+}
+
+export interface ComponentRequest {
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Sent as JSON with POST. */
+  readonly body?: object;
+  /** Also ends the response body. */
+  readonly signal: AbortSignal;
+  /** Resumes the previous TLS session if it can, which is cheaper but shows no certificate. */
+  readonly resume?: boolean;
+}
+
+export interface ComponentResponse {
+  readonly status: number;
+  readonly contentType: string;
+  /** When the server's certificate expires, in milliseconds since the epoch. NaN for a resumed session. */
+  readonly certificateExpiresAt: number;
+  /** Decompressed. The caller must read or destroy it. */
+  readonly body: Readable;
+}
+
+const CONNECT_MS = 4_000;
+const CHUNK_BYTES = 64 * 1024;
+const ETCD_CLIENT_PORT = 2379;
+/** From Talos 1.14, the client port serves only gRPC. */
+const ETCD_HTTP_PORT = 2383;
+
+/** The latest session with each server. Node.js reports only those of verified servers. */
+const tlsSessions = new WeakMap<ClientIdentity, Map<string, Buffer>>();
+
+export const apiServerAt = (endpoint: string, identity: ClientIdentity): ComponentTarget => ({
+  ...splitEndpoint(endpoint),
+  servername: 'kubernetes',
+  identity,
+});
+
+/** The machine reports only the port. The host is the one that its provider registered. */
+export function etcdAt(
+  talosEndpoint: string,
+  {
+    clientPort,
+    talosVersion = '',
+  }: { readonly clientPort?: number | undefined; readonly talosVersion?: string | undefined },
+  identity: ClientIdentity,
+): ComponentTarget {
+  if (clientPort === undefined) {
+    throw new Error('the etcd client port is unknown');
+  }
+  const hasHttpPort = clientPort === ETCD_CLIENT_PORT && (minorsUp('1.14', talosVersion) ?? -1) >= 0;
+  return {
+    host: splitEndpoint(talosEndpoint).host,
+    port: hasHttpPort ? ETCD_HTTP_PORT : clientPort,
+    servername: 'localhost',
+    identity,
+  };
+}
+
+export async function requestComponent(
+  target: ComponentTarget,
+  { path, headers, body, signal, resume }: ComponentRequest,
+): Promise<ComponentResponse> {
+  const { servername, identity } = target;
+  const secureContext = contextOf(identity);
+  const sessions = tlsSessions.get(identity) ?? new Map<string, Buffer>();
+  const server = `${servername} ${target.host} ${target.port}`;
+  tlsSessions.set(identity, sessions);
+  let certificateExpiresAt = NaN;
+  const socket = connect({
+    socket: await dialMachine(target, CONNECT_MS),
+    servername,
+    secureContext,
+    session: resume === true ? sessions.get(server) : undefined,
+    checkServerIdentity: (name, certificate) => {
+      certificateExpiresAt = Date.parse(certificate.valid_to);
+      return checkServerIdentity(name, certificate);
+    },
+  });
+  socket.on('error', () => {
+    sessions.delete(server);
+    socket.destroy();
+  });
+  if (resume === true) {
+    socket.once('session', (session) => sessions.set(server, session));
+  }
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const method = body === undefined ? 'GET' : 'POST';
+    const sent = { ...headers, host: servername, 'accept-encoding': 'gzip' };
+    request({ method, path, headers: sent, signal, createConnection: () => socket }, resolve)
+      .on('error', reject)
+      .end(body && JSON.stringify(body));
+  }).catch((error: unknown) => {
+    socket.destroy();
+    throw error;
+  });
+  response.once('close', () => socket.destroy());
+  return {
+    status: response.statusCode ?? 0,
+    contentType: response.headers['content-type'] ?? 'text/plain',
+    certificateExpiresAt,
+    // The reader gets pipeline errors from the returned stream.
+    body:
+      response.headers['content-encoding'] === 'gzip'
+        ? pipeline(response, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined)
+        : response,
+  };
+}
+
+/** @throws Error unless the component answers with its metrics. */
+export async function requestMetrics(
+  target: ComponentTarget,
+  signal: AbortSignal,
+): Promise<ComponentResponse> {
+  const response = await requestComponent(target, {
+    path: '/metrics',
+    headers: { accept: 'text/plain' },
+    signal,
+    resume: true,
+  });
+  if (response.status !== 200) {
+    response.body.destroy();
+    throw new Error(`/metrics returned ${response.status}`);
+  }
+  return response;
+}

@@ -1,0 +1,126 @@
+import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
+import { createServer, type Server } from 'node:https';
+import { gzipSync } from 'node:zlib';
+import type { AddressInfo } from 'node:net';
+import { newSecrets } from '../../../test/support/simulated-cloud';
+import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
+import type { MachineReading } from '../../domain/monitoring/derive-sample';
+import { CertificateAuthority } from '../pki/certificate-authority';
+import { etcdAt } from './component-request';
+import { ControlPlaneCredentials } from './control-plane-credentials';
+import { MachineScraper } from './machine-scraper';
+import type { TLSSocket } from 'node:tls';
+import { ClientIdentities } from '../talos/client-identities';
+
+const METRICS = `# TYPE apiserver_request_total counter
+apiserver_request_total{code="200",verb="GET"} 1e+02
+apiserver_request_total{code="503",verb="GET"} 5 1700000000
+apiserver_request_total_other 9
+apiserver_request_duration_seconds_bucket{verb="GET",le="0.1"} 7
+apiserver_request_duration_seconds_bucket{verb="PUT",le="0.1"} 1
+apiserver_request_duration_seconds_bucket{verb="WATCH",le="0.1"} 50
+process_start_time_seconds 12
+`;
+type Respond = (response: ServerResponse) => unknown;
+const gzipped =
+  (text: string): Respond =>
+  (response) =>
+    response.setHeader('content-encoding', 'gzip').end(gzipSync(text));
+
+let server: Server;
+let secrets: SecretsBundle;
+let respond: Respond;
+
+beforeAll(async () => {
+  secrets = await newSecrets();
+  const ca = await CertificateAuthority.load(secrets.certs.k8s);
+  const { crt, key } = await ca.issue({
+    commonName: 'api',
+    dnsNames: ['kubernetes'],
+    usage: 'server',
+    now: new Date(),
+    ttlMs: 3_600_000,
+  });
+  server = createServer({ cert: crt, key }, ({ url }, response) =>
+    url === '/readyz' ? response.end('ok') : respond(response),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+});
+afterAll(() => server.close().closeAllConnections());
+
+async function read(
+  how: Respond,
+  bundle = secrets,
+  identities?: ClientIdentities,
+): Promise<MachineReading | undefined> {
+  respond = how;
+  const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const machines = [{ hostname: 'a', nodeName: 'a', talosEndpoint: endpoint, kubernetesEndpoint: endpoint }];
+  const scraper = new MachineScraper(
+    new ControlPlaneCredentials({ load: async () => bundle }, identities),
+    3_000,
+  );
+  return (
+    await scraper.scrape({ clusterId: 'c', tenantId: 't', managed: true, secretsRevision: 0, machines })
+  ).machines['a'];
+}
+
+test('sums the series, without the latency of watches', async () => {
+  expect((await read(gzipped(METRICS)))?.api).toEqual({
+    startTime: 12,
+    requests: 105,
+    errors: 5,
+    latency: { '0.1': 8 },
+  });
+});
+
+test('a later scrape resumes its TLS session, and still sees the certificate', async () => {
+  const identities = new ClientIdentities(() => new Date());
+  const resumed: boolean[] = [];
+  const record: Respond = (response) => {
+    resumed.push((response.socket as TLSSocket).isSessionReused());
+    response.end(METRICS);
+  };
+  const first = await read(record, secrets, identities);
+  expect(await read(record, secrets, identities)).toEqual(first);
+  expect(resumed).toEqual([false, true]);
+});
+
+test.each<[string, Respond]>([
+  ['never ends', (response) => response.write(METRICS)],
+  ['breaks off', (response) => response.write(METRICS, () => response.destroy())],
+  ['is truncated', gzipped(METRICS.slice(0, -2))],
+  ['is huge', gzipped(METRICS + '# padding\n'.repeat(4_000_000))],
+  ['has an endless line', gzipped(`${METRICS}${'x'.repeat(1_000_000)}\n`)],
+  ['has an invalid value', gzipped(`${METRICS}apiserver_request_total NaN\n`)],
+  [
+    'has too many buckets',
+    gzipped(
+      METRICS +
+        Array.from(
+          { length: 99 },
+          (_, le) => `apiserver_request_duration_seconds_bucket{le="${le}"} 1\n`,
+        ).join(''),
+    ),
+  ],
+  ['is not metrics', gzipped('<html>\n')],
+  ['is not gzip', (response) => response.setHeader('content-encoding', 'gzip').end(METRICS)],
+  ['is an error', (response) => response.writeHead(500).end(METRICS)],
+])('a response that %s is a gap, and no downtime', async (_, how) => {
+  expect(await read(how)).toEqual({ apiReady: true, certificateExpiresAt: expect.any(Number) });
+});
+
+test("another cluster's API server is not trusted", async () => {
+  expect(await read(gzipped(METRICS), await newSecrets())).toEqual({ apiReady: false });
+});
+
+test.each([
+  ['1.13.9', 2379],
+  ['1.14.0', 2383],
+])('Talos %s serves etcd metrics on port %d', (talosVersion, port) => {
+  expect(etcdAt('a:50000', { clientPort: 2379, talosVersion }, { ca: '', crt: '', key: '' })).toMatchObject({
+    host: 'a',
+    port,
+  });
+});

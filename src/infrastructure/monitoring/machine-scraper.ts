@@ -1,0 +1,87 @@
+/** Scrapes the API server, etcd and Talos API of control-plane machines. */
+import { Readable } from 'node:stream';
+import type { MachineReading, Scrape } from '../../domain/monitoring/derive-sample';
+import {
+  type ControlPlane,
+  type ControlPlaneMachine,
+  ControlPlaneScraper,
+  type ScrapedComponent,
+} from '../../modules/monitoring/control-planes';
+import {
+  apiServerAt,
+  type ComponentTarget,
+  etcdAt,
+  requestComponent,
+  requestMetrics,
+} from './component-request';
+import type { ControlPlaneCredentials, PlaneCredentials } from './control-plane-credentials';
+import { readApiServerCounters, readEtcdCounters } from './read-counters';
+import { wholeLines } from './read-exposition';
+import { mergeParts, readMachineUsage } from './read-machine-usage';
+
+/** Shorter than the time that a process has to shut down. */
+const SCRAPE_MS = 8_000;
+
+export class MachineScraper extends ControlPlaneScraper {
+  constructor(
+    private readonly credentials: ControlPlaneCredentials,
+    private readonly timeoutMs = SCRAPE_MS,
+  ) {
+    super();
+  }
+
+  async scrape(plane: ControlPlane): Promise<Scrape> {
+    const credentials = await this.credentials.of(plane);
+    const at = Date.now();
+    const readings = await Promise.all(
+      plane.machines.map(
+        async (machine) => [machine.hostname, await this.read(machine, credentials)] as const,
+      ),
+    );
+    return { at, caExpiresAt: credentials.caExpiresAt, machines: Object.fromEntries(readings) };
+  }
+
+  async openMetrics(
+    plane: ControlPlane,
+    machine: ControlPlaneMachine,
+    component: ScrapedComponent,
+    signal: AbortSignal,
+  ): Promise<AsyncIterable<string>> {
+    const target = locate(machine, component, await this.credentials.of(plane));
+    return wholeLines((await requestMetrics(target, signal)).body);
+  }
+
+  private async read(machine: ControlPlaneMachine, credentials: PlaneCredentials): Promise<MachineReading> {
+    const metricsOf = async (component: ScrapedComponent): Promise<Readable> =>
+      (await requestMetrics(locate(machine, component, credentials), AbortSignal.timeout(this.timeoutMs)))
+        .body;
+    const apiServer = locate(machine, 'kube-apiserver', credentials);
+    const parts = await mergeParts([
+      // A second attempt keeps a lost packet, or a pause of this process, from counting as downtime.
+      this.probe(apiServer).catch(() => this.probe(apiServer)),
+      metricsOf('kube-apiserver').then(async (body) => ({ api: await readApiServerCounters(body) })),
+      metricsOf('etcd').then(async (body) => ({ etcd: await readEtcdCounters(body) })),
+      readMachineUsage(machine.talosEndpoint, credentials.talos, Date.now() + this.timeoutMs),
+    ]);
+    return { apiReady: false, ...parts };
+  }
+
+  private async probe(apiServer: ComponentTarget): Promise<MachineReading> {
+    const signal = AbortSignal.timeout(this.timeoutMs / 2);
+    const { status, body, certificateExpiresAt } = await requestComponent(apiServer, {
+      path: '/readyz',
+      signal,
+    });
+    body.destroy();
+    return { apiReady: status === 200, certificateExpiresAt };
+  }
+}
+
+const locate = (
+  machine: ControlPlaneMachine,
+  component: ScrapedComponent,
+  { etcd, kubernetes }: PlaneCredentials,
+): ComponentTarget =>
+  component === 'etcd'
+    ? etcdAt(machine.talosEndpoint, machine, etcd)
+    : apiServerAt(machine.kubernetesEndpoint, kubernetes);

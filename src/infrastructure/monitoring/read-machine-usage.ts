@@ -1,0 +1,60 @@
+/** CPU, memory, disk and etcd size from the Talos API. */
+import type { MachineReading } from '../../domain/monitoring/derive-sample';
+import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
+import { type ClientIdentity, type TalosConnection, unary } from '../talos/talos-connection';
+import { withConnection } from '../talos/shared-connections';
+
+type Part = Partial<MachineReading>;
+
+/** etcd's data is on /var, unless it has a volume of its own. */
+const DATA_MOUNTS = ['/var', '/var/lib/etcd'];
+
+/** Leaves out the parts that fail. */
+export async function mergeParts(parts: readonly Promise<Part>[]): Promise<Part> {
+  const read = await Promise.all(parts.map((part) => part.catch((): Part => ({}))));
+  return read.reduce((all, part) => ({ ...all, ...part }), {});
+}
+
+export function readMachineUsage(
+  endpoint: string,
+  identity: ClientIdentity,
+  deadline: number,
+): Promise<Part> {
+  return withConnection(endpoint, identity, async (connection, discard) => {
+    const usage = await mergeParts([cpu, memory, disk, etcdSize].map((read) => read(connection, deadline)));
+    if (Object.keys(usage).length === 0) {
+      discard();
+    }
+    return usage;
+  });
+}
+
+async function cpu({ machine }: TalosConnection, deadline: number): Promise<Part> {
+  const times = (await unary(machine, MachineServiceService.systemStat, {}, deadline)).messages[0]?.cpuTotal;
+  if (times === undefined) {
+    return {};
+  }
+  const busySeconds = times.user + times.nice + times.system + times.irq + times.softIrq + times.steal;
+  return { cpu: { busySeconds, totalSeconds: busySeconds + times.idle + times.iowait } };
+}
+
+async function memory({ machine }: TalosConnection, deadline: number): Promise<Part> {
+  const info = (await unary(machine, MachineServiceService.memory, {}, deadline)).messages[0]?.meminfo;
+  return info === undefined ? {} : { memoryRatio: 1 - Number(info.memavailable) / Number(info.memtotal) };
+}
+
+async function disk({ machine }: TalosConnection, deadline: number): Promise<Part> {
+  const { messages } = await unary(machine, MachineServiceService.mounts, {}, deadline);
+  const ratios = (messages[0]?.stats ?? [])
+    .filter(({ mountedOn }) => DATA_MOUNTS.includes(mountedOn))
+    .map(({ size, available }) => 1 - Number(available) / Number(size));
+  return ratios.length === 0 ? {} : { diskRatio: Math.max(...ratios) };
+}
+
+async function etcdSize({ machine }: TalosConnection, deadline: number): Promise<Part> {
+  const member = (await unary(machine, MachineServiceService.etcdStatus, {}, deadline)).messages[0]
+    ?.memberStatus;
+  return member === undefined
+    ? {}
+    : { etcdSizeBytes: Number(member.dbSize), etcdUsedBytes: Number(member.dbSizeInUse) };
+}

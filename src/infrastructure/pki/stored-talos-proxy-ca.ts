@@ -1,0 +1,36 @@
+import type { CertificateWithKey } from '../../modules/providers/provider-ca';
+import { callerUri, TalosProxyCa, type TalosCallerId } from '../../modules/talos-access/talos-proxy-ca';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
+import { StoredCa } from './stored-ca';
+
+export class StoredTalosProxyCa extends TalosProxyCa {
+  private readonly ca: StoredCa;
+
+  constructor(
+    store: SecretRepository,
+    private readonly now: () => Date,
+  ) {
+    super();
+    this.ca = new StoredCa({ store, now, secret: 'talos-door-ca', name: 'quorate talos door' });
+  }
+
+  caPem(): Promise<string> {
+    return this.ca.pem();
+  }
+
+  issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey> {
+    return this.ca.issueServerCertificate(names);
+  }
+
+  async issueCallerCertificate(caller: TalosCallerId, ttlSeconds: number): Promise<CertificateWithKey> {
+    const authority = await this.ca.authority();
+    const { crt, key } = await authority.issue({
+      commonName: `token ${caller.tokenId}`,
+      uris: [callerUri(caller)],
+      usage: 'client',
+      now: this.now(),
+      ttlMs: ttlSeconds * 1000,
+    });
+    return { certificatePem: crt, keyPem: key };
+  }
+}

@@ -1,0 +1,69 @@
+/** The API's most frequent reads. They use SQL because Prisma cannot select part of a JSON column. */
+import { Prisma } from '../../../generated/prisma/client';
+import type { ClusterOverview, ClusterWish } from '../../../modules/clusters/cluster.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
+import { partOfName } from '../part-of-name';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+
+const { sql } = Prisma;
+
+/** jsonb_to_record decompresses a large spec once; each `spec ->` would do so again. */
+const OVERVIEW = sql`
+    SELECT id, name, managed, hidden_nodes AS "hiddenNodes", generation, observed_generation AS "observedGeneration",
+           version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
+           upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", restore,
+           ca_rotation AS "caRotation", created_at AS "createdAt", updated_at AS "updatedAt",
+           (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",
+                     'labels', labels, 'controlPlane', json_build_object('source', "controlPlane" -> 'source'))
+            FROM jsonb_to_record(spec) AS s("talosVersion" text, "kubernetesVersion" text, labels jsonb, "controlPlane" jsonb)
+           ) AS spec`;
+
+/** Each row arrives as one JSON text, because Prisma walks and copies every value of a JSON column. */
+async function select(tx: TenantTx, clauses: Prisma.Sql): Promise<ClusterOverview[]> {
+  const rows = await clientOf(tx).$queryRaw<{ json: string }[]>`
+    SELECT (SELECT row_to_json(overview)::text FROM (${OVERVIEW}) overview) AS json FROM clusters ${clauses}`;
+  return rows.map(({ json }) => {
+    const row = JSON.parse(json) as ClusterOverview;
+    return {
+      ...row,
+      createdAt: new Date(row.createdAt),
+      updatedAt: new Date(row.updatedAt),
+      bootstrappedAt: row.bootstrappedAt && new Date(row.bootstrappedAt),
+      deleteRequestedAt: row.deleteRequestedAt && new Date(row.deleteRequestedAt),
+    };
+  });
+}
+
+export async function findOverview(
+  tx: TenantTx,
+  by: { name: string } | { id: string },
+): Promise<ClusterOverview | undefined> {
+  const [row] = await select(tx, 'id' in by ? sql`WHERE id = ${by.id}::uuid` : sql`WHERE name = ${by.name}`);
+  return row;
+}
+
+export async function listOverviews(
+  tx: TenantTx,
+  { size, after }: PageRequest,
+  { order = 'name', search, states, talosVersion, kubernetesVersion }: ClusterWish,
+): Promise<Page<ClusterOverview>> {
+  // IDs are time-ordered.
+  const key = order.endsWith('name') ? 'name' : 'id';
+  const column = Prisma.raw(key);
+  const [follows, direction] = order.startsWith('-') ? [sql`<`, sql`DESC`] : [sql`>`, sql`ASC`];
+  const filters = [
+    sql`true`,
+    after !== undefined && sql`${column} ${follows} ${after[0] ?? ''}`,
+    search !== undefined && sql`name ILIKE ${`%${partOfName(search).contains}%`}`,
+    states !== undefined &&
+      sql`CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END = ANY(${states}::text[])`,
+    talosVersion !== undefined && sql`spec ->> 'talosVersion' = ${talosVersion}`,
+    kubernetesVersion !== undefined && sql`spec ->> 'kubernetesVersion' = ${kubernetesVersion}`,
+  ].filter((filter) => filter !== false);
+  const rows = await select(
+    tx,
+    sql`WHERE ${Prisma.join(filters, ' AND ')} ORDER BY ${column} ${direction} LIMIT ${size + 1}`,
+  );
+  return cutPage(rows, size, (row) => [row[key]]);
+}

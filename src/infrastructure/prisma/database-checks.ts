@@ -1,0 +1,105 @@
+/** Whether a database can serve this release. A ConfigError names the fix; any other error means that it is unreachable. */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { readdir } from 'node:fs/promises';
+import { Client, DatabaseError } from 'pg';
+import { ConfigError, sessionUrls, type ConfigValues } from '../../platform/config/config';
+import { within } from '../../platform/within';
+import { MIGRATIONS_DIR } from './platform-backups/replay-migrations';
+
+const TIMEOUT_MS = 3_000;
+/** undefined_table and insufficient_privilege: the migrations that create and grant the table have not run. */
+const UNMIGRATED = ['42P01', '42501'];
+
+export async function withClient<T>(url: string, work: (client: Client) => Promise<T>): Promise<T> {
+  const client = new Client({
+    connectionString: url,
+    options: '-c TimeZone=UTC',
+    connectionTimeoutMillis: TIMEOUT_MS,
+    query_timeout: TIMEOUT_MS,
+  });
+  client.on('error', () => undefined);
+  try {
+    await client.connect();
+    return await work(client);
+  } catch (error) {
+    throw error instanceof DatabaseError && error.message.includes('unsupported startup parameter')
+      ? new ConfigError(
+          'PgBouncer refuses the connection. Set "ignore_startup_parameters = options" in pgbouncer.ini.',
+        )
+      : error;
+  } finally {
+    await client.end().catch(() => undefined);
+  }
+}
+
+/** Migrations are additive, so a database that is ahead of this release passes. */
+export async function checkSchema({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
+  const applied = await withClient(DATABASE_SYSTEM_URL, appliedMigrations);
+  const pending = (await readdir(MIGRATIONS_DIR)).filter(
+    (name) => /^\d/.test(name) && !applied.includes(name),
+  );
+  if (pending.length > 0) {
+    throw new ConfigError(
+      `The database schema is behind this release: ${pending[0] ?? ''} is not applied. Run "npm run db:deploy" with the schema owner's DATABASE_URL.`,
+    );
+  }
+}
+
+async function appliedMigrations(client: Client): Promise<string[]> {
+  try {
+    const { rows } = await client.query<{ name: string }>(
+      'SELECT migration_name AS name FROM _prisma_migrations WHERE finished_at IS NOT NULL',
+    );
+    return rows.map(({ name }) => name);
+  } catch (error) {
+    if (error instanceof DatabaseError && UNMIGRATED.includes(error.code ?? '')) {
+      return [];
+    }
+    throw error;
+  }
+}
+
+export async function checkPooling(values: ConfigValues): Promise<void> {
+  const { app, system } = sessionUrls(values);
+  await requireSession(app, 'DATABASE_DIRECT_URL');
+  await requireSession(system, 'DATABASE_SYSTEM_DIRECT_URL');
+  await withClient(values.DATABASE_URL, requireUtc);
+  await withClient(values.DATABASE_SYSTEM_URL, requireUtc);
+}
+
+/** A pooler reports a process ID of its own. Only in session mode does it pass on a notification to an idle client. */
+function requireSession(url: string, setting: string): Promise<void> {
+  return withClient(url, async (client) => {
+    const { rows } = await client.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
+    if (rows[0]?.pid === Reflect.get(client, 'processID')) {
+      return;
+    }
+    const channel = `probe_${randomBytes(8).toString('hex')}`;
+    await client.query(`LISTEN ${channel}`);
+    const notified = once(client, 'notification');
+    notified.catch(() => undefined);
+    await withClient(url, (other) => other.query(`NOTIFY ${channel}`));
+    await within(
+      TIMEOUT_MS,
+      notified,
+      () =>
+        new ConfigError(
+          `The database is behind a transaction pooler, which breaks leader election and notifications. Set ${setting} to a direct connection for the same role.`,
+        ),
+    );
+  });
+}
+
+/** A pooler may drop the time zone that Quorate asks for, and Prisma would then shift every timestamp. */
+async function requireUtc(client: Client): Promise<void> {
+  const { rows } = await client.query<{ zone: string; role: string }>(
+    `SELECT current_setting('TimeZone') AS zone, current_user AS role`,
+  );
+  const { zone = '', role = '' } = rows[0] ?? {};
+  if (!/^(Etc\/)?(UTC|GMT)$/i.test(zone)) {
+    throw new ConfigError(
+      `Pooled sessions use the time zone ${zone}. Run "ALTER ROLE ${role} SET timezone = 'UTC'" and restart the pooler.`,
+    );
+  }
+}

@@ -1,0 +1,25 @@
+import { type ControlPlane, ControlPlaneRepository } from '../../../modules/monitoring/control-planes';
+import type { SystemPrisma } from '../prisma-clients';
+
+export class PrismaControlPlaneRepository extends ControlPlaneRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  /** A machine that its provider no longer lists is included for as long as it answers. */
+  find(clusterIds: readonly string[]): Promise<ControlPlane[]> {
+    return this.prisma.$queryRaw`
+      SELECT c.id AS "clusterId", c.tenant_id AS "tenantId", c.managed,
+        coalesce((SELECT revision FROM secrets WHERE cluster_id = c.id), 0) AS "secretsRevision",
+        (SELECT coalesce(json_agg(json_strip_nulls(json_build_object(
+            'hostname', m.hostname, 'nodeName', coalesce(m.history ->> 'nodeName', m.hostname),
+            'talosEndpoint', m.talos_endpoint, 'kubernetesEndpoint', m.kubernetes_endpoint,
+            'talosVersion', m.facts -> 'talosVersion', 'clientPort', m.facts #> '{etcd,clientPort}'
+          )) ORDER BY m.hostname), '[]')
+          FROM machines m JOIN machine_sets s ON s.id = m.machine_set_id
+          WHERE m.cluster_id = c.id AND s.role = 'control-plane' AND m.config_applied_at IS NOT NULL
+            AND (m.gone_at IS NULL OR m.facts ->> 'contact' = 'configured')
+        ) AS machines
+      FROM clusters c WHERE c.id = ANY (${clusterIds}::uuid[])`;
+  }
+}

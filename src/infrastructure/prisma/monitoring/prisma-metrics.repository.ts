@@ -1,0 +1,84 @@
+import { Prisma } from '../../../generated/prisma/client';
+import { byMetric, type Sample, type Uptime } from '../../../domain/monitoring/samples';
+import type { Grid } from '../../../domain/monitoring/time-series';
+import {
+  type ChartMarker,
+  FleetMetricsRepository,
+  type FleetMonitor,
+  MetricsRepository,
+  type MonitoredCluster,
+} from '../../../modules/monitoring/metrics.repository';
+import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
+import type { SystemPrisma } from '../prisma-clients';
+import { clientOf } from '../prisma-tenant-unit-of-work';
+import { MONITORED_STATES } from './prisma-collection.repository';
+
+const COLUMNS = Prisma.sql`
+  c.id, c.name, c.managed, CASE WHEN c.managed THEN c.spec #>> '{controlPlane,source,size}' END AS size,
+  date_part('epoch', m.since) * 1000 AS since, (m.state #>> '{scrape,at}')::float8 AS "scrapedAt", m.state -> 'latest' AS latest`;
+const CLUSTERS = Prisma.sql`clusters c LEFT JOIN cluster_monitors m ON m.cluster_id = c.id`;
+const UPTIME = Prisma.sql`coalesce(sum(up_seconds), 0)::int AS "upSeconds", coalesce(sum(down_seconds), 0)::int AS "downSeconds"`;
+
+export class PrismaMetricsRepository extends MetricsRepository {
+  async findCluster(tx: TenantTx, name: string): Promise<MonitoredCluster | undefined> {
+    const [row] = await clientOf(tx).$queryRaw<
+      MonitoredCluster[]
+    >`SELECT ${COLUMNS} FROM ${CLUSTERS} WHERE c.name = ${name}`;
+    return row;
+  }
+
+  listClusters(tx: TenantTx): Promise<MonitoredCluster[]> {
+    return clientOf(tx).$queryRaw`
+      SELECT ${COLUMNS} FROM ${CLUSTERS} WHERE c.state = ANY (${MONITORED_STATES}) ORDER BY c.name`;
+  }
+
+  async samples(
+    tx: TenantTx,
+    clusterId: string,
+    { hourly, from }: Pick<Grid, 'hourly' | 'from'>,
+  ): Promise<Sample[]> {
+    const rows = await clientOf(tx).$queryRaw<(Uptime & { at: Date; metrics: (number | null)[] })[]>`
+      SELECT at, up_seconds AS "upSeconds", down_seconds AS "downSeconds", to_json(metrics) AS metrics
+      FROM cluster_samples WHERE cluster_id = ${clusterId}::uuid AND hourly = ${hourly} AND at >= ${new Date(from)}
+      ORDER BY at`;
+    return rows.map(({ at, metrics, ...uptime }) => ({
+      ...uptime,
+      at: at.getTime(),
+      values: byMetric((_, index) => metrics[index] ?? undefined),
+    }));
+  }
+
+  async uptime(tx: TenantTx, clusterId: string, from: number): Promise<Uptime> {
+    const [row] = await clientOf(tx).$queryRaw<[Uptime]>`
+      SELECT ${UPTIME} FROM cluster_samples WHERE cluster_id = ${clusterId}::uuid AND hourly AND at >= ${new Date(from)}`;
+    return row;
+  }
+
+  markers(tx: TenantTx, clusterId: string, from: number): Promise<ChartMarker[]> {
+    return clientOf(tx).$queryRaw`
+      SELECT * FROM (
+        SELECT o.created_at AS at, k.kind, k.message FROM operations o JOIN (VALUES
+          ('upgrade', 'upgrade', 'Talos upgrade'), ('upgrade-kubernetes', 'upgrade', 'Kubernetes upgrade'),
+          ('restore', 'repair', 'etcd restore'), ('rotate-ca', 'maintenance', 'CA rotation')
+        ) k (operation, kind, message) ON k.operation = o.kind WHERE o.cluster_id = ${clusterId}::uuid
+        UNION ALL
+        SELECT started_at, 'repair', 'Replacing ' || hostname FROM remediations WHERE cluster_id = ${clusterId}::uuid
+        UNION ALL
+        SELECT last_at, CASE reason WHEN 'EtcdDefragmented' THEN 'maintenance' ELSE 'repair' END, message FROM events
+        WHERE cluster_id = ${clusterId}::uuid AND reason IN ('Repairing', 'EtcdSpaceRecovered', 'EtcdDefragmented')
+      ) markers WHERE at >= ${new Date(from)} ORDER BY at DESC LIMIT 50`;
+  }
+}
+
+export class PrismaFleetMetricsRepository extends FleetMetricsRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  list(from: number): Promise<FleetMonitor[]> {
+    return this.prisma.$queryRaw`
+      SELECT ${COLUMNS}, t.name AS tenant, u.* FROM ${CLUSTERS} JOIN tenants t ON t.id = c.tenant_id,
+        LATERAL (SELECT ${UPTIME} FROM cluster_samples WHERE cluster_id = c.id AND hourly AND at >= ${new Date(from)}) u
+      WHERE c.managed AND c.state = ANY (${MONITORED_STATES}) ORDER BY t.name, c.name`;
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Keeps a new worker from reconciling while a worker of an older release runs. The two would render different machine
+ * configs and undo each other's rollouts.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Pool } from 'pg';
+import { reasonOf } from '../../../reconcile/runtime/reason-of';
+import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
+
+/**
+ * Every worker keeps a leader-election session, which PostgreSQL ends 30 seconds after the worker dies or hangs. A
+ * release that changes machine configs or rollout state takes a new name and adds the last one to the list.
+ */
+export const WORKER_SESSION = 'quorate-leader-2';
+const OLDER_SESSIONS = ['quorate-leader'];
+
+const OLDER_WORKERS = `
+  SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
+const POLL_MS = 1_000;
+/** A worker that loses its session reconnects after two seconds, so one poll without it proves nothing. */
+const CONFIRMATIONS = 5;
+
+export class WorkerStandby {
+  private stopped = false;
+  private waiting: Promise<void> | undefined;
+
+  constructor(
+    private readonly pool: Pool,
+    private readonly log: ReconcileLog,
+  ) {}
+
+  /** Resolves also on standby: a rolling upgrade stops an old replica only after a new one is ready. */
+  async start(activate: () => Promise<void>): Promise<void> {
+    if (await this.noOlderWorkers()) {
+      return activate();
+    }
+    this.log.warn({}, 'on standby until all workers of the previous release have stopped');
+    // A failed activation is an unhandled rejection, which ends the process as a failed start does.
+    this.waiting = this.wait(activate);
+  }
+
+  async stop(): Promise<void> {
+    this.stopped = true;
+    await this.waiting;
+  }
+
+  private async wait(activate: () => Promise<void>): Promise<void> {
+    for (let confirmed = 0; confirmed < CONFIRMATIONS; ) {
+      await sleep(POLL_MS);
+      if (this.stopped) {
+        return;
+      }
+      confirmed = (await this.noOlderWorkers()) ? confirmed + 1 : 0;
+    }
+    this.log.info({}, 'leaving standby');
+    await activate();
+  }
+
+  private async noOlderWorkers(): Promise<boolean> {
+    try {
+      return (await this.pool.query(OLDER_WORKERS, [OLDER_SESSIONS])).rowCount === 0;
+    } catch (error) {
+      this.log.warn({ error: reasonOf(error) }, 'cannot check for workers of the previous release');
+      return false;
+    }
+  }
+}

@@ -1,0 +1,15 @@
+import { statementNames } from './statement-names';
+
+test('each statement keeps a name of its own, up to a limit', () => {
+  const nameOf = statementNames();
+  const nameAll = () =>
+    Array.from({ length: 600 }, (_, index) => nameOf({ sql: `SELECT $1 + ${index}`, args: [1] }));
+  const names = nameAll();
+  expect(new Set(names.slice(0, 500)).size).toBe(500);
+  expect(new Set(names.slice(500))).toEqual(new Set(['']));
+  expect(nameAll()).toEqual(names);
+});
+
+test.each([0, 100])('a statement with %i parameters stays unnamed', (length) => {
+  expect(statementNames()({ sql: 'SELECT', args: Array.from({ length }) })).toBe('');
+});

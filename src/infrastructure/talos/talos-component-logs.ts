@@ -1,0 +1,32 @@
+import { ComponentLogs } from '../../modules/logs/component-logs';
+import type { ControlPlane, ControlPlaneMachine } from '../../modules/monitoring/control-planes';
+import type { ControlPlaneCredentials } from '../monitoring/control-plane-credentials';
+import { readLog } from './read-log';
+import { TalosConnection } from './talos-connection';
+
+const READ_MS = 5_000;
+
+export class TalosComponentLogs extends ComponentLogs {
+  constructor(private readonly credentials: ControlPlaneCredentials) {
+    super();
+  }
+
+  async tail(
+    plane: ControlPlane,
+    { talosEndpoint, nodeName }: ControlPlaneMachine,
+    component: string,
+    lines: number,
+  ): Promise<string> {
+    const connection = TalosConnection.authenticated(talosEndpoint, (await this.credentials.of(plane)).talos);
+    try {
+      return await readLog(
+        connection,
+        { component, nodeName, containerId: undefined },
+        Date.now() + READ_MS,
+        lines,
+      );
+    } finally {
+      connection.close();
+    }
+  }
+}

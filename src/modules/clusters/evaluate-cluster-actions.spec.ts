@@ -1,0 +1,169 @@
+import type { Principal } from '../../domain/access/principal';
+import type { AccessRole } from '../../domain/access/roles';
+import type { ClusterMachineRow, ClusterRow } from './cluster.repository';
+import { evaluateClusterActions, evaluateMachineActions, type Viewer } from './evaluate-cluster-actions';
+
+const acme = { id: 't1', name: 'acme' };
+const viewer = (role: AccessRole, rest: Partial<Principal> = {}): Viewer => ({
+  tenant: acme,
+  principal: {
+    tokenId: 'k',
+    name: 'ci',
+    tenantId: 't1',
+    tenantName: 'acme',
+    role,
+    isPlatform: false,
+    ...rest,
+  },
+});
+const upToDate = { type: 'TalosUpToDate', status: 'True', reason: 'AsWanted' };
+const cluster = (rest: object = {}): ClusterRow =>
+  ({
+    id: 'c1',
+    name: 'shop',
+    spec: {},
+    upgradeHold: null,
+    restore: null,
+    caRotation: null,
+    deleteRequestedAt: null,
+    bootstrappedAt: new Date(0),
+    generation: 1,
+    observedGeneration: 1,
+    conditions: [upToDate],
+    ...rest,
+  }) as unknown as ClusterRow;
+const machine = (rest: object = {}): ClusterMachineRow =>
+  ({
+    name: 'w1',
+    clusterId: 'c1',
+    role: 'worker',
+    managed: false,
+    state: 'Running',
+    ...rest,
+  }) as unknown as ClusterMachineRow;
+
+const codes = ({ refusedActions }: { refusedActions: { action: string; code: string }[] }): object =>
+  Object.fromEntries(refusedActions.map(({ action, code }) => [action, code]));
+
+const caRotation = { by: 'ada', at: '2026-01-01T00:00:00Z', reason: 'leaked' };
+
+test.each([
+  {
+    name: 'an operator, of a cluster at rest',
+    row: cluster(),
+    by: viewer('operator'),
+    refused: { 'abort-upgrade': 'NOTHING_TO_ABORT', 'retry-upgrade': 'NOTHING_TO_RETRY' },
+  },
+  {
+    name: 'an operator, of one in an upgrade that halted',
+    row: cluster({ conditions: [{ ...upToDate, status: 'False', reason: 'RolledBack' }] }),
+    by: viewer('operator'),
+    refused: { 'rotate-ca': 'UPGRADE_RUNNING' },
+  },
+  {
+    name: 'an operator, of one that is being deleted, whatever else was asked for',
+    row: cluster({ deleteRequestedAt: new Date(0), caRotation }),
+    by: viewer('operator'),
+    refused: {
+      'pause-upgrade': 'CLUSTER_DELETING',
+      'resume-upgrade': 'CLUSTER_DELETING',
+      'abort-upgrade': 'CLUSTER_DELETING',
+      'retry-upgrade': 'NOTHING_TO_RETRY',
+      scale: 'CLUSTER_DELETING',
+      'rotate-ca': 'CLUSTER_DELETING',
+      kubeconfig: 'CLUSTER_DELETING',
+    },
+  },
+  {
+    name: 'an operator, of one that has just been made',
+    row: cluster({ bootstrappedAt: null, observedGeneration: 0 }),
+    by: viewer('operator'),
+    refused: {
+      'rotate-ca': 'CLUSTER_NOT_READY',
+      'retry-upgrade': 'NOTHING_TO_RETRY',
+      kubeconfig: 'CLUSTER_NOT_READY',
+    },
+  },
+  {
+    name: 'an operator, of one that gets new certificate authorities',
+    row: cluster({ caRotation }),
+    by: viewer('operator'),
+    refused: {
+      'rotate-ca': 'CA_ROTATION_RUNNING',
+      'abort-upgrade': 'NOTHING_TO_ABORT',
+      'retry-upgrade': 'NOTHING_TO_RETRY',
+    },
+  },
+])('$name, is refused $refused', ({ row, by, refused }) => {
+  expect(codes(evaluateClusterActions(row, by))).toEqual(refused);
+});
+
+test('a viewer may do nothing, and reads why', () => {
+  const { allowedActions, refusedActions } = evaluateClusterActions(cluster(), viewer('viewer'));
+  expect([allowedActions, new Set(refusedActions.map(({ code }) => code))]).toEqual([
+    [],
+    new Set(['FORBIDDEN']),
+  ]);
+  expect(refusedActions.find(({ action }) => action === 'pause')?.reason).toBe(
+    'role viewer may not pause cluster',
+  );
+});
+
+test('a support session may act on the cluster that it is elevated on, and takes no kubeconfig there', () => {
+  const support = {
+    sessionId: 's',
+    staff: 'alice',
+    staffTenantId: 'p',
+    reason: 'etcd is slow',
+    expiresAt: new Date(),
+    clusters: [
+      { id: 'c1', name: 'shop', elevated: true },
+      { id: 'c2', name: 'other', elevated: false },
+    ],
+  };
+  const by = viewer('support-viewer', { support });
+  expect(evaluateClusterActions(cluster(), by).allowedActions).toEqual([
+    'pause',
+    'resume',
+    'pause-upgrade',
+    'resume-upgrade',
+  ]);
+  expect(evaluateClusterActions(cluster({ id: 'c2', name: 'other' }), by).allowedActions).toEqual([]);
+  expect(evaluateMachineActions(machine(), by).allowedActions).toContain('remediate');
+});
+
+test.each([
+  { name: 'a worker of one’s own', row: machine(), by: viewer('operator'), refused: {} },
+  {
+    name: 'a machine that leaves',
+    row: machine({ state: 'Deleting' }),
+    by: viewer('operator'),
+    refused: { remediate: 'MACHINE_LEAVING' },
+  },
+  {
+    name: 'a control plane of one’s own',
+    row: machine({ role: 'control-plane' }),
+    by: viewer('admin'),
+    refused: { lock: 'CONTROL_PLANE_NOT_LOCKED' },
+  },
+  {
+    name: 'a machine of the platform, for its tenant',
+    row: machine({ role: 'control-plane', managed: true }),
+    by: viewer('admin'),
+    refused: {
+      lock: 'MANAGED_RESOURCE',
+      unlock: 'MANAGED_RESOURCE',
+      keep: 'MANAGED_RESOURCE',
+      unkeep: 'MANAGED_RESOURCE',
+      remediate: 'MANAGED_RESOURCE',
+    },
+  },
+  {
+    name: 'a machine of the platform, for its staff',
+    row: machine({ role: 'control-plane', managed: true }),
+    by: viewer('platform-admin', { tenantId: 'p', tenantName: 'platform', isPlatform: true }),
+    refused: { lock: 'MANAGED_RESOURCE', unlock: 'MANAGED_RESOURCE' },
+  },
+])('$name: refused $refused', ({ row, by, refused }) => {
+  expect(codes(evaluateMachineActions(row, by))).toEqual(refused);
+});

@@ -1,0 +1,198 @@
+/** What a caller may do with a cluster now, and why not the rest: the rules that refuse a request are the ones asked here. */
+import type { AccessKey } from '../../domain/access/access-matrix';
+import { decideAccess } from '../../domain/access/decide-access';
+import { explainRefusal } from '../../domain/access/explain-refusal';
+import { roleOn, type Principal, type TenantRef } from '../../domain/access/principal';
+import { DomainError } from '../../domain/shared/errors';
+import type { ClusterMachineRow, ClusterOverview } from './cluster.repository';
+import { isHalted, isUpgradeOpen, upgradeHoldOf } from './upgrade-run';
+
+export interface Refusal {
+  readonly code: string;
+  readonly reason: string;
+  readonly retryAfterMs?: number;
+}
+
+/** Whose eyes an object is shown to. */
+export interface Viewer {
+  readonly principal: Principal;
+  readonly tenant: TenantRef;
+}
+
+export interface EvaluatedActions<A extends string> {
+  readonly allowedActions: A[];
+  readonly refusedActions: { action: A; code: string; reason: string }[];
+}
+
+/** @throws what was found, if anything */
+export function refuse(refusal: Refusal | undefined): void {
+  if (refusal !== undefined) {
+    const { code, reason, retryAfterMs } = refusal;
+    throw new DomainError('refused', code, reason, { ...(retryAfterMs !== undefined && { retryAfterMs }) });
+  }
+}
+
+export function refuseUpgradeHold(
+  cluster: ClusterOverview,
+  wish: 'paused' | 'aborted' | 'resumed',
+): Refusal | undefined {
+  const { name, deleteRequestedAt } = cluster;
+  if (deleteRequestedAt !== null) {
+    return { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
+  }
+  if (wish !== 'aborted' && upgradeHoldOf(cluster)?.kind === 'aborted') {
+    return { code: 'UPGRADE_ABORTED', reason: `the upgrade of cluster ${name} was aborted` };
+  }
+  return wish === 'aborted' && !isUpgradeOpen(cluster)
+    ? { code: 'NOTHING_TO_ABORT', reason: `no upgrade of cluster ${name} is in progress` }
+    : undefined;
+}
+
+export function refuseUpgradeRetry(cluster: ClusterOverview): Refusal | undefined {
+  const isOver = isHalted(cluster) || upgradeHoldOf(cluster)?.kind === 'aborted';
+  return cluster.deleteRequestedAt !== null || !isOver
+    ? { code: 'NOTHING_TO_RETRY', reason: `no upgrade of cluster ${cluster.name} has halted or was aborted` }
+    : undefined;
+}
+
+export function refuseKubeconfig({
+  name,
+  deleteRequestedAt,
+  bootstrappedAt,
+}: ClusterOverview): Refusal | undefined {
+  if (deleteRequestedAt !== null) {
+    return { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
+  }
+  return bootstrappedAt === null
+    ? { code: 'CLUSTER_NOT_READY', reason: `cluster ${name} has no Kubernetes API yet`, retryAfterMs: 5000 }
+    : undefined;
+}
+
+export function refuseLock({ name, role }: ClusterMachineRow): Refusal | undefined {
+  return role === 'control-plane'
+    ? {
+        code: 'CONTROL_PLANE_NOT_LOCKED',
+        reason: `machine ${name} is in the control plane and cannot be locked`,
+      }
+    : undefined;
+}
+
+export function refuseReplacement({ name, state }: ClusterMachineRow): Refusal | undefined {
+  return state === 'Deleting'
+    ? { code: 'MACHINE_LEAVING', reason: `machine ${name} is already being removed` }
+    : undefined;
+}
+
+function refuseScale({ name, deleteRequestedAt }: ClusterOverview): Refusal | undefined {
+  return deleteRequestedAt === null
+    ? undefined
+    : { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
+}
+
+/** Not while machines are away for something else: each turn of it waits for all of them. */
+export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined {
+  const { name, restore, caRotation } = cluster;
+  if (restore !== null) {
+    return { code: 'RESTORE_RUNNING', reason: `cluster ${name} is being restored` };
+  }
+  const unready = refuseKubeconfig(cluster);
+  if (unready !== undefined) {
+    return unready;
+  }
+  if (caRotation !== null) {
+    return {
+      code: 'CA_ROTATION_RUNNING',
+      reason: `cluster ${name} is already rotating its CAs`,
+    };
+  }
+  return isUpgradeOpen(cluster)
+    ? { code: 'UPGRADE_RUNNING', reason: `an upgrade of cluster ${name} has not finished` }
+    : undefined;
+}
+
+const ofCluster = {
+  scale: refuseScale,
+  'rotate-ca': refuseCaRotation,
+  pause: () => undefined,
+  resume: () => undefined,
+  'pause-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'paused'),
+  'resume-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'resumed'),
+  'abort-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'aborted'),
+  'retry-upgrade': refuseUpgradeRetry,
+  delete: () => undefined,
+} as const;
+export const CLUSTER_ACTIONS = [
+  ...(Object.keys(ofCluster) as (keyof typeof ofCluster)[]),
+  'kubeconfig',
+] as const;
+export type ClusterAction = (typeof CLUSTER_ACTIONS)[number];
+
+export function evaluateClusterActions(
+  row: ClusterOverview,
+  viewer: Viewer,
+): EvaluatedActions<ClusterAction> {
+  const role = roleOn(viewer.principal, row);
+  return judged(CLUSTER_ACTIONS, (action) =>
+    action === 'kubeconfig'
+      ? (refuseRole(viewer, role, { resource: 'kubeconfig', verb: 'create' }) ?? refuseKubeconfig(row))
+      : (refuseRole(viewer, role, { resource: 'cluster', verb: action }) ?? ofCluster[action](row)),
+  );
+}
+
+const ofMachine = {
+  lock: refuseLock,
+  unlock: () => undefined,
+  keep: () => undefined,
+  unkeep: () => undefined,
+  remediate: refuseReplacement,
+} as const;
+export const MACHINE_ACTIONS = Object.keys(ofMachine) as (keyof typeof ofMachine)[];
+export type MachineAction = (typeof MACHINE_ACTIONS)[number];
+
+export function evaluateMachineActions(
+  row: ClusterMachineRow,
+  viewer: Viewer,
+): EvaluatedActions<MachineAction> {
+  const role = roleOn(viewer.principal, { id: row.clusterId });
+  return judged(MACHINE_ACTIONS, (action) => {
+    const access = { resource: 'cluster-machine', verb: action } as const;
+    return refuseRole(viewer, role, access, row) ?? ofMachine[action](row);
+  });
+}
+
+function refuseRole(
+  { principal, tenant }: Viewer,
+  role: Principal['role'],
+  access: AccessKey,
+  machine?: ClusterMachineRow,
+): Refusal | undefined {
+  const ownTenant = principal.tenantId === tenant.id;
+  const managed = machine?.managed;
+  if (
+    decideAccess({ role, ownTenant, access, ...(managed === undefined ? {} : { managed }) }) === 'allowed'
+  ) {
+    return undefined;
+  }
+  return managed === true
+    ? { code: 'MANAGED_RESOURCE', reason: `machine ${machine.name} belongs to the platform` }
+    : {
+        code: 'FORBIDDEN',
+        reason: explainRefusal({ role, access, ownTenant, tenantName: tenant.name }).message,
+      };
+}
+
+function judged<A extends string>(
+  actions: readonly A[],
+  refusalOf: (action: A) => Refusal | undefined,
+): EvaluatedActions<A> {
+  const evaluated: EvaluatedActions<A> = { allowedActions: [], refusedActions: [] };
+  for (const action of actions) {
+    const refusal = refusalOf(action);
+    if (refusal === undefined) {
+      evaluated.allowedActions.push(action);
+    } else {
+      evaluated.refusedActions.push({ action, code: refusal.code, reason: refusal.reason });
+    }
+  }
+  return evaluated;
+}

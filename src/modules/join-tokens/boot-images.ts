@@ -1,0 +1,12 @@
+import type { Schematic } from '../../domain/schematic/schematic';
+
+export interface BootImage {
+  /** For example `metal-amd64.iso`. */
+  readonly name: string;
+  readonly url: string;
+}
+
+export abstract class BootImages {
+  /** Download links at the Image Factory. Throws IMAGE_FACTORY_UNAVAILABLE. */
+  abstract list(schematic: Schematic, talosVersion: string): Promise<BootImage[]>;
+}

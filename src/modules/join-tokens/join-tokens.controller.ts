@@ -1,0 +1,47 @@
+import { Controller } from '@nestjs/common';
+import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import { PageTokens } from '../../platform/http/paging';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { invocationOf } from '../tenancy/invocation-of';
+import {
+  CreateMachineJoinToken,
+  ListMachineJoinTokens,
+  RevokeMachineJoinToken,
+  type MachineJoin,
+} from './join-tokens.commands';
+import {
+  createMachineJoinToken,
+  listMachineJoinTokens,
+  presentJoinToken,
+  revokeMachineJoinToken,
+} from './join-tokens.schemas';
+
+@Controller()
+export class JoinTokensController {
+  constructor(
+    private readonly commands: CommandBus,
+    private readonly queries: QueryBus,
+    private readonly pages: PageTokens,
+  ) {}
+
+  @Route(createMachineJoinToken)
+  create(@Checked() call: Call<typeof createMachineJoinToken>): Promise<MachineJoin> {
+    return this.commands.execute(new CreateMachineJoinToken(invocationOf(call), call.body));
+  }
+
+  @Route(listMachineJoinTokens)
+  async list(
+    @Checked() call: Call<typeof listMachineJoinTokens>,
+  ): Promise<ResponseOf<typeof listMachineJoinTokens>> {
+    const scope = [call.tenant.id, 'machine-join-tokens'];
+    const page = await this.queries.execute(
+      new ListMachineJoinTokens(call.tenant.id, this.pages.read(scope, call.query)),
+    );
+    return this.pages.write(scope, { ...page, items: page.items.map(presentJoinToken) });
+  }
+
+  @Route(revokeMachineJoinToken)
+  async revoke(@Checked() call: Call<typeof revokeMachineJoinToken>): Promise<void> {
+    await this.commands.execute(new RevokeMachineJoinToken(invocationOf(call), call.params.joinToken));
+  }
+}

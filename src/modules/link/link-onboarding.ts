@@ -1,0 +1,67 @@
+/** Gives connected machines their identity token, and reads the hardware of free ones. */
+import { Places } from '../../platform/places';
+import type { LinkKeys } from './link-keys';
+import type { LinkPeers } from './link-peers';
+import type { MaintenanceMachines } from './link-ports';
+import type { LinkRepository, Peer } from './link.repository';
+
+const CALLS_PER_TENANT = 8;
+const MAX_BACKOFF_MS = 60_000;
+
+interface Attempts {
+  count: number;
+  nextAt: number;
+}
+
+export class LinkOnboarding {
+  /** By public key, so that a reboot ends the backoff. */
+  private attempts = new Map<string, Attempts>();
+  private readonly calls = new Places(CALLS_PER_TENANT);
+
+  constructor(
+    private readonly parts: {
+      readonly keys: LinkKeys;
+      readonly links: LinkRepository;
+      readonly peers: LinkPeers;
+      readonly machines: MaintenanceMachines;
+      readonly onFailure: (peer: Peer, error: unknown) => void;
+    },
+  ) {}
+
+  /** Starts the calls that are due. Never rejects, and may be called again before it resolves. */
+  async run(): Promise<void> {
+    const { peers } = this.parts;
+    const pending = peers
+      .all()
+      .filter(
+        ({ address, needsInspection }) =>
+          peers.stateOf(address) === 'Joining' || (needsInspection && peers.stateOf(address) === 'Connected'),
+      )
+      .map((peer) => ({ peer, attempts: this.attempts.get(peer.publicKey) ?? { count: 0, nextAt: 0 } }));
+    this.attempts = new Map(pending.map(({ peer, attempts }) => [peer.publicKey, attempts]));
+    await Promise.all(pending.map(({ peer, attempts }) => this.attempt(peer, attempts)));
+  }
+
+  private async attempt(peer: Peer, attempts: Attempts): Promise<void> {
+    const { keys, links, machines, onFailure } = this.parts;
+    const release = performance.now() < attempts.nextAt ? undefined : this.calls.take(peer.tenantId);
+    if (release === undefined) {
+      return;
+    }
+    attempts.nextAt = Infinity;
+    try {
+      if (!peer.identified) {
+        await machines.writeIdentity(peer.address, keys.token('identity', peer.id));
+      }
+      if (peer.needsInspection) {
+        await links.recordInspection(peer.address, await machines.inspect(peer.address));
+        await links.announce([peer.address]);
+      }
+    } catch (error) {
+      onFailure(peer, error);
+    } finally {
+      attempts.nextAt = performance.now() + Math.min(MAX_BACKOFF_MS, 1_000 * 2 ** attempts.count++);
+      release();
+    }
+  }
+}

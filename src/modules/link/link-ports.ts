@@ -1,0 +1,35 @@
+/** What the link role needs from the host, from machines and from clusters. */
+import type { Inspection } from './link.repository';
+
+export interface WireGuardPeer {
+  readonly publicKey: string;
+  readonly address: string;
+  /** Null leaves the endpoint as it is. */
+  readonly endpoint: string | null;
+}
+
+export interface PeerStatus extends WireGuardPeer {
+  readonly handshakeAt: Date | null;
+}
+
+export abstract class WireGuardDevice {
+  abstract listPeers(): Promise<readonly PeerStatus[]>;
+  abstract setPeers(peers: readonly WireGuardPeer[], removedKeys: readonly string[]): Promise<void>;
+}
+
+/** Calls to a machine in maintenance mode, by tunnel address. */
+export abstract class MaintenanceMachines {
+  /** Talos then provisions again, and presents the token. */
+  abstract writeIdentity(address: string, token: string): Promise<void>;
+  abstract inspect(address: string): Promise<Inspection>;
+}
+
+/** Does the work of a cluster's trustd. All values are PEM. */
+export abstract class WorkerCertificates {
+  abstract serverCertificate(clusterId: string): Promise<{ readonly cert: string; readonly key: string }>;
+  /** Throws LINK_REFUSED unless `token` is the cluster's machine token. */
+  abstract sign(
+    worker: { readonly clusterId: string; readonly address: string; readonly token: string },
+    csr: string,
+  ): Promise<{ readonly ca: string; readonly crt: string }>;
+}

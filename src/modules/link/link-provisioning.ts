@@ -1,0 +1,166 @@
+/** Admits machines to the tunnel: known ones by their identity token, new ones by a join token. */
+import { randomUUID } from 'node:crypto';
+import { decideJoin } from '../../domain/link/decide-join';
+import { linkAddressOf, relayAddressOf } from '../../domain/link/link-addresses';
+import { refuseBeyondQuota } from '../../domain/quota/check-quota';
+import { newId } from '../../platform/ids';
+import type { QuotaRepository } from '../quota/quota.repository';
+import type { AuditLog } from '../tenancy/audit-log';
+import type { Outbox } from '../tenancy/outbox';
+import type { TenantTx, TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
+import type { LinkKeys } from './link-keys';
+import type { LinkPeers } from './link-peers';
+import { CallerRates, linkRefused } from './link-refusals';
+import type { JoinGrant, Link, LinkRepository, Peer } from './link.repository';
+
+const CALLS_PER_JOIN_TOKEN = 10;
+const CALLS_PER_MACHINE = 1;
+const BAD_TOKEN = 'the join token is invalid, expired or revoked; get a new one with "quorate machine join"';
+
+export interface ProvisionCall {
+  readonly machineId: string;
+  readonly publicKey: string;
+  readonly joinToken: string | undefined;
+  readonly identityToken: string | undefined;
+  readonly wantsRelay: boolean;
+}
+
+export interface ProvisioningParts {
+  readonly keys: LinkKeys;
+  readonly links: LinkRepository;
+  readonly peers: LinkPeers;
+  readonly work: TenantUnitOfWork;
+  readonly quotas: QuotaRepository;
+  readonly audit: AuditLog;
+  readonly outbox: Outbox;
+}
+
+export class LinkProvisioning {
+  private readonly joinRates = new CallerRates(CALLS_PER_JOIN_TOKEN);
+  private readonly machineRates = new CallerRates(CALLS_PER_MACHINE);
+
+  constructor(private readonly parts: ProvisioningParts) {}
+
+  async provision(call: ProvisionCall): Promise<Peer> {
+    const id = (await this.byIdentity(call)) ?? (await this.byJoinToken(call));
+    const [peer] = await this.parts.links.listPeers(id);
+    if (peer === undefined) {
+      throw linkRefused('the machine was removed');
+    }
+    await this.parts.peers.put(peer);
+    return peer;
+  }
+
+  /** A cloned disk has another machine's token, and a removed machine an obsolete one. Both need a join token. */
+  private async byIdentity(call: ProvisionCall): Promise<string | undefined> {
+    const { keys, links, work } = this.parts;
+    const id = keys.verify('identity', call.identityToken);
+    if (id === undefined) {
+      return undefined;
+    }
+    this.machineRates.admit(id);
+    const [link] = await links.listPeers(id);
+    if (link?.machineId !== call.machineId) {
+      return undefined;
+    }
+    await work.run(link.tenantId, (tx) =>
+      links.update(tx, link, { ...link, ...this.transport(call, link), identified: true }),
+    );
+    return id;
+  }
+
+  private async byJoinToken(call: ProvisionCall): Promise<string> {
+    const grant = await this.grantOf(call.joinToken);
+    const id = await this.parts.work.run(grant.tenantId, (tx) => this.join(tx, grant, call));
+    if (id === undefined) {
+      throw linkRefused(
+        `another machine has joined as ${call.machineId}; remove it, or give this one its own UUID in META key 0x0f`,
+      );
+    }
+    return id;
+  }
+
+  private async grantOf(token: string | undefined): Promise<JoinGrant> {
+    for (const kind of ['join', 'request'] as const) {
+      const id = this.parts.keys.verify(kind, token);
+      if (id !== undefined) {
+        (kind === 'join' ? this.joinRates : this.machineRates).admit(id);
+        return (await this.parts.links.findGrant(kind, id)) ?? Promise.reject(linkRefused(BAD_TOKEN));
+      }
+    }
+    throw linkRefused(BAD_TOKEN);
+  }
+
+  /** The link's ID, or undefined after recording a conflict. */
+  private async join(tx: TenantTx, grant: JoinGrant, call: ProvisionCall): Promise<string | undefined> {
+    const { links, peers, outbox } = this.parts;
+    const { machine, link } = await links.lockClaim(tx, grant, call.machineId);
+    const decision = decideJoin({
+      publicKey: call.publicKey,
+      joinTokenId: grant.joinTokenId,
+      machine,
+      link: link && { ...link, mayBeUp: peers.mayBeUp(link.address) },
+    });
+    if (decision === 'repeat' && link !== undefined) {
+      await links.update(tx, link, { ...link, ...this.transport(call, link) });
+      return link.id;
+    }
+    if (decision === 'join' || decision === 'rejoin') {
+      return this.createLink(tx, grant, call, link);
+    }
+    if (grant.joinTokenId !== null && (await links.recordConflict(tx, call.machineId))) {
+      await outbox.append(tx, { kind: 'Machine', objectId: call.machineId, change: 'updated' });
+    }
+    return undefined;
+  }
+
+  private async createLink(
+    tx: TenantTx,
+    { labels, ...grant }: JoinGrant,
+    call: ProvisionCall,
+    old: Link | undefined,
+  ): Promise<string> {
+    const { links, quotas, audit, outbox } = this.parts;
+    const { machineId } = call;
+    if (grant.joinTokenId !== null && old === undefined) {
+      refuseBeyondQuota(
+        'machines',
+        (await links.countJoinedMachines(tx)) + 1,
+        (await quotas.limits(tx)).machines,
+      );
+      await outbox.append(tx, { kind: 'Machine', objectId: machineId, change: 'created' });
+    }
+    const id = newId();
+    const address = old?.address ?? linkAddressOf(grant.requestId ?? randomUUID());
+    await links.create(
+      tx,
+      { ...grant, ...this.transport(call), id, machineId, address, identified: false },
+      labels,
+    );
+    await audit.append(tx, {
+      actor:
+        grant.joinTokenId === null
+          ? `machine-request:${grant.requestId ?? ''}`
+          : `join-token:${grant.joinTokenId}`,
+      action: 'machine.join',
+      object: `machine/${machineId}`,
+      outcome: 'allowed',
+      requestId: id,
+    });
+    return id;
+  }
+
+  /** The key is new at every boot. Within a boot a machine keeps its relay, and gets one when UDP does not arrive. */
+  private transport(
+    { publicKey, wantsRelay }: ProvisionCall,
+    known?: Link,
+  ): Pick<Link, 'publicKey' | 'relayAddress'> {
+    const sameBoot = known?.publicKey === publicKey ? known : undefined;
+    const needsRelay =
+      wantsRelay || (sameBoot !== undefined && this.parts.peers.isUdpBlocked(sameBoot.address));
+    return {
+      publicKey,
+      relayAddress: sameBoot?.relayAddress ?? (needsRelay ? relayAddressOf(randomUUID()) : null),
+    };
+  }
+}

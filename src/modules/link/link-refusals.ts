@@ -1,0 +1,35 @@
+import { checkRate, type Bucket } from '../../domain/quota/check-rate';
+import { DomainError } from '../../domain/shared/errors';
+import { BoundedCache } from '../../platform/bounded-cache';
+
+/** Talos shows the message on its console, and keeps trying. */
+export const linkRefused = (message: string): DomainError =>
+  new DomainError('forbidden', 'LINK_REFUSED', message);
+
+/** A rate limit for each token or machine, with a burst of ten seconds. */
+export class CallerRates {
+  private readonly buckets = new BoundedCache<Bucket>({
+    maxEntries: 20_000,
+    maxAgeMs: 60_000,
+    now: () => performance.now(),
+  });
+
+  constructor(private readonly perSecond: number) {}
+
+  allows(caller: string): boolean {
+    const { allowed, bucket } = checkRate(this.buckets.get(caller), {
+      perSecond: this.perSecond,
+      routeClass: 'read',
+      now: performance.now(),
+    });
+    this.buckets.set(caller, bucket);
+    return allowed;
+  }
+
+  /** Throws RATE_LIMITED. */
+  admit(caller: string): void {
+    if (!this.allows(caller)) {
+      throw new DomainError('limited', 'RATE_LIMITED', 'too many requests; try again later');
+    }
+  }
+}

@@ -1,0 +1,67 @@
+import type { JoinClaim } from '../../domain/link/decide-join';
+import type { MachineHardware } from '../../domain/link/machine-hardware';
+import type { Labels } from '../../domain/machine/select-machines';
+import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+
+export interface Link {
+  readonly id: string;
+  readonly tenantId: string;
+  /** The UUID that the machine claimed when it joined. */
+  readonly machineId: string;
+  readonly requestId: string | null;
+  readonly joinTokenId: string | null;
+  readonly address: string;
+  readonly publicKey: string;
+  readonly relayAddress: string | null;
+  readonly identified: boolean;
+}
+
+export interface Peer extends Link {
+  readonly endpoint: string | null;
+  readonly seenAt: Date | null;
+  readonly clusterId: string | null;
+  /** The cluster's name at the Kubernetes gateway. */
+  readonly endpointHost: string | null;
+  /** It is free, and its hardware has not been read since it booted. */
+  readonly needsInspection: boolean;
+}
+
+/** What a valid join token or request token allows. */
+export interface JoinGrant extends Pick<Link, 'tenantId' | 'requestId' | 'joinTokenId'> {
+  readonly labels: Labels;
+}
+
+export interface Claimed {
+  readonly machine: JoinClaim['machine'];
+  readonly link: Link | undefined;
+}
+
+export interface Inspection {
+  readonly hardware: MachineHardware;
+  readonly talosVersion: string | undefined;
+}
+
+/** Methods without a transaction work across tenants: a token or a tunnel address is all that names the tenant. */
+export abstract class LinkRepository {
+  abstract findGrant(kind: 'join' | 'request', id: string): Promise<JoinGrant | undefined>;
+  /** All peers, or the one with that link ID. */
+  abstract listPeers(id?: string): Promise<readonly Peer[]>;
+  /** Deletes the links of machine requests that have ended. */
+  abstract prune(): Promise<void>;
+  abstract recordHandshakes(peers: readonly Pick<Peer, 'id' | 'endpoint' | 'seenAt'>[]): Promise<void>;
+  abstract recordInspection(address: string, inspection: Inspection): Promise<void>;
+  /** By link ID. Keeps the last `limit` characters. */
+  abstract appendKernelLogs(logs: ReadonlyMap<string, string>, limit: number): Promise<void>;
+  /** Marks the machines' facts as stale, notifies watchers, and wakes the clusters that have or want them. */
+  abstract announce(addresses: readonly string[]): Promise<void>;
+
+  /** Serializes the tenant's joins, and finds what the caller claims to be. */
+  abstract lockClaim(tx: TenantTx, grant: JoinGrant, machineId: string): Promise<Claimed>;
+  abstract countJoinedMachines(tx: TenantTx): Promise<number>;
+  /** Replaces any link at that address, and for a join token its machine. Throws LINK_REFUSED if the key is taken. */
+  abstract create(tx: TenantTx, link: Link, labels: Labels): Promise<void>;
+  /** Throws LINK_REFUSED if the key is taken. */
+  abstract update(tx: TenantTx, before: Link, after: Link): Promise<void>;
+  /** False if the conflict was already recorded within the last minute. */
+  abstract recordConflict(tx: TenantTx, machineId: string): Promise<boolean>;
+}

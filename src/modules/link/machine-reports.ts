@@ -1,0 +1,42 @@
+/** Batches the events and kernel logs of machines, so that a noisy machine costs one write per flush. */
+import type { LinkRepository, Peer } from './link.repository';
+
+/** Characters kept per machine. */
+const KERNEL_LOG_LIMIT = 32 * 1024;
+const LINE_LIMIT = 1024;
+
+/** The other events are steps within these. */
+const STATUS_EVENT = /\.(MachineStatus|ConfigLoadError|ConfigValidationError)Event$/;
+
+export class MachineReports {
+  private changed = new Set<string>();
+  private logs = new Map<string, string>();
+
+  constructor(private readonly links: LinkRepository) {}
+
+  /** An event only triggers a probe, so a repeated, lost or false one is harmless. */
+  event({ address }: Peer, typeUrl: string): void {
+    if (STATUS_EVENT.test(typeUrl)) {
+      this.changed.add(address);
+    }
+  }
+
+  kernelLog({ id }: Peer, line: string): void {
+    const text = line
+      .slice(0, LINE_LIMIT)
+      // Talos logs its SideroLink URL, and more roles may read this log than may create tokens.
+      .replace(/\bq[mri]_[\w.-]+/g, '[redacted]')
+      .replace(/[\p{Cc}\p{Cf}\p{Cs}\u{10000}-\u{10ffff}]+/gu, ' ')
+      .trim();
+    const log = `${this.logs.get(id) ?? ''}${text}\n`;
+    this.logs.set(id, log.length > 2 * KERNEL_LOG_LIMIT ? log.slice(-KERNEL_LOG_LIMIT) : log);
+  }
+
+  async flush(): Promise<void> {
+    const { changed, logs } = this;
+    this.changed = new Set();
+    this.logs = new Map();
+    await this.links.announce([...changed]);
+    await this.links.appendKernelLogs(logs, KERNEL_LOG_LIMIT);
+  }
+}

@@ -1,0 +1,69 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { DomainError } from '../../../domain/shared/errors';
+import { AuditLog } from '../../tenancy/audit-log';
+import { Outbox } from '../../tenancy/outbox';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { MAX_LABELS } from '../labels.schemas';
+import { MachineRepository, type MachineRow } from '../machine.repository';
+import { LabelMachine, RemoveMachine } from './machine.command';
+
+@CommandHandler(LabelMachine)
+export class LabelMachineHandler implements ICommandHandler<LabelMachine> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly machines: MachineRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, machineId, changes }: LabelMachine): Promise<MachineRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const machine = await this.machines.lock(tx, machineId);
+      const entries = Object.entries({ ...machine.labels, ...changes }).filter(
+        (entry): entry is [string, string] => entry[1] !== null,
+      );
+      if (entries.length > MAX_LABELS) {
+        throw new DomainError('limited', 'QUOTA_EXCEEDED', `a machine can have ${MAX_LABELS} labels`, {
+          help: 'Remove some labels first.',
+        });
+      }
+      const labels = Object.fromEntries(entries);
+      await this.machines.setLabels(tx, machine.id, labels);
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'machine.label',
+        object: `machine/${machine.id}`,
+        outcome: 'allowed',
+        detail: { labels: changes },
+      });
+      return { ...machine, labels };
+    });
+  }
+}
+
+@CommandHandler(RemoveMachine)
+export class RemoveMachineHandler implements ICommandHandler<RemoveMachine> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly machines: MachineRepository,
+    private readonly outbox: Outbox,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, machineId }: RemoveMachine): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const { id, providerName, clusterName } = await this.machines.lock(tx, machineId);
+      if (clusterName !== null || providerName !== '') {
+        const owner = clusterName === null ? `provider ${providerName}` : `cluster ${clusterName}`;
+        throw new DomainError('refused', 'MACHINE_NOT_REMOVABLE', `machine ${id} belongs to ${owner}`);
+      }
+      await this.machines.remove(tx, id);
+      await this.outbox.append(tx, { kind: 'Machine', objectId: id, change: 'deleted' });
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'machine.remove',
+        object: `machine/${id}`,
+        outcome: 'allowed',
+      });
+    });
+  }
+}

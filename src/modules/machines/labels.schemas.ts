@@ -1,0 +1,17 @@
+import { z } from 'zod';
+
+export const MAX_LABELS = 64;
+
+/** As in Kubernetes. */
+const WORD = '[A-Za-z0-9](?:[\\w.-]{0,61}[A-Za-z0-9])?';
+const RULE = 'up to 63 letters, digits, "-", "_" or ".", starting and ending with a letter or digit';
+
+const LabelKey = z.string().regex(new RegExp(`^(?:[a-z0-9.-]{1,253}/)?${WORD}$`), `must be ${RULE}`);
+export const LabelValue = z.string().regex(new RegExp(`^(?:${WORD})?$`), `must be empty or ${RULE}`);
+
+export const labelsOf = <V extends z.ZodType>(value: V): z.ZodRecord<typeof LabelKey, V> =>
+  z
+    .record(LabelKey, value, `must be an object whose keys are ${RULE}`)
+    .refine((labels) => Object.keys(labels).length <= MAX_LABELS, `must have at most ${MAX_LABELS} labels`);
+
+export const LabelsView = z.record(z.string(), z.string());

@@ -1,0 +1,34 @@
+import type { CertificateWithKey } from '../providers/provider-ca';
+
+/** Whose certificate it is: a token's, for one cluster of its tenant. What the token may do is asked at each call. */
+export interface TalosCallerId {
+  readonly tenantId: string;
+  readonly clusterId: string;
+  readonly tokenId: string;
+}
+
+/**
+ * The authority of the Talos proxy: for its own certificate and those of its callers. No machine knows it, so
+ * what a tenant holds is valid at this proxy and nowhere else.
+ */
+export abstract class TalosProxyCa {
+  /** PEM; public. */
+  abstract caPem(): Promise<string>;
+  /** `names`: DNS names and IP addresses. */
+  abstract issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey>;
+  abstract issueCallerCertificate(caller: TalosCallerId, ttlSeconds: number): Promise<CertificateWithKey>;
+}
+
+/** SPIFFE id of a caller, in its client certificate. */
+export const callerUri = ({ tenantId, clusterId, tokenId }: TalosCallerId): string =>
+  `spiffe://quorate/tenant/${tenantId}/cluster/${clusterId}/token/${tokenId}`;
+
+const UUID = '([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})';
+const CALLER_URI = new RegExp(`^spiffe://quorate/tenant/${UUID}/cluster/${UUID}/token/${UUID}$`);
+
+export function readCallerUri(uri: string): TalosCallerId | undefined {
+  const [, tenantId, clusterId, tokenId] = CALLER_URI.exec(uri) ?? [];
+  return tenantId === undefined || clusterId === undefined || tokenId === undefined
+    ? undefined
+    : { tenantId, clusterId, tokenId };
+}

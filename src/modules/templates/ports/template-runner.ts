@@ -1,0 +1,11 @@
+import type { TEMPLATE_TASKS } from '../template-tasks';
+
+export type TaskName = keyof typeof TEMPLATE_TASKS;
+export type TaskInput<K extends TaskName> = Parameters<(typeof TEMPLATE_TASKS)[K]>[0];
+export type TaskResult<K extends TaskName> = Awaited<ReturnType<(typeof TEMPLATE_TASKS)[K]>>;
+
+/** Runs template tasks so that one tenant's large template does not delay the others. */
+export abstract class TemplateRunner {
+  /** @throws DomainError RATE_LIMITED if the tenant has too many waiting; TEMPLATE_INVALID if one exceeds its limits. */
+  abstract run<K extends TaskName>(tenantId: string, task: K, input: TaskInput<K>): Promise<TaskResult<K>>;
+}

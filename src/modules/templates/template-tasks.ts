@@ -1,0 +1,74 @@
+/** The CPU-heavy work on templates. Inputs and results are plain data, so that it can run in another thread. */
+import { createHash } from 'node:crypto';
+import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
+import { refuseEtcdDowngrade } from '../../domain/cluster/refuse-etcd-downgrade';
+import { renderResources } from '../../domain/cluster/render-resources';
+import { previewConfigs } from '../../domain/preview/preview-configs';
+import type { ReleaseCatalogue } from '../../domain/releases/release';
+import { checkKernelArgs } from '../../domain/schematic/check-kernel-args';
+import type { Violation } from '../../domain/shared/errors';
+import { checkContents } from '../../domain/template/check-contents';
+import { checkResults } from '../../domain/template/check-results';
+import {
+  convertToManaged,
+  type Conversion,
+  type ManagedOptions,
+} from '../../domain/template/convert/convert-to-managed';
+import { nearestPlace } from '../../domain/template/nearest-place';
+import { parseTemplate, type ParsedTemplate } from '../../domain/template/parse-template';
+import { printTemplate } from '../../domain/template/print-template';
+import { withInvisible } from '../../domain/yaml/find-invisible';
+import type { Place, StoredCluster, TemplateReview, TemplateSource } from './ports/template-compiler';
+
+const parse = ({ template, ...rest }: TemplateSource): ParsedTemplate =>
+  parseTemplate({ ...rest, text: template, mayExist: true });
+
+function compile(source: TemplateSource): Omit<ParsedTemplate, 'locate'> & { readonly digest: string } {
+  const { spec, violations, warnings, places } = parse(source);
+  const digest = createHash('sha256')
+    .update(JSON.stringify([spec]))
+    .digest('base64url');
+  return { ...(spec && { spec }), violations, warnings, places, digest };
+}
+
+interface ReviewInput {
+  readonly source: TemplateSource;
+  readonly spec: ClusterSpec;
+  readonly catalogue: ReleaseCatalogue;
+  readonly stored?: StoredCluster | undefined;
+  readonly withDiffs?: boolean;
+}
+
+async function review({ source, spec, catalogue, stored, withDiffs }: ReviewInput): Promise<TemplateReview> {
+  const {
+    spec: before,
+    createdWithTalos: contractVersion = spec.talosVersion,
+    konnectivityDefault,
+    bootstrappedAt = null,
+  } = stored ?? {};
+  // Parsed again only if there is something to locate.
+  let parsed: ParsedTemplate | undefined;
+  const locate = (path: string): Place | undefined => (parsed ??= parse(source)).locate(path);
+  const placed = (found: readonly Violation[]): Violation[] =>
+    found.map((one) => ({ ...nearestPlace(locate, one.path), ...one }));
+  const configs = checkResults(spec, { locate, contractVersion, before, isRunning: bootstrappedAt !== null });
+  const kernelArgs = checkKernelArgs(spec, contractVersion, before);
+  const etcd =
+    before === undefined
+      ? []
+      : refuseEtcdDowngrade(before, spec, { catalogue, createdWithTalos: contractVersion });
+  return {
+    contents: placed(await checkContents(spec, before)),
+    images: placed([...etcd, ...kernelArgs.violations]),
+    configs: withInvisible(placed(configs.violations), parsed?.warnings ?? []),
+    warnings: placed([...kernelArgs.warnings, ...configs.warnings]),
+    groups:
+      withDiffs === true ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault }) : [],
+  };
+}
+
+function convert({ template, provider, size, ...rest }: TemplateSource & ManagedOptions): Conversion {
+  return convertToManaged({ ...rest, text: template }, { provider, size });
+}
+
+export const TEMPLATE_TASKS = { compile, review, convert, render: renderResources, print: printTemplate };

@@ -1,0 +1,47 @@
+import { Controller } from '@nestjs/common';
+import { QueryBus } from '@nestjs/cqrs';
+import { Answer } from '../../platform/http/answer';
+import { type Call, Checked, Route } from '../../platform/http/route';
+import { GetUsage } from './get-usage.query';
+import {
+  exportFleetUsage,
+  exportUsage,
+  getFleetUsage,
+  getUsage,
+  periodOf,
+  usageCsv,
+  type UsageReport,
+} from './usage.schemas';
+
+const asCsv = (report: UsageReport): Answer<string> =>
+  new Answer(usageCsv(report), {
+    headers: {
+      'content-type': 'text/csv',
+      'content-disposition': `attachment; filename="usage-${report.from.slice(0, 10)}.csv"`,
+    },
+  });
+
+@Controller()
+export class UsageController {
+  constructor(private readonly queries: QueryBus) {}
+
+  @Route(getUsage)
+  get(@Checked() call: Call<typeof getUsage>): Promise<UsageReport> {
+    return this.queries.execute(new GetUsage(call.tenant, periodOf(call.query)));
+  }
+
+  @Route(exportUsage)
+  async export(@Checked() call: Call<typeof exportUsage>): Promise<Answer<string>> {
+    return asCsv(await this.queries.execute(new GetUsage(call.tenant, periodOf(call.query))));
+  }
+
+  @Route(getFleetUsage)
+  getFleet(@Checked() call: Call<typeof getFleetUsage>): Promise<UsageReport> {
+    return this.queries.execute(new GetUsage('fleet', periodOf(call.query)));
+  }
+
+  @Route(exportFleetUsage)
+  async exportFleet(@Checked() call: Call<typeof exportFleetUsage>): Promise<Answer<string>> {
+    return asCsv(await this.queries.execute(new GetUsage('fleet', periodOf(call.query))));
+  }
+}

@@ -1,0 +1,6 @@
+import { Module } from '@nestjs/common';
+import { GetUsageHandler } from './get-usage.handler';
+import { UsageController } from './usage.controller';
+
+@Module({ controllers: [UsageController], providers: [GetUsageHandler] })
+export class UsageModule {}

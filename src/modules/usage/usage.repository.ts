@@ -1,0 +1,23 @@
+import type { TenantTx } from '../tenancy/tenant-unit-of-work';
+
+export interface ReportPeriod {
+  readonly from: Date;
+  /** Exclusive. */
+  readonly to: Date;
+}
+
+/** The time that one cluster ran at one tier within a period. */
+export interface UsageRow {
+  readonly tenant: string;
+  readonly cluster: string;
+  readonly clusterId: string;
+  readonly tier: string;
+  readonly hours: number;
+  readonly deleted: boolean;
+}
+
+export abstract class UsageRepository {
+  abstract ofTenant(tx: TenantTx, period: ReportPeriod): Promise<UsageRow[]>;
+  /** Across tenants, for platform operators. */
+  abstract ofFleet(period: ReportPeriod): Promise<UsageRow[]>;
+}

@@ -1,0 +1,93 @@
+import { z } from 'zod';
+import { TenantParams, Time } from '../../platform/http/names';
+import { declareRoute } from '../../platform/http/route';
+import type { ReportPeriod } from './usage.repository';
+
+const Instant = z
+  .union(
+    [z.iso.date(), z.iso.datetime({ offset: true })],
+    'must be a date such as 2026-03-01, or an ISO 8601 time',
+  )
+  .refine((text) => text >= '1970' && text < '9999', 'must be between 1970 and 9998');
+
+const PeriodQuery = z
+  .strictObject({
+    from: Instant.optional().describe('Defaults to the start of the UTC month in which the period ends.'),
+    to: Instant.optional().describe('Exclusive. Defaults to now.'),
+  })
+  .refine(({ from, to }) => !(Date.parse(from ?? '') >= (to === undefined ? Date.now() : Date.parse(to))), {
+    path: ['from'],
+    error: 'must be before the end of the period',
+  });
+
+export function periodOf(query: z.output<typeof PeriodQuery>): ReportPeriod {
+  const to = new Date(query.to ?? Date.now());
+  const month = new Date(to.getTime() - 1).toISOString().slice(0, 7);
+  return { from: new Date(query.from ?? month), to };
+}
+
+const UsageView = z
+  .strictObject({
+    from: Time,
+    to: Time,
+    items: z.array(
+      z.strictObject({
+        tenant: z.string(),
+        cluster: z.string(),
+        clusterId: z.string().describe('Tells apart clusters that had the same name.'),
+        tier: z.string().describe('A size tier, or self-hosted.'),
+        hours: z.number(),
+        deleted: z.boolean(),
+      }),
+    ),
+    totals: z.array(z.strictObject({ tenant: z.string(), tier: z.string(), hours: z.number() })),
+  })
+  .meta({ id: 'Usage' });
+export type UsageReport = z.output<typeof UsageView>;
+
+/** No field needs quoting: names are DNS labels. */
+export const usageCsv = ({ from, to, items }: UsageReport): string =>
+  [
+    'tenant,cluster,cluster_id,tier,hours,deleted,from,to',
+    ...items.map((row) =>
+      [row.tenant, row.cluster, row.clusterId, row.tier, row.hours, row.deleted, from, to].join(','),
+    ),
+    '',
+  ].join('\n');
+
+const common = { method: 'GET', tag: 'Usage', query: PeriodQuery, status: 200 } as const;
+const ofTenant = { ...common, access: { resource: 'usage', verb: 'get' }, params: TenantParams } as const;
+const ofFleet = { ...common, access: { resource: 'fleet', verb: 'get' } } as const;
+const csv = { contentType: 'text/csv', response: z.string() } as const;
+
+export const getUsage = declareRoute({
+  ...ofTenant,
+  id: 'getUsage',
+  path: 'tenants/{tenant}/usage',
+  summary: 'Reports control-plane hours by cluster and tier, including deleted clusters',
+  response: UsageView,
+});
+
+export const exportUsage = declareRoute({
+  ...ofTenant,
+  ...csv,
+  id: 'exportUsage',
+  path: 'tenants/{tenant}/usage:export',
+  summary: 'Exports control-plane hours as CSV',
+});
+
+export const getFleetUsage = declareRoute({
+  ...ofFleet,
+  id: 'getFleetUsage',
+  path: 'fleet/usage',
+  summary: 'Operators only: reports the control-plane hours of all tenants',
+  response: UsageView,
+});
+
+export const exportFleetUsage = declareRoute({
+  ...ofFleet,
+  ...csv,
+  id: 'exportFleetUsage',
+  path: 'fleet/usage:export',
+  summary: 'Operators only: exports the control-plane hours of all tenants as CSV',
+});

@@ -1,0 +1,39 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DomainError } from '../domain/shared/errors';
+
+export interface KeyedQueueOptions {
+  /** Per key, including the task that runs. */
+  readonly maxTasks: number;
+  /** The pause after each task, which bounds a key's rate. */
+  readonly pauseMs: number;
+  readonly fullMessage: string;
+}
+
+/** Runs one task at a time for each key, so that no key takes a shared pool from the others. */
+export class KeyedQueue {
+  private readonly queues = new Map<string, { tasks: number; tail: Promise<unknown> }>();
+
+  constructor(private readonly options: KeyedQueueOptions) {}
+
+  /** @throws DomainError `limited` RATE_LIMITED if the key's queue is full. */
+  async run<T>(key: string, task: () => Promise<T>): Promise<T> {
+    const { maxTasks, pauseMs, fullMessage } = this.options;
+    const queue = this.queues.get(key) ?? { tasks: 0, tail: Promise.resolve() };
+    if (queue.tasks >= maxTasks) {
+      throw new DomainError('limited', 'RATE_LIMITED', fullMessage, { retryAfterMs: 1000 });
+    }
+    this.queues.set(key, queue);
+    queue.tasks += 1;
+    const result = queue.tail.then(task);
+    queue.tail = result
+      .catch(() => undefined)
+      .then(() => (pauseMs > 0 ? sleep(pauseMs) : undefined))
+      .then(() => {
+        queue.tasks -= 1;
+        if (queue.tasks === 0) {
+          this.queues.delete(key);
+        }
+      });
+    return result;
+  }
+}

@@ -1,0 +1,14 @@
+import type { MachineFacts } from '../../domain/machine/machine-facts';
+import type { ConfiguredTarget } from './talos-machines';
+
+/** Maintenance of one machine's etcd member. Every call throws a DomainError when it fails. */
+export abstract class EtcdMaintenance {
+  /** The quota that the member runs with, which differs from its config until the machine reboots. */
+  abstract readQuota(target: ConfiguredTarget, facts: MachineFacts | undefined): Promise<number>;
+  /** Discards the history of all members up to the current revision. Current values are kept. */
+  abstract compact(target: ConfiguredTarget, facts: MachineFacts | undefined): Promise<void>;
+  /** The member serves no requests meanwhile. */
+  abstract defragment(target: ConfiguredTarget): Promise<void>;
+  /** Clears the alarms of all members. Refuses if one of them is not NOSPACE. */
+  abstract disarm(target: ConfiguredTarget): Promise<void>;
+}

@@ -1,0 +1,48 @@
+/** The gRPC calls that a machine makes. */
+import { Client, credentials, Metadata, type ChannelCredentials, type MethodDefinition } from '@grpc/grpc-js';
+import type { Machine } from '../machine/machine-world';
+import { pause, unlessAborted } from '../machine/notifier';
+
+const TIMEOUT_MS = 10_000;
+const RETRY_MS = 2_000;
+
+export function dial({ protocol, host }: URL, tls: ChannelCredentials = credentials.createSsl()): Client {
+  const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.enable_http_proxy': 0 };
+  return new Client(host, protocol === 'https:' ? tls : credentials.createInsecure(), options);
+}
+
+export const call = <Q, R>(
+  client: Client,
+  method: MethodDefinition<Q, R>,
+  request: Q,
+  metadata = new Metadata(),
+): Promise<R> =>
+  new Promise((resolve, reject) => {
+    const { path, requestSerialize, responseDeserialize } = method;
+    client.makeUnaryRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      request,
+      metadata,
+      { deadline: Date.now() + TIMEOUT_MS },
+      (error, response) => (error === null ? resolve(response as R) : reject(error)),
+    );
+  });
+
+/** Closes the client afterwards. */
+export const callOnce: typeof call = (client, ...rest) => call(client, ...rest).finally(() => client.close());
+
+/** Like a Talos controller, retries until the machine goes down. */
+export async function retry<T>(machine: Machine, what: string, attempt: () => Promise<T>): Promise<T> {
+  const { alive } = machine;
+  for (;;) {
+    try {
+      return await unlessAborted(attempt(), alive);
+    } catch (error) {
+      alive.throwIfAborted();
+      machine.log(`${what}: ${String(error)}`);
+      await pause(RETRY_MS, alive);
+    }
+  }
+}

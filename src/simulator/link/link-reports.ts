@@ -1,0 +1,46 @@
+/** The events and the kernel log that a machine sends through its tunnel. */
+import { connect } from 'node:net';
+import { finished } from 'node:stream/promises';
+import { EventSinkServiceService } from '../../generated/proto/talos/link/events';
+import type { Machine } from '../machine/machine-world';
+import { statusEvents } from '../machine/status-events';
+import { call, dial, retry } from './link-calls';
+import { endpointUrl, linkSetting } from './link-settings';
+
+/** Runs until the machine goes down. */
+export async function sendReports(machine: Machine): Promise<void> {
+  const [events, kernelLog] = [linkSetting(machine, 'events'), linkSetting(machine, 'kernelLog')];
+  await Promise.all([
+    events && retry(machine, 'event sink', () => publishEvents(machine, endpointUrl(events))),
+    kernelLog && retry(machine, 'kernel log', () => sendKernelLog(machine, new URL(kernelLog))),
+  ]);
+}
+
+async function publishEvents(machine: Machine, sink: URL): Promise<void> {
+  const client = dial(sink);
+  try {
+    for await (const { data, id } of statusEvents(machine, true, machine.alive)) {
+      if (data !== undefined) {
+        await call(client, EventSinkServiceService.publish, { data, id });
+        machine.log(`published event ${id}`);
+      }
+    }
+  } finally {
+    client.close();
+  }
+}
+
+async function sendKernelLog({ alive, talosVersion }: Machine, { hostname, port }: URL): Promise<void> {
+  const socket = connect({ host: hostname.replace(/[[\]]/g, ''), port: Number(port), timeout: 5_000 });
+  const entry = {
+    msg: `Talos v${talosVersion} booted (simulated)`,
+    'talos-time': new Date(),
+    'talos-level': 'info',
+    facility: 'kern',
+    priority: 'info',
+    seq: 0,
+    clock: 0,
+  };
+  socket.on('timeout', () => socket.destroy()).end(`${JSON.stringify(entry)}\n`);
+  await finished(socket.resume(), { signal: alive });
+}

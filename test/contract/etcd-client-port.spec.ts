@@ -1,0 +1,63 @@
+/** Metrics and compaction on a real etcd that requires client certificates, as under Talos. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { MachineFacts } from '../../src/domain/machine/machine-facts';
+import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
+import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { TalosEtcdMaintenance } from '../../src/infrastructure/talos/talos-etcd-maintenance';
+import { freePort } from '../support/free-port';
+import { newSecrets, temporaryDirectory, until } from '../support/simulated-cloud';
+
+test('reads the quota, and compacts twice without an error', async () => {
+  const { dir, remove } = temporaryDirectory();
+  const [secrets, clientPort, peerPort] = [await newSecrets(), await freePort(), await freePort()];
+  const ca = await CertificateAuthority.load(secrets.certs.etcd);
+  const leaf = await ca.issue({
+    commonName: 'node',
+    dnsNames: ['localhost'],
+    ipAddresses: ['127.0.0.1'],
+    usage: 'both',
+    now: new Date(),
+    ttlMs: 3_600_000,
+  });
+  Object.entries({ ...leaf, ca: secrets.certs.etcd.crt }).forEach(([name, pem]) =>
+    writeFileSync(join(dir, name), pem),
+  );
+  const [client, peer] = [`https://127.0.0.1:${clientPort}`, `http://127.0.0.1:${peerPort}`];
+  const etcd = spawn(
+    'etcd',
+    [
+      ...['--client-cert-auth', '--cert-file=crt', '--key-file=key', '--trusted-ca-file=ca'],
+      `--listen-client-urls=${client}`,
+      `--advertise-client-urls=${client}`,
+      `--listen-peer-urls=${peer}`,
+      `--initial-advertise-peer-urls=${peer}`,
+      `--initial-cluster=default=${peer}`,
+      '--quota-backend-bytes=5000000',
+    ],
+    { cwd: dir, stdio: 'ignore' },
+  );
+  const exited = once(etcd, 'exit');
+  try {
+    const maintenance = new TalosEtcdMaintenance(new ClientIdentities(() => new Date()));
+    const target = {
+      talosEndpoint: `127.0.0.1:${clientPort}`,
+      kubernetesEndpoint: '',
+      role: 'control-plane',
+      secrets,
+    } as const;
+    const facts: MachineFacts = {
+      contact: 'configured',
+      etcd: { memberId: '', members: [], isLearner: false, alarms: [], clientPort },
+    };
+    expect(await until('etcd serves', () => maintenance.readQuota(target, facts))).toBe(5_000_000);
+    await until('etcd compacts', () => maintenance.compact(target, facts).then(() => true));
+    await expect(maintenance.compact(target, facts)).resolves.toBeUndefined();
+  } finally {
+    etcd.kill('SIGKILL');
+    await exited;
+    remove();
+  }
+});

@@ -1,0 +1,198 @@
+import { randomUUID } from 'node:crypto';
+import { until } from '../../support/simulated-cloud';
+import { ROOT, run, type HostCluster } from '../helm/host-cluster';
+import { INSTANCES, MACHINES, NAMESPACE, VOLUMES } from './controllers';
+import { ProviderFixture, signal, work } from './provider-fixture';
+import { publishedSchemas } from './published-schema';
+
+const POLICIES = `/apis/networking.k8s.io/v1/namespaces/${NAMESPACE}/networkpolicies`;
+const SECRETS = `/api/v1/namespaces/${NAMESPACE}/secrets`;
+const SAME_CLUSTER = { matchLabels: { 'quorate.dev/cluster': 'orders' } };
+const join = { kernelArgs: [], configDocuments: 'join-secret' };
+const targetOf = (requestId: string) => ({ requestId, machineRef: `kubevirt/machines/talos-${requestId}` });
+
+export function describeProvider(cluster: HostCluster): void {
+  const fixture = new ProviderFixture(cluster);
+  beforeAll(() => fixture.install());
+
+  it('does not report a machine as absent when KubeVirt is missing', async () => {
+    await expect(fixture.provider().powerControl.state(targetOf('a'), signal)).rejects.toThrow(
+      'KubeVirt and CDI are installed',
+    );
+  });
+
+  describe('with controllers', () => {
+    beforeAll(() => fixture.startKubeVirt());
+    afterAll(() => fixture.controllers.stop());
+    afterEach(async () => {
+      Object.assign(fixture.controllers, { obstacle: undefined, keepsAddresses: true });
+      const provider = fixture.provider();
+      for (const { requestId } of await provider.list(signal)) {
+        await provider.deprovision(work(requestId));
+      }
+      for (const collection of [MACHINES, INSTANCES, VOLUMES, POLICIES, SECRETS]) {
+        expect(await cluster.items(collection)).toEqual([]);
+      }
+    });
+    describeObjects(fixture);
+    describePower(fixture);
+    describeFailures(fixture);
+
+    it('passes quorate-provider-check', async () => {
+      // The check supplies the connection to its own server.
+      const own = Object.entries(fixture.env).filter(([name]) => /^(KUBE|AGENT_PROVIDER)/.test(name));
+      const env = { ...Object.fromEntries(own), PATH: process.env['PATH'] };
+      const args = [
+        '--site=kubevirt',
+        '--lease-seconds=6',
+        '--certificate-seconds=15',
+        '--',
+        ...fixture.command,
+      ];
+      const { stdout } = await run('node', ['bin/quorate-provider-check.mjs', ...args], {
+        env,
+        cwd: ROOT,
+      }).catch((error: unknown) => {
+        throw new Error((error as { stdout: string }).stdout, { cause: error });
+      });
+      expect(stdout).toContain('POWER_STATE_ABSENT');
+      expect(stdout).toContain('IMAGE_UNAVAILABLE');
+    }, 400_000);
+  });
+}
+
+function describeObjects(fixture: ProviderFixture): void {
+  const { cluster } = fixture;
+
+  it('spreads a cluster over hosts and zones, and isolates it', async () => {
+    const id = randomUUID();
+    const machine = await fixture
+      .provider({ zones: ['a', 'b', 'c'] })
+      .provision(work(id, { peerFailureDomains: ['a', 'c'] }));
+    expect(machine).toMatchObject({ ...targetOf(id), failureDomain: 'b' });
+    expect(await fixture.provider().list(signal)).toEqual([machine]);
+    const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: SAME_CLUSTER };
+    expect(await cluster.get(`${MACHINES}/talos-${id}`, 'spec.template')).toMatchObject({
+      metadata: { labels: { ...SAME_CLUSTER.matchLabels, 'quorate.dev/request': id } },
+      spec: {
+        nodeSelector: { 'topology.kubernetes.io/zone': 'b' },
+        affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
+      },
+    });
+    const quorate = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'default' } } };
+    expect(await cluster.get(`${POLICIES}/talos-${id}`, 'spec')).toMatchObject({
+      podSelector: { matchLabels: { 'quorate.dev/request': id } },
+      policyTypes: ['Ingress', 'Egress'],
+      ingress: [{ from: [{ podSelector: SAME_CLUSTER }, quorate] }],
+    });
+  });
+
+  it('keeps the join configuration of a linked machine in a Secret', async () => {
+    const id = randomUUID();
+    await expect(fixture.provider({ link: true }).provision(work(id))).rejects.toThrow('LINK_URL');
+    await fixture.provider({ link: true }).provision(work(id, { join }));
+    expect(await fixture.provider().list(signal)).toMatchObject([{ linked: true }]);
+    expect(await cluster.get(`${SECRETS}/talos-${id}`, 'data.userdata')).toBe(btoa('join-secret'));
+    expect(await cluster.text(VOLUMES)).toContain('nocloud-amd64.iso');
+    expect(await cluster.text(MACHINES)).not.toContain('join-secret');
+  });
+
+  it('creates objects that match the published schema', async () => {
+    const schema = await publishedSchemas();
+    const options = {
+      link: true,
+      binding: 'l2bridge',
+      requireSeparateHosts: false,
+      storageClass: 'fast',
+      zones: ['a'],
+    };
+    await Promise.all([{}, options].map((one) => fixture.provider(one).provision(work(undefined, { join }))));
+    for (const [collection, name, count] of [
+      [MACHINES, 'v1.VirtualMachineSpec', 2],
+      [VOLUMES, 'v1beta1.DataVolumeSpec', 4],
+    ] as const) {
+      const type = schema(name);
+      const specs = (await cluster.items<{ spec: object }>(collection)).map(({ spec }) => spec);
+      expect(specs.map((spec) => type.safeParse(spec).error?.message)).toEqual(Array(count).fill(undefined));
+      const misspelled: unknown = JSON.parse(JSON.stringify(specs[0]).replace('"requests"', '"request"'));
+      expect(type.safeParse(misspelled).success).toBe(false);
+    }
+  });
+}
+
+function describePower(fixture: ProviderFixture): void {
+  const { cluster } = fixture;
+  const halt = (id: string): Promise<unknown> =>
+    until('the machine is stopped', async () => {
+      const path = `${MACHINES}/talos-${id}`;
+      const machine = await cluster.server.admin.call<{ spec: object }>('GET', path);
+      await cluster.server.admin.call('PUT', path, {
+        ...machine,
+        spec: { ...machine?.spec, runStrategy: 'Halted' },
+      });
+      return (await fixture.provider().powerControl.state(targetOf(id), signal)) === 'stopped';
+    });
+
+  it('starts a stopped machine, and restarts a running one only for a power cycle', async () => {
+    const [id, provider] = [randomUUID(), fixture.provider()];
+    const instance = (): Promise<unknown> => cluster.get(`${INSTANCES}/talos-${id}`, 'metadata.uid');
+    const machine = await provider.provision(work(id));
+    await halt(id);
+    expect(await provider.list(signal)).toEqual([machine]);
+    await provider.powerControl.on(targetOf(id), signal);
+    const before = await instance();
+    await provider.powerControl.on(targetOf(id), signal);
+    await provider.provision(work(id));
+    expect(await instance()).toBe(before);
+    await provider.powerControl.cycle(targetOf(id), signal);
+    expect([before, undefined]).not.toContain(await instance());
+  });
+
+  it('honors onlyIfStopped, and keeps the disk until it expires', async () => {
+    const [id, provider] = [randomUUID(), fixture.provider()];
+    const removal = work(id, { onlyIfStopped: true, keepDiskSeconds: 3600 });
+    await provider.provision(work(id));
+    await expect(provider.deprovision(removal)).rejects.toThrow('power state is running');
+    await provider.removeExpiredDisks(signal);
+    await halt(id);
+    await provider.deprovision(removal);
+    await provider.deprovision(work(id));
+    await provider.removeExpiredDisks(signal);
+    expect(await cluster.items(VOLUMES)).toMatchObject([{ metadata: { name: `talos-${id}` } }]);
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_600_000);
+    await provider.removeExpiredDisks(signal).finally(() => clock.mockRestore());
+    expect(await cluster.items(VOLUMES)).toEqual([]);
+  });
+}
+
+function describeFailures(fixture: ProviderFixture): void {
+  it.each([
+    ['CAPACITY_DEPLETED', 'PodScheduled', 'Unschedulable', '3 Insufficient memory'],
+    ['QUOTA_EXCEEDED', 'Synchronized', 'FailedCreate', 'exceeded quota: machines'],
+    ['DEPENDENCY', 'Synchronized', 'FailedCreate', 'violates PodSecurity'],
+  ])('reports %s with its cause, and succeeds once that is gone', async (code, type, reason, message) => {
+    const [id, provider] = [randomUUID(), fixture.provider()];
+    fixture.controllers.obstacle = { type, status: 'False', reason, message };
+    const attempt = provider.provision(work(id));
+    await expect(attempt).rejects.toThrow(message);
+    await expect(attempt).rejects.toMatchObject({ code, retryable: true });
+    expect(await provider.powerControl.state(targetOf(id), signal)).toBe('unknown');
+    fixture.controllers.obstacle = undefined;
+    await until('a retry succeeds', () => provider.provision(work(id)));
+  });
+
+  it('rejects a network that changes addresses at a restart', async () => {
+    fixture.controllers.keepsAddresses = false;
+    await expect(fixture.provider().provision(work())).rejects.toThrow('persistent VM addresses');
+  });
+
+  it('leaves the machines of other sites and namespaces alone', async () => {
+    const [id, other] = [randomUUID(), fixture.provider({ site: 'other' })];
+    await fixture.provider().provision(work(id));
+    expect(await other.list(signal)).toEqual([]);
+    await expect(other.deprovision(work(id))).rejects.toThrow('different owner');
+    const elsewhere = fixture.provider({ namespace: 'default' });
+    await expect(elsewhere.powerControl.state(targetOf(id), signal)).rejects.toThrow('KUBEVIRT_NAMESPACE');
+    await expect(elsewhere.list(signal)).rejects.toMatchObject({ code: 'INVALID_CONFIG' });
+  });
+}

@@ -1,0 +1,58 @@
+# Valid patches for a control plane. generate-patches.ts combines and damages them.
+- {machine: {env: {VERBOSE: TRUE, http_proxy: 'http://proxy.test:3128'}, sysctls: {vm.swappiness: 10}, sysfs: {a.b: '1'}}}
+- {machine: {nodeLabels: {example.com/rack: r1, fast: True}, nodeAnnotations: {note: two words}, nodeTaints: {gpu: 'yes:NoSchedule'}}}
+- {machine: {certSANs: [a.test], time: {disabled: false, servers: [ntp.test], bootTimeout: 2m}}}
+- {machine: {kubelet: {clusterDNS: [10.96.0.10], extraArgs: {v: 2}, extraConfig: {maxPods: 200, featureGates: {A: true}}, nodeIP: {validSubnets: [192.0.2.0/24]}}}}
+- {machine: {kubelet: {registerWithFQDN: true, extraMounts: [{destination: /var/a, type: bind, source: /var/a, options: [rw]}]}}}
+- {machine: {network: {nameservers: [192.0.2.53], searchDomains: [a.test], extraHostEntries: [{ip: 192.0.2.9, aliases: [nas]}]}}}
+- {machine: {network: {interfaces: [{interface: eth0, addresses: [192.0.2.5/24], mtu: 1500, vip: {ip: 192.0.2.6}, routes: [{network: 0.0.0.0/0, gateway: 192.0.2.1, source: 192.0.2.5, metric: 5}]}, {interface: eth0, dhcp: true}]}}}
+- {machine: {network: {interfaces: [{deviceSelector: {driver: igb}, dhcpOptions: {routeMetric: 5}, vlans: [{vlanId: 7, addresses: [192.0.2.5/24], mtu: 1400}]}]}}}
+- {machine: {network: {interfaces: [{interface: bond0, bond: {interfaces: [eth0, eth1], mode: 802.3ad, lacpRate: fast, xmitHashPolicy: layer2, miimon: 100, updelay: 200}}]}}}
+- {machine: {network: {interfaces: [{interface: br0, cidr: 192.0.2.5/24, bridge: {interfaces: [eth1], stp: {enabled: true}}}]}}}
+- {machine: {network: {interfaces: [{interface: wg0, wireguard: {privateKey: &key AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=, peers: [{publicKey: *key, endpoint: '192.0.2.1:51820', allowedIPs: [192.0.2.0/24]}]}}]}}}
+- {machine: {network: {kubespan: {enabled: true, mtu: 1400, filters: {endpoints: [0.0.0.0/0]}}}}, cluster: {discovery: {enabled: true}}}
+- {machine: {install: {disk: /dev/nvme0n1, wipe: true, diskSelector: {size: '>= 100GB', model: a, type: ssd}}}}
+- {machine: {install: {extraKernelArgs: [a=b], grubUseUKICmdline: false}}}
+- {machine: {files: [{path: /var/a, op: create, content: a, permissions: 0o644}]}}
+- {machine: {disks: [{device: /dev/sdb, partitions: [{size: 1GB, mountpoint: /var/a}, {mountpoint: /var/b}]}]}}
+- {machine: {registries: {mirrors: {a.test: {endpoints: ['https://b.test'], overridePath: true}}, config: {b.test: {auth: {username: a, password: b}, tls: {ca: YWJj}}}}}}
+- {machine: {features: {hostDNS: {enabled: false, resolveMemberNames: true}, kubePrism: {port: 7446}, nodeAddressSortAlgorithm: v2}}}
+- {machine: {features: {kubernetesTalosAPIAccess: {enabled: true, allowedRoles: ['os:reader'], allowedKubernetesNamespaces: [a]}}}}
+- {machine: {logging: {destinations: [{endpoint: 'udp://192.0.2.1:514/', format: json_lines, extraTags: {a: b}}]}}}
+- {machine: {kernel: {modules: [{name: zfs, parameters: [a=b]}]}, udev: {rules: [a]}, pods: [{kind: Pod}], seccompProfiles: [{name: a, value: {a: b}}]}}
+- {machine: {systemDiskEncryption: {ephemeral: {provider: luks2, keys: [{slot: 0, nodeID: {}}, {slot: 1, static: {passphrase: a}}]}}}}
+- {cluster: {network: {dnsDomain: a.test, podSubnets: [10.32.0.0/16], serviceSubnets: [10.33.0.0/16], cni: {name: custom, urls: ['https://a.test/a']}}}}
+- {cluster: {network: {cni: {name: flannel, flannel: {extraArgs: [a]}}}, proxy: {disabled: false, mode: ipvs, extraArgs: {a: b}}, coreDNS: {disabled: true}}}
+- {cluster: {apiServer: {extraArgs: {api-audiences: a}, certSANs: [a.test], env: {A: b}, auditPolicy: {}, resources: {requests: {cpu: 1}}}}}
+- {cluster: {apiServer: {auditPolicy: {kind: Policy}, admissionControl: [{name: PodSecurity, configuration: {defaults: {enforce: privileged}, exemptions: {namespaces: [a]}}}]}}}
+- {cluster: {apiServer: {authorizationConfig: [{type: Node, name: node}], extraVolumes: [{hostPath: /var/a, mountPath: /a, readonly: true}]}}}
+- {cluster: {scheduler: {config: {parallelism: 4}}, controllerManager: {extraArgs: {a: b}}, etcd: {extraArgs: {a: 1}, advertisedSubnets: [192.0.2.0/24]}}}
+- {cluster: {discovery: {registries: {kubernetes: {disabled: false}, service: {endpoint: 'https://a.test/'}}}, adminKubeconfig: {certLifetime: 1h}}}
+- {cluster: {inlineManifests: [{name: a, contents: b}], extraManifests: ['https://a.test/a'], externalCloudProvider: {enabled: true, manifests: ['https://a.test/a']}}}
+- {kind: HostnameConfig, auto: 'off', hostname: a.test}
+- {kind: NetworkDefaultActionConfig, ingress: block}
+- {kind: NetworkRuleConfig, name: a, portSelector: {ports: [80, 8000-8100], protocol: tcp}, ingress: [{subnet: 192.0.2.0/24, except: 192.0.2.0/28}]}
+- {kind: UserVolumeConfig, name: a, provisioning: {diskSelector: {match: 'disk.size > 1u * GB'}, minSize: 10GB, maxSize: 50GiB, grow: true}, filesystem: {type: xfs, projectQuotaSupport: true}}
+- {kind: UserVolumeConfig, name: b, volumeType: disk, provisioning: {diskSelector: {match: '!system_disk'}}}
+- {kind: VolumeConfig, name: EPHEMERAL, provisioning: {maxSize: 50%}, encryption: {provider: luks2, keys: [{slot: 0, tpm: {options: {pcrs: [7]}}, lockToState: true}]}}
+- {kind: SwapVolumeConfig, name: a, provisioning: {diskSelector: {match: "disk.symlinks.exists(s, glob('*a', s))"}, maxSize: 4GiB}}
+- {kind: ExistingVolumeConfig, name: a, discovery: {volumeSelector: {match: "volume.label == 'a'"}}, mount: {readOnly: true}}
+- {kind: ZswapConfig, maxPoolPercent: 20, shrinkerEnabled: true}
+- {kind: LinkConfig, name: eth0, up: true, mtu: 9000, addresses: [{address: 192.0.2.5/24}], routes: [{destination: 198.51.100.0/24, gateway: 192.0.2.1, metric: 5}]}
+- {kind: LinkAliasConfig, name: net0, selector: {match: "mac(link.permanent_addr) == '02:00:00:00:00:01'"}}
+- {kind: BondConfig, name: bond0, links: [eth0], bondMode: active-backup, miimon: 100, hardwareAddr: '02:00:00:00:00:01'}
+- {kind: VLANConfig, name: eth0.7, vlanID: 7, parent: eth0}
+- {kind: DHCPv4Config, name: eth0, routeMetric: 5, clientIdentifier: duid, duidRaw: '00:01'}
+- {kind: EthernetConfig, name: eth0, features: {a: false}, rings: {rx: 256}, wakeOnLan: [magic]}
+- {kind: WireguardConfig, name: wg0, privateKey: *key, listenPort: 51820, peers: [{publicKey: *key, endpoint: '192.0.2.1:51820', persistentKeepaliveInterval: 25s, allowedIPs: [192.0.2.0/24]}]}
+- {kind: Layer2VIPConfig, name: 192.0.2.6, link: eth0}
+- {kind: ResolverConfig, nameservers: [{address: 192.0.2.53}], searchDomains: {domains: [a.test]}}
+- {kind: StaticHostConfig, name: 192.0.2.9, hostnames: [nas]}
+- {kind: TimeSyncConfig, bootTimeout: 1m, ntp: {servers: [ntp.test]}}
+- {kind: RegistryMirrorConfig, name: a.test, endpoints: [{url: 'https://b.test', overridePath: true}]}
+- {kind: RegistryAuthConfig, name: a.test, username: a, password: b, auth: ''}
+- {kind: ExtensionServiceConfig, name: a, configFiles: [{content: a, mountPath: /a}], environment: [A=b]}
+- {kind: SideroLinkConfig, apiUrl: 'https://a.test/?jointoken=a'}
+- {kind: KmsgLogConfig, name: a, url: 'tcp://192.0.2.1:514/'}
+- {kind: EventSinkConfig, endpoint: '192.0.2.1:8080'}
+- {kind: WatchdogTimerConfig, device: /dev/watchdog0, timeout: 1m}

@@ -1,0 +1,78 @@
+/** The checks before a server starts, and `quorate-admin doctor`. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { awaitDatabase } from '../../src/app/await-database';
+import { loadConfig } from '../../src/platform/config/config';
+import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
+import { createTestApi, type TestApi } from '../support/api';
+import { until } from '../support/simulated-cloud';
+import { doctor } from '../support/doctor';
+import { freePort } from '../support/free-port';
+
+const BACKUP_DIR = mkdtempSync(path.join(tmpdir(), 'doctor-'));
+const SECRETS_KEY = Buffer.alloc(32, 3).toString('base64');
+let api: TestApi;
+let env: NodeJS.ProcessEnv;
+beforeAll(async () => {
+  api = await createTestApi({ SECRETS_KEY });
+  await api.token('platform', 'platform-admin');
+  await api.app.get(SecretRepository).putIfAbsent('one', Buffer.from('secret'));
+  env = {
+    BACKUP_DIR,
+    SECRETS_KEY,
+    DATABASE_URL: api.database.appUrl,
+    DATABASE_SYSTEM_URL: api.database.systemUrl,
+  };
+});
+afterAll(async () => {
+  await api.close();
+  rmSync(BACKUP_DIR, { recursive: true });
+});
+
+it('finds nothing wrong with a working installation', async () => {
+  expect(await doctor(env)).toBe('');
+});
+
+it.each([
+  [
+    { DATABASE_SYSTEM_URL: 'postgresql://u:hunter2@127.0.0.1:1/q' },
+    /ECONNREFUSED.*\n.*Check the host[^]*skip {2}schema/,
+  ],
+  [{ SECRETS_KEY: Buffer.alloc(32).toString('base64') }, /secrets: .* another key/],
+  [{ QUEUE_URL: 'redis://:hunter2@127.0.0.1:1' }, /queue: .*ECONNREFUSED.*\n.*QUEUE_URL/],
+  [{ BACKUP_DIR: '' }, /Set BACKUP_BUCKET or BACKUP_DIR/],
+  [{ BACKUP_DIR: '/dev/null' }, /backups: .*ENOTDIR/],
+  [{ CLUSTER_DOMAIN: 'clusters.invalid' }, /record for \*\.clusters\.invalid, or correct CLUSTER_DOMAIN/],
+])('with %j it prints the fix and no password', async (change, expected) => {
+  const report = await doctor({ ...env, ...change });
+  expect(report).toMatch(expected);
+  expect(report).toContain('did not pass');
+  expect(report).not.toContain('hunter2');
+});
+
+it('notices a role that bypasses tenant isolation', async () => {
+  for (const DATABASE_URL of [api.database.adminUrl, api.database.systemUrl]) {
+    expect(await doctor({ ...env, DATABASE_URL })).toContain('Log in as quorate_app');
+  }
+});
+
+it('keeps a server alive but unready until its migrations have run', async () => {
+  const HTTP_PORT = String(await freePort());
+  const get = (route: string) => fetch(`http://127.0.0.1:${HTTP_PORT}/${route}`).catch(() => undefined);
+  const finish = (at: Date | null) =>
+    api.sql.query(
+      `UPDATE _prisma_migrations SET finished_at = $1 WHERE migration_name LIKE '%machine_links'`,
+      [at],
+    );
+  await finish(null);
+  const warnings: string[] = [];
+  const waiting = awaitDatabase(loadConfig({ ...env, HTTP_PORT }).values, (line) => warnings.push(line));
+  const ready = await until('the health server', () => get('readyz'));
+  expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining('"schema":"failed"')]);
+  expect((await get('healthz'))?.status).toBe(200);
+  expect(warnings).toEqual([expect.stringMatching(/machine_links is not applied.*db:deploy/)]);
+  await finish(new Date());
+  await waiting;
+  expect(await get('healthz')).toBeUndefined();
+});

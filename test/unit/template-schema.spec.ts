@@ -1,0 +1,25 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { parseAllDocuments } from 'yaml';
+import { z } from 'zod';
+
+const root = path.resolve(__dirname, '../..');
+const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
+const schema = z.fromJSONSchema(
+  JSON.parse(read('docs/reference/template.schema.json')) as Parameters<typeof z.fromJSONSchema>[0],
+);
+const errorsIn = (text: string): unknown[] =>
+  parseAllDocuments(text).flatMap((document) => schema.safeParse(document.toJS()).error?.issues ?? []);
+
+test.each(readdirSync(path.join(root, 'templates')))('the JSON Schema accepts %s', (file) => {
+  expect(errorsIn(read(`templates/${file}`))).toEqual([]);
+});
+
+test.each([
+  'kind: Worker',
+  '{kind: Workers, machine: []}',
+  '{kind: ControlPlane, managed: {enabled: true, size: huge}}',
+  '{kind: Machine, name: a}',
+])('the JSON Schema refuses %s', (text) => {
+  expect(errorsIn(text)).not.toEqual([]);
+});

@@ -1,0 +1,224 @@
+/** Histories that broke something once, made short; each is lived again before any other. */
+import { drawScenario, type Scenario } from './scenario';
+
+export const KEPT: readonly Scenario[] = [
+  // A live one-machine control plane was rebuilt from an older backup on one signal.
+  ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform'] as const).map((kind) => ({
+    seed: 1,
+    lagMs: 30_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [{ at: 400_000, kind, luck: 0.0006 }],
+  })),
+  // Without power operations, a live machine is still kept and a lost one is still rebuilt.
+  ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform', 'loseControlPlane'] as const).map((kind) => ({
+    seed: 2,
+    lagMs: 30_000,
+    oldAgents: true,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [{ at: 700_000, kind, luck: 0.0006 }],
+  })),
+  // After a rollback the template still has the bad patch, which a rebuilt or restored control plane must not get.
+  ...['xs', 'm'].map(
+    (size): Scenario => ({
+      seed: 1,
+      lagMs: 5_000,
+      clusters: [{ size, workers: 1 }],
+      incidents: [
+        { at: 400_000, kind: 'badConfig', luck: 0 },
+        { at: 700_000, kind: 'loseControlPlane', luck: 0 },
+        { at: 3_000_000, kind: 'rotateCa', luck: 0 },
+      ],
+    }),
+  ),
+  // The Kubernetes version changed between the first configs of a new cluster: a kubelet was newer than an API server.
+  {
+    seed: 770_171,
+    lagMs: 60_000,
+    clusters: [{ size: 'xl', workers: 0 }],
+    incidents: [
+      { at: 23020, kind: 'freezes', luck: 0.9508554439526051 },
+      { at: 70461, kind: 'changeKubernetes', luck: 0.4371728824917227 },
+      { at: 274679, kind: 'changeKubernetes', luck: 0.647462863009423 },
+    ],
+  },
+  // A change of size gave up the machine on which etcd was being started.
+  {
+    seed: 25,
+    lagMs: 30_000,
+    clusters: [
+      { size: 'xl', workers: 0 },
+      { size: 'm', workers: 0 },
+    ],
+    incidents: [{ at: 59_504, kind: 'resize', luck: 0.928 }],
+  },
+  // A machine that vanished in its upgrade was never replaced.
+  {
+    seed: 299,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [
+      { at: 738_100, kind: 'changeTalos', luck: 0.143 },
+      { at: 779_188, kind: 'rebootMachine', luck: 0.816 },
+      { at: 860_248, kind: 'destroyMachine', luck: 0.939 },
+    ],
+  },
+  // An update to a Talos older than what runs ended never.
+  {
+    seed: 191,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [
+      { at: 123_628, kind: 'changeTalos', luck: 0.39 },
+      { at: 156_002, kind: 'changeTalos', luck: 0.072 },
+    ],
+  },
+  // Whoever asked for another machine got it while etcd was being started on the first.
+  {
+    seed: 1755,
+    lagMs: 5_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [
+      { at: 46_143, kind: 'changeTalos', luck: 0.553 },
+      { at: 55_289, kind: 'replace', luck: 0.846 },
+    ],
+  },
+  // A worker that hung used up the time in which the control plane could have been wiped.
+  {
+    seed: 1373,
+    lagMs: 30_000,
+    clusters: [{ size: 'm', workers: 1 }],
+    incidents: [{ at: 300_000, kind: 'hangMachine', luck: 0.6 }],
+  },
+  // Another Kubernetes reached all machines at once while etcd was being started: kubelets were ahead of API servers.
+  {
+    seed: 9052,
+    lagMs: 30_000,
+    clusters: [
+      { size: 'xs', workers: 0 },
+      { size: 'm', workers: 0 },
+    ],
+    incidents: [
+      { at: 34_469, kind: 'deaths', luck: 0.842 },
+      { at: 122_624, kind: 'changeKubernetes', luck: 0.733 },
+    ],
+  },
+  // Nothing broke here: an older Kubernetes than what runs is asked for, which chance does too seldom to rely on.
+  {
+    seed: 1,
+    lagMs: 30_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [
+      { at: 180_000, kind: 'changeKubernetes', luck: 0.1 },
+      { at: 600_000, kind: 'changeKubernetes', luck: 0.9 },
+    ],
+  },
+  // A machine that had been wiped for a restore was never wiped again: its provider got it with all that was on it.
+  {
+    seed: 115,
+    lagMs: 60_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [{ at: 1_172_902, kind: 'restore', luck: 0.168 }],
+  },
+  // An upgrade was called off, and the control plane lost: it was restored with the older version, and took its worker there.
+  {
+    seed: 1377,
+    lagMs: 60_000,
+    clusters: [{ size: 'xs', workers: 1 }],
+    incidents: [
+      { at: 70_127, kind: 'rebootMachine', luck: 0.3427812613081187 },
+      { at: 131_711, kind: 'changeKubernetes', luck: 0.13977274880744517 },
+      { at: 135_179, kind: 'changeKubernetes', luck: 0.3903922117315233 },
+      { at: 1_086_910, kind: 'loseControlPlane', luck: 0.389396226266399 },
+    ],
+  },
+  // The answer to a first config was lost, and the machine given up while it installed: it was handed over with its secrets.
+  {
+    seed: 91031,
+    lagMs: 30_000,
+    clusters: [
+      { size: 'xs', workers: 0 },
+      { size: 'xs', workers: 0 },
+    ],
+    incidents: [
+      { at: 17_096, kind: 'lostAnswers', luck: 0.10891985637135804 },
+      { at: 42_239, kind: 'resize', luck: 0.3589541760738939 },
+    ],
+  },
+  // The server that had started etcd died before it noted that: a machine that was to be replaced was wiped without leaving.
+  {
+    seed: 2121,
+    lagMs: 60_000,
+    clusters: [
+      { size: 'm', workers: 0 },
+      { size: 'm', workers: 1 },
+    ],
+    incidents: [
+      { at: 2055, kind: 'lostAnswers', luck: 0.13198177912272513 },
+      { at: 8269, kind: 'replace', luck: 0.3996050893329084 },
+      { at: 25_246, kind: 'deaths', luck: 0.5016123119276017 },
+    ],
+  },
+  // Broke nothing; a restore while most of its machines are out of reach shows whether it waits for them.
+  {
+    seed: 7,
+    lagMs: 5_000,
+    clusters: [{ size: 'm', workers: 0 }],
+    incidents: [
+      { at: 610_000, kind: 'cutFromPlatform', luck: 0.01 },
+      { at: 611_000, kind: 'cutFromPlatform', luck: 0.4 },
+      { at: 612_000, kind: 'restore', luck: 0.1 },
+    ],
+  },
+  // The pinned machine hung after a bootstrap call of unknown outcome, and could never leave an etcd that did not exist.
+  {
+    seed: 67867853,
+    lagMs: 5000,
+    clusters: [
+      { size: 'm', workers: 0 },
+      { size: 'xl', workers: 0 },
+    ],
+    incidents: [
+      { at: 17690, kind: 'deaths', luck: 0.6800024779513478 },
+      { at: 47392, kind: 'conflicts', luck: 0.19913394004106522 },
+      { at: 149552, kind: 'hangMachine', luck: 0.2676036807242781 },
+    ],
+  },
+  // A halted Talos upgrade blocked a CA rotation without saying so.
+  {
+    seed: 67861542,
+    lagMs: 60000,
+    clusters: [{ size: 'xl', workers: 0 }],
+    incidents: [
+      { at: 234416, kind: 'rollbacks', luck: 0.6388326196465641 },
+      { at: 236019, kind: 'changeTalos', luck: 0.3388682873919606 },
+      { at: 439924, kind: 'rotateCa', luck: 0.288351847557351 },
+    ],
+  },
+  // The only member was lost during a resize, and the unconfigured new machines prevented its rebuild.
+  {
+    seed: 67866855,
+    lagMs: 60000,
+    clusters: [
+      { size: 'xs', workers: 0 },
+      { size: 'xl', workers: 0 },
+    ],
+    incidents: [
+      { at: 477014, kind: 'isolatePlatform', luck: 0.08388720848597586 },
+      { at: 616834, kind: 'resize', luck: 0.4287194637581706 },
+      { at: 1098812, kind: 'delete', luck: 0.7335150302387774 },
+      { at: 1565786, kind: 'loseControlPlane', luck: 0.5485185233410448 },
+    ],
+  },
+  // A quorum loss was blamed on a config, which the machine was then denied after the restore.
+  drawScenario(147_558_373),
+  // A suspended server sent a first config to a machine that had been wiped meanwhile.
+  drawScenario(147_558_710),
+  // A restore during a Kubernetes upgrade moved a worker ahead of API servers that were not wiped yet.
+  drawScenario(147_565_116),
+  // With both workers lost, the unhealthy limit also refused a requested replacement.
+  drawScenario(147_566_818),
+  // A partition during a Kubernetes upgrade rolled back the config that carried kube-proxy's new version.
+  drawScenario(889_108_684),
+  // A requested worker replacement waited for an earlier replacement that was lost too.
+  drawScenario(831_103_656),
+];

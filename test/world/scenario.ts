@@ -1,0 +1,227 @@
+/** One life of a world: clusters are made, things happen to them, faults stop, everything comes right, and nothing is left in the end. */
+import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
+import type { Condition } from '../../src/domain/shared/condition';
+import type { Row } from './database/match-row';
+import { INCIDENTS, TROUBLES, type IncidentKind } from './incidents';
+import { watchDeed } from './invariants';
+import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
+import { startOver } from './support/numbered-ids';
+import { Dice } from './universe/dice';
+import { Orders } from './universe/orders';
+import { identityOf } from './universe/world-secrets';
+import { T0, World } from './universe/world';
+import type { LivingCluster } from './incident-target';
+
+export interface Incident {
+  readonly at: number;
+  readonly kind: IncidentKind;
+  /** In [0, 1): whom it hits, and how hard. */
+  readonly luck: number;
+}
+
+export interface Scenario {
+  readonly seed: number;
+  readonly lagMs: number;
+  readonly clusters: readonly { readonly size: string; readonly workers: number }[];
+  readonly incidents: readonly Incident[];
+  /** The provider agents have no power operations. */
+  readonly oldAgents?: boolean;
+}
+
+const MINUTE = 60_000;
+const FIRST_SIZES = ['xs', 'm', 'm', 'xl'] as const;
+const TROUBLED_MS = [5 * MINUTE, 15 * MINUTE, 25 * MINUTE] as const;
+/** How late servers look again at a cluster that they wanted to look at: mostly so late that a history is short work. */
+const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
+/** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
+const PATIENCE_MS = 4 * 60 * MINUTE;
+
+export function drawScenario(seed: number): Scenario {
+  const dice = new Dice(seed);
+  const clusters = Array.from({ length: dice.chance(0.5) ? 2 : 1 }, () => ({
+    size: dice.pick(FIRST_SIZES) ?? 'm',
+    workers: dice.chance(0.3) ? 1 : 0,
+  }));
+  const troubledMs = dice.pick(TROUBLED_MS) ?? MINUTE;
+  // A few kinds of trouble that meet again and again find more than a little of everything.
+  const kinds = Array.from({ length: dice.between(2, 5) }, () => dice.pick(TROUBLES) ?? 'resize');
+  const incidents = Array.from({ length: dice.between(1, 12) }, () => ({
+    at: dice.between(0, troubledMs),
+    kind: dice.pick(kinds) ?? 'resize',
+    luck: dice.roll(),
+  }));
+  const lagMs = dice.pick(LAGS_MS) ?? 1_000;
+  // Beside the other trouble and not in its place: an upgrade is a disturbance only while something else happens.
+  const upgrades = Array.from({ length: dice.chance(0.3) ? dice.between(1, 4) : 0 }, () => ({
+    at: dice.between(MINUTE, troubledMs),
+    kind: dice.chance(0.7) ? ('changeKubernetes' as const) : ('lateParts' as const),
+    luck: dice.roll(),
+  }));
+  const losses = Array.from({ length: dice.chance(0.1) ? 1 : 0 }, () => ({
+    at: dice.between(10 * MINUTE, 30 * MINUTE),
+    kind: dice.chance(0.7) ? ('loseControlPlane' as const) : ('restore' as const),
+    luck: dice.roll(),
+  }));
+  const rotations = Array.from({ length: dice.chance(0.15) ? dice.between(1, 2) : 0 }, () => ({
+    at: dice.between(2 * MINUTE, troubledMs),
+    kind: 'rotateCa' as const,
+    luck: dice.roll(),
+  }));
+  const partial = Array.from({ length: dice.chance(0.3) ? dice.between(1, 3) : 0 }, () => ({
+    at: dice.between(4 * MINUTE, 15 * MINUTE),
+    kind: dice.pick(Object.keys(PARTIAL_FAULTS) as PartialFault[]) ?? 'hangTalosApi',
+    luck: dice.roll(),
+  }));
+  return {
+    seed,
+    lagMs,
+    clusters,
+    incidents: [...incidents, ...upgrades, ...losses, ...rotations, ...partial].sort((a, b) => a.at - b.at),
+  };
+}
+
+export class History {
+  readonly world: World;
+  readonly orders: Orders;
+  readonly clusters: LivingCluster[] = [];
+  /** When the last partial fault ends. */
+  faultsUntil = 0;
+  private constructor(private readonly course: Scenario) {
+    this.world = new World(course.seed, watchDeed, course.oldAgents);
+    this.world.lagMs = course.lagMs;
+    this.orders = new Orders(this.world.database);
+  }
+
+  static async live(course: Scenario): Promise<History> {
+    startOver();
+    const history = new History(course);
+    const giveBack = history.world.clock.rule();
+    try {
+      await history.run();
+    } finally {
+      giveBack();
+    }
+    return history;
+  }
+
+  private async run(): Promise<void> {
+    const { world, orders, course } = this;
+    const { clock } = world;
+    // Only a cluster with scheduled backups is ever rebuilt while its machine exists.
+    const backupIntervalSeconds = course.incidents.some(({ kind }) => kind in PARTIAL_FAULTS) ? 3600 : 0;
+    course.clusters.forEach(({ size, workers }, index) => {
+      const tenant = world.tenants[index % world.tenants.length];
+      if (tenant !== undefined) {
+        const name = `c${index}`;
+        this.clusters.push({ tenant, name });
+        clock.after(
+          0,
+          () => void this.order(orders.create(tenant, name, size, workers, backupIntervalSeconds)),
+        );
+      }
+    });
+    for (const { at, kind, luck } of course.incidents) {
+      clock.after(at, () => {
+        world.note('--', kind);
+        void this.order(Promise.resolve(INCIDENTS[kind](this, luck)));
+      });
+    }
+    await this.until(T0 + MINUTE + (course.incidents.at(-1)?.at ?? 0), () => false);
+    await this.until(Math.max(clock.now, this.faultsUntil), () => false);
+    await this.until(clock.now + PATIENCE_MS, () => this.hasConverged);
+    await this.intervene();
+    if (this.broken === undefined && !this.hasConverged) {
+      world.break(`converges: ${this.unsettled}`);
+    }
+    this.clusters.forEach(({ tenant, name }) => void this.order(orders.delete(tenant, name)));
+    await this.until(clock.now + PATIENCE_MS, () => this.leftovers === '');
+    if (this.broken === undefined && this.leftovers !== '') {
+      world.break(`leavesNothing: ${this.leftovers}`);
+    }
+  }
+
+  /** Some states wait for a person by design. Tenants act only when `explain` reports one. */
+  private async intervene(): Promise<void> {
+    const { database, clock } = this.world;
+    const requests = this.clusters.flatMap(({ tenant, name }) => {
+      const row = database.table('cluster').rows.find((r) => r['name'] === name);
+      const explain = JSON.stringify(row?.['explain'] ?? {});
+      if (explain.includes('blocked by a halted Talos upgrade')) {
+        return [this.orders.retryUpgrade(tenant, name)];
+      }
+      const worker = /"target":"([^"]+-workers-\w+)","reason":"TooManyUnhealthy"/.exec(explain)?.[1];
+      return worker === undefined ? [] : [this.orders.replace(tenant, name, worker)];
+    });
+    requests.forEach((request) => void this.order(request));
+    if (requests.length > 0) {
+      await this.until(clock.now + PATIENCE_MS, () => this.hasConverged);
+    }
+  }
+
+  private async order(order: Promise<unknown>): Promise<void> {
+    await order.catch((error: unknown) => {
+      this.world.break(`an order failed: ${String((error as Error).stack)}`);
+    });
+  }
+
+  private until(end: number, isOver: () => boolean): Promise<void> {
+    return this.world.clock.run(
+      end,
+      () => undefined,
+      () => this.broken !== undefined || isOver(),
+    );
+  }
+
+  get broken(): string | undefined {
+    return this.world.broken;
+  }
+
+  private get hasConverged(): boolean {
+    return this.unsettled === '';
+  }
+
+  private get unsettled(): string {
+    const { database } = this.world;
+    const open = database
+      .table('operation')
+      .rows.filter((r) => ['Pending', 'Running'].includes(r['state'] as string));
+    const restless = database.table('cluster').rows.filter((r) => r['state'] !== 'Ready');
+    return [...open, ...restless, ...this.mistaken]
+      .map((r) =>
+        JSON.stringify([
+          r['name'] ?? r['kind'],
+          r['state'],
+          r['message'] ?? (r['explain'] as { summary: string }).summary,
+        ]),
+      )
+      .join('; ');
+  }
+
+  /** What they say of the manifests in their Kubernetes is not so. */
+  private get mistaken(): readonly Row[] {
+    const { database, center } = this.world;
+    return database.table('cluster').rows.filter((row) => {
+      const { talosVersion, kubernetesVersion } = row['spec'] as ClusterSpec;
+      const conditions = row['conditions'] as readonly Condition[];
+      const etcd = center.etcds.get(identityOf(row['id'] as string));
+      return (
+        conditions.some((c) => c.type === 'BootstrapManifestsUpToDate' && c.status === 'True') &&
+        etcd?.manifests !== `${talosVersion} ${kubernetesVersion}`
+      );
+    });
+  }
+
+  private get leftovers(): string {
+    const { database, center } = this.world;
+    const rows = [
+      'cluster',
+      'machineSet',
+      'machineRequest',
+      'machineRequestSet',
+      'clusterMachine',
+      'secret',
+      'reconcileKey',
+    ].filter((name) => database.table(name).rows.length > 0);
+    return [...rows, ...center.machines.filter((m) => m.exists).map((m) => m.ref)].join(', ');
+  }
+}

@@ -1,0 +1,40 @@
+/** Maintenance of the simulation's etcd, which has alarms but no database size. */
+import { DomainError } from '../../../src/domain/shared/errors';
+import { DEFAULT_ETCD_QUOTA_BYTES } from '../../../src/domain/tiers/size-tiers';
+import { EtcdMaintenance } from '../../../src/reconcile/ports/etcd-maintenance';
+import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
+import type { Machine } from './machine';
+import type { Surroundings } from './talos-api';
+
+export class FakeEtcdMaintenance extends EtcdMaintenance {
+  constructor(private readonly world: Surroundings) {
+    super();
+  }
+
+  async readQuota(target: ConfiguredTarget): Promise<number> {
+    await this.reach(target);
+    return DEFAULT_ETCD_QUOTA_BYTES;
+  }
+
+  async compact(target: ConfiguredTarget): Promise<void> {
+    await this.reach(target);
+  }
+
+  async defragment(target: ConfiguredTarget): Promise<void> {
+    await this.reach(target);
+  }
+
+  async disarm(target: ConfiguredTarget): Promise<void> {
+    (await this.reach(target)).hasAlarmUntil = 0;
+  }
+
+  private async reach({ talosEndpoint }: ConfiguredTarget): Promise<Machine> {
+    const { center, clock, dice, weather } = this.world;
+    await clock.sleep(1_000);
+    const machine = center.byEndpoint(talosEndpoint);
+    if (machine?.answersPlatform !== true || dice.chance(weather.lostAnswers)) {
+      throw new DomainError('unavailable', 'MACHINE_UNREACHABLE', 'the machine does not answer');
+    }
+    return machine;
+  }
+}

@@ -1,0 +1,71 @@
+/** The Kubernetes API of the world's clusters, as far as Nodes go: it answers where etcd serves. */
+import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
+import { DomainError } from '../../../src/domain/shared/errors';
+import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
+import type { Renewal } from '../../../src/reconcile/ports/kubernetes-objects';
+import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
+import type { Machine } from './machine';
+import type { Surroundings } from './talos-api';
+
+export class FakeKubernetesApi extends ClusterNodes {
+  constructor(private readonly world: Surroundings) {
+    super();
+  }
+
+  async isReady(via: ConfiguredTarget, name: string): Promise<boolean | undefined> {
+    return (await this.serve(via)).find((m) => m.config?.hostname === name)?.isUp;
+  }
+
+  async listOlder(via: ConfiguredTarget): Promise<readonly string[]> {
+    await this.serve(via);
+    return [];
+  }
+
+  /** Some pods take their time, or stay. */
+  async drain(via: ConfiguredTarget): Promise<readonly string[]> {
+    await this.serve(via);
+    return this.world.dice.chance(0.2) ? ['default/slow'] : [];
+  }
+
+  async uncordon(via: ConfiguredTarget): Promise<void> {
+    await this.serve(via);
+  }
+
+  async delete(via: ConfiguredTarget): Promise<void> {
+    await this.serve(via);
+  }
+
+  /** Now and then somebody in the cluster says no. */
+  async renew(via: ConfiguredTarget, [made]: readonly KubernetesObject[]): Promise<Renewal> {
+    const { center, dice } = this.world;
+    await this.serve(via);
+    const machine = center.byEndpoint(via.talosEndpoint);
+    const etcd = machine && center.etcdOf(machine);
+    if (etcd === undefined || made === undefined || dice.chance(0.2)) {
+      return { kept: [], failures: ['ConfigMap coredns: denied'] };
+    }
+    etcd.manifests = made.name;
+    return { kept: [], failures: [] };
+  }
+
+  async restartSystemWorkloads(via: ConfiguredTarget): Promise<readonly string[]> {
+    await this.serve(via);
+    return [];
+  }
+
+  async readMetrics(via: ConfiguredTarget): Promise<string> {
+    await this.serve(via);
+    return '';
+  }
+
+  private async serve({ talosEndpoint }: ConfiguredTarget): Promise<readonly Machine[]> {
+    const { clock, center } = this.world;
+    await clock.sleep(10);
+    const machine = center.byEndpoint(talosEndpoint);
+    const etcd = machine && center.etcdOf(machine);
+    if (machine?.answersPlatform !== true || etcd?.seenFrom(machine.id).leaderId === undefined) {
+      throw new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', 'its Kubernetes API does not answer');
+    }
+    return center.machines;
+  }
+}

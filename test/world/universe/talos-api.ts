@@ -1,0 +1,316 @@
+/** The Talos API of the world's machines, as one server process reaches it: calls travel, get lost, and are refused as Talos refuses them. */
+import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
+import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
+import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
+import { DomainError } from '../../../src/domain/shared/errors';
+import { refuseIllegalUpgrade } from '../../../src/domain/version/check-upgrade-call';
+import { hasNewServices } from '../../../src/infrastructure/talos/pull-image';
+import {
+  TalosMachines,
+  type ConfigMode,
+  type ConfiguredTarget,
+  type ConfigVerdict,
+  type TalosTarget,
+  type TalosUpgrade,
+} from '../../../src/reconcile/ports/talos-machines';
+import type { Actor, Clock } from './clock';
+import type { DataCenter } from './data-center';
+import type { Dice } from './dice';
+import type { Etcd } from './etcd';
+import type { Config, Machine } from './machine';
+import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
+import { aDisk } from '../../support/a-disk';
+
+export const DEEDS = [
+  'ApplyConfig',
+  'Bootstrap',
+  'Recover',
+  'Upgrade',
+  'Reboot',
+  'LeaveEtcd',
+  'RemoveMember',
+  'Reset',
+  'Destroy',
+] as const;
+export type DeedKind = (typeof DEEDS)[number];
+
+/** Something that was done to a machine on our word; invariants look at it before and after. */
+export interface Deed {
+  readonly kind: DeedKind;
+  readonly machine: Machine;
+  readonly by: Actor;
+  /** Of the cluster whose secrets came with the call. */
+  readonly identity?: string;
+  readonly memberId?: string;
+  readonly version?: string;
+  /** Etcd would have lost its quorum by it, and said no. */
+  wasRefused?: boolean;
+}
+
+export interface Surroundings {
+  readonly clock: Clock;
+  readonly center: DataCenter;
+  /** For everything that is neither planned nor drawn by the history itself. */
+  readonly dice: Dice;
+  readonly weather: Weather;
+  /** A line of the story. */
+  note(...words: readonly string[]): void;
+  /** Something that must never happen has happened. */
+  break(sentence: string): void;
+  /** Does it, and lets every invariant look. */
+  do<T>(deed: Deed, change: () => T): T;
+}
+
+/** What is wrong with the world at the moment. */
+export interface Weather {
+  slowCalls: boolean;
+  lostAnswers: number;
+  /** Upgrades that come back with the old version. */
+  rollbacks: number;
+  /** Parts of Kubernetes that take minutes to come up. */
+  lateParts: number;
+  /** Transactions of the reconciler that are undone, or done without anybody hearing of it. */
+  conflicts: number;
+}
+
+const TIMEOUT_MS = 4_000;
+const MINUTE = 60_000;
+const REBOOT_MARK = /reboot-mark-\w+/;
+const INSTALLER = /image: \S*installer\S*:v(\S+)/;
+
+const unavailable = (message: string): DomainError =>
+  new DomainError('unavailable', 'MACHINE_UNAVAILABLE', message);
+const refused = (message: string): DomainError => new DomainError('refused', 'MACHINE_REFUSED', message);
+
+export class FakeTalosApi extends TalosMachines {
+  constructor(
+    private readonly world: Surroundings,
+    private readonly actor: Actor,
+  ) {
+    super();
+  }
+
+  async probe({ talosEndpoint, secrets }: TalosTarget): Promise<MachineFacts> {
+    await this.travel();
+    const { center } = this.world;
+    const machine = center.byEndpoint(talosEndpoint);
+    if (machine?.answersPlatform !== true) {
+      const serves = machine?.isReachable === true && machine.memberId !== undefined;
+      return { contact: 'unreachable', ...(serves && { kubernetesAnswers: true }) };
+    }
+    return machine.facts(secrets, center.etcdOf(machine));
+  }
+
+  applyConfig(target: TalosTarget, text: string, mode: ConfigMode): Promise<ConfigVerdict> {
+    const { secrets, role } = target;
+    const { clock, dice, weather } = this.world;
+    return this.call(target, 'ApplyConfig', { anonymous: mode === 'maintenance' }, (machine) => {
+      const isNew = mode === 'maintenance';
+      const needsReboot = !isNew && markOf(machine.config?.text) !== markOf(text);
+      if (needsReboot && mode === 'live') {
+        return { outcome: 'needs-reboot', message: 'this change needs a reboot' };
+      }
+      const hostname = /hostname: (\S+)/.exec(text)?.[1] ?? machine.ref;
+      machine.config = { identity: secrets?.cluster.id ?? '', hostname, role, text, ...this.trustOf(target) };
+      if (isNew) {
+        machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
+      }
+      machine.kubernetes.take(text, clock.now, () =>
+        dice.chance(weather.lateParts) ? dice.between(2 * MINUTE, 10 * MINUTE) : 10_000,
+      );
+      if (isNew || needsReboot) {
+        machine.reboot('asked');
+      }
+      return { outcome: 'applied', message: '' };
+    });
+  }
+
+  bootstrap(
+    target: ConfiguredTarget,
+    from?: 'recover',
+  ): Promise<'started' | 'already-bootstrapped' | 'not-yet'> {
+    const kind = from === 'recover' ? 'Recover' : 'Bootstrap';
+    return this.call(target, kind, {}, (machine) => {
+      if (machine.memberId !== undefined) {
+        return 'already-bootstrapped';
+      }
+      if (machine.config === undefined || !machine.isControlPlane) {
+        return 'not-yet';
+      }
+      if (from === 'recover' && machine.snapshot === undefined) {
+        return 'not-yet';
+      }
+      this.world.center.found(machine, machine.config, from && machine.snapshot);
+      return 'started';
+    });
+  }
+
+  /** Of a control plane the older Talos itself asks every member first, and refuses with two of them. */
+  async upgrade(
+    target: ConfiguredTarget,
+    { observed, target: version, managed, beforeReboot }: TalosUpgrade,
+  ): Promise<void> {
+    refuseIllegalUpgrade({ observed, target: version, managed });
+    const onlyWrites = hasNewServices(observed);
+    if (onlyWrites) {
+      await this.world.clock.sleep(this.world.dice.between(1_000, 90_000));
+      await beforeReboot();
+    }
+    return this.call(target, 'Upgrade', { version }, (machine, etcd) => {
+      if (!onlyWrites && machine.isControlPlane && etcd !== undefined) {
+        const { members, connected } = etcd;
+        if (members.length === 2 || connected.length !== members.length) {
+          throw refused('etcd is not healthy enough for an upgrade');
+        }
+      }
+      machine.reboot('asked');
+      if (!this.world.dice.chance(this.world.weather.rollbacks)) {
+        machine.talosVersion = version;
+      }
+    });
+  }
+
+  /** Nobody deletes Nodes here. */
+  restartKubelet(): Promise<void> {
+    return this.travel();
+  }
+
+  reboot(target: ConfiguredTarget): Promise<void> {
+    return this.call(target, 'Reboot', {}, (machine) => machine.reboot('asked'));
+  }
+
+  async forfeitLeadership(target: ConfiguredTarget): Promise<void> {
+    const { center } = this.world;
+    await this.travel();
+    const machine = center.byEndpoint(target.talosEndpoint);
+    const etcd = machine && center.etcdOf(machine);
+    if (machine?.answersPlatform !== true || etcd === undefined) {
+      throw unavailable('it does not answer');
+    }
+    if (etcd.leaderId === machine.memberId) {
+      etcd.leaderId = etcd.connected.find((m) => m.id !== machine.memberId)?.id ?? etcd.leaderId;
+    }
+  }
+
+  leaveEtcd(target: ConfiguredTarget): Promise<void> {
+    return this.call(target, 'LeaveEtcd', {}, (machine, etcd, deed) => {
+      const { memberId } = machine;
+      if (memberId === undefined || etcd === undefined || etcd.seenFrom(machine.id).leaderId === undefined) {
+        throw unavailable('etcd does not serve');
+      }
+      if (etcd.remove(memberId) === 'refused') {
+        deed.wasRefused = true;
+        throw refused('etcdserver: unhealthy cluster');
+      }
+      machine.memberId = undefined;
+      machine.etcdEnded = 'left';
+    });
+  }
+
+  removeMember(via: ConfiguredTarget, memberId: string): Promise<void> {
+    return this.call(via, 'RemoveMember', { memberId }, (machine, etcd, deed) => {
+      if (etcd === undefined || etcd.seenFrom(machine.id).leaderId === undefined) {
+        throw unavailable('etcd does not serve');
+      }
+      if (etcd.remove(memberId) === 'refused') {
+        deed.wasRefused = true;
+        throw refused('etcdserver: unhealthy cluster');
+      }
+    });
+  }
+
+  /** A registry that does not answer is one with answers that get lost. */
+  async pullImages(): Promise<void> {
+    await this.travel();
+    if (this.world.dice.chance(this.world.weather.lostAnswers)) {
+      throw unavailable('the registry does not answer');
+    }
+  }
+
+  async listDisks(): Promise<readonly MachineDisk[]> {
+    await this.travel();
+    return [aDisk('vda')];
+  }
+
+  async readConfig({ talosEndpoint }: ConfiguredTarget): Promise<string> {
+    await this.travel();
+    const machine = this.world.center.byEndpoint(talosEndpoint);
+    if (machine?.answersPlatform !== true || machine.config === undefined) {
+      throw unavailable('it does not answer');
+    }
+    return machine.config.text;
+  }
+
+  async readLog(): Promise<string> {
+    await this.travel();
+    return '';
+  }
+
+  async bootstrapManifests({ talosEndpoint }: ConfiguredTarget): Promise<readonly KubernetesObject[]> {
+    await this.travel();
+    const machine = this.world.center.byEndpoint(talosEndpoint);
+    if (machine?.answersPlatform !== true) {
+      throw unavailable('it does not answer');
+    }
+    return [{ apiVersion: 'v1', kind: 'ConfigMap', name: machine.manifests, body: {} }];
+  }
+
+  reset(target: ConfiguredTarget): Promise<void> {
+    return this.call(target, 'Reset', {}, (machine) => {
+      machine.wipe();
+      machine.reboot('asked');
+    });
+  }
+
+  /** A worker has its certificate signed by whichever control plane answers it. */
+  private trustOf({ secrets, role }: TalosTarget): Pick<Config, 'authority' | 'trusted'> {
+    if (secrets === undefined) {
+      return { authority: '', trusted: '' };
+    }
+    const { machines } = this.world.center;
+    const signer = machines.find(
+      (m) => role === 'worker' && m.isUp && m.isControlPlane && m.config?.identity === secrets.cluster.id,
+    );
+    return {
+      authority: signer?.config?.authority ?? secrets.certs.os.crt,
+      trusted: trustedBundle(secrets, 'os'),
+    };
+  }
+
+  private async call<T>(
+    { talosEndpoint, secrets }: TalosTarget,
+    kind: DeedKind,
+    { anonymous = false, ...detail }: { anonymous?: boolean; memberId?: string; version?: string },
+    effect: (machine: Machine, etcd: Etcd | undefined, deed: Deed) => T,
+  ): Promise<T> {
+    const { center, dice, weather, clock } = this.world;
+    await this.travel();
+    const machine = center.byEndpoint(talosEndpoint);
+    const isKnown = anonymous ? machine?.config === undefined : machine?.knows(secrets) === true;
+    if (machine?.answersPlatform !== true || !isKnown) {
+      await clock.sleep(TIMEOUT_MS);
+      throw unavailable('it does not answer');
+    }
+    const identity = secrets?.cluster.id;
+    const deed: Deed = {
+      kind,
+      machine,
+      by: this.actor,
+      ...detail,
+      ...(identity !== undefined && { identity }),
+    };
+    const result = this.world.do(deed, () => effect(machine, center.etcdOf(machine), deed));
+    await this.travel();
+    if (dice.chance(weather.lostAnswers)) {
+      throw unavailable('the answer was lost');
+    }
+    return result;
+  }
+
+  private travel(): Promise<void> {
+    const { clock, dice, weather } = this.world;
+    return clock.sleep(weather.slowCalls ? dice.between(10, 6_000) : 10);
+  }
+}
+
+const markOf = (text = ''): string | undefined => REBOOT_MARK.exec(text)?.[0];
