@@ -1,0 +1,58 @@
+{{- $id := list $ "migrate" }}
+{{- $keys := list "DATABASE_OWNER_URL" "OPERATOR_TOKEN" "HIDDEN_PROVIDER_JOIN_TOKEN" }}
+{{- if .Values.migration.demoTenant }}{{ $keys = concat $keys (list "DEMO_TOKEN" "DEMO_PROVIDER_JOIN_TOKEN") }}{{ end }}
+{{- if .Values.migration.setPasswords }}{{ $keys = concat $keys (list "QUORATE_APP_PASSWORD" "QUORATE_SYSTEM_PASSWORD") }}{{ end }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "quorate.metadata" $id | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  backoffLimit: 3
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      labels: {{- include "quorate.selector" $id | nindent 8 }}
+      annotations: {{ toJson .Values.defaults.podAnnotations }}
+    spec:
+      {{- include "quorate.pod" (list $ .Values.defaults) | nindent 6 }}
+      automountServiceAccountToken: false
+      restartPolicy: Never
+      containers:
+        - command:
+            - sh
+            - -ec
+            - |
+              DATABASE_URL="$DATABASE_OWNER_URL" node tools/db.mjs deploy
+              {{- if .Values.migration.setPasswords }}
+              DATABASE_URL="$DATABASE_OWNER_URL" node tools/db.mjs logins
+              {{- end }}
+              node dist/app/seed.js
+          {{- include "quorate.container" $id | nindent 10 }}
+          resources: {{ toJson .Values.defaults.resources }}
+          envFrom:
+            - secretRef: { name: {{ quote .Values.existingSecret }} }
+            {{- include "quorate.items" .Values.extraEnvFrom | nindent 12 }}
+          env:
+            # By key, so that a missing one stops the pod. An unexpanded reference would become a token.
+            {{- range $keys }}
+            - name: {{ . }}
+              valueFrom: { secretKeyRef: { name: {{ quote $.Values.migration.existingSecret }}, key: {{ . }} } }
+            {{- end }}
+            - name: SEED_JSON
+              value: >-
+                {"operatorToken":"$(OPERATOR_TOKEN)",
+                {{- if .Values.migration.demoTenant }}
+                "demoToken":"$(DEMO_TOKEN)","demoProviderJoinToken":"$(DEMO_PROVIDER_JOIN_TOKEN)",
+                {{- end }}
+                "hiddenProviderJoinToken":"$(HIDDEN_PROVIDER_JOIN_TOKEN)"}
+            {{- include "quorate.env" (list .Values.settings dict) | indent 12 }}
+            {{- include "quorate.items" .Values.extraEnv | nindent 12 }}
+          volumeMounts:
+            - { name: tmp, mountPath: /tmp }
+            {{- include "quorate.items" .Values.extraVolumeMounts | nindent 12 }}
+      volumes:
+        - { name: tmp, emptyDir: {} }
+        {{- include "quorate.items" .Values.extraVolumes | nindent 8 }}

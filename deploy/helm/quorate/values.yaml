@@ -1,0 +1,94 @@
+# See docs/how-to/kubernetes.md.
+image:
+  # Build the Dockerfile and push it to your registry. The default matches only an image loaded onto the nodes.
+  repository: localhost/quorate
+  # Default: the chart's appVersion.
+  tag: ''
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Every key becomes a setting of every role. It needs DATABASE_URL, DATABASE_SYSTEM_URL and SECRETS_KEY.
+existingSecret: quorate
+
+# Settings that are not secret: docs/reference/settings.md.
+# LINK_URL adds the link role, and EMBEDDED_DISCOVERY_URL adds the discovery role.
+settings: {}
+
+# For every role and the migration hook.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Each cluster needs one gateway port. The gateway's Service lists them all.
+clusterPorts: { first: 20000, count: 100 }
+
+migration:
+  # Holds the database owner's URL and the first tokens. No role can read it.
+  existingSecret: quorate-install
+  # Set to false if you manage the logins of quorate_app and quorate_system yourself.
+  setPasswords: true
+  # Creates the tenant `demo`. Needs DEMO_TOKEN and DEMO_PROVIDER_JOIN_TOKEN in the Secret above.
+  demoTenant: false
+
+serviceAccount:
+  annotations: {}
+
+# Each role can override these.
+defaults:
+  replicas: 2
+  resources:
+    requests: { cpu: 100m, memory: 384Mi }
+    limits: { memory: 1Gi }
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ''
+  podAnnotations: {}
+  # `spec` takes Service fields, such as type and externalTrafficPolicy.
+  service: { annotations: {}, spec: {} }
+  # NetworkPolicy peers that may reach the role's public ports. Empty allows all.
+  allowFrom: []
+
+roles:
+  api: {}
+  providers: {}
+  worker:
+    resources:
+      limits: { memory: 2Gi }
+  kube-gateway: {}
+  talos-proxy: {}
+  # tlsSecret names a kubernetes.io/tls Secret. Without it, terminate TLS in a proxy.
+  discovery: { tlsSecret: '' }
+  link: { tlsSecret: '', replicas: 1 }
+
+# For the API and console, at the host of PUBLIC_URL.
+ingress:
+  enabled: false
+  className: ''
+  annotations: {}
+  tlsSecret: ''
+
+networkPolicy:
+  enabled: true
+  # Peers that may scrape metrics.
+  metricsFrom:
+    - namespaceSelector:
+        matchLabels: { kubernetes.io/metadata.name: monitoring }
+  # Egress rules for the roles. Empty allows all.
+  egress: []
+
+# Needs METRICS_TOKEN in existingSecret.
+serviceMonitor:
+  enabled: false
+  labels: {}
+  interval: 30s
+
+# A provider agent for KubeVirt in this cluster: docs/how-to/kubevirt.md.
+kubevirt:
+  enabled: false
+  # An existing namespace that holds only the virtual machines.
+  namespace: quorate-machines
+  site: kubevirt
+  # Default: the token of the provider for managed control planes, from migration.existingSecret.
+  joinToken: { name: '', key: HIDDEN_PROVIDER_JOIN_TOKEN }
+  settings: {}

@@ -1,0 +1,166 @@
+import { randomBytes } from 'node:crypto';
+import type { Server } from 'node:net';
+import path from 'node:path';
+import { Client } from 'pg';
+import { createTestDatabase, type TestDatabase } from '../../support/database';
+import { until } from '../../support/simulated-cloud';
+import { CHART, type HostCluster } from './host-cluster';
+import { exposePostgres, PodProcess, type Container, type Secrets } from './pod-process';
+
+interface Workload {
+  metadata: { name: string };
+  spec: { replicas: number; template: { spec: { containers: [Container] } } };
+  status: { succeeded?: number };
+}
+
+interface Service {
+  spec: { selector: Record<string, string>; ports: { targetPort: number; protocol: string }[] };
+}
+
+const ROLES = ['api', 'discovery', 'kube-gateway', 'link', 'providers', 'talos-proxy', 'worker'];
+const VALUES = ['--namespace=quorate', '--values', path.join(__dirname, 'values.yaml')];
+const DEPLOYMENTS = '/apis/apps/v1/namespaces/quorate/deployments';
+const JOB = '/apis/batch/v1/namespaces/quorate/jobs/quorate-migrate';
+const token = (prefix: string): string => `${prefix}_${randomBytes(24).toString('hex')}`;
+const OPERATOR_TOKEN = token('qt');
+const METRICS_TOKEN = token('metrics');
+
+function secretsFor({ files, server }: HostCluster, database: TestDatabase): Secrets {
+  const socket = `?host=${files.dir}`;
+  return {
+    quorate: {
+      DATABASE_URL: database.appUrl + socket,
+      DATABASE_SYSTEM_URL: database.systemUrl + socket,
+      SECRETS_KEY: randomBytes(32).toString('base64'),
+    },
+    'quorate-install': {
+      DATABASE_OWNER_URL: database.adminUrl + socket,
+      QUORATE_APP_PASSWORD: new URL(database.appUrl).password,
+      QUORATE_SYSTEM_PASSWORD: new URL(database.systemUrl).password,
+      OPERATOR_TOKEN,
+      DEMO_TOKEN: token('qt'),
+      HIDDEN_PROVIDER_JOIN_TOKEN: token('qj'),
+      DEMO_PROVIDER_JOIN_TOKEN: token('qj'),
+    },
+    extra: { METRICS_TOKEN },
+    tls: { 'tls.crt': server.secrets.certs.k8s.crt, 'tls.key': server.secrets.certs.k8s.key },
+  };
+}
+
+/** Does the work of the Job controller and the kubelet, while Helm waits. */
+async function runHook({ server: { admin } }: HostCluster, secrets: Secrets): Promise<void> {
+  const pending = async (): Promise<Workload | undefined> => {
+    const job = await admin.call<Workload>('GET', JOB);
+    return job?.status.succeeded === undefined ? job : undefined;
+  };
+  const { spec } = await until('Helm creates the hook', pending, 90_000);
+  const pod = new PodProcess(spec.template.spec.containers[0], secrets);
+  if ((await pod.process.exited) !== 0) {
+    throw new Error(pod.output.join('\n'));
+  }
+  const now = new Date().toISOString();
+  const conditions = ['SuccessCriteriaMet', 'Complete'].map((type) => ({ type, status: 'True' }));
+  await admin.call('PATCH', `${JOB}/status`, {
+    status: { succeeded: 1, startTime: now, completionTime: now, conditions },
+  });
+}
+
+export function describeValues(cluster: HostCluster): void {
+  it('pass helm lint', async () => {
+    for (const values of [[], VALUES]) {
+      expect((await cluster.helm('lint', '--strict', CHART, ...values)).stdout).toContain(
+        '0 chart(s) failed',
+      );
+    }
+  });
+
+  it.each([
+    ['roles.link.replicas=2', /link.replicas/],
+    ['roles.api.replica=2', /replica.* not allowed/],
+    ['settings.HTTP_PORT=80', /HTTP_PORT is set by the chart/],
+    ['settings.SECRETS_KEY=a', /move it to existingSecret/],
+    ['kubevirt.namespace=quorate', /must differ/],
+  ])('reject %s', async (value, message) => {
+    await expect(cluster.helm('template', CHART, ...VALUES, '--set', value)).rejects.toThrow(message);
+  });
+}
+
+export function describeRelease(cluster: HostCluster): void {
+  let database: TestDatabase;
+  let postgres: Server;
+  let secrets: Secrets;
+  /** Returns the Pod Security warnings. */
+  const release = async (verb: string, ...flags: string[]): Promise<string[]> => {
+    const [{ stderr }] = await Promise.all([
+      cluster.helm(verb, 'quorate', CHART, ...VALUES, ...flags),
+      runHook(cluster, secrets),
+    ]);
+    return stderr.split('\n').filter((line) => line.includes('PodSecurity'));
+  };
+
+  const tenants = async (): Promise<object[]> => {
+    const sql = new Client(database.adminUrl);
+    await sql.connect();
+    return (await sql.query<object>('SELECT name FROM tenants ORDER BY name').finally(() => sql.end())).rows;
+  };
+
+  beforeAll(async () => {
+    database = await createTestDatabase('template0');
+    postgres = await exposePostgres(database.adminUrl, cluster.files.dir);
+    secrets = secretsFor(cluster, database);
+    await cluster.namespace('quorate', { 'pod-security.kubernetes.io/warn': 'restricted' });
+    await cluster.namespace('quorate-machines');
+    await cluster.define('monitoring.coreos.com/v1', 'ServiceMonitor');
+  });
+  afterAll(async () => {
+    postgres.close();
+    await database.drop();
+  });
+
+  it('installs on an empty database within Pod Security restricted', async () => {
+    expect(await release('install', '--set=settings.LINK_URL=')).toEqual([]);
+    expect(await cluster.get(`${DEPLOYMENTS}/quorate-link`)).toBeUndefined();
+    expect(await tenants()).toEqual([{ name: 'platform' }]);
+  }, 300_000);
+
+  it('upgrades, and only the link role needs privileges', async () => {
+    expect(
+      await release('upgrade', '--set=image.tag=next,roles.worker.replicas=0,migration.demoTenant=true'),
+    ).toEqual([expect.stringMatching(/link.*NET_ADMIN/)]);
+    const replicas = ROLES.map((role) => cluster.get(`${DEPLOYMENTS}/quorate-${role}`, 'spec.replicas'));
+    expect(await Promise.all(replicas)).toEqual([2, 2, 2, 1, 2, 2, 0]);
+    expect(await cluster.items('/apis/policy/v1/namespaces/quorate/poddisruptionbudgets')).toHaveLength(5);
+  }, 300_000);
+
+  it.each(ROLES)('starts %s, which passes its probes and listens behind its Services', async (role) => {
+    const [container] = (await cluster.get(
+      `${DEPLOYMENTS}/quorate-${role}`,
+      'spec.template.spec.containers',
+    )) as [Container];
+    const pod = new PodProcess(container, secrets);
+    const get = (url: string, bearer: string): Promise<string> =>
+      pod.get({ path: url, port: 'http' }, '--oauth2-bearer', bearer);
+    try {
+      await until('the namespace exists', async () => pod.output.length > 0);
+      expect(await get('/readyz', METRICS_TOKEN)).not.toContain('failed');
+      await pod.get(container.readinessProbe.httpGet);
+      await pod.get(container.livenessProbe.httpGet);
+      expect(await get('/metrics', METRICS_TOKEN)).toContain('process_cpu');
+      const ports = (await cluster.items<Service>('/api/v1/namespaces/quorate/services'))
+        .filter(({ spec }) => spec.selector['app.kubernetes.io/component'] === role)
+        // A cluster's port opens when the cluster exists.
+        .flatMap(({ spec }) => spec.ports.filter(({ targetPort }) => ![20_000, 20_001].includes(targetPort)));
+      expect(ports.length > 0).toBe(role !== 'worker');
+      for (const { protocol, targetPort } of ports) {
+        expect(await pod.exec('ss', '-ln', `--${protocol.toLowerCase()}`)).toContain(
+          `0.0.0.0:${targetPort} `,
+        );
+      }
+      if (role === 'api') {
+        expect(await get('/api/v1/tenants', OPERATOR_TOKEN)).toContain('"demo"');
+      }
+    } finally {
+      await pod.process.stop('kill');
+    }
+  });
+}
