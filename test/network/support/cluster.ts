@@ -1,0 +1,107 @@
+/** A managed cluster with one control-plane machine and one worker, as its tenant uses it. */
+import { randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { Machine } from '../../../src/cli/api/api-types';
+import type { ConditionDraft } from '../../../src/domain/shared/condition';
+import { callSimulator } from './cloud';
+import { Host, run, sh, SUPPORT } from './hosts';
+import type { Platform } from './platform';
+
+const TALOS = 'v1.13.9';
+const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+export class Cluster {
+  readonly workerId = randomUUID();
+  readonly controlPlane: Host;
+  readonly worker: Host;
+  private readonly kubeconfig: string;
+
+  constructor(
+    readonly name: string,
+    index: number,
+    private readonly platform: () => Platform,
+  ) {
+    this.controlPlane = new Host(`${name}-control-plane`, 2 * index);
+    this.worker = new Host(`${name}-worker`, 2 * index + 1);
+    this.kubeconfig = `/run/tmp/${name}.kubeconfig`;
+  }
+
+  async bootWorker(...joinFlags: string[]): Promise<void> {
+    const kernelArgs = (await this.platform().cli('machine', 'join', '--print', 'kernel-args', ...joinFlags))
+      .trim()
+      .split(' ');
+    const body = { machineId: this.workerId, talosVersion: TALOS, cpus: 3, kernelArgs };
+    expect(await callSimulator(this.worker, 'PUT', '/machines/worker', JSON.stringify(body))).toContain(201);
+  }
+
+  async sync(features: object): Promise<void> {
+    const version = (await run(['kubelet', '--version'])).split(' ')[1];
+    const documents = [
+      { kind: 'Cluster', name: this.name, kubernetes: { version }, talos: { version: TALOS }, features },
+      { kind: 'ControlPlane', managed: { enabled: true, size: 'xs' } },
+      { kind: 'Workers', machines: [this.workerId] },
+    ];
+    const file = `/run/tmp/${this.name}.yaml`;
+    writeFileSync(file, documents.map((document) => JSON.stringify(document)).join('\n---\n'));
+    await this.platform().cli('template', 'sync', '-f', file, '--yes');
+  }
+
+  async describeWorker(): Promise<Machine | undefined> {
+    return (await this.platform().get<{ items: Machine[] }>('machines')).items.find(
+      ({ id }) => id === this.workerId,
+    );
+  }
+
+  /** `True`, or else the message, by type. */
+  async conditions(): Promise<Record<string, string>> {
+    const { conditions } = await this.platform().get<{ conditions: ConditionDraft[] }>(
+      `clusters/${this.name}`,
+    );
+    return Object.fromEntries(
+      conditions.map(({ type, status, message }) => [type, status === 'True' ? status : message]),
+    );
+  }
+
+  async logIn(): Promise<void> {
+    writeFileSync(this.kubeconfig, await this.platform().cli('cluster', 'kubeconfig', this.name));
+  }
+
+  kubectl(args: string, input?: string): Promise<string> {
+    return run(
+      [
+        'timeout',
+        '20',
+        'kubectl',
+        `--kubeconfig=${this.kubeconfig}`,
+        '--cache-dir=/run/tmp/kubectl',
+        ...args.split(' '),
+      ],
+      input,
+    );
+  }
+
+  exec(script: string): Promise<string> {
+    return this.kubectl('exec -i app -- sh -e', script);
+  }
+
+  /** As a client library does it: by the Service address, with the pod's token and CA. */
+  callApiFromPod(): Promise<string> {
+    return this
+      .exec(`curl -sSf -m 10 --cacert ${ACCOUNT}/ca.crt -H "Authorization: Bearer $(cat ${ACCOUNT}/token)" --json '{}' \
+      https://$KUBERNETES_SERVICE_HOST/apis/authentication.k8s.io/v1/selfsubjectreviews`);
+  }
+
+  async deployWorkload(): Promise<void> {
+    const pem = await sh(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - \
+      -subj /CN=app -addext subjectAltName=DNS:app.default.svc`);
+    const frontProxy = await this.kubectl(
+      'get -n kube-system configmap extension-apiserver-authentication -o jsonpath={.data.requestheader-client-ca-file}',
+    );
+    const workload = readFileSync(`${SUPPORT}/workload.yaml`, 'utf8')
+      .replace('SERVER_PEM', btoa(`${pem}\n`))
+      .replace('FRONT_PROXY_CA', btoa(`${frontProxy}\n`))
+      .replaceAll('CA_BUNDLE', btoa(pem.slice(pem.indexOf('-----BEGIN CERTIFICATE'))));
+    await this.kubectl('get serviceaccount default');
+    await this.kubectl('apply --validate=false -f -', workload);
+  }
+}

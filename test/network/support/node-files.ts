@@ -1,0 +1,99 @@
+/** The files that Talos writes for the kubelet and the control plane, at its paths and with its owners. */
+import { chownSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+import path from 'node:path';
+import type { NodeConfig } from '../../../src/simulator/config/node-config';
+import { extraArgs, toArguments } from '../../../src/simulator/control-plane/extra-args';
+import {
+  keyPairOf,
+  renderComponent,
+  trustedCas,
+} from '../../../src/simulator/control-plane/render-component';
+import { issueClientCertificate } from '../../../src/simulator/pki/kubernetes-certificates';
+
+export const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
+export const KUBE_PRISM = { host: '127.0.0.1', port: 7445 } as const;
+
+/** Returns the path. */
+export function writeFile(file: string, content: string | object, mode = 0o644): string {
+  const draft = path.join(path.dirname(file), '.draft');
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(draft, typeof content === 'string' ? content : JSON.stringify(content), { mode });
+  renameSync(draft, file);
+  return file;
+}
+
+function writeSecret(name: string, content: string | object, owner = 65_534): string {
+  const file = writeFile(`/system/secrets/kubernetes/${name}`, content, 0o400);
+  chownSync(file, owner, owner);
+  return file;
+}
+
+export function kubeconfig(config: NodeConfig, user: object): object {
+  const name = 'default';
+  const cluster = {
+    server: `https://${KUBE_PRISM.host}:${KUBE_PRISM.port}`,
+    'certificate-authority-data': btoa(trustedCas(config)),
+  };
+  return {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name, cluster }],
+    users: [{ name, user }],
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    'current-context': name,
+  };
+}
+
+/** On a host of its own, the API server may dial nodes and gets all flags of its config. */
+export const renderUnconfined: typeof renderComponent = async (name, config, placement) => {
+  const args = await renderComponent(name, config, placement);
+  if (name !== 'kube-apiserver') {
+    // There is one instance, and it must survive a starved API server.
+    return [...args, '--leader-elect=false'];
+  }
+  const ca = keyPairOf(config.cluster.ca);
+  const kubelet = await issueClientCertificate(ca, 'apiserver-kubelet-client', 'system:masters');
+  const scheduler = await issueClientCertificate(ca, 'system:kube-scheduler');
+  const user = {
+    'client-certificate-data': btoa(scheduler.certPem),
+    'client-key-data': btoa(scheduler.keyPem),
+  };
+  writeSecret('kube-scheduler/kubeconfig', kubeconfig(config, user), 65_533);
+  for (const part of ['crt', 'key']) {
+    writeSecret(`${name}/apiserver.${part}`, readFileSync(`${placement.dir}/serving.${part}`, 'utf8'));
+  }
+  const flags = {
+    'advertise-address': networkInterfaces()['eth0']?.[0]?.address ?? '',
+    'endpoint-reconciler-type': 'lease',
+    'egress-selector-config-file': [],
+    'kubelet-client-certificate': writeSecret(`${name}/apiserver-kubelet-client.crt`, kubelet.certPem),
+    'kubelet-client-key': writeSecret(`${name}/apiserver-kubelet-client.key`, kubelet.keyPem),
+    ...extraArgs(config.cluster, name),
+  };
+  return [...args.filter((arg) => !(arg.slice(2, arg.indexOf('=')) in flags)), ...toArguments(flags)];
+};
+
+/** The feature gate and the settings after it let a kubelet run in a user namespace. */
+export const kubeletConfig = (config: NodeConfig): object => ({
+  apiVersion: 'kubelet.config.k8s.io/v1beta1',
+  kind: 'KubeletConfiguration',
+  staticPodPath: '/etc/kubernetes/manifests',
+  syncFrequency: '10s',
+  authentication: {
+    x509: { clientCAFile: writeFile('/etc/kubernetes/ca.crt', trustedCas(config)) },
+    webhook: { enabled: !config.skipNodeRegistration },
+  },
+  ...(config.skipNodeRegistration && { address: '127.0.0.1', authorization: { mode: 'AlwaysAllow' } }),
+  ...(config.role === 'controlplane' && {
+    registerWithTaints: [{ key: CONTROL_PLANE, effect: 'NoSchedule' }],
+  }),
+  featureGates: { KubeletInUserNamespace: true },
+  cgroupsPerQOS: false,
+  enforceNodeAllocatable: [],
+  failSwapOn: false,
+  localStorageCapacityIsolation: false,
+  makeIPTablesUtilChains: false,
+  imageGCHighThresholdPercent: 100,
+  volumePluginDir: '/var/lib/volume-plugins',
+});

@@ -1,0 +1,90 @@
+/** An embedded installation, with the link role and a provider agent as separate processes. */
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { ROLES } from '../../../src/platform/config/config';
+import { Installation, until } from '../../e2e/support/installation';
+import { CLOUD_URL, SIMULATOR_TOKEN } from './cloud';
+import { daemon, QUORATE } from './hosts';
+
+export const LINK_PORT = 8090;
+const LINK_HTTP_PORT = 8089;
+
+export class Platform {
+  private link: ChildProcess | undefined;
+
+  private constructor(readonly installation: Installation) {}
+
+  static async start(): Promise<Platform> {
+    const installation = await Installation.start({
+      ROLES: ROLES.filter((role) => role !== 'link').join(),
+      AGENT_PROVIDER: 'external',
+      LISTEN_HOST: QUORATE,
+      LINK_URL: `grpc://${QUORATE}:${LINK_PORT}`,
+      TENANT_MACHINE_NETWORKS: '203.0.113.0/24',
+      CLUSTER_DOMAIN: 'clusters.test',
+      CONTROL_PLANE_NODES: 'hidden',
+      IMAGE_FACTORY_URL: `${CLOUD_URL}/image-factory/`,
+      DISCOVERY_PORT: '8099',
+      DISCOVERY_URL: `http://${QUORATE}:8099/`,
+      EMBEDDED_DISCOVERY_URL: `http://${QUORATE}:8099/`,
+      BACKUP_DRILLS: 'false',
+    });
+    return new Platform(installation);
+  }
+
+  /** With the settings of the main server. */
+  async startLink(): Promise<void> {
+    const { installation } = this;
+    const entries = readFileSync(`/proc/${String(installation.pidOf('server'))}/environ`, 'utf8').split('\0');
+    const settings = Object.fromEntries(
+      entries.map((entry) => entry.split(/=(.*)/s, 2)),
+    ) as NodeJS.ProcessEnv;
+    const env = { ...settings, NODE_CHANNEL_FD: undefined, ROLES: 'link', HTTP_PORT: String(LINK_HTTP_PORT) };
+    const log = `${installation.dir}/logs/link.log`;
+    this.link = daemon([process.execPath, 'dist/main.js'], log, env);
+    await until(
+      'the link role is ready',
+      120_000,
+      async () => (await fetch(`http://${QUORATE}:${LINK_HTTP_PORT}/readyz`)).ok || undefined,
+    ).catch((cause: unknown) => {
+      throw new Error(`The link role did not start:\n${readFileSync(log, 'utf8').slice(-1000)}`, { cause });
+    });
+  }
+
+  async killLink(): Promise<void> {
+    const link = this.link as ChildProcess;
+    link.kill('SIGKILL');
+    await once(link, 'exit');
+  }
+
+  startAgent(): void {
+    const { dir, port } = this.installation;
+    const { joinTokens } = JSON.parse(readFileSync(`${dir}/secrets.json`, 'utf8')) as {
+      joinTokens: { platform: string };
+    };
+    daemon([process.execPath, 'dist/agent/main.js'], `${dir}/logs/agent.log`, {
+      AGENT_NAME: 'platform-1',
+      AGENT_SITE: 'platform',
+      AGENT_LINK: 'true',
+      AGENT_ENDPOINT: `${QUORATE}:${port + 1}`,
+      AGENT_CA_FILE: `${dir}/provider-ca.pem`,
+      AGENT_JOIN_TOKEN: joinTokens.platform,
+      AGENT_STATE_DIR: `${dir}/agent`,
+      SIMULATOR_URL: CLOUD_URL,
+      SIMULATOR_TOKEN,
+    });
+  }
+
+  async cli(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.installation.cli(...args);
+    return code === 0 ? stdout : Promise.reject(new Error(stdout + stderr));
+  }
+
+  async get<T>(path: string): Promise<T> {
+    const { status, body } = await this.installation.api(
+      `/tenants/${this.installation.quickstart.tenant}/${path}`,
+    );
+    return status === 200 ? (body as T) : Promise.reject(new Error(JSON.stringify(body)));
+  }
+}
