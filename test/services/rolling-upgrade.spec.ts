@@ -1,0 +1,194 @@
+/** A rolling upgrade from the previous release, on real PostgreSQL, Redis, HAProxy and kubectl. Machines are simulated. */
+import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Client } from 'pg';
+import { freeBasePort, READY_MS, until } from '../e2e/support/installation';
+import { createTestDatabase, type TestDatabase } from '../support/database';
+import { CURRENT_RELEASE, ReplicatedInstallation, ROLES, run } from './support/replicated-installation';
+
+jest.setTimeout(20 * 60_000);
+
+const SITES = ['platform', 'demo'] as const;
+const pollers: Promise<number>[] = [];
+const failures: string[] = [];
+let polling = true;
+let database: TestDatabase;
+let sql: Client;
+let installation: ReplicatedInstallation;
+
+const rows = async (text: string): Promise<object[]> => (await sql.query<object>(text)).rows;
+const retryOnce = <T>(call: () => Promise<T>): Promise<T> => call().catch(call);
+
+function api(path: string, body?: object): Promise<Record<string, unknown>> {
+  const headers = {
+    authorization: `Bearer ${installation.seed.demoToken}`,
+    ...(body && { 'content-type': 'application/json', 'idempotency-key': randomUUID() }),
+  };
+  return retryOnce(async () => {
+    const response = await fetch(`${installation.url}/api/v1/tenants/demo/${path}`, {
+      headers,
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+    });
+    if (!response.ok) {
+      throw new Error(`${path}: ${response.status} ${await response.text()}`);
+    }
+    return (await response.json()) as Record<string, unknown>;
+  });
+}
+
+function poll(call: (count: number) => Promise<unknown>): void {
+  const loop = async (): Promise<number> => {
+    let calls = 0;
+    for (; polling; calls += 1) {
+      await call(calls).catch((error: unknown) =>
+        failures.push(`${new Date().toISOString()} ${String(error)}`),
+      );
+      await sleep(1_000);
+    }
+    return calls;
+  };
+  pollers.push(loop());
+}
+
+async function pollWithKubectl(name: string): Promise<void> {
+  const { dir } = installation;
+  const { kubeconfig } = await api(`clusters/${name}/kubeconfig`, {});
+  writeFileSync(`${dir}/${name}.yaml`, kubeconfig as string, { mode: 0o600 });
+  const env = { PATH: process.env['PATH'], HOME: dir, KUBECONFIG: `${dir}/${name}.yaml` };
+  poll(() => retryOnce(() => run('kubectl', ['get', 'nodes', '--request-timeout=30s'], { env })));
+}
+
+async function sync(name: string, size = 'm', workers = 1): Promise<void> {
+  const template = `kind: Cluster
+name: ${name}
+kubernetes: { version: v1.34.3 }
+talos: { version: v1.13.9 }
+---
+kind: ControlPlane
+managed: { enabled: true, size: ${size} }
+---
+kind: Workers
+machineClass: { name: small, size: ${workers} }
+`;
+  await api('templates:sync', { template });
+}
+
+const untilNoRows = (what: string, query: string): Promise<boolean> =>
+  until(what, READY_MS, async () => {
+    expect(await rows(query)).toEqual([]);
+    return true;
+  });
+
+const operationsFinish = (): Promise<boolean> =>
+  untilNoRows(
+    'all operations finish',
+    'SELECT cluster_name, state, message, error FROM operations WHERE finished_at IS NULL',
+  );
+
+/** Like a Deployment with maxSurge 1: the new replica is ready before the old one stops. */
+async function replace(roles: readonly (typeof ROLES)[number][], slot: number): Promise<void> {
+  await Promise.all(
+    roles.map(async (role) => {
+      await installation.startReplica(CURRENT_RELEASE, role, slot + 2);
+      await installation.stop(`${role}/${slot}`);
+    }),
+  );
+}
+
+beforeAll(async () => {
+  database = await createTestDatabase('template0');
+  sql = new Client(database.adminUrl);
+  await sql.connect();
+  installation = new ReplicatedInstallation(database, await freeBasePort());
+  const { stdout } = await run(process.execPath, [`${CURRENT_RELEASE}/tools/previous-release.mjs`]);
+  const previous = stdout.trim();
+  await installation.startServices();
+  await installation.migrate(previous);
+  for (const slot of [1, 2]) {
+    await Promise.all(ROLES.map((role) => installation.startReplica(previous, role, slot)));
+  }
+  SITES.forEach((site) => installation.startAgent(previous, site));
+  await api('machine-classes', {
+    name: 'small',
+    provider: 'simulated',
+    cpus: 2,
+    memoryBytes: 2 ** 32,
+    diskBytes: 2 ** 35,
+  });
+  await sync('existing');
+  await sync('single', 'xs');
+  await operationsFinish();
+});
+
+afterAll(async () => {
+  polling = false;
+  await Promise.all(pollers);
+  await installation.remove();
+  await sql.end();
+  await database.drop();
+});
+
+test('no operation fails, and no kubectl call fails after one retry', async () => {
+  // The new release restarts each API server once. The manual says to pause clusters that have only one.
+  await api('clusters/single:pause', { reason: 'Quorate upgrade' });
+  await pollWithKubectl('single');
+  await pollWithKubectl('existing');
+  const reads = [
+    'clusters',
+    'machines',
+    'operations',
+    'events',
+    'clusters/existing',
+    'clusters/existing/explain',
+  ];
+  poll((count) => api(reads[count % reads.length] ?? ''));
+
+  await Promise.all([sync('during-migration'), installation.migrate(CURRENT_RELEASE)]);
+  await replace(ROLES, 1);
+
+  // One replica of each release per role.
+  await sync('both-releases');
+  await sync('existing', 'm', 2);
+  await operationsFinish();
+
+  // The last old worker stops in the middle of a creation. The other old replicas then read what new workers write.
+  await installation.startReplica(CURRENT_RELEASE, 'worker', 4);
+  await sync('handed-over');
+  await untilNoRows('etcd is bootstrapped', 'SELECT name FROM clusters WHERE bootstrapped_at IS NULL');
+  await installation.stop('worker/2');
+  await sync('existing', 'm', 1);
+  await operationsFinish();
+
+  await sync('last-replicas');
+  await replace(
+    ROLES.filter((role) => role !== 'worker'),
+    2,
+  );
+  for (const site of SITES) {
+    await installation.stop(`agent/${site}`);
+    installation.startAgent(CURRENT_RELEASE, site);
+  }
+  await sync('existing', 'm', 2);
+  await operationsFinish();
+  await untilNoRows(
+    'the new release has updated every cluster',
+    `SELECT name, state, explain FROM clusters WHERE name <> 'single' AND (gateway_port IS NULL OR state <> 'Ready'
+       OR explain -> 'next' <> '[]' OR explain -> 'waiting' <> '[]')`,
+  );
+
+  polling = false;
+  expect(Math.min(...(await Promise.all(pollers)))).toBeGreaterThan(5);
+  expect({
+    failures,
+    crashed: installation.crashed(),
+    errors: installation.log.filter((line) => /"level":[56]0/.test(line)),
+    operations: await rows(
+      `SELECT cluster_name, state, message, error FROM operations WHERE state <> 'Succeeded'`,
+    ),
+    // One config at creation and one from the new release. More means that the releases undid each other's work.
+    reconfigured: await rows(
+      `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' GROUP BY 1 HAVING count(*) > 2`,
+    ),
+  }).toEqual({ reconfigured: [], failures: [], crashed: [], errors: [], operations: [] });
+});
