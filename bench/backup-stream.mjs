@@ -1,4 +1,4 @@
-// B8: one backup on its way from a machine to its store, beside a pipe of node's own gzip and cipher. The content is made as it is read:
+// One backup on its way from a machine to its store, beside a pipe of node's own gzip and cipher. The content is made as it is read:
 // JSON as Kubernetes keeps it, which compresses like it. BENCH_BACKUP_GIB (2) says how much.
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -7,14 +7,13 @@ import os from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { report } from './measure.mjs';
+import { progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
 const { BackupArchive } = require('../dist/reconcile/backup/backup-archive.js');
 const { DirectoryBackupStore } = require('../dist/infrastructure/backup/directory-backup-store.js');
 
 const GIB = 2 ** 30;
-const BYTES = Number(process.env.BENCH_BACKUP_GIB ?? 2) * GIB;
 const CHUNK = 32 * 1024; // as Talos sends it
 const name = { clusterId: 'bench', id: 'one' };
 
@@ -62,38 +61,41 @@ async function measured(work) {
   return { seconds: (performance.now() - start) / 1000, mib: (most - before) / 2 ** 20 };
 }
 
-export async function run() {
+export const SMOKE = { totalBytes: GIB / 128 };
+
+export async function run({ totalBytes = Number(process.env.BENCH_BACKUP_GIB ?? 2) * GIB } = {}) {
   const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-bench-'));
   const content = objects();
   const key = randomBytes(32);
   const archive = new BackupArchive(new DirectoryBackupStore(dir));
-  const rate = ({ seconds }, bytes = BYTES) => `${Math.round(bytes / 2 ** 20 / seconds)} MiB/s`;
+  const rate = ({ seconds }, bytes = totalBytes) => `${Math.round(bytes / 2 ** 20 / seconds)} MiB/s`;
   try {
     const write = (bytes) => () =>
       archive.write(name, key, snapshot(content, bytes), new AbortController().signal);
-    const small = await measured(write(BYTES / 8));
-    const large = await measured(write(BYTES));
+    progress('Writing backups');
+    const small = await measured(write(totalBytes / 8));
+    const large = await measured(write(totalBytes));
+    progress('Verifying the backup');
     const back = await measured(() => archive.verify(name, key));
+    progress('Running the baseline');
     const plain = await measured(() =>
       pipeline(
-        snapshot(content, BYTES),
+        snapshot(content, totalBytes),
         createGzip({ level: 1 }),
         createCipheriv('aes-256-gcm', key, randomBytes(12)),
         fs.createWriteStream(path.join(dir, 'plain')),
       ),
     );
-    const size = `${BYTES / GIB} GiB`;
+    const size = `${totalBytes / GIB} GiB`;
     return [
-      report('B8', `${size} hashed, compressed, encrypted, stored`, rate(large)),
+      report(`${size} hashed, compressed, encrypted, stored`, rate(large)),
       report(
-        'B8',
         "over node's own gzip and cipher in a pipe",
         `${(plain.seconds / large.seconds).toFixed(2)}x`,
         `that is ${rate(plain)}; target 0.7x`,
       ),
-      report('B8', `${size} read back`, rate(back)),
+      report(`${size} read back`, rate(back)),
       report(
-        'B8',
         `memory taken for an eighth, and for all of it`,
         `${Math.round(small.mib)} / ${Math.round(large.mib)} MiB`,
       ),

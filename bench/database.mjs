@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import pg from 'pg';
-import { startPostgres } from '../tools/pg.mjs';
-import { migrate, setLogins } from '../tools/schema-engine.mjs';
+import { startPostgres } from '../dist/embedded/database/postgres.js';
+import { migrate, setLogins } from '../dist/embedded/database/migrate.js';
 
 /** `admin` is a connected superuser, `systemUrl` what the worker's role connects to. */
 export async function startDatabase() {

@@ -1,4 +1,4 @@
-// Child of the bench of idle clusters: one Talos API that is always well, in a process of its own.
+// Child of the bench of idle clusters: one Talos API that is always healthy, in a process of its own.
 import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
@@ -6,7 +6,14 @@ require('../test/support/typescript.cjs').readTypeScript();
 const { resourceOf, startFakeTalos } = require('../test/fakes/talos-server.ts');
 
 process.once('message', async (osCa) => {
-  const well = resourceOf('stage: running\nstatus:\n  ready: true\n  unmetConditions: []\n');
-  const { endpoint } = await startFakeTalos({ osCa, answers: { 'MachineStatuses.runtime.talos.dev': well } });
+  const healthy = resourceOf('stage: running\nstatus:\n  ready: true\n  unmetConditions: []\n');
+  const { endpoint } = await startFakeTalos({
+    osCa,
+    answers: {
+      'MachineStatuses.runtime.talos.dev': healthy,
+      'StaticPodStatuses.kubernetes.talos.dev': resourceOf('phase: Running'),
+      etcdAlarmList: { messages: [] },
+    },
+  });
   process.send(endpoint);
 });

@@ -1,15 +1,15 @@
-// B3: what 2,000 Ready clusters of one machine cost while nothing happens. Their machines are looked at once a minute, over
-// real TLS and gRPC, and their keys put off in a real database. The clock is ours: a round of looks is a minute of an idle
-// installation, so its CPU time over 60 s is the share of a core. The hourly pass of each cluster comes on top (see B6).
+// The cost of 2,000 idle one-machine clusters, probed once a minute over real TLS and gRPC. A round is one minute on the
+// benchmark's own clock, so its CPU time over 60 s is the share of a core. The hourly reconcile is not included.
 import { fork } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { startDatabase } from './database.mjs';
-import { median, report } from './measure.mjs';
+import { median, progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
 const { v7 } = require('uuid');
 const { CertificateAuthority } = require('../dist/infrastructure/pki/certificate-authority.js');
+const { ClientIdentities } = require('../dist/infrastructure/talos/client-identities.js');
 const { GrpcMachineWatches } = require('../dist/infrastructure/talos/grpc-machine-watches.js');
 const { ReconcilePool } = require('../dist/infrastructure/prisma/reconcile/reconcile-pool.js');
 const { PgLeaseRepository } = require('../dist/infrastructure/prisma/reconcile/reconcile-leases.js');
@@ -19,6 +19,8 @@ const ROUNDS = 5;
 const MINUTE = 60_000;
 const log = { debug() {}, info() {}, warn: console.error, error: console.error };
 const megabytes = () => Math.round(process.memoryUsage().rss / 2 ** 20);
+
+export const SMOKE = { clusters: 5 };
 
 export async function run({ clusters = Number(process.env.BENCH_IDLE_CLUSTERS ?? 2000) } = {}) {
   const empty = megabytes();
@@ -51,13 +53,14 @@ export async function run({ clusters = Number(process.env.BENCH_IDLE_CLUSTERS ??
       log,
       clock: () => now,
     });
-    const watches = new GrpcMachineWatches(() => new Date());
+    const watches = new GrpcMachineWatches(new ClientIdentities(() => new Date()));
     for (const key of keys) {
       const lease = { key, id: key, tenantId: '', owner: 'bench', fence: 1n };
       idle.keep(lease, await watches.watch(target, { etcdAlarms: true }), 10 * ROUNDS * MINUTE);
     }
     const round = async () => {
       now += MINUTE;
+      progress(`Probing ${clusters} clusters, minute ${now / MINUTE}`);
       const before = process.cpuUsage();
       await idle.look();
       const { user, system } = process.cpuUsage(before);
@@ -70,22 +73,19 @@ export async function run({ clusters = Number(process.env.BENCH_IDLE_CLUSTERS ??
     for (let n = 0; n < ROUNDS; n += 1) shares.push(await round());
     const last = megabytes();
     await idle.stop();
-    if (passes.length > 0) throw new Error(`${passes.length} machines were not found well`);
+    if (passes.length > 0) throw new Error(`${passes.length} machines were unhealthy`);
     return [
       report(
-        'B3',
         `${clusters} idle clusters, share of one core`,
         `${(median(shares) * 100).toFixed(1)} %`,
         'target < 5 %; an empty process: 0 %',
       ),
       report(
-        'B3',
         'SQL statements per second',
         (statements / ROUNDS / 60).toFixed(2),
         `target < 20; one for each 5 s at most, and the hourly passes`,
       ),
       report(
-        'B3',
         'memory, first minute and last',
         `${first} / ${last} MB`,
         `${(last / first).toFixed(2)}x, target flat; an empty process: ${empty} MB`,

@@ -1,9 +1,11 @@
 // What the benches of whole installations share: `npm start` with machines that answer without delay, and modelled etcd.
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { progress } from './measure.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -27,6 +29,7 @@ async function freeBase() {
 
 /** Keys cost seconds of CPU each and are made ahead in production: the pool is filled before the clock starts. */
 export async function startInstallation(keys, settings = {}) {
+  progress('Starting an installation');
   const dir = mkdtempSync(path.join(tmpdir(), 'quorate-bench-'));
   // PostgreSQL may be another user here, and must get in.
   chmodSync(dir, 0o711);
@@ -35,6 +38,7 @@ export async function startInstallation(keys, settings = {}) {
     QUORATE_DATA_DIR: dir,
     QUORATE_PORT: String(await freeBase()),
     LOG_LEVEL: 'warn',
+    METRICS_TOKEN: randomUUID(),
     SIMULATOR_LATENCY_MS: '0',
     SIMULATOR_KUBERNETES: 'simulated',
     SIMULATOR_ETCD: 'modelled',
@@ -72,7 +76,8 @@ export async function startInstallation(keys, settings = {}) {
     const authorization = `Bearer ${simulator.token}`;
     return (await (await fetch(`${simulator.url}/machines`, { headers: { authorization } })).json()).machines;
   };
-  const metrics = async () => (await fetch(`${url}/metrics`)).text();
+  const metrics = async () =>
+    (await fetch(`${url}/metrics`, { headers: { authorization: `Bearer ${env.METRICS_TOKEN}` } })).text();
   const stop = async () => {
     const gone = new Promise((resolve) => child.once('exit', resolve));
     child.kill('SIGINT');
@@ -83,6 +88,7 @@ export async function startInstallation(keys, settings = {}) {
 }
 
 export async function keysReady({ metrics }, wanted) {
+  progress(`Waiting for ${wanted} service account keys`);
   for (const end = Date.now() + 600_000; Date.now() < end; await sleep(500)) {
     const ready = /^quorate_service_account_keys_ready (\d+)/m.exec(await metrics());
     if (ready !== null && Number(ready[1]) >= wanted) return;

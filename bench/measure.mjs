@@ -1,4 +1,4 @@
-// What all benchmarks share: medians, percentiles, one form of report.
+// Statistics and output shared by all benchmarks.
 export const median = (values) => percentile(values, 0.5);
 
 export function percentile(values, p) {
@@ -6,4 +6,10 @@ export function percentile(values, p) {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * p))];
 }
 
-export const report = (id, what, figure, remark = '') => ({ id, what, figure, remark });
+/** @type {(what: string, figure: string, remark?: string) => { what: string, figure: string, remark: string }} */
+export const report = (what, figure, remark = '') => ({ what, figure, remark });
+
+/** Writes to stderr, so that stdout holds only results. @param {string} text */
+export function progress(text) {
+  console.error(`[${process.uptime().toFixed(0).padStart(4)} s] ${text}`);
+}

@@ -1,6 +1,6 @@
-// B7: the planner alone, one snapshot -> one plan, and how its cost grows with the machines.
+// The planner alone, one snapshot -> one plan, and how its cost grows with the machines.
 import { createRequire } from 'node:module';
-import { median, report } from './measure.mjs';
+import { median, progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
 const { planCluster } = require('../dist/domain/planner/plan-cluster.js');
@@ -73,6 +73,7 @@ function snapshot(controlPlanes, workers) {
         talosVersion: '1.13.9',
         kubernetesVersion: '1.36.3',
         features: { backupIntervalSeconds: 0 },
+        controlPlane: { source: { kind: 'managed', size: 'l' } },
         workers: [],
         machines: [],
       },
@@ -99,23 +100,26 @@ function snapshot(controlPlanes, workers) {
 }
 
 /** Milliseconds of one plan: the median of batches. No pass sees a snapshot twice, and what was found in one is kept. */
-function cost(given) {
+function cost(given, batchSize) {
+  progress(`Planning for ${given.machines.length} machines`);
   const plan = () => planCluster({ ...given, machines: given.machines.map((one) => ({ ...one })) });
-  for (let i = 0; i < 200; i += 1) plan();
+  for (let i = 0; i < 2 * batchSize; i += 1) plan();
   const samples = Array.from({ length: 15 }, () => {
     const start = performance.now();
-    for (let i = 0; i < 100; i += 1) plan();
-    return (performance.now() - start) / 100;
+    for (let i = 0; i < batchSize; i += 1) plan();
+    return (performance.now() - start) / batchSize;
   });
   return median(samples);
 }
 
-export function run() {
-  const [small, large, largest] = [cost(snapshot(5, 10)), cost(snapshot(5, 100)), cost(snapshot(5, 1000))];
+export const SMOKE = { batchSize: 1 };
+
+export function run({ batchSize = 100 } = {}) {
+  const [small, large, largest] = [10, 100, 1000].map((workers) => cost(snapshot(5, workers), batchSize));
   const growth = largest / large / (1005 / 105);
   return [
-    report('B7', 'plan of 5 control planes and 10 workers', `${small.toFixed(3)} ms`),
-    report('B7', 'plan of 5 control planes and 100 workers', `${large.toFixed(3)} ms`, 'target < 2 ms'),
-    report('B7', 'cost from 105 to 1,005 machines, over linear growth', growth.toFixed(2), '1.0 is linear'),
+    report('plan of 5 control planes and 10 workers', `${small.toFixed(3)} ms`),
+    report('plan of 5 control planes and 100 workers', `${large.toFixed(3)} ms`, 'target < 2 ms'),
+    report('cost from 105 to 1,005 machines, over linear growth', growth.toFixed(2), '1.0 is linear'),
   ];
 }

@@ -1,11 +1,8 @@
-// B6: reconcile passes per second with a plan of nothing, against BullMQ jobs of nothing on the same backend, from the
-// first hint to the last release, in a process that is warm: one wave before, one measured. Both sides have the same
-// number of jobs and slots; ours fetches with twice the concurrency, as in production, and has connections for leases
-// besides. Best of three.
+// No-op reconciles per second against no-op BullMQ jobs on the same backend, with the same job count and concurrency.
+// Each round has a warm-up wave and a measured wave; the best round counts. BENCH_REDIS_URL adds Redis.
 import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
 import { startDatabase } from './database.mjs';
-import { report } from './measure.mjs';
+import { progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
 const { Queue, Worker } = require('bullmq');
@@ -19,32 +16,31 @@ const { Metrics } = require('../dist/platform/metrics/metrics.js');
 const { ReconcileLoop, LOOP_DEFAULTS } = require('../dist/reconcile/runtime/reconcile-loop.js');
 const { ReconcileWorker } = require('../dist/reconcile/runtime/reconcile-worker.js');
 
-const KEYS = 2000;
 const TENANTS = 20;
 const CONCURRENCY = 16;
 const log = { debug() {}, info() {}, warn() {}, error() {} };
 
-/** Counts to KEYS and then says how long it took. */
-function finishLine() {
-  let left = KEYS;
+/** `passed` resolves with `count` after that many calls of `one`. */
+function finishLine(count) {
+  let left = count;
   let done;
   const passed = new Promise((resolve) => (done = resolve));
-  return { passed, one: () => (--left === 0 ? done() : undefined) };
+  return { passed, one: () => (--left === 0 ? done(count) : undefined) };
 }
 
 async function timed(start, passed) {
   const began = performance.now();
   await start();
-  await passed;
-  return (KEYS * 1000) / (performance.now() - began);
+  const count = await passed;
+  return (count * 1000) / (performance.now() - began);
 }
 
-async function rawJobs(connect) {
+async function rawJobs(connect, count) {
   const connection = await connect();
   const name = `raw-${v7()}`;
   const queue = new Queue(name, { connection: connection.producer }, connection.backend);
   const once = { attempts: 1, removeOnComplete: true, removeOnFail: true };
-  let line = finishLine();
+  let line = finishLine(count);
   const worker = new Worker(
     name,
     async () => {},
@@ -53,9 +49,9 @@ async function rawJobs(connect) {
   );
   worker.on('completed', () => line.one());
   await worker.waitUntilReady();
-  const jobs = Array.from({ length: KEYS }, (_, n) => ({ name: 'raw', data: { key: `k${n}` }, opts: once }));
+  const jobs = Array.from({ length: count }, (_, n) => ({ name: 'raw', data: { key: `k${n}` }, opts: once }));
   await timed(() => queue.addBulk(jobs), line.passed);
-  line = finishLine();
+  line = finishLine(count);
   const rate = await timed(() => queue.addBulk(jobs), line.passed);
   await worker.close();
   await queue.close();
@@ -63,7 +59,7 @@ async function rawJobs(connect) {
   return rate;
 }
 
-async function passes(connect, systemUrl, admin) {
+async function passes(connect, systemUrl, admin, count) {
   const pool = new ReconcilePool({ url: systemUrl, poolSize: 8 });
   const leases = new PgLeaseRepository(pool);
   const queue = new BullmqReconcileQueue(await connect(), {
@@ -91,7 +87,7 @@ async function passes(connect, systemUrl, admin) {
     jitter: Math.random,
   };
   const loop = new ReconcileLoop(parts, { ...LOOP_DEFAULTS, owner: 'bench' });
-  let line = finishLine();
+  let line = finishLine(count);
   const counted = {
     run: async (key) => {
       const result = await loop.run(key);
@@ -101,7 +97,7 @@ async function passes(connect, systemUrl, admin) {
   };
   const worker = new ReconcileWorker({ queue, leases, loop: counted, log }, CONCURRENCY);
   await admin.query('TRUNCATE reconcile_keys');
-  const keys = Array.from({ length: KEYS }, () => `cluster:${v7()}`);
+  const keys = Array.from({ length: count }, () => `cluster:${v7()}`);
   const tenants = Array.from({ length: TENANTS }, () => v7());
   await admin.query(
     'INSERT INTO reconcile_keys (key, tenant_id) SELECT * FROM unnest($1::text[], $2::uuid[])',
@@ -109,7 +105,7 @@ async function passes(connect, systemUrl, admin) {
   );
   await worker.start();
   await timed(() => queue.hint(keys), line.passed);
-  line = finishLine();
+  line = finishLine(count);
   await admin.query('UPDATE reconcile_keys SET due_at = now()');
   const rate = await timed(() => queue.hint(keys), line.passed);
   await worker.stop();
@@ -117,8 +113,9 @@ async function passes(connect, systemUrl, admin) {
   return rate;
 }
 
-/** @param redisUrl measures on Redis as well. */
-export async function run({ redisUrl = process.env.BENCH_REDIS_URL } = {}) {
+export const SMOKE = { count: 20, rounds: 1 };
+
+export async function run({ count = 2000, rounds = 3, redisUrl = process.env.BENCH_REDIS_URL } = {}) {
   const database = await startDatabase();
   try {
     const out = [];
@@ -128,14 +125,14 @@ export async function run({ redisUrl = process.env.BENCH_REDIS_URL } = {}) {
     ]) {
       const connect = () => connectQueues({ queueUrl, systemUrl: database.systemUrl, poolSize: 8 });
       let [raw, ours] = [0, 0];
-      for (let round = 0; round < 3; round += 1) {
-        raw = Math.max(raw, await rawJobs(connect));
-        ours = Math.max(ours, await passes(connect, database.systemUrl, database.admin));
+      for (let round = 0; round < rounds; round += 1) {
+        progress(`Queue on ${backend}, round ${round + 1} of ${rounds}`);
+        raw = Math.max(raw, await rawJobs(connect, count));
+        ours = Math.max(ours, await passes(connect, database.systemUrl, database.admin, count));
       }
       const remark = `target 0.5x; ${Math.round(ours)}/s against ${Math.round(raw)} raw jobs/s`;
       out.push(
         report(
-          'B6',
           `reconcile passes with nothing to do, queue on ${backend}`,
           `${(ours / raw).toFixed(2)}x`,
           remark,
@@ -146,9 +143,4 @@ export async function run({ redisUrl = process.env.BENCH_REDIS_URL } = {}) {
   } finally {
     await database.stop();
   }
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
-  console.table(await run());
-  process.exit();
 }

@@ -1,13 +1,9 @@
-// B13: Talos is upgraded on 3 control planes and 20 workers, on simulated machines that answer without delay. The baseline
-// is what the machines need for themselves: the pull of the new image, and the time in which one of them was down or
-// booting, as they say. The rest is ours. Once with boots that take no time, which shows how much that is, and once with
-// boots of some seconds: real ones take longer still.
+// A Talos upgrade of 3 control planes and 20 workers on simulated machines. The baseline is the time that machines spend
+// pulling the image and rebooting; the rest is Quorate's overhead. Runs with instant boots and with boots of a few seconds.
 import { keysReady, sleep, startInstallation } from './installation.mjs';
-import { report } from './measure.mjs';
+import { progress, report } from './measure.mjs';
 
-const WORKERS = 20;
-const MACHINES = 3 + WORKERS;
-const template = `kind: Cluster
+const template = (workers) => `kind: Cluster
 name: rising
 kubernetes: { version: v1.36.3 }
 talos: { version: v1.13.8 }
@@ -17,7 +13,7 @@ managed: { enabled: true, size: m }
 ---
 kind: Workers
 name: general
-machineClass: { name: small, size: ${WORKERS} }
+machineClass: { name: small, size: ${workers} }
 `;
 /** Of each stage of a boot, and of the pull before it. */
 const STAGES_MS = [0, 1000];
@@ -49,35 +45,41 @@ async function watchBoots({ machines }, done) {
   return away;
 }
 
-async function upgrade(stageMs) {
+async function upgrade(stageMs, workers) {
   const installation = await startInstallation(1, { SIMULATOR_LATENCY_MS: String(stageMs) });
   try {
     await keysReady(installation, 1);
     const [provider] = (await installation.api('/providers')).items;
     const shape = { cpus: 2, memoryBytes: 4 * 2 ** 30, diskBytes: 20 * 2 ** 30 };
     await installation.api('/machine-classes', send({ name: 'small', provider: provider.name, ...shape }));
-    await finished(installation, await installation.api('/templates:sync', send({ template })));
+    await finished(
+      installation,
+      await installation.api('/templates:sync', send({ template: template(workers) })),
+    );
+    progress(`Upgrading with ${stageMs} ms per boot stage`);
     const begin = performance.now();
     const start = await installation.api('/clusters/rising/upgrade:start', send({ talosVersion: 'v1.13.9' }));
     const done = finished(installation, start);
     const [away] = await Promise.all([watchBoots(installation, done), done]);
-    return { all: performance.now() - begin, own: away + MACHINES * stageMs };
+    return { all: performance.now() - begin, own: away + (3 + workers) * stageMs };
   } finally {
     await installation.stop();
   }
 }
 
-export async function run() {
+export const SMOKE = { workers: 1, stagesMs: [0] };
+
+export async function run({ workers = 20, stagesMs = STAGES_MS } = {}) {
   const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`;
   const reports = [];
-  for (const stageMs of STAGES_MS) {
-    const { all, own } = await upgrade(stageMs);
+  for (const stageMs of stagesMs) {
+    const { all, own } = await upgrade(stageMs, workers);
     const share = `${((1 - own / all) * 100).toFixed(0)} %`;
     reports.push(
-      report('B13', `upgrade of 3 control planes and ${WORKERS} workers, all of it`, seconds(all)),
-      report('B13', 'of that, one pulled its image, was down or booted', seconds(own), 'baseline'),
-      report('B13', `outside, for each boot of ${seconds(own / MACHINES)}`, seconds((all - own) / MACHINES)),
-      report('B13', 'share of the time outside', share, stageMs > 0 ? 'target < 20 %' : ''),
+      report(`upgrade of 3 control planes and ${workers} workers, total`, seconds(all)),
+      report('image pulls and reboots', seconds(own), 'baseline'),
+      report(`overhead per boot of ${seconds(own / (3 + workers))}`, seconds((all - own) / (3 + workers))),
+      report('overhead share', share, stageMs > 0 ? 'target < 20 %' : ''),
     );
   }
   return reports;

@@ -1,15 +1,16 @@
-// B9: how many histories of simulated worlds one core lives in a minute.
+// Fault simulation runs per minute on one core.
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { report } from './measure.mjs';
+import { progress, report } from './measure.mjs';
 
-const HISTORIES = 500;
+export const SMOKE = { runs: 2 };
 
-export function run() {
+export function run({ runs = 500 } = {}) {
+  progress(`Simulating ${runs} runs`);
   const main = path.resolve(import.meta.dirname, '../test/world/main.cjs');
-  const told = execFileSync(process.execPath, [main, '--seed', '1', '--histories', `${HISTORIES}`], {
+  const output = execFileSync(process.execPath, [main, '--seed', '1', '--histories', `${runs}`], {
     encoding: 'utf8',
   });
-  const [, figure] = /: (\d+) per minute and core/.exec(told) ?? [];
-  return [report('B9', 'simulated histories per minute and core', figure, 'target 1,000')];
+  const [, figure] = /: (\d+) per minute and core/.exec(output) ?? [];
+  return [report('simulation runs per minute and core', figure, 'target 1,000')];
 }

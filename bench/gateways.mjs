@@ -1,11 +1,11 @@
-// B10: what the doors to the clusters cost, against a direct connection to the same machine. Client, doors and machine
-// are processes of their own. Direct and through the door take turns, five times; the medians are compared.
+// The Talos proxy and the Kubernetes gateway against a direct connection to the same machine. Client, gateways and
+// machine are separate processes. Both routes alternate and the medians are compared.
 import { fork } from 'node:child_process';
 import { createRequire } from 'node:module';
 import tls from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { SNAPSHOT, STREAM_BYTES, VERSION } from './behind-doors.mjs';
-import { median, report } from './measure.mjs';
+import { SNAPSHOT, STREAM_BYTES, VERSION } from './gateway-backends.mjs';
+import { median, progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
 require('reflect-metadata');
@@ -13,15 +13,13 @@ const grpc = require('@grpc/grpc-js');
 const { v7 } = require('uuid');
 const { CertificateAuthority } = require('../dist/infrastructure/pki/certificate-authority.js');
 const { toStandardLabel } = require('../dist/infrastructure/pki/pem-labels.js');
-const { callerUri } = require('../dist/modules/talos-access/talos-door-ca.js');
+const { callerUri } = require('../dist/modules/talos-access/talos-proxy-ca.js');
 
-const ROUNDS = 5;
-const CALLS = 300;
 const AT_ONCE = 32;
 const HOST = 'bench.clusters.test';
 const HOUR = 3_600_000;
 
-async function authority(kind) {
+async function createCa(kind) {
   const now = new Date();
   const pair = await CertificateAuthority.create({ kind, organization: 'bench', now });
   const ca = await CertificateAuthority.load(pair);
@@ -35,7 +33,7 @@ async function authority(kind) {
 const SERVER = { commonName: 'w', ipAddresses: ['127.0.0.1'], dnsNames: ['w', HOST], usage: 'server' };
 
 async function startChild(children, given) {
-  const child = fork(fileURLToPath(new URL('./behind-doors.mjs', import.meta.url)));
+  const child = fork(fileURLToPath(new URL('./gateway-backends.mjs', import.meta.url)));
   children.push(child);
   const ports = new Promise((resolve, reject) => {
     child.once('message', resolve);
@@ -58,13 +56,13 @@ function talosClient(port, { ca, cert, key }) {
         error ? reject(error) : resolve(),
       ),
     );
-  const pour = async () => {
+  const download = async () => {
     let received = 0;
     for await (const piece of client.makeServerStreamRequest(SNAPSHOT, raw, raw, Buffer.alloc(0), metadata))
       received += piece.length;
     if (received !== STREAM_BYTES) throw new Error(`${received} bytes came of ${STREAM_BYTES}`);
   };
-  return { ask, pour, close: () => client.close() };
+  return { ask, download, close: () => client.close() };
 }
 
 function kubernetesClient(port) {
@@ -82,7 +80,7 @@ function kubernetesClient(port) {
       kept.write('ping');
       await answered;
     },
-    async pour() {
+    async download() {
       const socket = await connect();
       socket.write('s');
       let received = 0;
@@ -95,9 +93,9 @@ function kubernetesClient(port) {
   };
 }
 
-async function latency(ask) {
+async function latency(ask, calls) {
   const times = [];
-  for (let call = 0; call < CALLS; call += 1) {
+  for (let call = 0; call < calls; call += 1) {
     const began = performance.now();
     await ask();
     times.push(performance.now() - began);
@@ -105,86 +103,88 @@ async function latency(ask) {
   return median(times);
 }
 
-async function callsPerSecond(ask) {
-  let left = CALLS * 4;
+async function callsPerSecond(ask, calls) {
+  let left = calls * 4;
   const began = performance.now();
   await Promise.all(
     Array.from({ length: AT_ONCE }, async () => {
       while (left-- > 0) await ask();
     }),
   );
-  return (CALLS * 4000) / (performance.now() - began);
+  return (calls * 4000) / (performance.now() - began);
 }
 
-async function megabytesPerSecond(pour) {
+async function megabytesPerSecond(download) {
   const began = performance.now();
-  await pour();
+  await download();
   return STREAM_BYTES / 1000 / (performance.now() - began);
 }
 
 /** Each measure of both ways, taken in turns. */
-async function compare(measure, direct, through) {
+async function compare(measure, direct, through, { rounds, calls }) {
   const taken = { direct: [], through: [] };
-  await measure(direct);
-  await measure(through);
-  for (let round = 0; round < ROUNDS; round += 1) {
-    taken.direct.push(await measure(direct));
-    taken.through.push(await measure(through));
+  await measure(direct, calls);
+  await measure(through, calls);
+  for (let round = 0; round < rounds; round += 1) {
+    taken.direct.push(await measure(direct, calls));
+    taken.through.push(await measure(through, calls));
   }
   const [a, b] = [median(taken.direct), median(taken.through)];
   return { a, b, ratio: `${(b / a).toFixed(2)}x` };
 }
 
-async function judge(door, direct, through, severalAtOnce) {
+async function measureGateway(gateway, direct, through, severalAtOnce, size) {
+  progress(`Measuring ${gateway}`);
   const rows = [];
-  const ms = await compare(latency, direct.ask, through.ask);
+  const ms = await compare(latency, direct.ask, through.ask, size);
   const remark = `direct ${ms.a.toFixed(2)} ms; target 1.5x`;
-  rows.push(report('B10', `${door}: one call, p50`, `${ms.b.toFixed(2)} ms, ${ms.ratio}`, remark));
+  rows.push(report(`${gateway}: one call, p50`, `${ms.b.toFixed(2)} ms, ${ms.ratio}`, remark));
   if (severalAtOnce) {
-    const rate = await compare(callsPerSecond, direct.ask, through.ask);
+    const rate = await compare(callsPerSecond, direct.ask, through.ask, size);
     rows.push(
       report(
-        'B10',
-        `${door}: calls/s, ${AT_ONCE} at once`,
+        `${gateway}: calls/s, ${AT_ONCE} at once`,
         `${rate.b.toFixed(0)}, ${rate.ratio}`,
         `direct ${rate.a.toFixed(0)}`,
       ),
     );
   }
-  const mb = await compare(megabytesPerSecond, direct.pour, through.pour);
+  const mb = await compare(megabytesPerSecond, direct.download, through.download, size);
   const flow = `direct ${mb.a.toFixed(0)} MB/s; target 0.5x`;
-  rows.push(report('B10', `${door}: stream`, `${mb.b.toFixed(0)} MB/s, ${mb.ratio}`, flow));
+  rows.push(report(`${gateway}: stream`, `${mb.b.toFixed(0)} MB/s, ${mb.ratio}`, flow));
   return rows;
 }
 
-export async function run() {
+export const SMOKE = { rounds: 1, calls: 10 };
+
+export async function run({ rounds = 5, calls = 300 } = {}) {
   const children = [];
   const clients = [];
   try {
-    const [os, door] = [await authority('ed25519'), await authority('p256')];
+    const [os, proxyCa] = [await createCa('ed25519'), await createCa('p256')];
     const id = { tenantId: v7(), clusterId: v7(), tokenId: v7() };
     const principal = { ...id, name: 'bench', tenantName: 'bench', role: 'operator', isPlatform: false };
     const machine = await startChild(children, { part: 'machine', ...(await os.issue(SERVER)) });
-    const doors = await startChild(children, {
-      part: 'doors',
+    const gateways = await startChild(children, {
+      part: 'gateways',
       ...id,
       principal,
       machine,
       bundle: { certs: { os: os.pair } },
-      door: await door.issue(SERVER),
+      proxyTls: await proxyCa.issue(SERVER),
     });
     const admin = await os.issue({ organizations: ['os:admin'], usage: 'client' });
-    const caller = await door.issue({ uris: [callerUri(id)], usage: 'client' });
+    const caller = await proxyCa.issue({ uris: [callerUri(id)], usage: 'client' });
     clients.push(
       talosClient(machine.talos, admin),
-      talosClient(doors.talos, caller),
+      talosClient(gateways.talos, caller),
       kubernetesClient(machine.kubernetes),
-      kubernetesClient(doors.kubernetes),
+      kubernetesClient(gateways.kubernetes),
     );
     const [talos, proxied, kubernetes, passed] = clients;
     return [
-      ...(await judge('talos-proxy', talos, proxied, true)),
-      ...(await judge('kube-gateway', kubernetes, passed, false)),
+      ...(await measureGateway('talos-proxy', talos, proxied, true, { rounds, calls })),
+      ...(await measureGateway('kube-gateway', kubernetes, passed, false, { rounds, calls })),
     ];
   } finally {
     clients.forEach((client) => client.close());

@@ -1,5 +1,4 @@
-// Child processes of B10, one for what is behind the doors and one for the doors themselves: on one event loop they
-// would wait for one another. Each says its ports and lives until its parent is gone.
+// Child processes of the gateways benchmark: a machine, or both gateways. Each reports its ports and exits with its parent.
 import { createRequire } from 'node:module';
 import tls from 'node:tls';
 
@@ -24,7 +23,7 @@ const method = (path, responseStream) => ({
   responseDeserialize: raw,
 });
 
-async function pourInto(stream) {
+async function sendStream(stream) {
   for (let sent = 0; sent < STREAM_BYTES; sent += PIECE.length) {
     if (!stream.write(PIECE)) await new Promise((resolve) => stream.once('drain', resolve));
   }
@@ -40,7 +39,7 @@ async function machine({ ca, cert, key }) {
     { version: method(VERSION, false), snapshot: method(SNAPSHOT, true) },
     {
       version: (_, done) => done(null, Buffer.alloc(100)),
-      snapshot: (call) => void pourInto(call).then(() => call.end()),
+      snapshot: (call) => void sendStream(call).then(() => call.end()),
     },
   );
   const pair = { cert_chain: Buffer.from(cert), private_key: Buffer.from(key) };
@@ -51,13 +50,13 @@ async function machine({ ca, cert, key }) {
   const kubernetes = tls.createServer({ cert, key }, (socket) => {
     socket.setNoDelay(true);
     socket.on('error', () => undefined);
-    socket.on('data', (asked) => (asked.length === 1 ? void pourInto(socket) : socket.write(asked)));
+    socket.on('data', (asked) => (asked.length === 1 ? void sendStream(socket) : socket.write(asked)));
   });
   return { talos: talosPort, kubernetes: await listen(kubernetes) };
 }
 
-/** Both doors as they run, but for the database: its answers are kept for seconds, so it is not on the way of a call. */
-async function doors({ bundle, door, machine: ports, principal, tenantId, clusterId }) {
+/** Both gateways as they run, but for the database: its answers are kept for seconds, so it is not on the way of a call. */
+async function gateways({ bundle, proxyTls, machine: ports, principal, tenantId, clusterId }) {
   const { TalosProxy } = require('../dist/gateways/talos-proxy/talos-proxy.js');
   const { KubeGateway } = require('../dist/gateways/kube/kube-gateway.js');
   const { Http2NodeConnections } = require('../dist/infrastructure/talos/http2-node-connections.js');
@@ -81,8 +80,8 @@ async function doors({ bundle, door, machine: ports, principal, tenantId, cluste
     port: 0,
     admission: new TalosAdmission(callers, work, { append: async () => undefined }),
     machines: new Http2NodeConnections({ secrets: { load: async () => bundle }, now: () => new Date() }),
-    caPem: async () => door.ca,
-    certificate: async () => ({ certificatePem: door.cert, keyPem: door.key }),
+    caPem: async () => proxyTls.ca,
+    certificate: async () => ({ certificatePem: proxyTls.cert, keyPem: proxyTls.key }),
     onFault: console.error,
   });
   const gateway = new KubeGateway(
@@ -99,6 +98,6 @@ async function doors({ bundle, door, machine: ports, principal, tenantId, cluste
 if (process.send !== undefined) {
   process.once('disconnect', () => process.exit());
   process.once('message', async ({ part, ...given }) =>
-    process.send(await (part === 'machine' ? machine(given) : doors(given))),
+    process.send(await (part === 'machine' ? machine(given) : gateways(given))),
   );
 }

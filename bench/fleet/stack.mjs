@@ -1,0 +1,283 @@
+// An installation for the fleet benchmarks: PostgreSQL, servers, one agent, and simulated machines that answer instantly.
+//   BENCH_PROFILE_DIR  receives the logs, a CPU profile of each process and the SQL statistics
+import { execFile } from 'node:child_process';
+import { generateKeyPairSync, randomBytes, randomInt } from 'node:crypto';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import pg from 'pg';
+import { startPostgres } from '../../dist/embedded/database/postgres.js';
+import { Processes } from './processes.mjs';
+import { cpuMs, memoryMb } from './usage.mjs';
+
+const HOST = '127.0.0.1';
+const READY_MS = 120_000;
+const POSTGRES_FLAGS = ['shared_preload_libraries=pg_stat_statements', 'max_connections=200'];
+const STATEMENTS = `pg_stat_statements WHERE userid <> 'postgres'::regrole`;
+const SERVERS = {
+  // The default is every role.
+  embedded: { server: undefined },
+  production: {
+    api: 'api',
+    providers: 'providers',
+    gateways: 'kube-gateway,talos-proxy',
+    affiliates: 'discovery',
+    'worker-1': 'worker',
+    'worker-2': 'worker',
+  },
+};
+const secret = (prefix = '') => `${prefix}${randomBytes(24).toString('base64url')}`;
+
+const isFree = (port) =>
+  new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(port, HOST, () => server.close(() => resolve(true)));
+  });
+
+/** Below the ports of simulated machines and of outgoing connections. */
+async function freePorts(names) {
+  const ports = {};
+  let next = randomInt(6_000, 7_900);
+  for (const name of names) {
+    while (!(await isFree(next))) next += 1;
+    ports[name] = next++;
+  }
+  return ports;
+}
+
+let warmKey;
+function serviceAccountKey() {
+  warmKey ??= generateKeyPairSync('rsa', { modulusLength: 4096 }).privateKey.export({
+    type: 'pkcs1',
+    format: 'pem',
+  });
+  return warmKey;
+}
+
+/** @typedef {{ root?: string, wiring?: 'embedded' | 'production', coldKeys?: boolean, settings?: object }} StackOptions */
+
+class Stack {
+  operatorToken = secret('qt_');
+  #joinToken = secret('qj_');
+  #simulatorToken = secret();
+  #password = secret();
+
+  /** @param {StackOptions} options */
+  constructor({
+    root = path.resolve(import.meta.dirname, '../..'),
+    wiring = 'embedded',
+    coldKeys = false,
+    settings,
+  }) {
+    Object.assign(this, { root, wiring, coldKeys, settings });
+    this.dir = mkdtempSync(path.join(tmpdir(), 'quorate-bench-'));
+    // PostgreSQL may run as another user.
+    chmodSync(this.dir, 0o711);
+    const { BENCH_PROFILE_DIR } = process.env;
+    this.profiles = BENCH_PROFILE_DIR && path.resolve(BENCH_PROFILE_DIR, path.basename(this.dir));
+    this.logs = this.profiles || this.dir;
+    mkdirSync(this.logs, { recursive: true });
+    this.processes = new Processes({ cwd: root, logs: this.logs });
+  }
+
+  async start() {
+    const servers = Object.keys(SERVERS[this.wiring]);
+    this.ports = await freePorts([...servers, 'grpc', 'kube', 'talos', 'simulator', 'discovery', 'redis']);
+    this.url = `http://${HOST}:${this.ports[servers[0]]}`;
+    this.simulatorUrl = `http://${HOST}:${this.ports.simulator}`;
+    this.#startSimulator();
+    await this.#startDatabase();
+    await this.#startServers();
+    for (const name of servers) await this.#untilReady(name);
+    await this.#startAgent();
+  }
+
+  #node(name, group, args, env) {
+    const profile = this.profiles ? ['--cpu-prof', `--cpu-prof-dir=${path.join(this.profiles, name)}`] : [];
+    this.processes.start({
+      name,
+      group,
+      command: [process.execPath, ...profile, ...args],
+      env: { LOG_LEVEL: 'warn', ...env },
+    });
+  }
+
+  #run(args, env) {
+    return promisify(execFile)(process.execPath, args, { cwd: this.root, env: { ...process.env, ...env } });
+  }
+
+  #startSimulator() {
+    this.#node('simulator', 'simulator', ['dist/simulator/main.js'], {
+      SIMULATOR_HOST: HOST,
+      SIMULATOR_PORT: this.ports.simulator,
+      SIMULATOR_DISCOVERY_PORT: this.ports.discovery,
+      SIMULATOR_TOKEN: this.#simulatorToken,
+      SIMULATOR_STATE_DIR: path.join(this.dir, 'simulator'),
+      SIMULATOR_LATENCY_MS: 0,
+      SIMULATOR_KUBERNETES: 'simulated',
+      SIMULATOR_ETCD: 'modelled',
+    });
+  }
+
+  async #startDatabase() {
+    const flags = POSTGRES_FLAGS.flatMap((flag) => ['-c', flag]);
+    this.postgres = await startPostgres({ dir: path.join(this.dir, 'pg'), flags });
+    const env = {
+      DATABASE_URL: this.postgres.url(),
+      QUORATE_APP_PASSWORD: this.#password,
+      QUORATE_SYSTEM_PASSWORD: this.#password,
+    };
+    await this.#run(['tools/db.mjs', 'deploy'], env);
+    await this.#run(['tools/db.mjs', 'logins'], env);
+    this.admin = new pg.Pool({ connectionString: this.postgres.url(), max: 1, idleTimeoutMillis: 0 });
+    await this.admin.query('CREATE EXTENSION pg_stat_statements');
+  }
+
+  #settings() {
+    const { ports } = this;
+    const login = (username) =>
+      Object.assign(new URL(this.postgres.url()), { username, password: this.#password }).href;
+    return {
+      PUBLIC_URL: this.url,
+      PROVIDER_PORT: ports.grpc,
+      KUBE_GATEWAY_PORT: ports.kube,
+      KUBE_GATEWAY_ADDRESS: `${HOST}:${ports.kube}`,
+      KUBE_GATEWAY_CLUSTER_PORTS: '3100-5099',
+      TALOS_PROXY_PORT: ports.talos,
+      DISCOVERY_URL: `http://${HOST}:${ports.discovery}/`,
+      EMBEDDED_DISCOVERY_URL: `http://${HOST}:${ports.discovery}/`,
+      DISCOVERY_PORT: ports.discovery,
+      IMAGE_FACTORY_URL: `${this.simulatorUrl}/image-factory/`,
+      DATABASE_URL: login('quorate_app'),
+      DATABASE_SYSTEM_URL: login('quorate_system'),
+      SECRETS_KEY: randomBytes(32).toString('base64'),
+      BACKUP_DIR: path.join(this.dir, 'backups'),
+      // Snapshots of modeled etcd cannot be restored into a real one.
+      BACKUP_DRILLS: false,
+      REQUESTS_PER_SECOND: 0,
+      ...(this.wiring === 'production' && { QUEUE_URL: `redis://${HOST}:${ports.redis}` }),
+      ...(!this.coldKeys && { BENCH_SERVICE_ACCOUNT_KEY: serviceAccountKey() }),
+      ...this.settings,
+    };
+  }
+
+  async #startServers() {
+    const env = this.#settings();
+    if (env.QUEUE_URL !== undefined) {
+      const command = [
+        'redis-server',
+        '--port',
+        `${this.ports.redis}`,
+        '--bind',
+        HOST,
+        '--save',
+        '',
+        '--dir',
+        this.dir,
+      ];
+      this.processes.start({ name: 'redis', group: 'redis', command });
+    }
+    const seed = {
+      operatorToken: this.operatorToken,
+      hiddenProviderJoinToken: this.#joinToken,
+      demoToken: secret('qt_'),
+      demoProviderJoinToken: secret('qj_'),
+    };
+    await this.#run(['dist/app/seed.js'], { ...env, SEED_JSON: JSON.stringify(seed) });
+    const preload = this.coldKeys ? [] : ['--require', path.join(import.meta.dirname, 'warm-keys.cjs')];
+    for (const [name, roles] of Object.entries(SERVERS[this.wiring])) {
+      this.#node(name, 'quorate', [...preload, 'dist/main.js'], {
+        ...env,
+        ROLES: roles,
+        HTTP_PORT: this.ports[name],
+      });
+    }
+  }
+
+  async #untilReady(name) {
+    for (const end = Date.now() + READY_MS; Date.now() < end; await sleep(100)) {
+      this.processes.assertRunning();
+      const answer = await fetch(`http://${HOST}:${this.ports[name]}/readyz`).catch(() => undefined);
+      if (answer?.ok) return;
+    }
+    throw new Error(`${name} is not ready after ${READY_MS / 1000} s`);
+  }
+
+  async #startAgent() {
+    const caFile = path.join(this.dir, 'provider-ca.pem');
+    writeFileSync(caFile, await (await fetch(`${this.url}/api/v1/provider-ca`)).text());
+    this.#node('agent', 'simulator', ['dist/agent/main.js'], {
+      AGENT_NAME: 'bench',
+      AGENT_SITE: 'bench',
+      AGENT_ENDPOINT: `localhost:${this.ports.grpc}`,
+      AGENT_CA_FILE: caFile,
+      AGENT_JOIN_TOKEN: this.#joinToken,
+      AGENT_STATE_DIR: path.join(this.dir, 'agent'),
+      AGENT_MAX_IN_FLIGHT: 32,
+      SIMULATOR_URL: this.simulatorUrl,
+      SIMULATOR_TOKEN: this.#simulatorToken,
+    });
+  }
+
+  /** Queries as the superuser, whose statements are not counted. @returns {Promise<object[]>} */
+  async query(text, values) {
+    return (await this.admin.query(text, values)).rows;
+  }
+
+  /** @returns {Promise<object[]>} the machines that exist in the simulator */
+  async machines() {
+    const headers = { authorization: `Bearer ${this.#simulatorToken}` };
+    return (await (await fetch(`${this.simulatorUrl}/machines`, { headers })).json()).machines;
+  }
+
+  /** Counters since the start. All but `statements` are in milliseconds. @returns {Promise<Record<string, number>>} */
+  async counters() {
+    const [{ statements }] = await this.query(`SELECT sum(calls)::int AS statements FROM ${STATEMENTS}`);
+    const groups = ['quorate', 'redis', 'simulator'].map((group) => [group, this.processes.cpuMs(group)]);
+    return {
+      elapsed: performance.now(),
+      statements,
+      postgres: cpuMs(this.postgres.pid),
+      ...Object.fromEntries(groups),
+    };
+  }
+
+  /** @returns {{ quorate: number, postgres: number }} megabytes */
+  memory() {
+    return { quorate: this.processes.memoryMb('quorate'), postgres: memoryMb(this.postgres.pid) };
+  }
+
+  async stop() {
+    await this.processes.stop();
+    if (this.profiles && this.admin) {
+      const rows = await this.query(
+        `SELECT calls::int, total_exec_time AS ms, query FROM ${STATEMENTS} ORDER BY 1 DESC`,
+      );
+      writeFileSync(path.join(this.profiles, 'statements.json'), JSON.stringify(rows, null, 2));
+    }
+    await this.admin?.end();
+    await this.postgres?.stop();
+  }
+}
+
+/**
+ * @template T
+ * @param {StackOptions} options
+ * @param {(stack: Stack) => Promise<T>} work
+ * @returns {Promise<T>}
+ */
+export async function withStack(options, work) {
+  const stack = new Stack(options);
+  const result = await stack
+    .start()
+    .then(() => work(stack))
+    .catch((cause) => {
+      throw new Error(`${cause.message}; logs are in ${stack.logs}`, { cause });
+    })
+    .finally(() => stack.stop());
+  rmSync(stack.dir, { recursive: true, force: true });
+  return result;
+}
