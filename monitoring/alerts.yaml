@@ -1,5 +1,5 @@
 # Rules for Prometheus. What each alert means and what to do: docs/how-to/alerts.md.
-# severity: page wakes somebody; ticket is for the next working day.
+# severity: page is urgent; ticket can wait for the next working day.
 groups:
   - name: quorate-clusters
     rules:
@@ -35,7 +35,7 @@ groups:
   - name: quorate-workers
     rules:
       - alert: QuorateFleetUnseen
-        # Not of quorate_clusters: a new installation has none.
+        # quorate_clusters is absent on a new installation.
         expr: absent(quorate_signal_clusters)
         for: 5m
         labels: { severity: page }
@@ -79,8 +79,8 @@ groups:
         annotations:
           { summary: '{{ $labels.instance }} is slow: event loop lag is {{ $value | humanizeDuration }}' }
 
-  # 99.9 % of requests are answered without an error of ours, over thirty days. An alert comes when the budget of errors
-  # is spent too fast, by a long window and by a short one, so that it ends soon after the errors do.
+  # SLO: 99.9% of requests have no server error over 30 days. The burn-rate alerts use a long and a short window,
+  # so that they resolve soon after the errors stop.
   - name: quorate-api
     rules:
       - record: quorate:api_errors:ratio5m

@@ -1,5 +1,5 @@
-# A managed control plane with GPU workers: driver and container toolkit come as system extensions of the worker set,
-# the kernel modules that they need as a patch of the same set.
+# A managed control plane with GPU workers. System extensions add the driver and container toolkit,
+# and a patch loads their kernel modules.
 # First: a machine class (quorate machine-class create gpu --provider <one of quorate provider list>)
 kind: Cluster
 name: demo-gpu

@@ -42,7 +42,7 @@ export function declareAuditCommands(program: Command, { terminal }: ProgramCont
       'quorate audit verify --file trail.jsonl --offline',
     ],
     options: [
-      option('--file <export>', 'verify this export, and that its last entry is still on the server'),
+      option('--file <export>', 'verify this export and compare its last entry with the server'),
       option('--offline', 'verify only the export'),
     ],
     run: (_, flags: VerifyFlags) => load().verify(terminal, flags),

@@ -22,7 +22,7 @@ export function declarePlatformCommands(program: Command, { terminal }: ProgramC
   leaf(platform, {
     usage: 'freeze',
     about: 'Operators only: block all tenant changes and start no new steps on any cluster',
-    examples: ['quorate platform freeze --reason "the storage is moved" --tenant platform'],
+    examples: ['quorate platform freeze --reason "storage migration" --tenant platform'],
     options: [required('--reason <text>', 'reason, visible to all tenants')],
     run: (_, flags: Parameters<typeof actions.freeze>[1]) => load().freeze(terminal, flags),
   });

@@ -48,7 +48,7 @@ function declareStaffCommands(
   leaf(support, {
     usage: 'open',
     about: 'Operators only: open a read-only session, saved as the context support-TENANT',
-    examples: ['quorate support open --tenant acme --cluster shop --reason "etcd of shop answers slowly"'],
+    examples: ['quorate support open --tenant acme --cluster shop --reason "high etcd latency"'],
     options: [
       required('--cluster <names>', 'clusters to view (comma-separated)'),
       required('--reason <text>', 'reason, visible to the tenant'),

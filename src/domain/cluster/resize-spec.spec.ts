@@ -42,8 +42,8 @@ test('what stays as it is stays the same value, so that a sync finds nothing to 
 test('a refusal offers what would be accepted', () => {
   const remedies = (wish: ScaleRequest): string[] =>
     resizeSpec(managed, wish).violations.map(({ remedy }) => remedy);
-  expect(remedies({ machines: { 'control-planes': 3 } })).toEqual(['Ask for a size: m (3), l (3).']);
+  expect(remedies({ machines: { 'control-planes': 3 } })).toEqual(['Choose a size: m (3), l (3).']);
   expect(remedies({ machines: { cpu: 1 } })).toEqual([
-    'It has control-planes, gpu, metal; a new one comes with the template.',
+    'Use one of control-planes, gpu, metal, or add the set to the template.',
   ]);
 });

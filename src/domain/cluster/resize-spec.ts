@@ -1,13 +1,13 @@
-/** Other numbers of machines, or another size of a managed control plane, in a spec that stays as it is otherwise. */
+/** Changes only the machine counts or the managed size tier of a spec. */
 import type { Violation } from '../shared/errors';
 import { SIZE_TIERS } from '../tiers/size-tiers';
 import { CONTROL_PLANE_SET, type ClusterSpec, type MachineSetSpec, type MachineSource } from './cluster-spec';
 import { setPath } from './set-path';
 
 export interface ScaleRequest {
-  /** A size tier: of managed control planes. */
+  /** The size tier of a managed control plane. */
   readonly size?: string | undefined;
-  /** By name of the set. */
+  /** Machine counts by set name. */
   readonly machines?: Readonly<Record<string, number>> | undefined;
 }
 
@@ -62,8 +62,8 @@ function resizeSource(
         : { source: size === undefined || size === source.size ? source : { ...source, size } };
     case 'class':
       if (size !== undefined) {
-        const reason = `its machines are those of class ${source.className}, not of a size`;
-        return refused('COUNT_WANTED', reason, `Say how many: ${CONTROL_PLANE_SET}=3.`);
+        const reason = `the set uses machine class ${source.className}, not a size tier`;
+        return refused('COUNT_WANTED', reason, `Set a count: ${CONTROL_PLANE_SET}=3.`);
       }
       return { source: count === undefined || count === source.size ? source : { ...source, size: count } };
     case 'machines':
@@ -71,22 +71,22 @@ function resizeSource(
         ? { source }
         : refused(
             'MACHINES_NAMED',
-            'its machines are named one by one',
-            'Write which it shall have into the template, and sync that.',
+            'the set lists its machines by ID',
+            'Edit the list in the template and sync it.',
           );
   }
 }
 
-/** The sizes with so many machines, or all. */
+/** Suggests the tiers with that many machines, or all tiers. */
 function offer(count: number): string {
   const fitting = SIZE_TIERS.filter(({ machines }) => machines === count);
   const named = (fitting.length > 0 ? fitting : SIZE_TIERS).map((tier) => `${tier.name} (${tier.machines})`);
-  return `Ask for a size: ${named.join(', ')}.`;
+  return `Choose a size: ${named.join(', ')}.`;
 }
 
 const setUnknown = (name: string, sets: readonly MachineSetSpec[]): Violation => ({
   path: `Workers[${name}]`,
   code: 'SET_UNKNOWN',
   reason: `the cluster has no machine set ${JSON.stringify(name)}`,
-  remedy: `It has ${sets.map((set) => set.name).join(', ')}; a new one comes with the template.`,
+  remedy: `Use one of ${sets.map((set) => set.name).join(', ')}, or add the set to the template.`,
 });

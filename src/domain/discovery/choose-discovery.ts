@@ -50,8 +50,7 @@ const NOT_SET_UP = {
 
 const NOT_MOVED = {
   code: 'FIELD_WITHOUT_EFFECT',
-  reason:
-    'This field was set before the built-in discovery service was, so the cluster keeps its current service.',
+  reason: 'This field predates the built-in discovery service, so the cluster keeps its current service.',
   remedy: 'To move the cluster, sync once without the field and then with it.',
 };
 

@@ -5,7 +5,7 @@ export function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && typeof (error as Partial<ServiceError>).code === 'number';
 }
 
-/** Nobody answered, as opposed to an answer that says no. */
+/** The machine did not respond, as opposed to rejecting the call. */
 export function isTransportFailure(error: unknown): boolean {
   return (
     isServiceError(error) &&
@@ -13,10 +13,10 @@ export function isTransportFailure(error: unknown): boolean {
   );
 }
 
-/** Talos's own words. Those about a config may quote its secrets. */
+/** Talos's error message. Config errors may quote secrets. */
 export const wordsOf = (error: unknown): string => (isServiceError(error) ? error.details : String(error));
 
-/** What a failed command means to its caller. */
+/** Converts a failed call to a DomainError. */
 export function commandFailure(error: unknown): DomainError {
   if (error instanceof DomainError) {
     return error;
@@ -25,7 +25,7 @@ export function commandFailure(error: unknown): DomainError {
     isServiceError(error) &&
     [status.FAILED_PRECONDITION, status.ABORTED, status.RESOURCE_EXHAUSTED].includes(error.code);
   if (busy || isTransportFailure(error)) {
-    const message = `the machine does not ${busy ? 'take' : 'answer'} the call: ${wordsOf(error)}`;
+    const message = `the machine is ${busy ? 'busy' : 'unreachable'}: ${wordsOf(error)}`;
     return new DomainError('unavailable', busy ? 'MACHINE_BUSY' : 'MACHINE_UNREACHABLE', message, {
       cause: error,
     });

@@ -40,7 +40,7 @@ export const getClusterMetrics = declareRoute({
           downSeconds: z.number(),
           unknownSeconds: z.number().describe('Time in which Quorate did not probe the cluster.'),
         })
-        .describe('Of the last 30 days, whatever the range.'),
+        .describe('Always covers the last 30 days.'),
       advice: z.array(
         z.strictObject({ resource: z.string(), message: z.string(), size: z.string().nullable() }),
       ),
@@ -78,7 +78,7 @@ export const listFleetMetrics = declareRoute({
           cluster: z.string(),
           size: z.string().nullable(),
           concern: z.string().nullable().describe('The worst signal that is past its limit.'),
-          availability: Value.describe('Of the last 24 hours.'),
+          availability: Value.describe('Covers the last 24 hours.'),
           current: CurrentMetrics,
         })
         .meta({ id: 'FleetMetrics' }),

@@ -34,7 +34,7 @@ const UsageView = z
       z.strictObject({
         tenant: z.string(),
         cluster: z.string(),
-        clusterId: z.string().describe('Tells apart clusters that had the same name.'),
+        clusterId: z.string().describe('Distinguishes clusters with the same name.'),
         tier: z.string().describe('A size tier, or self-hosted.'),
         hours: z.number(),
         deleted: z.boolean(),

@@ -104,7 +104,7 @@ test.each<[string, () => unknown]>([
   ['checksum mismatch', () => files.set(`${RELEASE}/kube-scheduler`, `${printing('Kubernetes v1.34.3')}#`)],
   ['has no checksum', () => files.set(`${RELEASE}/kube-scheduler.sha256`, '<html>')],
   ['HTTP 404', () => files.delete(`${RELEASE}/kube-scheduler`)],
-  ['report another version', () => publish(printing('Kubernetes v1.34.2'))],
+  ['have the wrong version', () => publish(printing('Kubernetes v1.34.2'))],
 ])('caches nothing and reports "%s"', async (reason, damage) => {
   publish();
   damage();

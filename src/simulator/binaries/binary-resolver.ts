@@ -110,7 +110,7 @@ export class BinaryResolver {
         }
       }
       if (!(await provides(bin, wanted))) {
-        throw new Error('the programs do not run here, or report another version');
+        throw new Error('the binaries fail to run or have the wrong version');
       }
       await rename(bin, entry).catch(async () => {
         // Either another installation was faster, or the entry is damaged.

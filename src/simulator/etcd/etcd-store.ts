@@ -9,7 +9,7 @@ export interface EtcdItem {
 export interface EtcdEvent {
   readonly type: 'put' | 'delete';
   readonly key: string;
-  /** Only of a put. */
+  /** Only for a put. */
   readonly value?: string;
   readonly modRevision: number;
 }
@@ -29,10 +29,10 @@ export interface EtcdStore {
   watch(prefix: string, fromRevision: number, onEvent: (event: EtcdEvent) => void): Promise<() => void>;
 }
 
-/** The key has another revision than expected. */
+/** The key's revision differs from the expected one. */
 export class EtcdConflictError extends Error {
   constructor(readonly key: string) {
-    super(`etcd: the key ${key} has another revision than expected`);
+    super(`etcd: revision conflict on key ${key}`);
   }
 }
 

@@ -100,7 +100,7 @@ export class GatewayClient {
         resolve,
       );
       if (timeoutMs > 0) {
-        request.setTimeout(timeoutMs, () => request.destroy(new Error('etcd does not answer')));
+        request.setTimeout(timeoutMs, () => request.destroy(new Error('etcd timed out')));
       }
       request.on('error', (error) => reject(new EtcdUnavailableError(error.message)));
       request.end(data);

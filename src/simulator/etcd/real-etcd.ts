@@ -1,4 +1,4 @@
-/** etcd as real processes on loopback: what the simulated machines do to it, etcd itself judges. */
+/** Runs real etcd processes on loopback. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -67,7 +67,7 @@ export class RealEtcd implements EtcdEngine {
     return this.run(seat, undefined, true);
   }
 
-  /** As etcd's own tool does it; without that, the log of a cluster that has just begun on the data of another one. */
+  /** Restores with etcd's own tool if available, and otherwise replaces the data of a new member. */
   async recover(seat: EtcdSeat, snapshotFile: string): Promise<RunningEtcdMember> {
     if (restoreSnapshot(this.binary, seat, snapshotFile)) {
       return this.restart(seat);
@@ -121,11 +121,11 @@ class RealMember implements RunningEtcdMember {
     });
   }
 
-  /** Waits until the process answers, and learns who it is. */
+  /** Waits until the process responds, and reads its member ID. */
   async identify(): Promise<void> {
     for (const end = Date.now() + START_DEADLINE_MS; Date.now() < end; ) {
       if (!this.process.running) {
-        throw new EtcdMembershipError('removed', 'etcd ended at its start; see its log');
+        throw new EtcdMembershipError('removed', 'etcd exited at startup; see its log');
       }
       try {
         const { header } = await this.client.call('/v3/maintenance/status', {}, 2_000);
@@ -137,7 +137,7 @@ class RealMember implements RunningEtcdMember {
       }
     }
     await this.stop('kill');
-    throw new EtcdUnavailableError('etcd did not answer after its start');
+    throw new EtcdUnavailableError('etcd did not respond after startup');
   }
 
   async listMembers(): Promise<EtcdMemberInfo[]> {

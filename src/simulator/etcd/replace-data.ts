@@ -1,7 +1,6 @@
 /**
- * Puts the data of a snapshot under a member that has just been bootstrapped: what `etcdctl snapshot restore` does, for
- * etcd 3.4 and 3.5, which keep the members in their log and not in the data. The data remember how far the old log was
- * applied; the new one begins at its start, and without this etcd would skip what is written next.
+ * Replaces a newly bootstrapped member's data with a snapshot, like `etcdctl snapshot restore`. Works for etcd 3.4 and 3.5,
+ * which keep membership in the log. It resets the applied index, or etcd would skip the next writes.
  */
 import { copyFileSync, existsSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
@@ -17,7 +16,7 @@ const LEAF = 2;
 export async function replaceData(dataDir: string, snapshotFile: string): Promise<void> {
   const db = path.join(dataDir, 'member', 'snap', 'db');
   if (!existsSync(db)) {
-    throw new Error('etcd keeps its data elsewhere than it used to');
+    throw new Error('the etcd database file is missing');
   }
   copyFileSync(snapshotFile, db);
   const file = await open(db, 'r+');
@@ -36,7 +35,7 @@ async function resetAppliedIndex(file: FileHandle): Promise<void> {
   if (meta === undefined) {
     throw new Error('the snapshot has no etcd data');
   }
-  // A small bucket lies in its parent's page, behind its own header.
+  // A small bucket is stored inline in its parent's page, after its header.
   const child = Number(meta.value.readBigUInt64LE(0));
   const at = child === 0 ? root * pageSize + meta.offset + HEADER : child * pageSize;
   const page = child === 0 ? meta.value.subarray(HEADER) : await readPage(file, child, pageSize);
@@ -47,7 +46,7 @@ async function resetAppliedIndex(file: FileHandle): Promise<void> {
   }
 }
 
-/** Two pages take turns in saying where the tree begins; the one of the later transaction counts. */
+/** bbolt alternates two meta pages. The one with the later transaction is current. */
 async function newestRoot(file: FileHandle): Promise<{ root: number; pageSize: number }> {
   const first = await read(file, 0, META_PAGE_BYTES);
   const pageSize = first.readUInt32LE(HEADER + 8);
@@ -60,7 +59,7 @@ async function newestRoot(file: FileHandle): Promise<{ root: number; pageSize: n
     .sort((a, b) => (a.transaction > b.transaction ? -1 : 1));
   const [newest] = metas;
   if (newest === undefined) {
-    throw new Error('the snapshot is no database of etcd');
+    throw new Error('the snapshot is not an etcd database');
   }
   return { root: newest.root, pageSize };
 }
@@ -74,7 +73,7 @@ async function readPage(file: FileHandle, id: number, pageSize: number): Promise
 async function read(file: FileHandle, position: number, length: number): Promise<Buffer> {
   const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
   if (bytesRead < length) {
-    throw new Error('the snapshot is cut off');
+    throw new Error('the snapshot is truncated');
   }
   return buffer;
 }
@@ -82,13 +81,13 @@ async function read(file: FileHandle, position: number, length: number): Promise
 interface Element {
   readonly key: string;
   readonly value: Buffer;
-  /** Of the value, from the beginning of the page. */
+  /** The value's offset in the page. */
   readonly offset: number;
 }
 
 function elementsOf(page: Buffer): Element[] {
   if ((page.readUInt16LE(8) & LEAF) === 0) {
-    throw new Error('the snapshot has more buckets than etcd makes');
+    throw new Error('expected a leaf page in the snapshot');
   }
   return Array.from({ length: page.readUInt16LE(10) }, (_, index) => {
     const element = HEADER + index * ELEMENT;

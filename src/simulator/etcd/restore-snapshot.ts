@@ -1,6 +1,6 @@
 /**
- * `snapshot restore` of etcd's own tools: `etcdutl` comes with etcd since 3.5, and `etcdctl` did it before. They make the
- * new log begin after the data, so that members who join later get the data too, and not only what was written since.
+ * Runs `snapshot restore` with `etcdutl` (etcd 3.5 and later) or `etcdctl`. The new log starts after the snapshot, so
+ * members that join later receive all data.
  */
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -25,7 +25,7 @@ export function restoreSnapshot(etcd: string, seat: EtcdSeat, snapshotFile: stri
   ];
   const { status, stderr } = spawnSync(tool, args, { encoding: 'utf8' });
   if (status !== 0) {
-    throw new Error(`${tool} does not restore the snapshot: ${stderr.slice(-500)}`);
+    throw new Error(`${tool} cannot restore the snapshot: ${stderr.slice(-500)}`);
   }
   return true;
 }

@@ -120,7 +120,7 @@ function decodeMessage(bytes: Uint8Array, fields: Message): JsonObject {
 
 export function decodeProtobuf(body: Buffer): JsonObject {
   if (!body.subarray(0, MAGIC.length).equals(MAGIC)) {
-    throw new StatusError('BadRequest', 'the body does not start as Kubernetes protobuf does');
+    throw new StatusError('BadRequest', 'the body is not Kubernetes protobuf');
   }
   let type: JsonObject = {};
   let raw: Uint8Array = new Uint8Array();

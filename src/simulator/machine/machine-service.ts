@@ -114,10 +114,10 @@ function lifecycleCalls(
   };
 }
 
-/** Talos would acknowledge the call and then find its sequences locked; the effect is the same: nothing. */
+/** Talos would acknowledge the call and then ignore it, which has the same effect. */
 function requireStaying(machine: Machine): void {
   if (machine.leaving) {
-    throw new TalosError(status.FAILED_PRECONDITION, 'the machine is already on its way down');
+    throw new TalosError(status.FAILED_PRECONDITION, 'the machine is already shutting down');
   }
 }
 

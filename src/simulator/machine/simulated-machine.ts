@@ -27,7 +27,7 @@ import { sealVolumes, unsealVolumes } from '../link/disk-encryption';
 import { MachineLink } from '../link/machine-link';
 
 const CERTIFICATE_RENEWAL_MS = 12 * 3_600_000;
-/** Ports are kept for life, and another program may have taken one since it was chosen: until that has gone. */
+/** Retry delay while another program holds one of the machine's fixed ports. */
 const BOOT_RETRY_MS = 2_000;
 
 export class SimulatedMachine implements Machine {
@@ -42,7 +42,7 @@ export class SimulatedMachine implements Machine {
   link: MachineLink | undefined;
   /** Set while the config holds the machine in the `booting` stage. */
   bootBlocker: BootBlocker | undefined;
-  /** What was pulled; an upgrade by the newer service wants its image among them. */
+  /** Pulled images. A LifecycleService upgrade needs its image here. */
   readonly images = new Set<string>();
   /** A transition that takes the machine down is under way: it accepts no other. */
   leaving = false;
@@ -109,7 +109,7 @@ export class SimulatedMachine implements Machine {
     return this.etcd === undefined ? others : [this, ...others];
   }
 
-  /** Finds out by itself what it is: its disk decides. */
+  /** Boots into the state that its disk implies. */
   powerOn(): void {
     if (this.record.diskWiped || this.record.power === 'off') {
       return;
@@ -137,7 +137,7 @@ export class SimulatedMachine implements Machine {
 
   /** Takes the machine down; `kill` is a power failure. */
   async halt(how: 'graceful' | 'kill'): Promise<void> {
-    this.life.abort(new Error('the machine goes down'));
+    this.life.abort(new Error('the machine stopped'));
     this.world.discovery.leave(this.record.ref, 'keep-record');
     for (const timer of this.timers.splice(0)) {
       clearInterval(timer);
@@ -163,7 +163,7 @@ export class SimulatedMachine implements Machine {
     await this.apid.dispose();
   }
 
-  /** A stage that ends with the machine down, and then whatever follows. */
+  /** Runs a stage that ends with the machine down, then the follow-up. */
   leave(stage: Stage, beforeDown: () => Promise<void>, afterDown: () => Promise<void> | void): void {
     this.leaving = true;
     const before = this.stage;
@@ -199,13 +199,13 @@ export class SimulatedMachine implements Machine {
   async powerOnAgain(): Promise<void> {
     this.stage = 'rebooting';
     await new Promise((resolve) => setTimeout(resolve, this.world.latencyMs));
-    // Whoever stopped the simulator or cut the power meanwhile wants it down.
+    // Stay off if the simulator stopped or the power was cut meanwhile.
     if (this.life.signal.aborted && !this.disposed) {
       this.powerOn();
     }
   }
 
-  /** The simulator itself stops: nothing comes back by itself. */
+  /** The simulator is stopping, so nothing restarts. */
   disposed = false;
 
   /** First config: installs what is not on the disk yet, and reboots into it. */
@@ -304,7 +304,7 @@ export class SimulatedMachine implements Machine {
       this.stage = 'maintenance';
       return;
     }
-    // Judged again: a config that an older Talos accepted may be refused by the version installed since.
+    // Validate again: a newer Talos may reject a config that the old one accepted.
     this.config = checkConfig(text, this.talosMinor).config;
     this.record.nodeId ??= newNodeId();
     this.save();

@@ -1,4 +1,4 @@
-/** Upgrade: the image is judged, then etcd, then the machine goes down and comes back with another Talos, or the old one. */
+/** Upgrade: validates the image and etcd, then reboots into the new Talos or rolls back. */
 import { status } from '@grpc/grpc-js';
 import type { UpgradeRequest } from '../../generated/proto/talos/machine/machine';
 import { findInstallerFault, versionOfInstaller } from '../config/check-installer';
@@ -8,7 +8,7 @@ import { failedPrecondition, invalidArgument, TalosError } from './talos-error';
 import { imageKey } from './pull-image';
 import type { ContainerdInstance } from '../../generated/proto/talos/common/common';
 
-/** First minor in which `preserve` skips the look at etcd, as `force` always did. */
+/** The first minor in which `preserve` skips the etcd check, like `force`. */
 const PRESERVE_SKIPS = 12;
 
 export async function upgradeMachine(
@@ -23,7 +23,7 @@ export async function upgradeMachine(
   machine.leave(
     'upgrading',
     async () => {
-      // A system that never gets to run is left again at its first boot; what is seen is the old one.
+      // A system that fails its first boot rolls back.
       const fault = whyNotRun(machine, version);
       if (fault !== undefined) {
         machine.log(`upgrade to ${version}: ${fault}`);
@@ -51,8 +51,8 @@ function requireInstaller({ record }: Machine, image: string): string {
 }
 
 /**
- * The newer service: judges neither etcd nor pulls, and the system that it writes runs from the next boot on, whatever
- * causes it. What the installer refuses is no error of the call.
+ * LifecycleService upgrade: no etcd check and no pull. The new system starts at the next boot. An installer failure is not a
+ * call error.
  */
 export function writeTalos(
   machine: Machine,
@@ -73,7 +73,7 @@ export function writeTalos(
   return { messages: ['installation complete'], exitCode: 0 };
 }
 
-/** At power-on: the other half of the disk, or back again when that does not come up. */
+/** At power-on, boots the new system, or rolls back if it fails. */
 export function bootWritten(machine: Machine): void {
   const { written } = machine.record;
   if (written === undefined) {
@@ -81,9 +81,7 @@ export function bootWritten(machine: Machine): void {
   }
   delete machine.record.written;
   if (machine.fault.kind === 'roll-back') {
-    machine.log(
-      `upgrade to ${written.version}: the new system does not come up, as an injected fault has it`,
-    );
+    machine.log(`upgrade to ${written.version}: the new image failed to boot (injected fault)`);
   } else {
     machine.record.installedVersion = written.version;
     machine.record.installedSchematic = written.schematic;
@@ -93,7 +91,7 @@ export function bootWritten(machine: Machine): void {
 
 function whyNotRun(machine: Machine, target: string): string | undefined {
   if (machine.fault.kind === 'roll-back') {
-    return 'the new system does not come up, as an injected fault has it';
+    return 'the new image failed to boot (injected fault)';
   }
   const config = machine.world.files.readConfig(machine.record.ref) ?? '';
   return findInstallerFault({ host: machine.talosVersion, target, config });

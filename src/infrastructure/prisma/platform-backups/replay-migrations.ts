@@ -36,7 +36,7 @@ export class MigrationReplay {
     const applied = rows.map(({ name }) => name).sort();
     const unknown = wanted.find((name) => !applied.includes(name));
     if (unknown !== undefined) {
-      const message = `the backup needs migration ${unknown}, which this database lacks: migrate it with the release that took the backup, or a later one`;
+      const message = `the backup needs migration ${unknown}: migrate this database with the release that took the backup, or a later one`;
       throw new DomainError('refused', 'OTHER_SCHEMA', message);
     }
     const later = applied.filter((name) => !wanted.includes(name));
