@@ -1,4 +1,4 @@
-// The arrows of docs/architecture.md. Each comment is what the person who breaks the rule reads.
+// The import rules of docs/architecture.md. Each comment is shown on a violation.
 const TEST = '\\.spec\\.ts$';
 
 module.exports = {
@@ -6,7 +6,7 @@ module.exports = {
     {
       name: 'domain-is-pure',
       comment:
-        'A rule takes values and returns values: it imports other rules and semver, yaml, diff, zod or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
+        'Domain code is pure: it imports only domain code and semver, yaml, diff, zod or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
       severity: 'error',
       from: { path: '^src/domain/', pathNot: TEST },
       to: {
@@ -20,7 +20,7 @@ module.exports = {
     {
       name: 'modules-declare-ports',
       comment:
-        'A context knows rules and the platform. Declare a port (an abstract class) here, implement it in src/infrastructure and bind it in src/app.',
+        'Modules use the domain and the platform. Declare a port (an abstract class) here, implement it in src/infrastructure and bind it in src/app.',
       severity: 'error',
       from: { path: '^src/modules/', pathNot: TEST },
       to: { path: '^src/(infrastructure|gateways|reconcile|app|agent|cli|simulator|generated)/' },
@@ -28,7 +28,7 @@ module.exports = {
     {
       name: 'reconcile-knows-ports',
       comment:
-        'Reconcilers know rules and ports. Declare what you need in src/reconcile/ports, implement it in src/infrastructure and bind it in src/app.',
+        'Reconcilers use the domain and ports. Declare what you need in src/reconcile/ports, implement it in src/infrastructure and bind it in src/app.',
       severity: 'error',
       from: { path: '^src/reconcile/', pathNot: TEST },
       to: { path: '^src/(infrastructure|gateways|app|agent|cli|simulator|generated/prisma)/' },
@@ -43,7 +43,7 @@ module.exports = {
     {
       name: 'adapters-serve-inwards',
       comment:
-        'An adapter implements a port; it does not call those who use it. Pass what it needs into its constructor.',
+        'An adapter implements a port; it does not call its users. Pass what it needs into its constructor.',
       severity: 'error',
       from: { path: '^src/infrastructure/', pathNot: TEST },
       to: { path: '^src/(app|agent|cli|simulator)/' },
@@ -51,7 +51,7 @@ module.exports = {
     {
       name: 'platform-knows-no-room',
       comment:
-        'The platform serves all rooms and knows none: turn the dependency around with a parameter or an interface.',
+        'The platform must not import other layers: invert the dependency with a parameter or an interface.',
       severity: 'error',
       from: { path: '^src/platform/', pathNot: TEST },
       to: {
@@ -60,8 +60,7 @@ module.exports = {
     },
     {
       name: 'only-app-binds',
-      comment:
-        'Only src/app puts adapters behind ports, so that one room shows what runs. Ask for the port instead.',
+      comment: 'Only src/app binds adapters to ports. Inject the port instead.',
       severity: 'error',
       from: { path: '^src/', pathNot: ['^src/app/', '^src/main\\.ts$', TEST] },
       to: { path: '^src/app/' },
@@ -76,7 +75,7 @@ module.exports = {
     {
       name: 'agent-knows-the-contract',
       comment:
-        'An agent runs at a provider and knows src/generated/proto only. Its simulated provider may know the types of the simulator it is a client of.',
+        'An agent may import only src/generated/proto. Its simulated provider may also import the types of the simulator.',
       severity: 'error',
       from: { path: '^src/agent/', pathNot: ['^src/agent/providers/simulated/', TEST] },
       to: { path: '^src/', pathNot: ['^src/agent/', '^src/generated/proto/'] },
@@ -91,15 +90,14 @@ module.exports = {
     },
     {
       name: 'cli-knows-the-api',
-      comment: 'The CLI knows the server by its REST API alone; use the types generated from OpenAPI.',
+      comment: 'The CLI may use only the REST API; use the types generated from OpenAPI.',
       severity: 'error',
       from: { path: '^src/cli/', pathNot: TEST },
       to: { path: '^src/', pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$'] },
     },
     {
       name: 'console-knows-the-api',
-      comment:
-        'The console knows the server by docs/reference/openapi.json alone: what it needs of a rule, the API answers.',
+      comment: 'The console may use only the API in docs/reference/openapi.json.',
       severity: 'error',
       from: { path: '^console/' },
       to: { path: '^(src|test)/' },
@@ -114,7 +112,7 @@ module.exports = {
     {
       name: 'simulator-judges-by-itself',
       comment:
-        'The simulator is a second opinion on what Talos accepts: it shares no code with the server except process supervision.',
+        'The simulator is an independent model of Talos: it shares no code with the server except process supervision.',
       severity: 'error',
       from: { path: '^src/simulator/', pathNot: TEST },
       to: {
@@ -129,7 +127,7 @@ module.exports = {
     },
     {
       name: 'programs-are-not-libraries',
-      comment: 'Agent, CLI and simulator are processes of their own; talk to them by their protocol.',
+      comment: 'Agent, CLI and simulator are separate processes; use their protocols.',
       severity: 'error',
       from: { path: '^src/', pathNot: ['^src/(agent|cli|embedded|simulator)/', TEST] },
       to: { path: '^src/(agent|cli|embedded|simulator)/' },
@@ -169,7 +167,7 @@ module.exports = {
     },
     {
       name: 'no-unresolvable',
-      comment: 'This import leads nowhere.',
+      comment: 'Unresolved import.',
       severity: 'error',
       from: {},
       to: { couldNotResolve: true },

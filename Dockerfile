@@ -1,9 +1,9 @@
-# Build with everything, run with what the server needs.
+# The final image has only runtime dependencies.
 FROM node:22-slim AS build
 WORKDIR /app
 ENV PRISMA_SCHEMA_ENGINE_BINARY=/usr/local/bin/node
 COPY package.json package-lock.json .npmrc ./
-# Optional packages are the embedded PostgreSQL: an image is given a database.
+# Omit the optional embedded PostgreSQL: the image uses an external database.
 RUN npm ci --ignore-scripts --include=dev --no-audit --no-fund
 COPY . .
 RUN node_modules/.bin/prisma generate \

@@ -3,7 +3,7 @@ modules:
   - path: proto
 lint:
   use: [STANDARD]
-  # The Talos and discovery protos describe other people's wire formats: their names are not ours to choose.
+  # The Talos and discovery protos are upstream formats, so their names cannot change.
   ignore: [proto/talos]
 breaking:
   use: [WIRE_JSON]

@@ -1,4 +1,4 @@
-// Typed rules and the house rules. A message says what to do instead.
+// Type-aware and project rules. Each message says what to do instead.
 import reactHooks from 'eslint-plugin-react-hooks';
 import tseslint from 'typescript-eslint';
 
@@ -9,15 +9,15 @@ const banned = {
   },
   dateNow: {
     selector: 'CallExpression[callee.object.name="Date"][callee.property.name="now"]',
-    message: 'Rules have no clock: take `now: Date` as an argument.',
+    message: 'Domain code has no clock: take `now: Date` as an argument.',
   },
   newDate: {
     selector: 'NewExpression[callee.name="Date"][arguments.length=0]',
-    message: 'Rules have no clock: take `now: Date` as an argument.',
+    message: 'Domain code has no clock: take `now: Date` as an argument.',
   },
   random: {
     selector: 'CallExpression[callee.object.name="Math"][callee.property.name="random"]',
-    message: 'Rules are deterministic: take the random value, or its source, as an argument.',
+    message: 'Domain code is deterministic: take the random value, or its source, as an argument.',
   },
   enums: {
     selector: 'TSEnumDeclaration',
@@ -26,7 +26,7 @@ const banned = {
   },
   defaultExport: {
     selector: 'ExportDefaultDeclaration',
-    message: 'Export by name: it is found by search and renamed by tools.',
+    message: 'Use named exports: tools can find and rename them.',
   },
   barrel: {
     selector: 'ExportAllDeclaration',
@@ -95,13 +95,13 @@ export default tseslint.config(
         'error',
         ...['process', 'fetch', 'setTimeout', 'setInterval', 'setImmediate', 'Buffer'].map((name) => ({
           name,
-          message: 'Rules do no I/O and know no platform: do it in an adapter and hand the value in.',
+          message: 'Domain code does no I/O: do it in an adapter and pass the value in.',
         })),
       ],
     },
   },
   {
-    // The mains of processes of their own, and the one reader of the server's environment.
+    // Process entry points, and the server's configuration reader.
     files: [
       'src/platform/config/**',
       'src/main.ts',
@@ -114,7 +114,7 @@ export default tseslint.config(
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
   },
   {
-    // A command's code is loaded when it is called: `import()` would want a file suffix, which sources here do not have.
+    // Commands are loaded on use with `require`, because `import()` needs a file suffix.
     files: ['src/cli/main.ts', 'src/cli/program/**'],
     rules: { '@typescript-eslint/no-require-imports': 'off' },
   },
@@ -128,7 +128,7 @@ export default tseslint.config(
     ...reactHooks.configs.flat['recommended-latest'],
   },
   {
-    // What a component answers is always the same, and a handler may be async: what it throws is shown by its mutation.
+    // Components need no return types. Handlers may be async, because mutations show their errors.
     files: ['console/**/*.{ts,tsx}'],
     rules: {
       '@typescript-eslint/explicit-module-boundary-types': 'off',

@@ -23,9 +23,9 @@ const database = {
   globalTeardown: '<rootDir>/test/support/global-teardown.mjs',
 };
 module.exports = {
-  // jest leaves a core for itself, which on two cores is every other one.
+  // Jest reserves one core by default, which is half of a two-core machine.
   maxWorkers: '100%',
-  // Only what hangs is to be ended by it: on a busy machine a slow test says nothing. Jest reads it here, and in no project.
+  // Long, so that only hung tests time out on a busy machine. Jest ignores this setting in projects.
   testTimeout: 120_000,
   projects: [
     // Pure rules and single parts: no database, no processes.
@@ -55,7 +55,7 @@ module.exports = {
     { ...base, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.spec.ts'] },
     // Machines behind NAT, with real WireGuard and kubelets. Only through `npm run test:network`.
     { ...base, displayName: 'network', testMatch: ['<rootDir>/test/network/**/*.spec.ts'] },
-    // The console of such an installation, in Chromium.
+    // The console of a running installation, in Chromium.
     { ...base, displayName: 'browser', testMatch: ['<rootDir>/test/browser/**/*.spec.ts'] },
   ],
   reporters: ['default', '<rootDir>/test/support/plain-reporter.cjs'],

@@ -64,7 +64,7 @@ function filesBelow(folder, base = folder) {
 
 const results = [];
 const record = (id, expected, got, note) => results.push({ id, expected, got, note });
-/** Rows that say nothing this program can try, each with the reason. */
+/** Cases that cannot be run, each with the reason. */
 const notRun = [];
 
 /** The tasks that `template validate` runs. Only the checks against an installation's policy and machines are left out. */
@@ -81,7 +81,7 @@ async function judge({ text, fileName = 'template.yaml', files }) {
   };
 }
 
-/** A refusal that does not say where and what to do is half a refusal. */
+/** Every refusal must have a location and a fix. */
 function checkPlaced(id, violations) {
   for (const { file, line, column, path, code, reason, remedy } of violations) {
     const missing = Object.entries({ file, line, column, code, reason, remedy }).filter(
@@ -140,9 +140,8 @@ function patchVerdict(file, text, managed, kind = 'ControlPlane') {
 }
 
 /**
- * Where the choice is the platform's, there is still one that it does not have: to take a half. A patch reaches whom it is
- * written for, byte by byte, or is refused by name, or it is said whom it does not reach; and what the machines would
- * refuse in its result is told before they are asked.
+ * A patch must not be applied partly in silence: it reaches its targets unchanged, is refused by name, or warns about
+ * skipped targets. Errors in the resulting config are reported before it is sent.
  */
 async function howTaken(id, file, text, kind) {
   const { spec, violations: found, warnings } = await patchVerdict(file, text, true, kind);
@@ -181,7 +180,7 @@ async function runPatches() {
       saying(own.violations),
     );
     if (expected === 'accept' && !own.spec) {
-      // What is refused on the platform's machines must still be had on the tenant's own: that is not to be argued.
+      // A patch that is refused on managed machines must still be allowed on the tenant's own.
       const workers = await patchVerdict(file, text, true, 'Workers');
       const isReserved = workers.violations.some(({ code }) => code === 'PATCH_RESERVED_FIELD');
       record(`${id} on workers`, 'accept', isReserved ? 'refuse' : 'accept', saying(workers.violations));
@@ -189,7 +188,7 @@ async function runPatches() {
   }
 }
 
-/** Rows of two numbers, and situations in words: both are asked of the rules. */
+/** Checks both the version-pair rows and the described scenarios. */
 function runVersions() {
   const path = join(cases, 'versions.md');
   if (!existsSync(path)) return;

@@ -8,7 +8,7 @@ import { checkPackageLock, checkWords } from './check/text-rules.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const bin = (name) => path.join(root, 'node_modules', '.bin', name);
-/** TypeScript as a native program, which checks in a quarter of the time; what reads types in JavaScript needs the other one. */
+/** The native compiler is four times as fast. Tools that need the compiler API use the JavaScript one. */
 const tsc = path.join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
 
 /** Longest first, so that the short ones fill the second lane. */
@@ -80,7 +80,7 @@ function tool(name, ...args) {
 function program(command, ...args) {
   return () =>
     new Promise((resolve) => {
-      // Not the database of whoever runs this: the schema gate starts its own.
+      // Ignore the caller's database: the schema check starts its own.
       const { DATABASE_URL: _ignored, ...env } = process.env;
       const child = spawn(command, args, { cwd: root, env, stdio: ['ignore', 'pipe', 'pipe'] });
       let output = '';

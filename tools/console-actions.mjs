@@ -65,7 +65,7 @@ const COMMANDS = {
   withdrawSupportConsent: 'support disallow',
 };
 
-/** "POST /api/v1/tenants" of every call of the typed client that is not a GET. Paths are put together: only types know them. */
+/** Lists the typed client's non-GET calls, such as "POST /api/v1/tenants". Paths are composed, so it reads their types. */
 function writingCalls() {
   const { config } = ts.readConfigFile(path.join(root, 'console/tsconfig.json'), ts.sys.readFile);
   const { fileNames, options } = ts.parseJsonConfigFileContent(config, ts.sys, path.join(root, 'console'));

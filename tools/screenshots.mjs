@@ -1,6 +1,5 @@
-// node tools/screenshots.mjs [NAME ...]: takes the pictures of the console in docs/images anew, or these alone, of an
-// installation that it starts and removes. It needs Chromium, and some minutes: the clusters are made, backed up and
-// upgraded for them.
+// node tools/screenshots.mjs [NAME ...]: regenerates the console screenshots in docs/images from a temporary installation.
+// It needs Chromium and takes some minutes.
 import fs from 'node:fs';
 import path from 'node:path';
 import { launch, signIn } from '../bench/console-page.mjs';
@@ -44,7 +43,7 @@ try {
   };
   const take = async (name, where = page) => {
     if (wanted.length > 0 && !wanted.includes(name)) return;
-    // What was read last may still be on its way to the screen.
+    // Let the last response render.
     await sleep(500);
     const session = await where.context().newCDPSession(where);
     const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 82 });

@@ -1,4 +1,4 @@
-/** Snapshots of clusters for planner tests, built by saying what is special about them. */
+/** Builds cluster snapshots for planner tests. */
 import type { ClusterSpec, MachineSource } from '../../src/domain/cluster/cluster-spec';
 import { allAt } from '../../src/domain/kubernetes/components';
 import type { EtcdFacts, EtcdMemberFact, MachineFacts } from '../../src/domain/machine/machine-facts';
@@ -61,7 +61,7 @@ type MachineIs =
   | 'foreign'
   | 'gone';
 
-/** A control plane of machines a, b, c ... and what each of them is. */
+/** A control plane of machines a, b, c ... with a state for each. */
 export class SnapshotBuilder {
   private readonly cluster: { -readonly [K in keyof ClusterView]: ClusterView[K] } = {
     id: 'cluster',
@@ -112,7 +112,7 @@ export class SnapshotBuilder {
     return this;
   }
 
-  /** The template asks for an image that the Image Factory was not shown, or did not take. */
+  /** The template's image is not registered at the Image Factory, or was rejected. */
   unknownImage(failure?: UnregisteredSchematic['failure']): this {
     this.unregistered = [{ key: 'a', text: 'customization: {}', ...(failure && { failure }) }];
     return this;
@@ -182,7 +182,7 @@ export class SnapshotBuilder {
     return this;
   }
 
-  /** What is special about what was seen of a machine. */
+  /** Overrides a machine's facts. */
   seen(name: string, facts: Partial<MachineFacts>): this {
     const index = this.machines.findIndex((m) => m.id === name);
     const machine = this.machines[index];
@@ -192,7 +192,7 @@ export class SnapshotBuilder {
     return this;
   }
 
-  /** What is special about a machine that is there already. */
+  /** Overrides fields of an existing machine. */
   marked(name: string, values: Partial<MachineView>): this {
     const index = this.machines.findIndex((m) => m.id === name);
     const machine = this.machines[index];
@@ -211,13 +211,13 @@ export class SnapshotBuilder {
     return this;
   }
 
-  /** What etcd reports beside the members of the machines that answer. */
+  /** Adds etcd members that have no reachable machine. */
   members(...others: readonly EtcdMemberFact[]): this {
     this.otherMembers.push(...others);
     return this;
   }
 
-  /** What is special about the request of a machine. */
+  /** Overrides fields of a machine's request. */
   requested(name: string, values: Partial<MachineRequestView>): this {
     const index = this.requests.findIndex((r) => r.name === name);
     const request = this.requests[index];

@@ -1,4 +1,4 @@
-/** Clusters whose etcd is a few bytes, with the real index of backups, the real archive, and a clock of its own. */
+/** Clusters with tiny etcd snapshots, the real backup index and archive, and a fake clock. */
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -116,7 +116,7 @@ export class BackupWorld {
     return ids;
   }
 
-  /** Every backup that is listed is one that can be read, and nothing else is in the store. */
+  /** Checks that every listed backup is readable, and that the store holds nothing else. */
   async faults(clusterId: string): Promise<string[]> {
     const { rows } = await this.sql.query<{ id: string }>(
       'SELECT id FROM etcd_backups WHERE cluster_id = $1 AND retired_at IS NULL ORDER BY 1',

@@ -24,7 +24,7 @@ import { queueBackend } from './queue-backend';
 import { DiscoveryModule } from '../../src/app/discovery.module';
 import { freePort } from './free-port';
 
-/** Far longer than any change of a cluster takes by itself: other suites want the processors too. */
+/** Generous, because other suites compete for CPU. */
 export const LIMIT_MS = 180_000;
 
 const PLATFORM = newId();
@@ -57,7 +57,7 @@ async function startWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
 }
 
 export class ClusterWorld {
-  /** Of the machines that are created from now on. */
+  /** Disks for new machines. */
   disks: Parameters<SimulatedDataCenter['put']>[1]['disks'];
   /** The provider reports every machine as absent. */
   reportsAbsent = false;
@@ -128,7 +128,7 @@ export class ClusterWorld {
     rmSync(this.dir, { recursive: true, force: true });
   }
 
-  /** The platform is lost with its database; the machines live on, and another platform begins with what `fill` puts in. */
+  /** Replaces the platform and its database, which `fill` populates. The machines keep running. */
   async replacePlatform(fill: (env: ClusterWorld['env']) => Promise<void>): Promise<void> {
     await this.stopPlatform();
     this.database = await createTestDatabase();
@@ -140,7 +140,7 @@ export class ClusterWorld {
     this.startProvider();
   }
 
-  /** As for an upgrade of the platform: its rows stay, and everything that it had in memory goes. */
+  /** Restarts the worker, as in a platform upgrade. */
   async restartWorker(meanwhile?: () => Promise<void>): Promise<void> {
     await this.stopWorker();
     await meanwhile?.();
@@ -194,7 +194,7 @@ export class ClusterWorld {
     return id;
   }
 
-  /** One machine of the hidden provider, in a set of its own; answers the id of the set. */
+  /** Adds one managed worker in a new set, and returns the set's ID. */
   async addWorker(clusterId: string, set: string): Promise<string> {
     const setId = newId();
     const source = { kind: 'managed', provider: 'default', size: 'm' };
@@ -226,7 +226,7 @@ export class ClusterWorld {
     await this.operate(clusterId, 'delete');
   }
 
-  /** As a sync to other versions: operations of those kinds, the first of which begins. */
+  /** Changes the versions as a sync does, and starts the first of these operations. */
   async upgrade(clusterId: string, versions: Versions, ...kinds: readonly string[]): Promise<void> {
     await this.sql.query(
       'UPDATE clusters SET spec = spec || $2::jsonb, generation = generation + 1 WHERE id = $1',
@@ -237,7 +237,7 @@ export class ClusterWorld {
     }
   }
 
-  /** Its control planes run without a Node, as where CONTROL_PLANE_NODES is hidden. */
+  /** Hides the control-plane Nodes, like CONTROL_PLANE_NODES=hidden. */
   async hideNodes(clusterId: string): Promise<void> {
     await this.sql.query('UPDATE clusters SET hidden_nodes = true WHERE id = $1', [clusterId]);
   }
@@ -251,7 +251,7 @@ export class ClusterWorld {
     await this.operate(clusterId, 'update');
   }
 
-  /** Its machine is destroyed behind everybody's back, and its provider says so. */
+  /** Destroys the machine out of band; its provider reports it gone. */
   async lose(clusterId: string, hostname: string): Promise<void> {
     await this.cloud.remove(hostname);
     await this.sql.query(`UPDATE machines SET gone_at = now() WHERE cluster_id = $1 AND hostname = $2`, [
@@ -261,7 +261,7 @@ export class ClusterWorld {
     await this.hint(clusterId, 'Machine');
   }
 
-  /** What a provider says of its machines: those that no row knows belong to nobody. */
+  /** Records the provider's inventory. Unknown machines are unowned. */
   async takeInventory(): Promise<void> {
     const there = this.cloud.list();
     await this.sql.query(
@@ -334,7 +334,7 @@ export class ClusterWorld {
     return this.worker.get(ClusterSecrets).load(clusterId);
   }
 
-  /** What the Kubernetes API of the cluster answers, to a merge patch where there is one; undefined when it has none of it. */
+  /** Reads or merge-patches a Kubernetes object; undefined if it does not exist. */
   async kubernetes(
     clusterId: string,
     path: string,
@@ -361,7 +361,7 @@ export class ClusterWorld {
     return JSON.stringify(rows[0]);
   }
 
-  /** What the tenant was told for that reason. */
+  /** The tenant's events with that reason. */
   async events(clusterId: string, reason: string): Promise<string[]> {
     const { rows } = await this.sql.query<{ message: string }>(
       'SELECT message FROM events WHERE cluster_id = $1 AND reason = $2',
@@ -387,7 +387,7 @@ export class ClusterWorld {
     await this.operate(clusterId, 'restore');
   }
 
-  /** Everything that was written until now is in the backup that it answers the id of. */
+  /** Takes a backup of all writes so far, and returns its ID. */
   async backUp(clusterId: string): Promise<string> {
     const since = new Date();
     await this.sql.query('UPDATE backup_schedules SET due_at = now() WHERE cluster_id = $1', [clusterId]);
@@ -424,7 +424,7 @@ export class ClusterWorld {
     );
   }
 
-  /** What agents do, without their protocol. */
+  /** Acts as a provider agent, without the protocol. */
   private async provide(): Promise<void> {
     await this.reportPower();
     const { rows } = await this.sql.query<RequestRow>(

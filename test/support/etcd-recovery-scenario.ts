@@ -1,4 +1,4 @@
-/** Snapshots of the simulated machines: taken by one, and given to another that begins a new cluster with the same data. */
+/** Takes a snapshot on one simulated machine, and restores it on another as a new cluster. */
 import type { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import {
   newSecrets,

@@ -14,7 +14,7 @@ export class EventStream {
 
   constructor(private readonly url: string) {}
 
-  /** The response; its body is read by `next`. Not a token: the headers of a browser. */
+  /** Opens the stream with a token or browser headers. `next` reads the body. */
   async open(as: string | Readonly<Record<string, string>>, lastEventId?: string): Promise<Response> {
     const headers = {
       ...(typeof as === 'string' ? { authorization: `Bearer ${as}` } : as),

@@ -22,7 +22,7 @@ export class KubeconfigClient {
     this.server = cluster.server;
     const name = cluster['tls-server-name'];
     this.agent = new Agent({
-      // A machine that went away took its connections along: the next call makes a new one.
+      // No keep-alive, because machines disappear with their connections.
       keepAlive: false,
       ca: Buffer.from(cluster['certificate-authority-data'], 'base64'),
       cert: Buffer.from(user['client-certificate-data'], 'base64'),
@@ -31,7 +31,7 @@ export class KubeconfigClient {
     });
   }
 
-  /** @returns undefined when nobody answered in time. */
+  /** @returns undefined on timeout. */
   call(method: string, path: string, body?: unknown): Promise<{ status: number; body: unknown } | undefined> {
     const text = body === undefined ? undefined : JSON.stringify(body);
     return new Promise((answer) => {

@@ -1,4 +1,4 @@
-/** The link role's services on loopback, with the real API and database, a fake WireGuard device and a clock to turn. */
+/** The link role's services on loopback, with the real API and database, a fake WireGuard device and a fake clock. */
 import { ChannelCredentials, Client, Metadata, status, type MethodDefinition } from '@grpc/grpc-js';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { createSocket } from 'node:dgram';

@@ -1,5 +1,5 @@
-// A certified OpenID provider as a process of its own: node oidc-issuer.mjs REDIRECT_URI GROUPS_JSON [no-devices]. It tells its parent
-// where it listens, and ends with it. Whoever logs in as alice is alice; GROUPS_JSON says in which groups she is.
+// Runs a certified OpenID provider: node oidc-issuer.mjs REDIRECT_URI GROUPS_JSON [no-devices]. It reports its address to
+// its parent, and exits with it. Any user name logs in; GROUPS_JSON assigns the groups.
 import http from 'node:http';
 import Provider from 'oidc-provider';
 

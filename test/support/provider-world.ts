@@ -1,4 +1,4 @@
-/** The providers' door on a database of its own: real TLS, real gRPC, tenants with providers, and agents that joined. */
+/** The provider gateway on its own database: real TLS and gRPC, tenants with providers, and registered agents. */
 import {
   credentials,
   makeGenericClientConstructor,
@@ -49,7 +49,7 @@ type Res<K extends Rpc> = ReturnType<(typeof ProviderServiceService)[K]['respons
 const CALL_MS = 20_000;
 const GenericClient = makeGenericClientConstructor({}, 'agent');
 
-/** What the server said no with: the name of the status, its code of the taxonomy, and the words. */
+/** A gRPC error: status name, error code and message. */
 export interface Refusal {
   readonly status: string;
   readonly code: string;
@@ -118,7 +118,7 @@ export function machine(ref: string, machineId: string, more: Partial<Machine> =
   return { machineRef: ref, machineId, addresses: ['10.0.0.7'], ...empty, ...more };
 }
 
-/** A server of an operator far from Greenwich: leases must not depend on it. */
+/** Uses a non-UTC database time zone, which leases must not depend on. */
 async function keepTimeElsewhere(adminUrl: string): Promise<void> {
   const admin = new Client({ connectionString: adminUrl });
   await admin.connect();
@@ -146,7 +146,7 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
   const [outbox, audit] = [new PrismaOutbox(), new PrismaAuditLog()];
   const directory = new PrismaProviderRepository(system);
   const secrets = new PrismaSecretRepository(system, new WrappingKey(randomBytes(32)));
-  /** The one authority; `now` is when it believes to be signing. */
+  /** The provider CA, signing at the time `now`. */
   const caAt = (now: () => Date): StoredProviderCa => new StoredProviderCa(secrets, now);
   const ca = caAt(() => new Date());
   const signal = new PgProviderWorkSignal(database.appUrl, system);
@@ -191,10 +191,10 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
     work,
     requests,
     endpoint,
-    /** Errors that were no refusals; tests expect none. */
+    /** Unexpected errors; tests expect none. */
     faults,
 
-    /** With a client certificate, or as a stranger without one. */
+    /** Connects with or without a client certificate. */
     async connect(key?: { keyPem: string; certificatePem: string }, agentId = '', providerId = '') {
       const root = Buffer.from(await ca.caPem());
       const secure =
@@ -299,7 +299,7 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
       );
     },
 
-    /** What a stopping server does first. */
+    /** The first step of a server shutdown. */
     closeDoor: () => gateway.stop(),
 
     /** As if the lease's time had passed. */

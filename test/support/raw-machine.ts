@@ -17,7 +17,7 @@ import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-a
 import { toStandardLabel } from '../../src/infrastructure/pki/pem-labels';
 
 export const MACHINE = '/machine.MachineService/';
-/** Of no Talos that there is. */
+/** A service that no Talos version has. */
 export const FUTURE = '/future.Service/';
 
 const JOIN_TOKEN = 'qm_0190a0a0-0000-7000-8000-000000000001.signaturesignaturesign';

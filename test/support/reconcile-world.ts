@@ -1,4 +1,4 @@
-/** The reconcile runtime on a database of its own, with a reconciler that does what a test says. */
+/** The reconcile runtime on its own database, with a scripted reconciler. */
 import { Client, Pool } from 'pg';
 import type { Plan, Step } from '../../src/domain/planner/model/plan';
 import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
@@ -51,7 +51,7 @@ export function plan(more: Partial<Plan> = {}): Plan {
   return { steps: [], conditions: [], state: 'Ready', explain, requeueAfterMs: undefined, ...more };
 }
 
-/** Plans nothing unless told otherwise; remembers how often it looked. */
+/** Plans nothing by default, and counts its reconciles. */
 export class FakeReconciler implements Reconciler<string> {
   readonly kind = 'cluster';
   readonly observed: string[] = [];
@@ -60,7 +60,7 @@ export class FakeReconciler implements Reconciler<string> {
   onObserve: (id: string, lease: Lease) => Promise<void> = () => Promise.resolve();
   onExecute: (step: Step, lease: Lease) => Promise<void> = () => Promise.resolve();
   onStatus: (lease: Lease) => Promise<void> = () => Promise.resolve();
-  /** Whether passes find something new. */
+  /** Whether reconciles find something new. */
   isNews = false;
   /** When time alone changes the plan. */
   standsForMs = Infinity;

@@ -1,4 +1,4 @@
-/** Tests of the simulated data centre speak to its machines as anybody would: raw grpc-js, no client of the server. */
+/** Simulator tests call its machines with raw grpc-js, without the server's client. */
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -60,7 +60,7 @@ export async function startDataCenter(
   return dataCenter;
 }
 
-/** Polls until the check holds; the last thing it said is in the error. */
+/** Polls until the check holds. A timeout error includes its last result. */
 export async function until<T>(
   what: string,
   check: () => Promise<T | undefined | false>,
@@ -169,7 +169,7 @@ export class TalosCaller {
     return Buffer.concat(parts);
   }
 
-  /** What it tells of itself until it has told so many events. */
+  /** Reads that many status events. */
   async events(count: number): Promise<(string | undefined)[]> {
     const call = this.machine.events({ tailEvents: -1, tailId: '', tailSeconds: 0, withActorId: '' });
     const told: (string | undefined)[] = [];

@@ -1,4 +1,4 @@
-/** The Talos proxy, run as a process of its own would run it, with machines of two tenants and of the platform behind it. */
+/** The Talos proxy, with machines of two tenants and of the platform behind it. */
 import { Test, type TestingModule } from '@nestjs/testing';
 import { PlatformModule } from '../../src/app/platform.module';
 import { TalosProxyModule } from '../../src/app/talos-proxy.module';
@@ -81,7 +81,7 @@ export class TalosProxyWorld {
     return client;
   }
 
-  /** `action outcome detail` of the rows about the Talos API, the last first. */
+  /** `action outcome detail` of the Talos API audit entries, newest first. */
   async trail(): Promise<{ action: string; outcome: string; object: string; detail: object }[]> {
     await this.proxy.get(TalosAdmission).write();
     const { rows } = await this.api.sql.query(

@@ -1,4 +1,4 @@
-/** Some hundred histories of whole worlds, and the proof that they would notice: see main.cjs, which has more of both. */
+/** Runs a few hundred simulations, and mutants that they must detect. main.cjs runs more. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { KEPT } from './regression-scenarios';
@@ -6,7 +6,7 @@ import { KEPT } from './regression-scenarios';
 const HISTORIES = 100;
 const LIMIT_MS = 600_000;
 
-/** In a process of its own: jest's promises take twice as long, and `Date` is the world's. */
+/** In a separate process: Jest's promises are twice as slow, and the simulation replaces `Date`. */
 function run(...words: readonly string[]): string {
   const main = path.join(__dirname, 'main.cjs');
   const { stdout, stderr } = spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' });

@@ -1,4 +1,7 @@
-/** What may happen to a world: orders of tenants, and bad luck. Each takes its victim by a number, so that a history is data. */
+/**
+ * The incidents of a simulation: tenant actions and faults. Each picks its target by a number, so that a scenario is plain
+ * data.
+ */
 import type { Machine } from './universe/machine';
 import { patched, sized, withWorkers } from './universe/orders';
 import type { LivingCluster, IncidentTarget } from './incident-target';
@@ -12,10 +15,10 @@ const KUBERNETES = ['1.35.2', '1.35.5', '1.36.3'] as const;
 const MINUTE = 60_000;
 
 const of = <T>(items: readonly T[], luck: number): T | undefined => items[Math.floor(luck * items.length)];
-/** Another number out of the same one. */
+/** Derives another random number from the first. */
 const again = (luck: number): number => (luck * 997) % 1;
 
-/** A machine that its cluster can do without: bad luck alone never costs a quorum, or nothing could be asked of us. */
+/** A machine whose loss keeps quorum, so that the cluster is expected to recover. */
 function spare({ world }: IncidentTarget, luck: number): Machine | undefined {
   const { center } = world;
   return of(
@@ -74,7 +77,7 @@ export const INCIDENTS = {
   scaleWorkers: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => withWorkers(spec, tenant, Math.floor(luck * 3))),
   ),
-  /** Now and then a version that is lower than what runs: no path may lead there. */
+  /** Sometimes asks for a downgrade, which must never happen. */
   changeTalos: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: of(TALOS, luck) ?? '1.13.9' })),
   ),
@@ -104,9 +107,9 @@ export const INCIDENTS = {
   rotateCa: toCluster(({ orders }, { tenant, name }) => orders.rotateCa(tenant, name)),
   delete: toCluster(({ orders }, { tenant, name }) => orders.delete(tenant, name)),
 
-  /** Somebody wants it as it was, whatever it is now. */
+  /** A restore on request, whatever the cluster's state. */
   restore: toCluster(({ orders }, { tenant, name }) => orders.restore(tenant, name)),
-  /** No quorum is left, and only backups help. Of one machine it is rebuilt by itself; for more somebody has to ask. */
+  /** Loses quorum. A single-machine control plane is rebuilt automatically; larger ones need a requested restore. */
   loseControlPlane: ({ world, clusters, orders }, luck) => {
     const backedUp = world.database.table('cluster').rows.filter((row) => row['backup'] !== null);
     const lost = of(backedUp, luck);
@@ -198,7 +201,7 @@ export const INCIDENTS = {
 } satisfies Readonly<Record<string, Happening>>;
 
 export type IncidentKind = keyof typeof INCIDENTS;
-/** What upgrades Kubernetes, needs a backup or replaces certificates is drawn apart. */
+/** Kubernetes upgrades, incidents that need a backup, and CA rotations are drawn separately. */
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
     !(kind in PARTIAL_FAULTS) &&

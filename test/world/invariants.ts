@@ -1,4 +1,7 @@
-/** What must hold whatever happens (docs/architecture.md, "The world simulation"): each looks at one deed, before it and after it, and says what broke. */
+/**
+ * The simulation's invariants (docs/architecture.md). Each checks the state before and after one action, and describes any
+ * violation.
+ */
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
 import type { Row } from './database/match-row';
 import type { Actor } from './universe/clock';
@@ -8,7 +11,7 @@ import type { Deed } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
 import { MOST_SKEW_MS, type World } from './universe/world';
 
-/** What was so right before the deed. */
+/** The state just before the action. */
 interface Before {
   readonly etcd: Etcd | undefined;
   readonly wasAvailable: boolean;
@@ -19,18 +22,18 @@ interface Before {
   readonly wasVoter: boolean;
   /** The newest write on any machine that has power. */
   readonly liveRevision: number;
-  /** For how long it had answered; 0: it did not. */
+  /** How long it had been reachable; 0 if it was not. */
   readonly answeredMs: number;
-  /** A machine whose member is to go, where it is not the one that is asked. */
+  /** The machine whose member is removed, if it is not the called one. */
   readonly target: Machine | undefined;
 }
 
 type Invariant = (world: World, deed: Deed, before: Before) => string | undefined;
 
-/** Bad luck of this very moment could not be known when the step was planned. */
+/** A fault this recent could not be known when the step was planned. */
 const NEWS_MS = 15_000;
 
-/** Of design: so long a machine that does not answer holds the gate shut, by the clocks of two servers. */
+/** How long an unreachable machine blocks deprovisioning, allowing for the clock skew of two servers. */
 const RESET_DEADLINE_MS = 5 * 60_000 - 2 * MOST_SKEW_MS;
 
 const nameOf = ({ config, ref }: Machine): string => config?.hostname ?? ref;
@@ -39,7 +42,7 @@ function clusterOf(world: World, clusterId: string): Row | undefined {
   return world.database.table('cluster').rows.find((row) => row['id'] === clusterId);
 }
 
-/** Nobody has asked that what its etcd holds is given up. */
+/** No one has asked to discard its etcd data. */
 function isLiving(world: World, { clusterId }: Machine): boolean {
   const { deleteRequestedAt, restore } = clusterOf(world, clusterId) ?? {};
   return deleteRequestedAt === null && (restore as { by: string } | null)?.by !== 'tenant';
@@ -63,7 +66,7 @@ export const INVARIANTS = {
 
   keepsQuorum: (world, { kind, machine }, { etcd, wasAvailable, voters, connected }) => {
     const isOurs = wasAvailable && etcd?.isAvailable === false && isLiving(world, machine);
-    // Of a single member somebody accepted that it is away for a while; that it comes back is asked of `keepsKeys`.
+    // Downtime of a single member was accepted. `keepsKeys` checks that it returns.
     const isAccepted = voters === 1 && (kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot');
     return isOurs && !isAccepted && world.clock.now - world.center.lastHarmAt > NEWS_MS
       ? `${kind} took ${nameOf(machine)} away: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
@@ -84,7 +87,7 @@ export const INVARIANTS = {
       ? `${nameOf(machine)} was bootstrapped although its cluster has an etcd`
       : undefined,
 
-  /** Where etcd itself had to say no, another store would have been lost. */
+  /** Quorate must not rely on etcd's own refusal to protect quorum. */
   asksNothingOfEtcdThatCostsItsQuorum: (world, { kind, machine, wasRefused }, { voters, connected }) =>
     wasRefused === true && isLiving(world, machine) && world.clock.now - world.center.lastHarmAt > NEWS_MS
       ? `${kind} through ${nameOf(machine)}: etcd refused, with ${connected} of ${voters} voters`
@@ -131,7 +134,7 @@ export const INVARIANTS = {
   keepsKeys: (_world, { kind, machine }, { etcd }) =>
     etcd?.hasLostKeys === true ? `written keys are gone after ${kind} on ${nameOf(machine)}` : undefined,
 
-  /** A restore gives up what was written since: only what is lost anyway, and no more of it than that. */
+  /** A restore may discard only writes that are already lost. */
   restoresOnlyWhatIsLost: (world, { kind, machine }, { wasAvailable }) =>
     kind === 'Recover' && wasAvailable
       ? `${nameOf(machine)} restored etcd from a backup while the old one served`
@@ -162,7 +165,7 @@ export const INVARIANTS = {
       return undefined;
     }
     const { deprovisionRequestedAt, gateOpenedAt, gateReason } = requestOf(world, machine) ?? {};
-    // A whole cluster is asked to go before its machines are told so.
+    // A cluster's deletion is requested before that of its machines.
     const deleted = clusterOf(world, machine.clusterId)?.['deleteRequestedAt'] ?? deprovisionRequestedAt;
     const asked = Math.min((deleted as Date).getTime(), (deprovisionRequestedAt as Date).getTime());
     const waited = (gateOpenedAt as Date).getTime() - asked;
@@ -185,14 +188,17 @@ function isWanted(world: World, machine: Machine): boolean {
   return request?.['deprovisionRequestedAt'] === null && isLiving(world, machine);
 }
 
-/** Frozen between making a config and sending it, a process sends an old one: machines know no fences (docs/known-gaps.md). */
+/**
+ * A process suspended between rendering and sending a config sends a stale one: machines have no fencing
+ * (docs/known-gaps.md).
+ */
 const hasThawed = ({ clock }: World, { frozenUntil }: Actor): boolean => clock.now - frozenUntil < NEWS_MS;
 
 const minorOf = (version: string): string => version.split('.').slice(0, 2).join('.');
 
 const isLower = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0;
 
-/** Before a deed; what it returns looks after it. */
+/** Call before an action, and call the result after it. */
 export function watchDeed(world: World, deed: Deed): () => void {
   const { machine, memberId } = deed;
   const etcd = world.center.etcdOf(machine) ?? world.center.etcds.get(identityOf(machine.clusterId));

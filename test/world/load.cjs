@@ -1,10 +1,9 @@
-// Runs TypeScript from its sources, as jest does, with rules that can be replaced while a history runs, and with ids by
-// number instead of by chance: a seed is the same history each time.
+// Loads TypeScript from source, with replaceable exports and deterministic IDs, so that a seed always gives the same run.
 const { readTypeScript } = require('../support/typescript.cjs');
 
 const NOBODY = 'some-host';
 
-/** By file: what takes the place of some of its exports. */
+/** Replacement exports, by file. */
 const replaced = {
   'src/platform/ids.ts': () => require('./support/numbered-ids'),
   'src/infrastructure/prisma/clusters/read-cluster-records.ts': () => require('./database/cluster-records'),
@@ -27,13 +26,13 @@ const replaced = {
 
 readTypeScript((module, name) => {
   if (name in replaced || /^src\/(domain|reconcile)\//.test(name)) {
-    // Importers read a name each time they use it: whatever is put into this object counts at once.
+    // Importers read an export on each use, so replacements apply at once.
     const open = Object.defineProperty({ ...module.exports }, '__esModule', { value: true });
     module.exports = Object.assign(open, replaced[name]?.(module.exports));
   }
 });
 
-/** Equal inputs make equal configs, and thousands of histories ask for the same few. */
+/** Caches configs, because thousands of runs render the same few. */
 function remembered(work) {
   const known = new Map();
   return (text, ...rest) => {

@@ -1,6 +1,6 @@
 /**
- * Rules broken on purpose, one at a time: a simulation that does not notice is worth nothing. They live here and nowhere in
- * the product: load.cjs lets them take the place of what its modules export.
+ * Deliberately broken rules that the simulation must detect, one at a time. load.cjs substitutes them for the product's
+ * exports.
  */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
 import * as machineEnd from '../../src/domain/planner/teardown/plan-machine-teardown';
@@ -54,7 +54,7 @@ function planDowngrade(snapshot: ClusterSnapshot): Decision {
   return { steps: steps.slice(0, 1), waiting: [] };
 }
 
-/** The same with the parts of Kubernetes. */
+/** The same for Kubernetes components. */
 function planOlderKubernetes(snapshot: ClusterSnapshot): Decision {
   const { ahead, target: to } = observeKubernetes(snapshot);
   const steps = ahead.flatMap(({ id: machineId, hostname, kubernetes: { versions } }) =>

@@ -1,4 +1,4 @@
-/** Histories that broke something once, made short; each is lived again before any other. */
+/** Minimal scenarios that once failed. They run before the random ones. */
 import { drawScenario, type Scenario } from './scenario';
 
 export const KEPT: readonly Scenario[] = [
@@ -41,7 +41,7 @@ export const KEPT: readonly Scenario[] = [
       { at: 274679, kind: 'changeKubernetes', luck: 0.647462863009423 },
     ],
   },
-  // A change of size gave up the machine on which etcd was being started.
+  // A resize removed the machine on which etcd was being bootstrapped.
   {
     seed: 25,
     lagMs: 30_000,
@@ -62,7 +62,7 @@ export const KEPT: readonly Scenario[] = [
       { at: 860_248, kind: 'destroyMachine', luck: 0.939 },
     ],
   },
-  // An update to a Talos older than what runs ended never.
+  // An update to an older Talos never finished.
   {
     seed: 191,
     lagMs: 5_000,
@@ -72,7 +72,7 @@ export const KEPT: readonly Scenario[] = [
       { at: 156_002, kind: 'changeTalos', luck: 0.072 },
     ],
   },
-  // Whoever asked for another machine got it while etcd was being started on the first.
+  // A requested replacement ran while etcd was being bootstrapped on that machine.
   {
     seed: 1755,
     lagMs: 5_000,
@@ -89,7 +89,7 @@ export const KEPT: readonly Scenario[] = [
     clusters: [{ size: 'm', workers: 1 }],
     incidents: [{ at: 300_000, kind: 'hangMachine', luck: 0.6 }],
   },
-  // Another Kubernetes reached all machines at once while etcd was being started: kubelets were ahead of API servers.
+  // A Kubernetes change reached all machines during bootstrap, so kubelets were ahead of API servers.
   {
     seed: 9052,
     lagMs: 30_000,
@@ -102,7 +102,7 @@ export const KEPT: readonly Scenario[] = [
       { at: 122_624, kind: 'changeKubernetes', luck: 0.733 },
     ],
   },
-  // Nothing broke here: an older Kubernetes than what runs is asked for, which chance does too seldom to rely on.
+  // Never failed: covers a Kubernetes downgrade request, which random runs rarely draw.
   {
     seed: 1,
     lagMs: 30_000,
@@ -112,14 +112,14 @@ export const KEPT: readonly Scenario[] = [
       { at: 600_000, kind: 'changeKubernetes', luck: 0.9 },
     ],
   },
-  // A machine that had been wiped for a restore was never wiped again: its provider got it with all that was on it.
+  // A machine wiped for a restore was not wiped again, so its provider got it back with its data.
   {
     seed: 115,
     lagMs: 60_000,
     clusters: [{ size: 'm', workers: 0 }],
     incidents: [{ at: 1_172_902, kind: 'restore', luck: 0.168 }],
   },
-  // An upgrade was called off, and the control plane lost: it was restored with the older version, and took its worker there.
+  // After a reverted upgrade, a lost control plane was restored with the older version and downgraded its worker.
   {
     seed: 1377,
     lagMs: 60_000,
@@ -131,7 +131,7 @@ export const KEPT: readonly Scenario[] = [
       { at: 1_086_910, kind: 'loseControlPlane', luck: 0.389396226266399 },
     ],
   },
-  // The answer to a first config was lost, and the machine given up while it installed: it was handed over with its secrets.
+  // The response to a first config was lost, and the machine was released during installation, with its secrets.
   {
     seed: 91031,
     lagMs: 30_000,
@@ -144,7 +144,7 @@ export const KEPT: readonly Scenario[] = [
       { at: 42_239, kind: 'resize', luck: 0.3589541760738939 },
     ],
   },
-  // The server that had started etcd died before it noted that: a machine that was to be replaced was wiped without leaving.
+  // The server crashed before recording the bootstrap, so a replaced machine was wiped without leaving etcd.
   {
     seed: 2121,
     lagMs: 60_000,
@@ -158,7 +158,7 @@ export const KEPT: readonly Scenario[] = [
       { at: 25_246, kind: 'deaths', luck: 0.5016123119276017 },
     ],
   },
-  // Broke nothing; a restore while most of its machines are out of reach shows whether it waits for them.
+  // Never failed: checks that a restore waits for unreachable machines.
   {
     seed: 7,
     lagMs: 5_000,

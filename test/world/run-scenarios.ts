@@ -1,4 +1,4 @@
-/** `npm run test:world`: lives many histories, says how fast, and tells the first one that breaks something as a short story. */
+/** `npm run test:world`: runs many simulations, reports their speed, and prints the first failing one step by step. */
 import { parseArgs } from 'node:util';
 import { runFleetOutage } from './fleet-outage';
 import { drawScenario, History, type Scenario } from './scenario';
@@ -96,7 +96,7 @@ async function live({ courses, goesOn }: Wanted): Promise<number> {
   return failures.length === 0 ? 0 : 1;
 }
 
-/** So many histories at most until a broken rule shows. */
+/** The maximum number of runs to detect a mutant. */
 const PATIENCE = 60;
 
 async function catchMutants(): Promise<number> {

@@ -1,4 +1,4 @@
-/** One life of a world: clusters are made, things happen to them, faults stop, everything comes right, and nothing is left in the end. */
+/** One simulation run: create clusters, inject incidents, stop the faults, wait for convergence, and delete everything. */
 import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
 import type { Condition } from '../../src/domain/shared/condition';
 import type { Row } from './database/match-row';
@@ -15,7 +15,7 @@ import type { LivingCluster } from './incident-target';
 export interface Incident {
   readonly at: number;
   readonly kind: IncidentKind;
-  /** In [0, 1): whom it hits, and how hard. */
+  /** In [0, 1): selects the target and severity. */
   readonly luck: number;
 }
 
@@ -31,7 +31,7 @@ export interface Scenario {
 const MINUTE = 60_000;
 const FIRST_SIZES = ['xs', 'm', 'm', 'xl'] as const;
 const TROUBLED_MS = [5 * MINUTE, 15 * MINUTE, 25 * MINUTE] as const;
-/** How late servers look again at a cluster that they wanted to look at: mostly so late that a history is short work. */
+/** Wake-up delays. Most are long, which keeps runs short. */
 const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const PATIENCE_MS = 4 * 60 * MINUTE;
@@ -43,7 +43,7 @@ export function drawScenario(seed: number): Scenario {
     workers: dice.chance(0.3) ? 1 : 0,
   }));
   const troubledMs = dice.pick(TROUBLED_MS) ?? MINUTE;
-  // A few kinds of trouble that meet again and again find more than a little of everything.
+  // A few repeated kinds of incident find more bugs than a mix of all.
   const kinds = Array.from({ length: dice.between(2, 5) }, () => dice.pick(TROUBLES) ?? 'resize');
   const incidents = Array.from({ length: dice.between(1, 12) }, () => ({
     at: dice.between(0, troubledMs),
@@ -51,7 +51,7 @@ export function drawScenario(seed: number): Scenario {
     luck: dice.roll(),
   }));
   const lagMs = dice.pick(LAGS_MS) ?? 1_000;
-  // Beside the other trouble and not in its place: an upgrade is a disturbance only while something else happens.
+  // Added to the other incidents, because upgrades matter most when combined with them.
   const upgrades = Array.from({ length: dice.chance(0.3) ? dice.between(1, 4) : 0 }, () => ({
     at: dice.between(MINUTE, troubledMs),
     kind: dice.chance(0.7) ? ('changeKubernetes' as const) : ('lateParts' as const),
@@ -197,7 +197,7 @@ export class History {
       .join('; ');
   }
 
-  /** What they say of the manifests in their Kubernetes is not so. */
+  /** Clusters whose recorded bootstrap manifests differ from the actual ones. */
   private get mistaken(): readonly Row[] {
     const { database, center } = this.world;
     return database.table('cluster').rows.filter((row) => {

@@ -1,4 +1,4 @@
-/** Makes a history that fails as short as it can be: what can be left out without changing what breaks is left out. */
+/** Shrinks a failing scenario by dropping whatever does not affect the failure. */
 import { History, type Scenario } from './scenario';
 
 const MOST_ATTEMPTS = 200;

@@ -1,9 +1,9 @@
-// Gates over plain text: what no compiler sees.
+// Plain-text checks.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** A lock file that names where its packages came from installs only where that place can be reached; .npmrc leaves it out. */
+/** Registry URLs would tie the lockfile to one registry; .npmrc omits them. */
 export async function checkPackageLock(root) {
   const { packages } = JSON.parse(fs.readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
   const placed = Object.entries(packages).filter(([, { resolved }]) => resolved);
@@ -15,7 +15,7 @@ export async function checkPackageLock(root) {
   return { ok: lines.length === 0, output: lines.join('\n') };
 }
 
-/** Pieces, so that this file does not find itself. */
+/** Split into pieces, so that this file does not match itself. */
 const WORDS = [
   [['FIX', 'ME'], 'fix it, or record it in docs/known-gaps.md'],
   [['XX', 'X\\b'], 'fix it, or record it in docs/known-gaps.md'],

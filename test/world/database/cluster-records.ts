@@ -1,6 +1,6 @@
 /**
- * What the reconciler's store reads and writes in one statement each (src/infrastructure/prisma/clusters/read-cluster-records.ts and
- * fenced-statements.ts), said again for tables in memory: load.cjs puts these in their place.
+ * In-memory versions of the statements in src/infrastructure/prisma/clusters/read-cluster-records.ts and
+ * fenced-statements.ts. load.cjs substitutes them.
  */
 import type * as Statements from '../../../src/infrastructure/prisma/clusters/fenced-statements';
 import type { SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';

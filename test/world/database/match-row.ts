@@ -1,6 +1,6 @@
-/** Whether a row is one that a `where` of Prisma means; what this does not know is an error, never a guess. */
+/** Evaluates a Prisma `where` on a row. Unsupported operators throw. */
 
-/** Of before the world's clock ruled: all dates are of it. */
+/** The original class, from before the virtual clock replaced it. */
 const RealDate = Date;
 
 export type Row = Readonly<Record<string, unknown>>;

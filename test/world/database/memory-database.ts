@@ -1,6 +1,6 @@
 /**
- * The database of the world: tables in memory behind Prisma's own client interface, so that the real adapters run on it.
- * Transactions go one after another and are undone when they fail; a tenant's client sees the rows of its tenant alone.
+ * The simulation's database: in-memory tables behind Prisma's client interface, so that the real adapters run on it.
+ * Transactions are serial and roll back on failure. A tenant's client sees only its own rows.
  */
 import type { AppPrisma, SystemPrisma } from '../../../src/infrastructure/prisma/prisma-clients';
 import type { Row, Where } from './match-row';
@@ -19,7 +19,7 @@ export class MemoryDatabase {
   private last: Promise<unknown> = Promise.resolve();
 
   constructor(
-    /** Told of each transaction that changed something. */
+    /** Called after each transaction that changed something. */
     private readonly committed: () => void,
     /** Whether the database fails a transaction of the reconciler now. */
     private readonly fails: () => boolean,

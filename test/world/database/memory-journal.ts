@@ -1,4 +1,4 @@
-/** The step journal as `PgStepJournal` keeps it, in the world's tables. */
+/** `PgStepJournal` on in-memory tables. */
 import type { Step } from '../../../src/domain/planner/model/plan';
 import { newId } from '../../../src/platform/ids';
 import { FencedOut, type Lease } from '../../../src/reconcile/runtime/lease';

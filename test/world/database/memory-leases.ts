@@ -1,4 +1,4 @@
-/** Leases and fences as `PgLeaseRepository` keeps them, in the world's tables. */
+/** `PgLeaseRepository` on in-memory tables. */
 import { FencedOut, type Lease } from '../../../src/reconcile/runtime/lease';
 import {
   LeaseRepository,

@@ -5,7 +5,7 @@ import path from 'node:path';
 export interface Column {
   readonly name: string;
   readonly isJson: boolean;
-  /** What a new row has when nothing is said; undefined: it has to be said. */
+  /** The default value; undefined if the column is required. */
   readonly initial: (() => unknown) | undefined;
 }
 

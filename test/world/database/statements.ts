@@ -1,6 +1,6 @@
 /**
- * The SQL that adapters write themselves, and what it does to the tables of the world. Whoever changes such a statement
- * so that it begins otherwise, or writes a new one, is told by name to say here what it does.
+ * In-memory implementations of the adapters' raw SQL, matched by prefix. An unknown statement fails with an error that names
+ * it.
  */
 import { chooseAction, type ClaimableView } from '../../../src/domain/provider/choose-action';
 import { nextPhase } from '../../../src/domain/provider/request-phases';
@@ -32,7 +32,7 @@ const fitsAgent = (session: Session, row: Row, fragment: Sql): boolean =>
 
 const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ["SELECT set_config('app.tenant_id'", (session, tenantId: string) => (session.tenantId = tenantId)],
-  // Transactions go one after another here: nobody has to wait for a lock.
+  // Transactions are serial here, so locks do nothing.
   ['SELECT pg_advisory_xact_lock', NOTHING],
   ['WITH running AS', countMachines],
   [
@@ -90,7 +90,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ],
   ['SELECT ? AS at', (_session, fragment: Sql) => [{ at: fromNow(msOf(fragment)) }]],
   [
-    // Whose turn it is among tenants is no matter here: their order changes when something is made, and not what.
+    // Tenant fairness is ignored: it affects only timing.
     'SELECT id::text AS "requestId", action FROM ( SELECT id, ? AS action, ? AS claimable, ? AS turn FROM machine_requests',
     (
       session,

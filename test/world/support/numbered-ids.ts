@@ -1,4 +1,4 @@
-/** In place of src/platform/ids: UUIDv7 by their form, and the same ones in the same history. */
+/** Replaces src/platform/ids with deterministic IDs in UUIDv7 form. */
 let count = 0;
 
 export function newId(): string {

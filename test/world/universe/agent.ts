@@ -125,7 +125,7 @@ export class Agent {
   private async handle(request: ClaimedRequest): Promise<void> {
     const held: Held = { requestId: request.requestId, fencingToken: request.fencingToken };
     const renewing = setInterval(() => {
-      // Who lost its lease finds out by its report.
+      // An agent learns of a lost lease from its report.
       void Promise.resolve()
         .then(() => this.serverPorts.work.renewLease(this.call, held.requestId, held.fencingToken))
         .catch(() => undefined);
@@ -149,7 +149,7 @@ export class Agent {
     let machine = mood.duplicates ? undefined : known;
     if (machine === undefined) {
       const { tenantId, providerId } = this.identity;
-      // Named after its request, as many clouds have it: one that is lost leaves its reference to the next.
+      // Named after its request, as in many clouds, so a replacement reuses a lost machine's reference.
       let ref = request.name;
       while (this.machines.some((m) => m.ref === ref)) {
         ref = `${ref}-again`;
@@ -160,7 +160,7 @@ export class Agent {
     const { ref } = machine;
     const step = { name: 'made', index: 1, count: 2, message: '' };
     await this.tell(() => this.serverPorts.reports.progress(this.call, held, step, ref));
-    // Of one that has a config the platform knows whose it is; before that nobody could tell a lie from the truth.
+    // Only configured machines: before that, the platform cannot detect a false report.
     const isOthers = (m: Machine): boolean => m.requestId !== request.requestId && m.config !== undefined;
     const told = (mood.lies ? machines.find(isOthers) : undefined) ?? machine;
     await this.tell(() => this.serverPorts.reports.provisioned(this.call, held, itemOf(told), []));

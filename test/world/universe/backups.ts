@@ -1,4 +1,4 @@
-/** Backups of the world: of each only what counts is kept, the last write that is in it. Who takes them is never in a hurry. */
+/** Simulated backups, which are slow and record only their last revision. */
 import type { Row } from '../database/match-row';
 import type { MemoryDatabase } from '../database/memory-database';
 import type { RestoreTools } from '../../../src/reconcile/cluster/step-tools';

@@ -1,9 +1,9 @@
 /**
- * Virtual time. Whatever happens is an event with a time and somebody whose event it is; the dead have none, and a frozen
- * one has them when it thaws. While a world lives its clock is the clock of all code: `Date`, `setTimeout`, `setInterval`.
+ * Virtual time. Each event has a time and an actor. A dead actor's events are dropped, and a suspended one's are delayed.
+ * During a run it replaces `Date`, `setTimeout` and `setInterval`.
  */
 
-/** A process, or nature. */
+/** A process, or the environment. */
 export interface Actor {
   readonly name: string;
   isAlive: boolean;
@@ -23,7 +23,7 @@ interface Event {
 const real = { Date, setTimeout, setInterval, clearTimeout, clearInterval, setImmediate };
 
 export class Clock {
-  /** Whose event runs: what it starts is its own. */
+  /** The actor of the running event, which owns any events that it schedules. */
   actor = NATURE;
   private readonly events: Event[] = [];
   private turns = 0;
@@ -65,7 +65,7 @@ export class Clock {
     return new Promise((resolve) => this.after(ms, resolve));
   }
 
-  /** @returns what gives real time back. */
+  /** @returns a function that restores real time. */
   rule(): () => void {
     const wait = (work: () => void, ms = 0): Event => this.after(ms, work);
     const repeat = (work: () => void, ms: number): { isOff: boolean } => {

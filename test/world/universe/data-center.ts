@@ -15,10 +15,10 @@ export class DataCenter {
   learnerMs = 10_000;
   isDiscoveryAway = false;
   private founded = 0;
-  /** By cluster: grows when anything changes of its machines that somebody could see. */
+  /** By cluster: a counter of observable changes to its machines. */
   private readonly news = new Map<string, number>();
   private readonly sights = new Map<string, string>();
-  /** When bad luck struck last. */
+  /** The time of the last fault. */
   lastHarmAt = 0;
 
   constructor(private readonly clock: Clock) {}
@@ -39,7 +39,7 @@ export class DataCenter {
     return machine.config && this.etcds.get(machine.config.identity);
   }
 
-  /** @param revision the last write that it begins with: of the snapshot that it is restored from. */
+  /** @param revision the last write of the snapshot that it is restored from. */
   found(
     machine: Machine,
     { identity, hostname }: { identity: string; hostname: string },
@@ -53,7 +53,7 @@ export class DataCenter {
     );
     this.founded += 1;
     etcd.revision = revision;
-    // A snapshot is as old as it is, and what was made since is not in it.
+    // A snapshot lacks objects created after it.
     etcd.manifests = revision === 0 ? machine.manifests : 'older';
     this.etcds.set(identity, etcd);
     machine.memberId = etcd.add(machine.id, hostname, this.clock.now, false).id;
@@ -113,7 +113,7 @@ export class DataCenter {
     }
   }
 
-  /** One learner at a time; an earlier life of the same machine or name goes first, as Talos does it. */
+  /** One learner at a time. As in Talos, an old member of the same machine or name is removed first. */
   private join(machine: Machine, etcd: Etcd, hostname: string): void {
     const earlier = etcd.members.find((m) => m.machineId === machine.id || m.name === hostname);
     if (!etcd.isAvailable || (earlier !== undefined && etcd.remove(earlier.id) !== 'removed')) {

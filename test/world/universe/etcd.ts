@@ -1,4 +1,4 @@
-/** One etcd cluster by its own arithmetic: who is a member, who hears a majority, who leads, and what was written. */
+/** A model of one etcd cluster: membership, quorum, leader and revisions. */
 
 export interface Member {
   readonly id: string;
@@ -10,7 +10,7 @@ export interface Member {
   joinedAt: number;
 }
 
-/** What a member tells of the cluster. */
+/** A member's view of the cluster. */
 export interface EtcdView {
   readonly members: readonly Member[];
   readonly leaderId: string | undefined;
@@ -24,17 +24,17 @@ export class Etcd {
   revision = 0;
   /** A majority came together that had not seen the last write. */
   hasLostKeys = false;
-  /** Whose manifests are in its Kubernetes: those of this Talos and this kube-proxy. */
+  /** The Talos and kube-proxy versions of its bootstrap manifests. */
   manifests = '';
   private ids = 0;
-  /** What those who hear nobody saw last. */
+  /** The last member list seen by each partitioned member. */
   private readonly oldNews = new Map<string, readonly Member[]>();
 
   constructor(
     private readonly name: string,
     /** Its etcd runs. */
     private readonly runs: (machineId: string) => boolean,
-    /** It does not hear the other machines. */
+    /** It is partitioned from the other machines. */
     private readonly isCutOff: (machineId: string) => boolean,
   ) {}
 
@@ -42,7 +42,7 @@ export class Etcd {
     return this.members.filter((m) => !m.isLearner);
   }
 
-  /** Voters that run and hear one another. */
+  /** Voters that run and can reach each other. */
   get connected(): readonly Member[] {
     const running = this.voters.filter((m) => this.runs(m.machineId));
     return this.voters.length === 1 ? running : running.filter((m) => !this.isCutOff(m.machineId));
@@ -52,7 +52,7 @@ export class Etcd {
     return this.voters.length > 0 && this.connected.length >= quorumOf(this.voters.length);
   }
 
-  /** As etcd with its strict check: one learner at a time, and only while all voters hear one another. */
+  /** Like etcd's strict check: one learner at a time, and only while all voters are connected. */
   get takesAnother(): boolean {
     return this.connected.length === this.voters.length && !this.members.some((m) => m.isLearner);
   }
@@ -85,7 +85,7 @@ export class Etcd {
     return 'removed';
   }
 
-  /** Somebody writes a key whenever somebody can; whoever hears the majority has it. */
+  /** Writes a key whenever there is quorum, and replicates it to connected members. */
   settle(): void {
     const { connected } = this;
     if (!this.isAvailable) {

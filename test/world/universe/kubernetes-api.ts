@@ -1,4 +1,4 @@
-/** The Kubernetes API of the world's clusters, as far as Nodes go: it answers where etcd serves. */
+/** The simulation's Kubernetes API for Nodes. It is available while etcd is. */
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
@@ -35,7 +35,7 @@ export class FakeKubernetesApi extends ClusterNodes {
     await this.serve(via);
   }
 
-  /** Now and then somebody in the cluster says no. */
+  /** Sometimes rejects the object. */
   async renew(via: ConfiguredTarget, [made]: readonly KubernetesObject[]): Promise<Renewal> {
     const { center, dice } = this.world;
     await this.serve(via);

@@ -1,4 +1,4 @@
-/** What a machine runs of Kubernetes: by its config, each part with a version of its own, and some take long to come up. */
+/** A machine's Kubernetes components, each with its own version and startup time. */
 import {
   COMPONENT_NAMES,
   COMPONENTS,
@@ -18,7 +18,7 @@ export class KubernetesParts {
   /** When its API server starts to crash on a bad flag. Until then the old pod serves. */
   private crashesFrom = Infinity;
 
-  /** As Talos does: whose image is another one is restarted, the others go on. */
+  /** Like Talos, restarts only components whose image changed. */
   take(config: string, now: number, startMs: () => number): void {
     const named = new Map([...config.matchAll(IMAGE)].map(([, name = '', version = '']) => [name, version]));
     const next: Partial<Record<KubernetesComponent, string>> = {};
@@ -42,7 +42,7 @@ export class KubernetesParts {
     return COMPONENTS.every((component) => this.isReady(component, now));
   }
 
-  /** What Talos and its kubelet tell; the pods of kube-proxy are no affair of a machine. */
+  /** The facts that Talos and the kubelet report, which exclude kube-proxy. */
   facts(
     now: number,
     role: 'control-plane' | 'worker',

@@ -1,4 +1,4 @@
-/** A machine as it really is, whatever anybody believes of it. */
+/** The true state of a simulated machine. */
 import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
@@ -9,18 +9,18 @@ import { KubernetesParts } from './kubernetes-parts';
 
 /** What its config says that matters here. */
 export interface Config {
-  /** `cluster.id` of the secrets: whose machine it is. */
+  /** `cluster.id` of the secrets, which identifies its cluster. */
   readonly identity: string;
   readonly hostname: string;
   readonly role: 'control-plane' | 'worker';
   readonly text: string;
-  /** What its own certificate is signed with, and what it accepts of others. */
+  /** The CA that signed its certificate, and the CAs that it trusts. */
   readonly authority: string;
   readonly trusted: string;
 }
 
 export const BOOT_MS = 25_000;
-/** Its services need so long before it calls itself ready. */
+/** Time until its services are ready. */
 const WARM_UP_MS = 5_000;
 
 export class Machine {
@@ -28,7 +28,7 @@ export class Machine {
   readonly clusterId: string;
   talosVersion: string;
   exists = true;
-  /** It has power and answers nobody. */
+  /** It is powered on but unresponsive. */
   isHung = false;
   isOff = false;
   /** It cannot be powered on. */
@@ -38,7 +38,7 @@ export class Machine {
   /** Its provider's inventory omits it. */
   unlistedUntil = 0;
   awayUntil = 0;
-  /** Who took it away last: a reboot that we asked for, or bad luck. */
+  /** The cause of its last outage: a requested reboot, or a fault. */
   awayBecause: 'asked' | 'fate' | undefined;
   cutFromPlatformUntil = 0;
   cutFromPeersUntil = 0;
@@ -46,18 +46,18 @@ export class Machine {
   config: Config | undefined;
   kubernetes = new KubernetesParts();
   memberId: string | undefined;
-  /** Laid beside its etcd, which waits for it: the last write that is in it. */
+  /** The last revision of the uploaded snapshot. */
   snapshot: number | undefined;
-  /** Its member went while it ran: etcd starts no more before the next boot (left) or the next reset (removed). */
+  /** Its member was removed. etcd stays down until the next boot (left) or reset (removed). */
   etcdEnded: 'left' | 'removed' | undefined;
   hasAlarmUntil = 0;
 
   constructor(
     readonly id: string,
     readonly ref: string,
-    /** That its provider made it for. */
+    /** The request that it was created for. */
     { requestId, clusterId, talosVersion }: Pick<ClaimedRequest, 'requestId' | 'clusterId' | 'talosVersion'>,
-    /** Whose provider made it. */
+    /** The tenant that owns its provider. */
     readonly ownerId: string,
     readonly providerId: string,
     private readonly clock: Clock,
@@ -92,12 +92,12 @@ export class Machine {
     return this.config?.role === 'control-plane';
   }
 
-  /** What its Talos makes in the Kubernetes of a new cluster: by its own version, and by that of kube-proxy. */
+  /** The versions of its bootstrap manifests: Talos and kube-proxy. */
   get manifests(): string {
     return `${this.talosVersion} ${this.kubernetes.versions.proxy}`;
   }
 
-  /** Whatever of it can change while nobody does anything. */
+  /** The state that can change with time alone. */
   get sight(): string {
     const { now } = this.clock;
     const isWarm = now >= this.awayUntil + WARM_UP_MS;
@@ -128,7 +128,7 @@ export class Machine {
     this.etcdEnded = undefined;
   }
 
-  /** Both must accept what the other shows. */
+  /** Whether both sides trust each other's certificates. */
   knows(secrets: SecretsBundle | undefined): boolean {
     const { config } = this;
     return (
@@ -139,7 +139,7 @@ export class Machine {
     );
   }
 
-  /** What it tells whoever has its cluster's certificates. */
+  /** The facts that an authenticated probe sees. */
   facts(secrets: SecretsBundle | undefined, etcd: Etcd | undefined): MachineFacts {
     const { config, talosVersion } = this;
     if (config === undefined) {

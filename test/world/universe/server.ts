@@ -1,4 +1,4 @@
-/** A worker process of the platform: the real loop, reconciler, executor and adapters; it may die or freeze between any two effects. */
+/** A simulated worker process with the real loop, reconciler and adapters. It may crash or hang between any two effects. */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterPlan } from '../../../src/domain/planner/model/cluster-plan';
@@ -19,7 +19,7 @@ import { FakeKubernetesApi } from './kubernetes-api';
 import { FakeTalosApi, type Surroundings } from './talos-api';
 import { FakeEtcdMaintenance } from './etcd-maintenance';
 
-/** How likely a process is to break off at each effect. */
+/** The probability of a failure at each effect. */
 export interface Frailty {
   deaths: number;
   freezes: number;
@@ -37,12 +37,12 @@ export interface ServerTools {
   readonly backups: NonNullable<StepTools['backups']>;
   readonly queue: Pick<ReconcileQueue, 'hint' | 'wake'>;
   readonly frailty: Frailty;
-  /** Of its clock, in milliseconds. */
+  /** Clock skew in milliseconds. */
   readonly skew: number;
   readonly died: () => void;
 }
 
-/** Now and then it plans twice what it saw once. */
+/** Sometimes plans the same snapshot twice. */
 class CheckedReconciler extends ClusterReconciler {
   constructor(
     private readonly world: Surroundings,
@@ -116,7 +116,7 @@ export class Server {
     );
   }
 
-  /** After each effect the process may be no more; what comes next is then somebody else's to find out. */
+  /** The process may crash after each effect. */
   private frail<T extends object>(port: T): T {
     return new Proxy(port, {
       get: (target, name) => {

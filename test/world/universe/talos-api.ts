@@ -1,4 +1,4 @@
-/** The Talos API of the world's machines, as one server process reaches it: calls travel, get lost, and are refused as Talos refuses them. */
+/** The simulated Talos API as one server sees it, with latency, lost calls and Talos's refusals. */
 import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
@@ -34,42 +34,42 @@ export const DEEDS = [
 ] as const;
 export type DeedKind = (typeof DEEDS)[number];
 
-/** Something that was done to a machine on our word; invariants look at it before and after. */
+/** An action on a machine. Invariants check the state before and after it. */
 export interface Deed {
   readonly kind: DeedKind;
   readonly machine: Machine;
   readonly by: Actor;
-  /** Of the cluster whose secrets came with the call. */
+  /** The cluster whose secrets came with the call. */
   readonly identity?: string;
   readonly memberId?: string;
   readonly version?: string;
-  /** Etcd would have lost its quorum by it, and said no. */
+  /** etcd refused it to keep quorum. */
   wasRefused?: boolean;
 }
 
 export interface Surroundings {
   readonly clock: Clock;
   readonly center: DataCenter;
-  /** For everything that is neither planned nor drawn by the history itself. */
+  /** Randomness for everything outside the scenario. */
   readonly dice: Dice;
   readonly weather: Weather;
-  /** A line of the story. */
+  /** Adds a line to the run's log. */
   note(...words: readonly string[]): void;
-  /** Something that must never happen has happened. */
+  /** Reports an invariant violation. */
   break(sentence: string): void;
-  /** Does it, and lets every invariant look. */
+  /** Performs the action and checks all invariants. */
   do<T>(deed: Deed, change: () => T): T;
 }
 
-/** What is wrong with the world at the moment. */
+/** The current fault rates. */
 export interface Weather {
   slowCalls: boolean;
   lostAnswers: number;
   /** Upgrades that come back with the old version. */
   rollbacks: number;
-  /** Parts of Kubernetes that take minutes to come up. */
+  /** Kubernetes components that take minutes to start. */
   lateParts: number;
-  /** Transactions of the reconciler that are undone, or done without anybody hearing of it. */
+  /** Reconciler transactions that roll back, or commit without a response. */
   conflicts: number;
 }
 
@@ -145,7 +145,7 @@ export class FakeTalosApi extends TalosMachines {
     });
   }
 
-  /** Of a control plane the older Talos itself asks every member first, and refuses with two of them. */
+  /** Older Talos checks all etcd members first, and refuses with exactly two. */
   async upgrade(
     target: ConfiguredTarget,
     { observed, target: version, managed, beforeReboot }: TalosUpgrade,
@@ -219,7 +219,7 @@ export class FakeTalosApi extends TalosMachines {
     });
   }
 
-  /** A registry that does not answer is one with answers that get lost. */
+  /** Lost responses stand in for an unreachable registry. */
   async pullImages(): Promise<void> {
     await this.travel();
     if (this.world.dice.chance(this.world.weather.lostAnswers)) {

@@ -1,4 +1,4 @@
-/** Secrets of clusters without cryptography: what counts is whose they are, which authority signed them, and that they are made and destroyed once. */
+/** Cluster secrets without cryptography. Tracks their owner and CA, and that they are created and destroyed once. */
 import { rotateCas } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../../src/domain/shared/errors';
@@ -9,14 +9,14 @@ import type { MemoryDatabase } from '../database/memory-database';
 const authority = (name: string) => ({ crt: `${name}\n`, key: 'key' });
 const pair = authority('first');
 
-/** Whose machine a machine is: `cluster.id` of the bundle. */
+/** `cluster.id` of the bundle, which identifies a machine's cluster. */
 export const identityOf = (clusterId: string): string => `identity-${clusterId}`;
 
 export class WorldSecrets extends ClusterSecrets {
   constructor(
     private readonly database: MemoryDatabase,
     private readonly platformId: string,
-    /** Its authorities took a turn. */
+    /** Called after each CA rotation phase. */
     private readonly turned: (clusterId: string, next: SecretsBundle) => void,
   ) {
     super();

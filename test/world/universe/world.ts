@@ -1,4 +1,4 @@
-/** One world: tenants, providers, machines, a database and servers, under one clock and one seed. */
+/** One simulation: tenants, providers, machines, a database and servers, under one clock and one seed. */
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { PrismaMachineRequestRepository } from '../../../src/infrastructure/prisma/providers/prisma-machine-request.repository';
 import { PrismaOutbox } from '../../../src/infrastructure/prisma/events/prisma-outbox';
@@ -57,12 +57,12 @@ export class World implements Surroundings {
   private started = 0;
   private readonly wakes = new Map<string, { isOff: boolean }>();
 
-  /** The first thing that broke, as a sentence. */
+  /** The first invariant violation. */
   broken: string | undefined;
 
   constructor(
     seed: number,
-    /** Looks at what was done, before and after. */
+    /** Checks invariants before and after an action. */
     private readonly watch: (world: World, deed: Deed) => () => void,
     private readonly oldAgents = false,
   ) {
@@ -183,7 +183,7 @@ export class World implements Surroundings {
     this.servers.push(server);
   }
 
-  /** Whoever cannot be reached with the secrets that count from now on is lost to us. */
+  /** Every machine must stay reachable with the new secrets. */
   private expectTrust(clusterId: string, secrets: SecretsBundle): void {
     const rows = this.database.table('machine').find({ where: { clusterId, goneAt: null } });
     const lost = this.center.machines.find(
@@ -217,7 +217,7 @@ export class World implements Surroundings {
     };
   }
 
-  /** Of what was committed: its hints arrive late, and in no order. */
+  /** Delivers the hints of committed changes, late and unordered. */
   private relay(): void {
     const outbox = this.database.table('outbox');
     const keys = outbox.rows.flatMap(({ hintKey }) => (hintKey === null ? [] : [hintKey as string]));
@@ -265,7 +265,7 @@ export class World implements Surroundings {
     return this.center.newsOf(key.slice(key.indexOf(':') + 1));
   }
 
-  /** Late wake-ups are allowed, and a look at what has not changed is a waste: it comes with the next change. */
+  /** Late wake-ups are allowed, so a reconcile of an unchanged cluster is deferred until the next change. */
   private unlessBoring(key: string, wake: { isOff: boolean }, known: number, latest: number): void {
     if (wake.isOff) {
       return;
