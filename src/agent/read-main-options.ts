@@ -29,7 +29,7 @@ export interface MainOptions extends AgentSettings {
   readonly provider: SimulatedOptions | LibvirtOptions | KubeVirtOptions;
 }
 
-/** @throws SettingsError that names every variable that is missing or wrong, and never a value that may be secret. */
+/** @throws SettingsError naming each missing or invalid variable, without values. */
 export function readMainOptions(env: Environment): MainOptions {
   const reader = new Reader(env);
   const provider = readProvider(reader);
@@ -78,7 +78,7 @@ function readImageFactory(reader: Reader): string {
 
 const isLabel = (value: string): boolean => /^[a-z0-9][-a-z0-9]{0,30}$/.test(value);
 
-/** What is read over plain HTTP could be anybody's, unless it comes from this machine. */
+/** Plain HTTP can be tampered with, so it is allowed only on loopback. */
 function isSafeUrl(value: string): boolean {
   const { protocol, hostname } = isHttpUrl(value) ? new URL(value) : { protocol: '', hostname: '' };
   return protocol === 'https:' || /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);

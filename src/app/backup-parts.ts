@@ -61,7 +61,7 @@ export function makeBackups({
       };
 }
 
-/** For whoever hands backups out, and takes none. */
+/** For processes that only serve backup downloads. */
 export function makeBackupContents(
   values: ConfigValues,
   buckets: TenantBuckets,
@@ -78,7 +78,7 @@ export function makePlatformArchive(values: ConfigValues): PlatformArchive | und
   return store && new PlatformArchive(store, second === undefined ? [current] : [current, second]);
 }
 
-/** For whoever looks at them. */
+/** Lists platform backups. */
 export class ArchivedPlatformBackups extends PlatformBackups {
   constructor(private readonly archive: PlatformArchive | undefined) {
     super();

@@ -1,4 +1,4 @@
-/** From a configured module to a serving process, and back to nothing when told to stop. */
+/** Starts and stops the server process. */
 import { Logger, type DynamicModule, type INestApplicationContext, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -19,7 +19,7 @@ import { NestJsonLogger } from '../platform/logging/nest-logger';
 const STOP_DEADLINE_MS = 15_000;
 /** Requests in flight get this long before their connections are cut; watches end at once or then. */
 const DRAIN_MS = 3000;
-/** Watches keep theirs open. */
+/** High, because each watch holds a connection. */
 const MAX_CONNECTIONS = 20_000;
 
 export interface ServerParts {
@@ -34,7 +34,7 @@ export interface ServerParts {
   readonly metrics: () => Promise<string>;
 }
 
-/** Resolves when the process serves. Rejects, with everything stopped again, when a part does not start. */
+/** Resolves once the process serves. If a part fails to start, stops the others and rejects. */
 export async function runServer(parts: ServerParts): Promise<void> {
   const logger = new NestJsonLogger(createJsonLogger({ level: parts.config.values.LOG_LEVEL }));
   Logger.overrideLogger(logger);
@@ -168,7 +168,7 @@ function stopper(
   };
 }
 
-/** State after an error that nobody caught is unknown; another process goes on from what the database says. */
+/** Exits on an uncaught error. Another process continues from the database state. */
 function exitOnCrash(logger: NestJsonLogger): void {
   const die = (what: string) => (error: unknown) => {
     logger.fatal(what, error, 'Main');

@@ -1,4 +1,4 @@
-/** What every role stands on: configuration, database logins, secrets, metrics, lifecycle. Binds ports to adapters. */
+/** Shared by all roles: configuration, database logins, secrets, metrics, lifecycle. Binds ports to adapters. */
 import {
   Global,
   Inject,

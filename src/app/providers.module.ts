@@ -1,4 +1,4 @@
-/** The providers role: the door for the agents of infrastructure providers. */
+/** The providers role: the gRPC endpoint for provider agents. */
 import { Inject, Logger, Module, type OnModuleInit, type Provider } from '@nestjs/common';
 import { authenticateAgent } from '../gateways/provider/authenticate-agent';
 import { ProviderGateway } from '../gateways/provider/provider-gateway';

@@ -1,4 +1,4 @@
-/** `node dist/app/rotate-secrets.js`: encrypts every secret with SECRETS_KEY that SECRETS_KEY_SECOND still opens. */
+/** `node dist/app/rotate-secrets.js`: re-encrypts secrets from SECRETS_KEY_SECOND to SECRETS_KEY. */
 import 'reflect-metadata';
 import { counted } from '../domain/shared/counted';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';

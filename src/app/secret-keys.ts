@@ -3,7 +3,7 @@ import type { ConfigValues } from '../platform/config/config';
 
 const keyOf = (base64: string): WrappingKey => new WrappingKey(Buffer.from(base64, 'base64'));
 
-/** The key that encrypts, and the one that is on its way in or out. */
+/** The encryption key, and the decrypt-only key of a rotation. */
 export function secretKeys({
   SECRETS_KEY,
   SECRETS_KEY_SECOND,

@@ -1,4 +1,4 @@
-/** `node dist/app/seed.js`: the first rows of an installation. SEED_JSON holds the secrets that it is to know. */
+/** `node dist/app/seed.js`: seeds a new installation. SEED_JSON holds its initial secrets. */
 import 'reflect-metadata';
 import { z } from 'zod';
 import { seedInstallation } from './seed-installation';

@@ -1,4 +1,4 @@
-/** A refusal as the person at the terminal reads it (what, why, what to run next), and as a program does. */
+/** A CLI error: what failed, why, and what to run next. */
 import { EXIT, nameOfExitCode, type ExitCode } from './exit-codes';
 
 export interface CliErrorOptions {
@@ -31,7 +31,7 @@ export class CliError extends Error {
     return [what, ...why.map((line) => `  ${line}`), ...(last === '' ? [] : [last])];
   }
 
-  /** The fields of a problem of the API, for refusals that no server made too. */
+  /** The error in the API's problem format, also for local errors. */
   document(): Readonly<Record<string, unknown>> {
     const { why = [], next, requestId } = this.options;
     return {
@@ -45,7 +45,7 @@ export class CliError extends Error {
   }
 }
 
-/** Ends with a code that is an answer and no failure: nothing more is said. */
+/** Exits with a code that is a result, not a failure, and prints nothing. */
 export class CliAnswer extends Error {
   constructor(readonly exitCode: ExitCode) {
     super(nameOfExitCode(exitCode));

@@ -15,7 +15,7 @@ export const EXIT = {
 } as const;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** `TIMED_OUT`: the code of a refusal that has none of the API. */
+/** The error code, such as `TIMED_OUT`, for an error without an API code. */
 export function nameOfExitCode(code: ExitCode): string {
   const [name = ''] = Object.entries(EXIT).find(([, value]) => value === code) ?? [];
   return name.replace(/[A-Z]/g, '_$&').toUpperCase();

@@ -1,11 +1,11 @@
-/** One run of the command line: answers the exit code and never throws. */
+/** Runs the CLI. Returns the exit code and never throws. */
 import { CommanderError, type Command } from 'commander';
 import { CliAnswer, CliError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { buildProgram } from './program/build-program';
 import type { ProgramContext } from './program/declare-leaf';
 
-/** One line of JSON for those who asked for data (YAML readers take it as well); stdout stays for results. */
+/** Prints an error to stderr, as one JSON line for machine-readable formats. */
 function tell({ terminal }: ProgramContext, error: CliError, command: Command): ExitCode {
   const { output } = command.opts<{ readonly output?: string }>();
   const isForProgram = output === 'json' || output === 'yaml';
@@ -13,7 +13,7 @@ function tell({ terminal }: ProgramContext, error: CliError, command: Command): 
   return error.exitCode;
 }
 
-/** As deep as the words name known commands. */
+/** The deepest command that the words name. */
 function commandOf(command: Command, [word, ...rest]: readonly string[]): Command {
   const child = command.commands.find((one) => one.name() === word || one.aliases().includes(word ?? ''));
   return child === undefined ? command : commandOf(child, rest);
@@ -23,7 +23,7 @@ function pathOf(command: Command): string {
   return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
 }
 
-/** `get clusters`, as other tools have it, is `cluster list` here. */
+/** Suggests `cluster list` for kubectl-style `get clusters`. */
 function turnedRound(
   program: Command,
   [verb = '', noun = '', ...rest]: readonly string[],
@@ -34,7 +34,7 @@ function turnedRound(
   return child && [pathOf(child), ...rest].join(' ');
 }
 
-/** Where a name was given that is the value of an option: of a list that is narrowed by it, or of the tenant. */
+/** Suggests --cluster or --tenant for a name that was given as an argument. */
 function asOption({ code }: CommanderError, command: Command): string | undefined {
   const wanted = command.parent?.name() === 'tenant' ? '--tenant' : '--cluster';
   const isKnown = command.options.some(({ long }) => long === wanted);
@@ -42,7 +42,7 @@ function asOption({ code }: CommanderError, command: Command): string | undefine
   return isName && isKnown ? `${pathOf(command)} ${wanted} ${command.args.join(',')}` : undefined;
 }
 
-/** Help was asked for, or the words make no command: `error: unknown command 'clutser'\n(Did you mean cluster?)`. */
+/** Handles help requests and usage errors, such as an unknown command. */
 function tellUsage(
   context: ProgramContext,
   error: CommanderError,

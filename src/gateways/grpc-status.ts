@@ -1,4 +1,4 @@
-/** The taxonomy of refusals as gRPC statuses: one table, exhaustive. */
+/** Maps domain errors to gRPC statuses. */
 import { Metadata, status, type ServiceError } from '@grpc/grpc-js';
 import { DomainError, type ErrorKind } from '../domain/shared/errors';
 
@@ -14,11 +14,11 @@ const STATUS: Readonly<Record<ErrorKind, status>> = {
   unavailable: status.UNAVAILABLE,
 };
 
-/** The words travel percent-encoded in a header, and clients take headers of 8 KiB. */
+/** The message is percent-encoded in a header, and clients limit headers to 8 KiB. */
 const MAX_FAULTS = 8;
 const MAX_FAULT_LENGTH = 250;
 
-/** What is not a refusal of ours is told without detail. */
+/** Unexpected errors are returned without details. */
 export function toServiceError(error: unknown): ServiceError {
   const [code, details] =
     error instanceof DomainError

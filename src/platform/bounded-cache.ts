@@ -11,9 +11,9 @@ interface Entry<V> {
   readonly expiresAt: number;
 }
 
-/** Keeps the values used last, and none for longer than its age. */
+/** An LRU cache with a maximum age. */
 export class BoundedCache<V> {
-  // A Map keeps insertion order: the first entry is the one not used for longest.
+  // A Map keeps insertion order, so the first entry is the least recently used.
   private readonly entries = new Map<string, Entry<V>>();
 
   constructor(private readonly options: BoundedCacheOptions<V>) {}

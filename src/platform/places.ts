@@ -1,10 +1,10 @@
-/** So many at once for each, so that nobody starves the others. */
+/** A concurrency limit per key, so that no key starves the others. */
 export class Places {
   private readonly taken = new Map<string, number>();
 
   constructor(private readonly forEach: number) {}
 
-  /** Answers how to give the place back; undefined when `who` has all that there are for one. */
+  /** Returns a release function, or undefined if `who` is at the limit. */
   take(who: string): (() => void) | undefined {
     const before = this.taken.get(who) ?? 0;
     if (before >= this.forEach) {

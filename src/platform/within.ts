@@ -1,4 +1,4 @@
-/** Rejects when the work takes longer than so many milliseconds; the work itself goes on. */
+/** Rejects after a timeout. The work itself continues. */
 export async function within<T>(
   ms: number,
   work: Promise<T>,

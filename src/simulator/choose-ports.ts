@@ -1,4 +1,4 @@
-/** Ports of machines: chosen once, below the range from which the system hands out ports of its own accord. */
+/** Chooses stable machine ports below the system's ephemeral range. */
 import { createServer, type Server } from 'node:net';
 import { randomInt } from 'node:crypto';
 import type { MachinePorts } from './machine/machine-record';
@@ -17,8 +17,8 @@ export class PortChooser {
   private held: Server | undefined;
 
   /**
-   * Machines listen on some of their ports long after they got them, and other simulators on the same host find them free:
-   * each begins in a part of its own, and holds the first port there.
+   * Machines bind some ports late, so other simulators could take them. Each simulator therefore reserves a block by holding
+   * its first port.
    */
   private async begin(): Promise<void> {
     for (let attempt = 0; attempt < PARTS && this.held === undefined; attempt += 1) {
@@ -80,7 +80,7 @@ export class PortChooser {
   }
 }
 
-/** Undefined when somebody else is there. */
+/** Undefined if the port is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -106,7 +106,7 @@ export class SimulatedDataCenter implements MachineWorld {
     );
   }
 
-  /** Machines of an earlier life start again before the control API answers. */
+  /** Restarts saved machines before the control API starts. */
   async start(): Promise<void> {
     for (const record of this.files.loadAll()) {
       this.adopt(record);
@@ -158,7 +158,7 @@ export class SimulatedDataCenter implements MachineWorld {
     return machine && viewOf(machine);
   }
 
-  /** Of the machine's etcd, while it runs. */
+  /** The machine's running etcd member. */
   memberOf(ref: string): RunningEtcdMember {
     const member = this.machines.get(ref)?.etcd?.member;
     if (member === undefined) {
@@ -242,7 +242,7 @@ export class SimulatedDataCenter implements MachineWorld {
     return true;
   }
 
-  /** By discovery; without it, by what answers under the cluster's endpoint and has the same Kubernetes CA. */
+  /** Finds peers by discovery, or else by the same cluster endpoint and Kubernetes CA. */
   controlPlanes(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {
     const isPeer = (machine: SimulatedMachine): boolean =>
       machine !== self && machine.isReachableByPeers && machine.config?.role === 'controlplane';

@@ -1,15 +1,15 @@
-/** The agent that is checked, as a process group of its own: what a shell or `npm` started in between ends with it. */
+/** Runs the agent under test in its own process group, so that stopping it also stops its child processes. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 
 const STOP_MS = 15_000;
 
 export interface RunningAgent {
-  /** How it ended by itself; undefined while it runs, or when it was told to end. */
+  /** How the agent exited; undefined while it runs, or if the check stopped it. */
   readonly ended: string | undefined;
-  /** At once, without a last word. */
+  /** Stops the agent immediately. */
   kill(): Promise<void>;
-  /** With the time that it needs for one. */
+  /** Stops the agent gracefully. */
   stop(): Promise<void>;
 }
 
@@ -17,7 +17,7 @@ export interface AgentCommand {
   readonly command: string;
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** Gets what it prints, after what is there. */
+  /** The agent's output is appended here. */
   readonly logFile: string;
 }
 
@@ -53,7 +53,7 @@ export class AgentProcess implements RunningAgent {
     const late = setTimeout(() => this.tell('SIGKILL'), STOP_MS);
     await this.exited;
     clearTimeout(late);
-    this.tell('SIGKILL'); // what its shell left behind
+    this.tell('SIGKILL'); // leftover children of its shell
   }
 
   private tell(signal: NodeJS.Signals): void {
@@ -63,7 +63,7 @@ export class AgentProcess implements RunningAgent {
         process.kill(-this.child.pid, signal);
       }
     } catch {
-      // Nobody is left in the group.
+      // The process group is already empty.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Promises about machines: made once, described as they are, and listed. */
+/** Checks that machines are created once, reported correctly, and listed. */
 import { FailureCode, type Machine } from '../../generated/proto/quorate/provider/v1/provider';
 import type { CheckStage } from './check-stage';
 import { machineFaults, talosEndpointOf } from './machine-faults';
@@ -6,9 +6,9 @@ import { BrokenPromise } from './promises';
 import { isSameMachine, uuidAt } from './talos-probe';
 
 const TALOS_MS = 10_000;
-/** Of the real server. */
+/** The real server's lease duration. */
 const LEASE_SECONDS = 60;
-/** There never was one, so there is no image of it. */
+/** A version that has no image. */
 const NO_TALOS = '0.0.0';
 
 export async function provision(stage: CheckStage, requestId: string): Promise<string> {
@@ -63,7 +63,7 @@ export function countRenewals({ service, limits }: CheckStage): string {
     : `no work took longer than its lease of ${limits.leaseSeconds} s`;
 }
 
-/** At the first report of an attempt that meets the machine already; then the request comes once more. */
+/** Revokes the lease at the agent's first report, then offers the request again. */
 export async function loseLease(stage: CheckStage, requestId: string): Promise<string> {
   const { service } = stage;
   let isLost = false;
@@ -76,7 +76,7 @@ export async function loseLease(stage: CheckStage, requestId: string): Promise<s
   };
   service.ask(requestId);
   await stage.machineOf(requestId);
-  // One report and one renewal may have been on their way together; a second of either came after a refusal.
+  // One report and one renewal may have been in flight. A second of either was sent after the rejection.
   const calls = service.stale.map(({ fencingToken, isRenewal }) => `${fencingToken} ${isRenewal}`);
   if (new Set(calls).size < calls.length) {
     throw new BrokenPromise('kept using a rejected fencing token');
@@ -84,7 +84,7 @@ export async function loseLease(stage: CheckStage, requestId: string): Promise<s
   return 'no further call with the old fencing token';
 }
 
-/** Killed at its first report, which may come before the machine or after it. */
+/** Kills the agent at its first report, before or after it creates the machine. */
 export async function killHalfWay(stage: CheckStage, requestId: string): Promise<string> {
   const { service, limits } = stage;
   let killed: Promise<void> | undefined;
@@ -128,7 +128,7 @@ export function countRegistrations({ service }: CheckStage, before: number): str
   return 'did not register again';
 }
 
-/** After a restart, which makes the agent send an inventory. */
+/** Restarts the agent to get a new inventory. */
 export async function findMissing(stage: CheckStage): Promise<string> {
   const missingIn = (machines: readonly Machine[]): string[] =>
     stage.refs.filter((ref) => !machines.some(({ machineRef }) => machineRef === ref));
@@ -140,7 +140,7 @@ export async function findMissing(stage: CheckStage): Promise<string> {
   return `${latest.length} machines`;
 }
 
-/** `first` is what was reported at the very first; the latest inventory shows what else there is. */
+/** Checks for duplicate machines. `first` is the machine that was first reported for the request. */
 export function findSurplus(stage: CheckStage, requestId: string, first: Machine): string {
   const { machineRef, machineId } = stage.machineFor(requestId);
   if (machineRef !== first.machineRef || machineId !== first.machineId) {

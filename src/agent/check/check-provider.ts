@@ -1,6 +1,6 @@
 /**
- * Walks an agent through the provider contract: it makes two machines, loses a lease and its server, is killed half-way, and
- * removes what it made. Each promise gets one verdict, and a broken one is kept from breaking those after it.
+ * Tests an agent against the provider contract: it creates two machines, loses a lease and its server, is killed midway, and
+ * removes the machines. Each requirement gets one verdict, and a failure does not affect later ones.
  */
 import { randomUUID } from 'node:crypto';
 import * as machines from './check-machines';
@@ -18,7 +18,7 @@ export class ProviderCheck {
     private readonly onVerdict: (verdict: Verdict) => void = () => undefined,
   ) {}
 
-  /** One verdict for each promise, in their order. The agent is stopped in the end. */
+  /** Returns one verdict per requirement, in order, and stops the agent. */
   async run(): Promise<Verdict[]> {
     try {
       await this.walk();

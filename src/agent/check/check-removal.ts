@@ -1,4 +1,4 @@
-/** Promises about the end of machines, and about a server that is away meanwhile. */
+/** Checks machine removal, including during a server outage. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '../../generated/proto/quorate/provider/v1/provider';
 import type { CheckStage } from './check-stage';
@@ -8,11 +8,11 @@ import { isSameMachine, uuidAt } from './talos-probe';
 
 const KNOCK_MS = 3_000;
 
-/** The server goes when the agent has begun to remove the machines. */
+/** Stops the server once the agent has started to remove the machines. */
 export async function goAwayMeanwhile(stage: CheckStage): Promise<string> {
   const { service, limits } = stage;
   const requests = stage.ordered;
-  // What was claimed and then forgotten comes back soon.
+  // Short leases, so that abandoned work is offered again soon.
   service.leaseSeconds = limits.leaseSeconds;
   requests.forEach((requestId) => stage.remove(requestId));
   const isBegun = (): boolean => requests.some((requestId) => service.attemptsOf(requestId) > 0);
@@ -25,7 +25,7 @@ export async function goAwayMeanwhile(stage: CheckStage): Promise<string> {
   return `after ${limits.awayMs / 1000} s`;
 }
 
-/** Of the machines that were reported. */
+/** Removes all reported machines. */
 export async function removeAll(stage: CheckStage): Promise<string> {
   const { refs } = stage;
   for (const requestId of stage.ordered.filter((one) => stage.hasMachine(one))) {
@@ -52,7 +52,7 @@ export async function removeAbsent(stage: CheckStage, requestIds: readonly strin
   return 'did';
 }
 
-/** Its address may be another machine's by now. */
+/** Another machine may have reused the address. */
 async function answersStill(machine: Machine): Promise<boolean> {
   const uuid = await uuidAt(talosEndpointOf(machine), KNOCK_MS).catch(() => '');
   return isSameMachine(machine.machineId, uuid);

@@ -1,4 +1,4 @@
-/** The agent under check, the server it sees, and the patience to wait for what it does. */
+/** The agent under test, its server, and helpers that wait for it. */
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   Action,
@@ -12,33 +12,33 @@ import { BrokenPromise } from './promises';
 const LOOK_EVERY_MS = 10;
 
 export interface CheckLimits {
-  /** For a call that is due. An inventory may be a minute away. */
+  /** Timeout for an expected call. An inventory can take a minute. */
   readonly callMs: number;
-  /** For a machine that is made or removed. */
+  /** Timeout to create or remove a machine. */
   readonly machineMs: number;
   /** Lifetime of the certificate that has to be renewed. */
   readonly certificateMs: number;
-  /** Of leases that work should outlast. */
+  /** A lease duration shorter than the work. */
   readonly leaseSeconds: number;
-  /** For how long the server is away. */
+  /** Duration of the simulated server outage. */
   readonly awayMs: number;
-  /** Until a request that failed is offered again. */
+  /** Delay before a failed request is offered again. */
   readonly retryMs: number;
 }
 
-/** `state` names the agent's state directory: another one is another agent without a memory. */
+/** `state` names the agent's state directory. A new name starts an agent without state. */
 export type StartAgent = (state: string) => RunningAgent;
 
 export class CheckStage {
-  /** By request, as the agent reported it last. */
+  /** The latest reported machine of each request. */
   private readonly machines = new Map<string, Machine>();
   /** Requests for machines. */
   readonly ordered: string[] = [];
   private agent: RunningAgent | undefined;
   private state = 'state';
-  /** Inventories before the present process. */
+  /** Number of inventories from earlier agent processes. */
   private earlier = 0;
-  /** References that were there before the check. */
+  /** References of machines that existed before the check. */
   foreign: readonly string[] = [];
 
   constructor(
@@ -72,19 +72,19 @@ export class CheckStage {
     this.agent = undefined;
   }
 
-  /** For what is tried next: a promise that was broken by ending is broken once. */
+  /** Restarts an agent that exited, so that one crash fails only one check. */
   ensureRunning(): void {
     if (this.agent === undefined || this.agent.ended !== undefined) {
       this.start();
     }
   }
 
-  /** Of the present process. */
+  /** Inventories from the current process. */
   get inventories(): readonly (readonly Machine[])[] {
     return this.service.inventories.slice(this.earlier);
   }
 
-  /** @throws BrokenPromise that says what did not happen. */
+  /** @throws BrokenPromise on timeout. */
   async until(what: string, is: () => boolean, ms: number): Promise<void> {
     const end = performance.now() + ms;
     while (!is()) {
@@ -99,13 +99,13 @@ export class CheckStage {
     }
   }
 
-  /** Until the request is over, whatever came of it. */
+  /** Waits until the request succeeds or fails. */
   async outcome(requestId: string, what: string, ms = this.limits.machineMs): Promise<Outcome | undefined> {
     await this.until(what, () => this.service.outcomeOf(requestId) !== undefined, ms);
     return this.service.outcomeOf(requestId);
   }
 
-  /** As the server does, it offers a request again that failed and may be tried again. */
+  /** Offers the request again after a retryable failure, as the server does. */
   async settle(requestId: string, wanted: Outcome, what: string): Promise<void> {
     const { service, limits } = this;
     const end = performance.now() + limits.machineMs;
@@ -154,12 +154,12 @@ export class CheckStage {
     this.service.ask(requestId, Action.ACTION_PROVISION, { name, clusterId: requestId, ...changes });
   }
 
-  /** Asks for the end of the machine, if there is one. */
+  /** Requests deprovisioning, if a machine exists. */
   remove(requestId: string): void {
     this.service.ask(requestId, Action.ACTION_DEPROVISION);
   }
 
-  /** Somebody pays for what broken promises left behind. */
+  /** Removes machines left by failed checks. */
   async clearUp(): Promise<void> {
     for (const requestId of this.ordered) {
       if (this.service.outcomeOf(requestId) !== 'deprovisioned') {
@@ -170,22 +170,19 @@ export class CheckStage {
     }
   }
 
-  /** What the provider has before it is asked for anything. */
+  /** Records the machines that existed before the check. */
   async rememberForeign(): Promise<void> {
     this.foreign = (await this.inventory(1).catch(() => [])).map(({ machineRef }) => machineRef);
   }
 
-  /**
-   * The inventory of a process that has just started. One that lags behind is forgiven, as by the server: when it is not as it
-   * should be, the next one counts.
-   */
+  /** The inventory of a newly started process. Like the server, it tolerates one outdated inventory and waits for the next. */
   async freshInventory(isRight: (machines: readonly Machine[]) => boolean): Promise<readonly Machine[]> {
     await this.restart();
     const first = await this.inventory(1);
     return isRight(first) ? first : await this.inventory(2).catch(() => first);
   }
 
-  /** The nth of the present process. */
+  /** The nth inventory of the current process. */
   async inventory(nth: number): Promise<readonly Machine[]> {
     const what = nth === 1 ? 'ReportInventory' : 'another ReportInventory';
     await this.until(what, () => this.inventories.length >= nth, this.limits.callMs);

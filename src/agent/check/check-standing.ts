@@ -1,4 +1,4 @@
-/** Promises about the agent's standing with the server: how it joins, stays known, and says that it lives. */
+/** Checks registration, certificate renewal and heartbeats. */
 import type { CheckStage } from './check-stage';
 import { BrokenPromise } from './promises';
 

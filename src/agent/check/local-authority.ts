@@ -1,4 +1,4 @@
-/** A certificate authority that lives as long as its process: for the server on this machine and the agents that join it. */
+/** An in-memory CA for the local test server and its agents. */
 import 'reflect-metadata'; // must come before @peculiar/x509, which throws without it
 import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
@@ -64,7 +64,7 @@ export class LocalAuthority {
     };
   }
 
-  /** Undefined: the request is not signed by its own key, or is none. */
+  /** Undefined if the request is malformed or not signed by its own key. */
   async signAgent(requestPem: string, ttlMs: number): Promise<SignedCertificate | undefined> {
     let request: x509.Pkcs10CertificateRequest;
     try {
@@ -88,10 +88,10 @@ export class LocalAuthority {
   ): Promise<x509.X509Certificate> {
     return x509.X509CertificateGenerator.create({
       serialNumber: newSerial(),
-      // Another name than the authority's, or it would count as self-signed.
+      // Must differ from the CA's subject, or it counts as self-signed.
       subject: 'CN=issued for the provider check',
       issuer: this.certificate.subjectName,
-      // A certificate's times have no fractions; what lasts seconds must not begin in the past.
+      // Certificate times are whole seconds, so a short-lived one must not be backdated.
       notBefore: new Date(Date.now() - (ttlMs > LEEWAY_MS ? LEEWAY_MS : 0)),
       notAfter: new Date(Date.now() + ttlMs),
       publicKey,
@@ -109,5 +109,5 @@ export class LocalAuthority {
 const newKeys = (): Promise<webcrypto.CryptoKeyPair> =>
   webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 
-/** Positive, and without a zero in front, which some drop and others keep. */
+/** Positive and without a leading zero, which some parsers drop. */
 const newSerial = (): string => `01${randomBytes(14).toString('hex')}`;

@@ -1,6 +1,6 @@
 /**
- * Quorate's side of the provider contract in memory, on real TLS: for tests of the SDK, and to check agents of others. It can
- * go away, take leases back and forget certificates, and it keeps what it was told.
+ * An in-memory provider server with real TLS, for SDK tests and the conformance check. It records calls, and can simulate
+ * outages, revoked leases and unknown certificates.
  */
 import {
   Server,
@@ -27,7 +27,7 @@ import { Refusal } from './refusal';
 
 const CONTRACT_VERSION = 'v1';
 const TALOS_VERSION = '1.13.9';
-/** Of the plain image, without extensions. */
+/** The schematic without extensions. */
 const SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 /** Field 1000 with four bytes, which no version of the contract has. */
 const UNKNOWN_FIELD = Buffer.from([0xc2, 0x3e, 4, 0x6e, 0x65, 0x77, 0x21]);
@@ -39,7 +39,7 @@ interface Asked {
   readonly request: MachineRequest;
   token: bigint;
   leasedUntil: number;
-  /** Of the present lease. */
+  /** Renewals of the current lease. */
   renewals: number;
   outcome: Outcome | undefined;
 }
@@ -67,16 +67,16 @@ export class LocalProviderService {
   deprovisioned: string[] = [];
   failures: ReportFailureRequest[] = [];
   stale: StaleCall[] = [];
-  /** Requests whose lease ran out under a holder that never renewed it. */
+  /** Requests whose lease expired without a renewal. */
   lapsed: string[] = [];
-  /** In words. */
+  /** Messages of rejected calls. */
   refusals: string[] = [];
   /** Offers work that it then refuses. */
   refusesClaims = false;
   refusesLeaseRenewals = false;
-  /** Speaks as a later server would: each answer has a field that this version of the contract does not know. */
+  /** Simulates a newer server by adding an unknown field to each response. */
   isNewer = false;
-  /** Called before a report about a request is looked at; when it throws, the report is lost on its way. */
+  /** Called before a report is handled. Throwing simulates a lost report. */
   beforeReport: (requestId: string) => void = () => undefined;
   port = 0;
   private readonly asked = new Map<string, Asked>();
@@ -102,10 +102,10 @@ export class LocalProviderService {
     return `localhost:${this.port}`;
   }
 
-  /** Again on the same port after `goAway`. */
+  /** Listens again on the same port after `goAway`. */
   async arrive(): Promise<void> {
     const credentials = ServerCredentials.createSsl(Buffer.from(this.caPem), [this.pair], true);
-    // Register comes without a certificate, and grpc-js has no option that asks for one and lets it be absent.
+    // Register has no client certificate, and grpc-js has no option for optional ones.
     const inner = credentials as unknown as { _getConstructorOptions(): object };
     Object.assign(inner._getConstructorOptions(), { rejectUnauthorized: false });
     const server = new Server();
@@ -127,12 +127,12 @@ export class LocalProviderService {
     this.known.clear();
   }
 
-  /** Another agent got it: the next report of the present holder is stale. */
+  /** Simulates a takeover: the current holder's next report is stale. */
   stealLease(requestId: string): void {
     this.find(requestId).token += 1n;
   }
 
-  /** As after the end of the lease: whoever asks next may claim it. */
+  /** Expires the lease, so that any agent may claim the request. */
   endLease(requestId: string): void {
     this.find(requestId).leasedUntil = 0;
     this.wake();
@@ -153,7 +153,7 @@ export class LocalProviderService {
     return this.asked.get(requestId)?.request.attempt ?? 0;
   }
 
-  /** The same id again is the same request, for another action or once more; it names the machine that was told. */
+  /** Creates a request, or reuses the one with this ID and its reported machine. */
   ask(requestId: string, action = Action.ACTION_PROVISION, changes: Partial<MachineRequest> = {}): void {
     const before = this.asked.get(requestId);
     const request: MachineRequest = {

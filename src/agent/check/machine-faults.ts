@@ -1,4 +1,4 @@
-/** What the server would refuse of a machine's description, or could not use. */
+/** Validates reported machine details as the server does. */
 import { isIP } from 'node:net';
 import type { Machine } from '../../generated/proto/quorate/provider/v1/provider';
 
@@ -25,7 +25,7 @@ export function machineFaults(machine: Machine): string[] {
   return rules.flatMap(([isKept, fault]) => (isKept ? [] : [fault]));
 }
 
-/** host:port at which Quorate would look for the machine. */
+/** The host:port that Quorate would dial. */
 export function talosEndpointOf({ talosEndpoint, addresses: [first = ''] }: Machine): string {
   return talosEndpoint || `${first.includes(':') ? `[${first}]` : first}:${TALOS_PORT}`;
 }

@@ -10,7 +10,7 @@ import { HEADER, printVerdict } from './print-verdict';
 import { readCheckOptions, USAGE, UsageError, type CheckOptions } from './read-check-options';
 
 const AWAY_MS = 2_000;
-/** As the server's first. */
+/** The server's first retry delay. */
 const RETRY_MS = 5_000;
 
 async function main(): Promise<void> {
@@ -55,7 +55,7 @@ const limitsOf = (options: CheckOptions): CheckStage['limits'] => ({
   retryMs: RETRY_MS,
 });
 
-/** With the environment that Quorate's own agents have, and what the provider needs of the caller's. */
+/** Starts the agent with the AGENT_* variables and the caller's environment. */
 function start(
   { command, args, site }: CheckOptions,
   service: LocalProviderService,

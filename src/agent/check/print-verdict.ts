@@ -1,4 +1,4 @@
-/** One row per promise: whether it is kept, what it is, where the contract says so, and what was seen. */
+/** One row per requirement: result, description, place in the contract, and observation. */
 import { PROMISES, type Verdict } from './promises';
 
 const rows = Object.values(PROMISES);

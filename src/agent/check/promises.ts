@@ -1,4 +1,4 @@
-/** What the provider contract asks of an agent, and Quorate counts on. Each is said in provider.proto, at `source`. */
+/** The requirements of the provider contract. `source` says where provider.proto states each. */
 
 export const PROMISES = {
   join: {
@@ -58,12 +58,12 @@ export const PROMISE_NAMES = Object.keys(PROMISES) as PromiseName[];
 
 export interface Verdict {
   readonly promise: PromiseName;
-  /** Untried: an earlier one that is broken left nothing to try it on. Skipped: optional, and not supported. */
+  /** Untried: blocked by an earlier failure. Skipped: optional and unsupported. */
   readonly is: 'kept' | 'broken' | 'untried' | 'skipped';
   readonly seen: string;
 }
 
-/** Its message is what was seen instead. */
+/** A failed requirement. The message says what was observed. */
 export class BrokenPromise extends Error {
   override readonly name = 'BrokenPromise';
 }

@@ -29,7 +29,10 @@ export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
-/** Undefined: help was asked for. @throws UsageError */
+/**
+ * Undefined for --help.
+ * @throws UsageError
+ */
 export function readCheckOptions(argv: readonly string[]): CheckOptions | undefined {
   const { values, positionals } = parse(argv);
   if (values.help) {

@@ -1,4 +1,4 @@
-/** Asks a machine without a config who it is, as Quorate does before it sends one. */
+/** Reads the UUID of a machine in maintenance mode, as Quorate does before sending a config. */
 import { createSecureContext } from 'node:tls';
 import { ChannelCredentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { parse } from 'yaml';
@@ -10,13 +10,13 @@ const REQUEST = {
   id: 'systeminformation',
   options: undefined,
 };
-// A server name must not be an address, and in maintenance mode the certificate says nothing.
+// SNI must not be an IP address, and the maintenance certificate is not verified.
 const OPTIONS = { 'grpc.ssl_target_name_override': 'talos', 'grpc.enable_http_proxy': 0 };
 
-/** Without looking at the authorities of the system, which takes long and of which none is asked. */
+/** Shared, because loading the system CAs is slow and they are not used. */
 const ofNobody = createSecureContext({ minVersion: 'TLSv1.2' });
 
-/** The UUID that the machine at host:port tells. Rejects with grpc's ServiceError when no Talos answers in time. */
+/** The UUID of the machine at host:port. Rejects with a ServiceError on timeout. */
 export async function uuidAt(endpoint: string, timeoutMs: number): Promise<string> {
   const credentials = ChannelCredentials.createFromSecureContext(ofNobody, {
     rejectUnauthorized: false,
@@ -36,7 +36,7 @@ export async function uuidAt(endpoint: string, timeoutMs: number): Promise<strin
   }
 }
 
-/** Old firmware writes the first three fields the other way round; Quorate takes either. */
+/** Old firmware byte-swaps the first three fields; Quorate accepts both forms. */
 export function isSameMachine(id: string, uuid: string): boolean {
   const [told, own] = [id.toLowerCase(), uuid.toLowerCase()];
   const turned = own

@@ -1,4 +1,4 @@
-/** The key and the certificate by which the server knows this agent. */
+/** The agent's client key and certificate. */
 import 'reflect-metadata'; // must come before @peculiar/x509, which throws without it
 import { createPrivateKey, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
@@ -14,7 +14,7 @@ const SHORTEST_RENEWAL_MS = 500;
 export interface AgentIdentity {
   readonly keyPem: string;
   readonly certificatePem: string;
-  /** As the server told it: trusted besides the file, so that a root can be exchanged. */
+  /** The CA sent by the server. Trusted in addition to the CA file, to allow rotation. */
   readonly caPem: string;
   readonly agentId: string;
   readonly providerId: string;

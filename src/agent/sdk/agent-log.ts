@@ -1,4 +1,4 @@
-/** JSON lines with pino's level numbers. Nothing secret is ever handed to it: no tokens, no keys, no error objects. */
+/** JSON lines with pino's level numbers. Never pass it tokens, keys or error objects. */
 
 const LEVELS = { debug: 20, info: 30, warn: 40, error: 50 } as const;
 export type LogLevel = keyof typeof LEVELS;

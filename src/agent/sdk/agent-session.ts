@@ -1,4 +1,4 @@
-/** The agent's standing with the server: it registers, renews its certificate, and registers again when it is refused. */
+/** Registers the agent, renews its certificate, and registers again after a rejection. */
 import { status } from '@grpc/grpc-js';
 import { readFile } from 'node:fs/promises';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
@@ -11,9 +11,9 @@ import { isAborted, pause, throwIfAborted, unlessAborted } from './wait';
 
 const CALL_MS = 10_000;
 const CONTRACT_VERSIONS = ['v1'];
-/** Calls come in bursts: for so long after a look at the certificate another one tells nothing new. */
+/** How long a certificate check stays valid, because calls come in bursts. */
 const SOUND_MS = 1_000;
-/** Nobody notices a changed wall clock during one long timer. */
+/** One long timer would miss a change of the wall clock. */
 const LONGEST_NAP_MS = 30_000;
 
 export interface SessionOptions {
@@ -38,7 +38,7 @@ export class AgentSession {
   /** What `standing` resolved to, undefined while a registration is under way. */
   private live: Standing | undefined;
   private sound: { readonly standing: Standing; readonly until: number } | undefined;
-  /** Not reset by a registration: a certificate that is refused at once must not make a loop. */
+  /** Not reset by a registration, so that an immediately rejected certificate causes no busy loop. */
   private readonly registration = new BackOff({ firstMs: 500, maxMs: 5_000 });
   private readonly refusal = new BackOff({ firstMs: 2_000, maxMs: 60_000 });
   private mustWaitMs = 0;
@@ -47,7 +47,7 @@ export class AgentSession {
 
   constructor(private readonly options: SessionOptions) {}
 
-  /** Waits for a registration if need be; past that, one attempt. */
+  /** Waits for registration if needed, then makes one attempt. */
   async call<Req, Res>(method: Method<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
     const { identity, connection } = await unlessAborted(this.stand(), limits.signal);
     try {
@@ -118,7 +118,7 @@ export class AgentSession {
     log.info('certificate renewed');
   }
 
-  /** One registration at a time, whoever asks for it. */
+  /** Concurrent callers share one registration. */
   private async stand(): Promise<Standing> {
     throwIfAborted(this.options.signal);
     this.standing ??= this.establish();
@@ -210,7 +210,7 @@ export class AgentSession {
       case status.UNIMPLEMENTED:
         log.error('the server rejected the registration', { reason: wordsOf(error) });
         return this.refusal.nextMs();
-      case undefined: // no answer of the server: the CA file or the state directory
+      case undefined: // a local error: the CA file or the state directory
         log.error('cannot register', { reason: wordsOf(error) });
         return this.refusal.nextMs();
       default:
@@ -267,7 +267,7 @@ export class AgentSession {
     }
   }
 
-  /** Said once, however long it lasts. */
+  /** Logs once per outage. */
   private missed(error: unknown): void {
     if (!this.isAway) {
       this.isAway = true;

@@ -20,14 +20,14 @@ import { isAborted, limitTime, pause, unlessAborted } from './wait';
 const CALL_MS = 10_000;
 const POLL_SECONDS = 20;
 const INVENTORY_MS = 60_000;
-/** When the server does not say; three of them are missed before the provider counts as offline. */
+/** The default interval. After three missed heartbeats the provider counts as offline. */
 const HEARTBEAT_SECONDS = 10;
 const DISK_SWEEP_MS = 10 * 60_000;
 const DRAIN_MS = 10_000;
-/** Longer than any machine takes that comes at all. */
+/** Longer than any successful provisioning. */
 const WORK_LIMIT_MS = 2 * 3_600_000;
 const LIST_LIMIT_MS = 10 * 60_000;
-/** For work that was told to stop. */
+/** Grace period for aborted work. */
 const LAST_BREATH_MS = 1_000;
 
 export interface AgentOptions {
@@ -54,7 +54,7 @@ export class Agent {
   private readonly log: AgentLog;
   /** No new work. */
   private readonly stopping = new AbortController();
-  /** Ends what is under way. */
+  /** Aborts work in flight. */
   private readonly ending = new AbortController();
   private readonly inFlight = new Map<string, Promise<void>>();
   private readonly maxInFlight: number;
@@ -82,7 +82,7 @@ export class Agent {
     this.supportsPower = powerControl !== undefined;
   }
 
-  /** Returns at once; the server may be away for as long as it likes. */
+  /** Returns at once, even if the server is unavailable. */
   start(): void {
     const stopping = this.stopping.signal;
     const ending = this.ending.signal;
@@ -102,7 +102,7 @@ export class Agent {
     }
   }
 
-  /** Takes no new work and waits for what is in flight, though not for long: the next holder adopts what is left. */
+  /** Stops claiming, and waits briefly for work in flight. The next lease holder adopts the rest. */
   stop(): Promise<void> {
     this.stopped ??= this.drain();
     return this.stopped;
@@ -119,7 +119,7 @@ export class Agent {
 
   private async settleWithin(ms: number): Promise<void> {
     const settled = new AbortController();
-    // The loops of polls and inventories first: what is just being claimed joins the work in flight.
+    // Stop the poll and inventory loops first, so that pending claims count as work in flight.
     void Promise.all(this.loops.slice(0, 2))
       .then(() => Promise.all([...this.inFlight.values(), ...(this.power?.inFlight ?? [])]))
       .then(() => {
@@ -128,7 +128,7 @@ export class Agent {
     await pause(ms, settled.signal);
   }
 
-  /** `task` says how long to wait before it is done again; when it fails, the back-off does. Never rejects. */
+  /** Repeats `task` after the delay that it returns, or after a backoff if it fails. Never rejects. */
   private async repeat(
     signal: AbortSignal,
     limits: { firstMs: number; maxMs: number },
@@ -165,7 +165,7 @@ export class Agent {
     const { work } = await this.session.call(ProviderServiceService.pollMachineRequests, request, limits);
     const fresh = work.filter(({ requestId }) => !this.inFlight.has(requestId)).slice(0, free);
     const claims = await Promise.all(fresh.map((pending) => this.claim(pending)));
-    // Work that is offered and then refused would make a loop without a pause.
+    // Pause if every claim was refused, to avoid a busy loop.
     return work.length > 0 && !claims.includes(true) ? 'back-off' : 0;
   }
 

@@ -1,4 +1,4 @@
-/** Growing pauses between attempts, capped, with jitter: many agents must not come back in step. */
+/** Capped exponential backoff with jitter, so that agents do not retry in step. */
 
 export interface BackOffLimits {
   readonly firstMs: number;
@@ -13,7 +13,7 @@ export class BackOff {
     private readonly random: () => number = Math.random,
   ) {}
 
-  /** Between half and all of what this failure deserves; never less than half of the first pause. */
+  /** A random delay between half and all of the current backoff. */
   nextMs(): number {
     // Past 2^30 the cap has long been reached; the exponent itself must not overflow.
     const full = Math.min(this.limits.firstMs * 2 ** Math.min(this.failures, 30), this.limits.maxMs);

@@ -1,6 +1,6 @@
 /**
- * The root of the server's certificate, from the server itself. What answers first is trusted from then on, as by SSH: the
- * join token goes to whoever that is. Over https:// a stranger cannot be it; over http:// only the network keeps him out.
+ * Fetches the server's CA and trusts it on first use, as SSH does. That server receives the join token. Over http:// only
+ * the network prevents impersonation.
  */
 import { mkdir, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -14,14 +14,14 @@ const CALL_MS = 10_000;
 
 export interface CaSource {
   readonly caUrl: string;
-  /** Kept: a root that changes later is refused until somebody removes this file. */
+  /** A later, different CA is refused until this file is removed. */
   readonly caFile: string;
   readonly log: AgentLog;
   readonly signal: AbortSignal;
   readonly backOff?: BackOff;
 }
 
-/** Tries until it has the file, or the signal is aborted: the server may be away for as long as it likes. */
+/** Retries until the file exists or the signal is aborted. */
 export async function fetchCa({
   caUrl,
   caFile,

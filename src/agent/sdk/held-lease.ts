@@ -1,4 +1,4 @@
-/** A lease that is kept alive: its signal is aborted the moment that it may no longer be ours. */
+/** Renews a lease, and aborts its signal as soon as the lease may be lost. */
 import { ProviderServiceService, type Lease } from '../../generated/proto/quorate/provider/v1/provider';
 import type { AgentSession } from './agent-session';
 import { BackOff } from './back-off';
@@ -39,7 +39,7 @@ export class HeldLease {
     return this.lease.fencingToken;
   }
 
-  /** Also without its timer: the process may have slept. */
+  /** Checks the clock too, because the process may have been suspended. */
   get isHeld(): boolean {
     if (performance.now() >= this.endsAtMs) {
       this.lose('the lease expired');
@@ -60,7 +60,7 @@ export class HeldLease {
     this.released.abort();
   }
 
-  /** Sends a report again and again while the server is away and the lease lives. Rejects when either refuses. */
+  /** Retries a report while the server is unavailable. Rejects on a refusal or a lost lease. */
   async report<T>(send: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const backOff = new BackOff({ firstMs: 250, maxMs: 3_000 });
     for (;;) {

@@ -1,4 +1,4 @@
-/** Keeps the agent's identity over restarts. One file, replaced as a whole: a key never meets a foreign certificate. */
+/** Stores the agent's identity in one atomically replaced file, so that key and certificate always match. */
 import { mkdir, open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
 import type { AgentIdentity } from './agent-identity';

@@ -1,4 +1,4 @@
-/** What an infrastructure has to implement to give machines to Quorate. Everything else the SDK does. */
+/** The interface that an infrastructure provider implements. The SDK does the rest. */
 
 export interface MachineShape {
   readonly cpus: number;
@@ -8,15 +8,15 @@ export interface MachineShape {
 
 export interface WorkRequest {
   readonly id: string;
-  /** DNS label, unique for the provider. Tag the machine with it: it is how a half-made machine is found again. */
+  /** DNS label, unique for the provider. Tag the machine with it, to find a partly created machine again. */
   readonly name: string;
   readonly shape: MachineShape;
   readonly talosVersion: string;
   readonly schematicId: string;
-  /** An earlier lease holder made, or began to make, this machine: adopt it, make no second one. */
+  /** An earlier lease holder started to create this machine. Adopt it; do not create another. */
   readonly machineRef?: string;
   readonly attempt: number;
-  /** Of the other machines of its set; `leastUsedDomain` says where to make this one. */
+  /** Failure domains of the set's other machines; see `leastUsedDomain`. */
   readonly peerFailureDomains: readonly string[];
   readonly ordinal: number;
   /** Shared by the machines of one cluster, for anti-affinity and network isolation. Older servers omit it. */
@@ -40,12 +40,9 @@ export interface JoinConfiguration {
 
 export interface Work {
   readonly request: WorkRequest;
-  /**
-   * Aborted when the lease is lost, the agent stops, or after two hours: cause nothing any more, another agent may be at it
-   * already.
-   */
+  /** Aborted when the lease is lost, the agent stops, or after two hours. Stop all work: another agent may have taken over. */
   readonly signal: AbortSignal;
-  /** Say the machine's reference as soon as one exists. Throws when the lease is lost. */
+  /** Report the machine's reference as soon as it exists. Throws when the lease is lost. */
   readonly progress: (
     step: string,
     index: number,
@@ -68,7 +65,7 @@ export interface InventoryMachine {
   readonly kubernetesEndpoint?: string;
   /** A zone or a rack, when the provider has several. */
   readonly failureDomain?: string;
-  /** Request that the machine was made for; absent when nobody asked for it. */
+  /** The request for this machine; absent if it was not requested. */
   readonly requestId?: string;
   /** It was booted with `WorkRequest.join`, and needs no address. */
   readonly linked?: boolean;
@@ -101,13 +98,13 @@ export interface PowerControl {
   cycle(machine: PowerTarget, signal: AbortSignal): Promise<void>;
 }
 
-/** Calls may be repeated at any time, also after a crash half-way: each looks at what exists before it acts. */
+/** Calls must be idempotent: they may be repeated at any time, including after a crash. */
 export interface InfraProvider {
   /** Resolves when the machine exists and its Talos API can be reached. */
   provision(work: Work): Promise<ProvisionedMachine>;
-  /** Resolves when the machine is gone; also when it never existed. */
+  /** Resolves when the machine is destroyed, or if it never existed. */
   deprovision(work: Work): Promise<void>;
-  /** Every machine of this provider, whoever asked for it, including those that are stopped or have no address. */
+  /** All machines of this provider, including unrequested and stopped ones and those without an address. */
   list(signal: AbortSignal): Promise<readonly InventoryMachine[]>;
   /** Lets Quorate power-cycle a hung machine, and confirm that a machine is down before replacing it. */
   readonly powerControl?: PowerControl;
@@ -128,7 +125,7 @@ export type ProviderErrorCode = (typeof PROVIDER_ERROR_CODES)[number];
 
 export interface RetryAdvice {
   readonly retryable?: boolean;
-  /** Not before; absent leaves the pace to the server. */
+  /** Minimum retry delay. If absent, the server's backoff applies. */
   readonly retryAfterSeconds?: number;
 }
 

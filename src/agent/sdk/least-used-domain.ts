@@ -1,9 +1,8 @@
 import type { WorkRequest } from './infra-provider';
 
 /**
- * Where to make a machine so that those of its set spread over the failure domains of the provider: in the one with the
- * fewest of them. Requests that are served at the same moment do not choose the same of several equal ones.
- * @param domains all that the provider has, always in the same order.
+ * Picks the failure domain with the fewest machines of the set. Concurrent requests break ties differently.
+ * @param domains all of the provider's domains, in a stable order.
  */
 export function leastUsedDomain(
   domains: readonly string[],

@@ -2,7 +2,7 @@
 import { Client, credentials, Metadata, status, type ChannelOptions, type ServiceError } from '@grpc/grpc-js';
 import { reasonOf } from './wait';
 
-/** A server that comes back should be found at once; a peer that vanished without a word, within a minute. */
+/** Reconnect quickly, and detect a dead peer within a minute. */
 const OPTIONS: ChannelOptions = {
   'grpc.keepalive_time_ms': 30_000,
   'grpc.keepalive_timeout_ms': 10_000,
@@ -35,7 +35,7 @@ export class ProviderConnection {
   private calls = 0;
   private isRetired = false;
 
-  /** Without a key only `Register` is answered. */
+  /** Without a key, only `Register` succeeds. */
   constructor(endpoint: string, caPem: string, key?: ClientKey) {
     const ca = Buffer.from(caPem);
     const secure =
@@ -102,13 +102,13 @@ export class ProviderConnection {
   }
 }
 
-/** Undefined for what is no answer of a call. */
+/** Undefined if the error is not a gRPC status. */
 export function statusOf(error: unknown): number | undefined {
   const code: unknown = error instanceof Error && 'code' in error ? error.code : undefined;
   return typeof code === 'number' ? code : undefined;
 }
 
-/** The server's own words, without the code in front. A failed `fetch` says why in its cause alone. */
+/** The error message without its status prefix. For a failed `fetch`, its cause. */
 export function wordsOf(error: unknown): string {
   if (!(error instanceof Error)) {
     return String(error);
@@ -120,7 +120,7 @@ export function wordsOf(error: unknown): string {
   return cause?.message || cause?.code || error.message;
 }
 
-/** Nothing is wrong with the call itself: the same may succeed later. */
+/** Whether the error is transient. */
 export function isPassing(error: unknown): boolean {
   switch (statusOf(error)) {
     case status.UNAVAILABLE:

@@ -1,4 +1,4 @@
-/** Does what one claimed request asks for, and reports how it went. */
+/** Executes one claimed request and reports the result. */
 import { status } from '@grpc/grpc-js';
 import {
   Action,
@@ -35,7 +35,7 @@ const FAILURE_CODES: Readonly<Record<ProviderErrorCode, FailureCode>> = {
   INTERNAL: FailureCode.FAILURE_CODE_INTERNAL,
 };
 
-/** Apart from errors of the provider, which may well speak gRPC to its infrastructure. */
+/** Distinct from provider errors, which may also be gRPC errors. */
 class ReportRefusedError extends Error {
   override readonly name = 'ReportRefusedError';
 
@@ -52,13 +52,13 @@ export interface WorkContext {
   readonly session: AgentSession;
   readonly lease: HeldLease;
   readonly log: AgentLog;
-  /** The agent stops: leave everything as it is, the next holder adopts it. */
+  /** Aborted on shutdown. The next lease holder adopts the work. */
   readonly stop: AbortSignal;
-  /** An infrastructure that never answers must not hold a request for ever: its lease is renewed as long as it is at work. */
+  /** Limits hung work, whose lease would otherwise be renewed forever. */
   readonly limitMs: number;
 }
 
-/** Never rejects. A lost lease ends it without a word to the server. */
+/** Never rejects. Reports nothing after a lost lease. */
 export async function runWork(context: WorkContext, request: MachineRequest): Promise<void> {
   const { lease, log, stop, limitMs } = context;
   const late = new ProviderError('DEPENDENCY', 'the infrastructure request timed out');
@@ -85,7 +85,7 @@ async function perform(context: WorkContext, request: MachineRequest, signal: Ab
   const work = workOf(context, request, signal);
   switch (request.action) {
     case Action.ACTION_PROVISION: {
-      // A provider that does not look at the signal must not hold the agent up.
+      // A provider that ignores the signal must not block the agent.
       const { patches = [], ...machine } = await unlessAborted(provider.provision(work), signal);
       const report = {
         requestId,
@@ -129,7 +129,7 @@ function workOf(context: WorkContext, request: MachineRequest, signal: AbortSign
         if (!(error instanceof ReportRefusedError && error.isAboutContent)) {
           throw error;
         }
-        // Progress is for people: a text that the server does not take must not cost the machine.
+        // A rejected progress message must not fail the provisioning.
         log.warn('the server rejected the progress report', { step, reason: wordsOf(error) });
       }
     },
@@ -176,7 +176,7 @@ async function fail(context: WorkContext, error: unknown): Promise<void> {
   }
 }
 
-/** What an unforeseen error says may be anything, so its words stay in the agent's own log. */
+/** An unexpected error may contain secrets, so its message stays in the agent's log. */
 function toProviderError(error: unknown): ProviderError {
   if (error instanceof ProviderError) {
     return error;

@@ -1,9 +1,9 @@
-/** Waiting that an abort signal ends. */
+/** Abortable waits. */
 
 /** Timers longer than this overflow in Node and fire at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** Resolves after the time, or at once when the signal is aborted; look at the signal afterwards. */
+/** Resolves after the delay, or at once on abort. Check the signal afterwards. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
@@ -20,9 +20,7 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/**
- * Rejects with the signal's reason when it is aborted first. The promise runs on, its late result or failure unheard.
- */
+/** Rejects with the signal's reason on abort. The promise continues, and its result is ignored. */
 export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => {
@@ -40,7 +38,7 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
   });
 }
 
-/** Aborted as soon as one of the signals is, or after the time, with `late`. To be ended with what it limits. */
+/** Aborts when any signal does, or with `late` on timeout. End it when the work is done. */
 export function limitTime(
   ms: number,
   signals: readonly AbortSignal[],
@@ -62,7 +60,7 @@ export function throwIfAborted(signal: AbortSignal): void {
   }
 }
 
-/** Asked again after an `await`, which the compiler takes for settled. */
+/** A function, so that TypeScript does not narrow the flag across an `await`. */
 export function isAborted(signal: AbortSignal): boolean {
   return signal.aborted;
 }

@@ -1,6 +1,6 @@
 /**
- * Machines that took somebody's place since the backup: no row owns them, and they know whose they are. One that answers to
- * the certificates of a cluster is a machine of that cluster.
+ * Adopts machines created since the platform backup. A machine that accepts a cluster's certificates belongs to that
+ * cluster.
  */
 import { adoptMachine, type StrangeMachine } from '../../infrastructure/prisma/providers/adopt-machine';
 import type { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
@@ -14,7 +14,7 @@ export interface AdoptionTools {
   readonly talos: TalosMachines;
 }
 
-/** @returns whom it belongs to now; undefined when it answers to none of them. */
+/** @returns the machine's cluster, or undefined if none matches. */
 export async function findItsCluster(
   { system, secrets, talos }: AdoptionTools,
   machine: StrangeMachine,

@@ -1,4 +1,4 @@
-/** What the commands of operators work with; opened for one command. */
+/** The dependencies of admin commands, opened for one command. */
 import { PgPlatformRecords } from '../../infrastructure/prisma/platform-backups/export-platform-records';
 import { AppPrisma, SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
 import { PrismaAuditLog } from '../../infrastructure/prisma/audit/prisma-audit-log';
@@ -20,7 +20,7 @@ import type { AdoptionTools } from './adopt-machines';
 import { useLinkDialer } from '../../platform/network/machine-dialer';
 
 const now = (): Date => new Date();
-/** Only a new cluster is given one, and none is made here. */
+/** Only new clusters need a key, and this tool creates none. */
 const serviceAccountKeys = { take: () => Promise.reject(new Error('quorate-admin cannot create clusters')) };
 
 export interface OpenPlatform {

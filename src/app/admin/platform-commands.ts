@@ -1,4 +1,4 @@
-/** `quorate-admin platform`: what its operators do with the platform's own data, on one of its hosts. */
+/** `quorate-admin platform`: back up and restore the platform database. */
 import type { Command } from 'commander';
 import { counted } from '../../domain/shared/counted';
 import { DomainError } from '../../domain/shared/errors';
@@ -57,7 +57,7 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
 async function restore(open: OpenPlatform, id: string | undefined, say: Say): Promise<void> {
   const { archive } = open.backups();
   const backup = await choose(archive, id);
-  // Nothing of it is used before its last byte was seen.
+  // Verify the whole backup before using it.
   await archive.verify(backup.id);
   const { backupAt, rows } = await importPlatformRecords(
     { ownerUrl: open.ownerUrl() },

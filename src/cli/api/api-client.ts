@@ -16,14 +16,14 @@ type Query = Readonly<Record<string, string | undefined>>;
 export interface CallOptions {
   readonly query?: Query;
   readonly body?: unknown;
-  /** Of the object as it was read: refused when somebody has changed it since. */
+  /** The version that was read. The call fails if the object has changed since. */
   readonly version?: number;
   readonly timeoutMs?: number;
-  /** Cuts the call off. */
+  /** Aborts the call. */
   readonly signal?: AbortSignal;
 }
 
-/** The server did not answer at all; whoever waits for something may try again. */
+/** The server did not respond. Waiting commands may retry. */
 export class UnreachableError extends CliError {
   constructor(endpoint: string, error: unknown) {
     super(`${endpoint} cannot be reached`, {
@@ -90,7 +90,7 @@ export class ApiClient {
     return items.slice(0, limit);
   }
 
-  /** A long answer, piece by piece as it comes. Throws UnreachableError when it breaks off. */
+  /** Streams a response. Throws UnreachableError if it is interrupted. */
   async *stream(path: string, signal?: AbortSignal): AsyncGenerator<string> {
     const url = new URL(`${this.target.endpoint}/api/v1/${path}`);
     const decoder = new TextDecoder();
@@ -99,7 +99,7 @@ export class ApiClient {
     }
   }
 
-  /** What a link of the server leads to, on the way that this command takes to it: the link is made for others. */
+  /** Downloads a server link through the CLI's own endpoint, which may differ from the link's host. */
   follow(link: string): AsyncGenerator<Uint8Array> {
     return this.pieces(new URL(`${this.target.endpoint}${new URL(link).pathname}`), {});
   }

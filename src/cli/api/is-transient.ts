@@ -2,7 +2,7 @@ import { CliError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import { ApiError } from './read-problem';
 
-/** What a restart or an overload of the server looks like from here; everything else is an answer. */
+/** Whether the error looks like a server restart or overload. */
 export const isTransient = (error: unknown): error is CliError =>
   error instanceof CliError &&
   (error.exitCode === EXIT.unreachable ||

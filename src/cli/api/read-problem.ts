@@ -1,4 +1,4 @@
-/** RFC 9457 problems as three kinds of lines: what, why with the place of each fault, what to do. */
+/** Formats an RFC 9457 problem: the message, each error with its location, and the fix. */
 import { CliError } from '../cli-error';
 import { exitCodeOfStatus } from '../exit-codes';
 import type { Violation } from './api-types';
@@ -20,7 +20,7 @@ export function violationLine({ file, line, column, path, reason, remedy }: Viol
   return `${where === '' ? '' : `${where}: `}${reason}${fix}`;
 }
 
-/** The first faults often cause the others; whoever wants all of them asks for JSON. */
+/** Later errors often follow from the first. JSON output has all of them. */
 const SHOWN = 10;
 
 function violationLines(errors: readonly Violation[]): string[] {
@@ -31,7 +31,7 @@ function violationLines(errors: readonly Violation[]): string[] {
   ];
 }
 
-/** The help of some problems speaks to programs, of `errors[]`; people have just read those lines. */
+/** Replaces help text that refers to `errors[]`, which the terminal has just shown. */
 const nextOf = (help: string): string =>
   help.startsWith('errors[]') ? 'fix the errors above; nothing was changed' : help;
 
@@ -68,7 +68,7 @@ export function toApiError(status: number, body: string, requestId: string | und
     const parsed = JSON.parse(body) as Problem;
     return new ApiError(status, { ...(requestId === undefined ? {} : { requestId }), ...parsed });
   } catch {
-    // Something before the server answered: a proxy, or another program on that port.
+    // The response came from a proxy or another program on that port.
     const problem: Problem = {
       detail: 'the response is not from a Quorate server',
       help: 'check the endpoint',

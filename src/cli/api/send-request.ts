@@ -1,4 +1,4 @@
-/** HTTP by Node's older client: loading `fetch` costs more time than all the rest of a command. */
+/** Uses node:http, because loading `fetch` takes longer than the rest of a command. */
 import type { IncomingMessage } from 'node:http';
 
 interface Request {
@@ -15,7 +15,7 @@ export async function sendRequest(
 ): Promise<IncomingMessage> {
   const { request } = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
   return new Promise((resolve, reject) => {
-    // A connection of its own: a kept one may be closed by the server at the moment of its next use.
+    // No keep-alive: the server could close a reused connection mid-request.
     const sent = request(url, { method, headers, agent: false, ...(signal && { signal }) }, resolve);
     sent.on('error', reject);
     sent.end(body);

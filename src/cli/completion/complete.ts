@@ -1,4 +1,4 @@
-/** What the last of some words may become: commands, flags, and names that the server or the configuration knows. */
+/** Completes the last word: commands, flags, and names from the server or the configuration. */
 import type { Command, Option } from 'commander';
 import { plain } from '../output/plain-text';
 import { FORMATS } from '../output/print-result';
@@ -76,8 +76,8 @@ async function candidates(terminal: Terminal, typed: Typed, last: string): Promi
 }
 
 /**
- * One candidate a line, with a tab before what it is. `words` are all behind `quorate`; the last is the one that is being
- * typed, empty when it has not begun.
+ * Returns one candidate per line, with a tab before its description. `words` follow `quorate`; the last one is being typed
+ * and may be empty.
  */
 export async function completionLines(
   terminal: Terminal,

@@ -1,4 +1,4 @@
-/** What a shell needs to ask this command for completions: the words so far go out, one candidate a line comes back. */
+/** Shell completion scripts. They pass the typed words to the CLI and read one candidate per line. */
 import path from 'node:path';
 import { FILES } from './complete';
 

@@ -1,14 +1,14 @@
-/** Names that the server or the configuration knows, for completion. Without an answer there are none: nobody reads errors between keys. */
+/** Names from the server or the configuration, for completion. Errors yield no names. */
 import type * as api from '../api/api-types';
 import { ApiClient } from '../api/api-client';
 import { readConfigFile } from '../config/config-file';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import type { Terminal } from '../terminal/terminal';
 
-/** Whoever types waits no longer. */
+/** Timeout for interactive completion. */
 const PATIENCE_MS = 1000;
 
-/** Below the tenant, or, with a slash before it, of the whole installation. */
+/** Paths are relative to the tenant, or to the API root with a leading slash. */
 type Read = (path: string) => Promise<unknown>;
 type Name = readonly [word: string, about: string];
 
@@ -29,7 +29,7 @@ const clusters = listed(
   (c: api.Cluster) => [c.name, c.state],
 );
 
-/** By what arguments and flags are called. `owner` is the argument before. */
+/** Keyed by argument or flag name. `owner` is the preceding argument. */
 const SOURCES: Readonly<Record<string, (read: Read, owner: string) => Promise<Name[]>>> = {
   cluster: clusters,
   operation: listed(

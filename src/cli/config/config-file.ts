@@ -1,4 +1,4 @@
-/** The user's contexts: `$XDG_CONFIG_HOME/quorate/config.yaml`, readable by nobody else since it holds tokens. */
+/** The user's contexts in `$XDG_CONFIG_HOME/quorate/config.yaml`. Owner-only, because it holds tokens. */
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
@@ -63,7 +63,7 @@ export async function writeConfigFile(terminal: Pick<Terminal, 'env'>, config: C
   return file;
 }
 
-/** Whole or not at all, and never readable by others, not even for a moment. */
+/** Writes atomically, with owner-only access from the start. */
 export function writePrivateFile(file: string, text: string): void {
   const unfinished = `${file}.${process.pid}.tmp`;
   writeFileSync(unfinished, text, { mode: 0o600 });

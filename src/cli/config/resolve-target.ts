@@ -1,4 +1,4 @@
-/** Which server, which tenant, whose token: flags beat the environment, which beats the context, which beats quickstart. */
+/** Resolves the server, tenant and token. Precedence: flags, environment, context, quickstart. */
 import { CliError, usageError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import type { Terminal } from '../terminal/terminal';
@@ -9,7 +9,7 @@ export interface TargetFlags {
   readonly endpoint?: string;
   readonly tenant?: string;
   readonly context?: string;
-  /** What only staff of the platform do to a tenant: of a local installation it takes the operator's token. */
+  /** An operator command: a local installation uses its operator token. */
   readonly asStaff?: true | undefined;
 }
 
@@ -73,7 +73,7 @@ function tokenFor(
   });
 }
 
-/** The operator's for every tenant but the demo, and for what staff do there. */
+/** Uses the operator token for operator commands, and for every tenant but the demo. */
 function quickstartToken(
   { tenant: demo, token, operatorToken }: Quickstart,
   tenant: string,
@@ -108,7 +108,7 @@ function fromQuickstart(
 
 export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Promise<Target> {
   const { env } = terminal;
-  // A context that is named on the command line beats the environment as a whole.
+  // An explicit --context overrides the whole environment.
   const explicit = flags.context !== undefined;
   const read = (name: string): string | undefined => (explicit ? undefined : filled(env[name]));
   const context = await chosenContext(terminal, flags.context ?? filled(env['QUORATE_CONTEXT']));

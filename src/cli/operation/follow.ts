@@ -1,4 +1,4 @@
-/** Looks again and again until it is over. A server that restarts meanwhile is waited for; Ctrl-C only stops the looking. */
+/** Polls until done, across server restarts. Ctrl-C stops only the polling. */
 import type { CallOptions } from '../api/api-client';
 import { isTransient } from '../api/is-transient';
 import { CliError } from '../cli-error';
@@ -13,11 +13,11 @@ export interface Followed<T> {
   readonly read: (options: CallOptions) => Promise<T>;
   readonly isOver: (seen: T) => boolean;
   readonly show: (seen: T) => void;
-  /** A line beside it, such as a lost connection. */
+  /** Prints a notice, such as a lost connection. */
   readonly note: (text: string) => void;
-  /** What is said when the time is over. */
+  /** The error on timeout. */
   readonly late: (last: T) => { readonly message: string; readonly why: string };
-  /** The command that goes on from here. */
+  /** The command that resumes waiting. */
   readonly resume: string;
 }
 
@@ -61,7 +61,7 @@ async function look<T>(
   return seen;
 }
 
-/** Answers what was seen when it was over; throws with the documented exit code otherwise. */
+/** Returns the final state, or throws with the documented exit code. */
 export async function follow<T>(
   terminal: Terminal,
   followed: Followed<T>,

@@ -1,4 +1,4 @@
-/** The steps of an operation as a ladder: on a screen drawn again and again, in a log one line per change. */
+/** Shows an operation's steps: redrawn on a terminal, or one line per change in a log. */
 import { createColors } from 'picocolors';
 import { isFinal, type Operation, type OperationStep } from '../api/api-types';
 import { plain } from '../output/plain-text';
@@ -9,7 +9,7 @@ import { wantsColor, type Terminal } from '../terminal/terminal';
 
 type Colors = ReturnType<typeof createColors>;
 
-/** The server may come to know more states; those show as not begun. */
+/** Unknown states show as not started. */
 const MARKS: Readonly<Record<string, (colors: Colors) => string>> = {
   done: (c) => c.green('✓'),
   failed: (c) => c.red('✗'),
@@ -46,7 +46,7 @@ export class OperationProgress {
     }
   }
 
-  /** A line that is not part of the ladder, such as a lost connection; the next `show` draws below it. */
+  /** Prints a notice, such as a lost connection. The next `show` draws below it. */
   note(text: string): void {
     this.screen.leave();
     this.terminal.err(`${text}\n`);
@@ -80,7 +80,7 @@ export class OperationProgress {
         this.terminal.err(`${text}\n`);
       }
     };
-    // Its end is the result or the refusal, which whoever waited for it prints.
+    // The caller prints the final result.
     if (!isFinal(operation)) {
       news('operation', headline(operation));
     }

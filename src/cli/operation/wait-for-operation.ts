@@ -33,7 +33,7 @@ function judged(operation: Operation): Operation {
   });
 }
 
-/** Answers the succeeded operation; throws with the documented exit code otherwise. */
+/** Returns the succeeded operation, or throws with the documented exit code. */
 export async function waitForOperation(
   api: ApiClient,
   terminal: Terminal,

@@ -24,25 +24,25 @@ export interface Shape<T> {
 }
 
 export interface ListShape<T> extends Shape<T> {
-  /** What is said of an empty list. */
+  /** The message for an empty list. */
   readonly none: string;
 }
 
-/** What people read rather than programs. */
+/** Whether the format is human-readable. */
 export const isTable = (format: Format): boolean => format === 'table' || format === 'wide';
 
 async function printData(terminal: Terminal, format: 'json' | 'yaml', data: unknown): Promise<void> {
   terminal.out(format === 'json' ? `${JSON.stringify(data, null, 2)}\n` : await yamlOf(data));
 }
 
-/** What people are told in words: programs read it as data. */
+/** Prints a result in the machine-readable formats. */
 export async function printForPrograms(terminal: Terminal, format: Format, data: unknown): Promise<void> {
   if (format === 'json' || format === 'yaml') {
     await printData(terminal, format, data);
   }
 }
 
-/** One of many that come one after the other: a line of JSON, a document of YAML, or a name. */
+/** One item of a stream: a JSON line, a YAML document, or a name. */
 export async function documentOf<T>(format: Format, item: T, { noun, name }: Shape<T>): Promise<string> {
   switch (format) {
     case 'json':
@@ -78,7 +78,7 @@ export async function printList<T>(
     case 'table':
     case 'wide':
       if (items.length === 0) {
-        terminal.err(`${shape.none}\n`); // nothing is no data: the hint goes to people
+        terminal.err(`${shape.none}\n`); // the hint goes to stderr
       } else {
         terminal.out(tableText(terminal, format, items, shape));
       }

@@ -1,4 +1,4 @@
-/** `42s`, `5m`, `3h`, `2d`: how long ago, in the largest unit that says something. */
+/** An age in its largest unit: `42s`, `5m`, `3h`, `2d`. */
 export function relativeAge(at: string | null | undefined, now: number): string {
   const time = Date.parse(at ?? '');
   return Number.isNaN(time) ? '-' : duration(now - time);

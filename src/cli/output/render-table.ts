@@ -1,4 +1,4 @@
-/** Columns for people. A row stays on one line: what does not fit on the screen is cut. */
+/** Renders tables. Rows are truncated to the terminal width. */
 import { plain } from './plain-text';
 
 export interface Column<T> {
@@ -15,7 +15,7 @@ const shown = (value: string | number | null | undefined): string => {
   return text === '' ? '-' : text;
 };
 
-/** Cut where the screen ends: a line that wraps is read wrongly, and drawn over wrongly. */
+/** Truncates, because a wrapped line cannot be redrawn correctly. */
 export const fit = (line: string, width: number): string =>
   line.length > width ? `${line.slice(0, Math.max(1, width - 1))}…` : line;
 

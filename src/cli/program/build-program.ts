@@ -43,13 +43,13 @@ Environment:
 const OWN = 'This command:';
 
 const nameOf = (command: Command): string => [command.name(), ...command.aliases()].join('|');
-/** Those that have to be given: lists of commands are read for what there is. */
+/** Only required arguments, to keep command lists short. */
 const argumentsOf = ({ registeredArguments }: Command): string[] =>
   registeredArguments
     .filter(({ required }) => required)
     .map((one) => `<${one.name()}${one.variadic ? '...' : ''}>`);
 
-/** What a parent sets is inherited by its children only when it is set before they are declared. */
+/** Call before declaring subcommands, or they do not inherit these settings. */
 function configure(program: Command, { terminal, version }: ProgramContext): void {
   program
     .name('quorate')
@@ -68,7 +68,7 @@ function configure(program: Command, { terminal, version }: ProgramContext): voi
     .configureOutput({
       writeOut: (text) => terminal.out(text),
       writeErr: (text) => terminal.err(text),
-      outputError: () => undefined, // told in our own form by runCli
+      outputError: () => undefined, // runCli prints errors itself
     })
     .addHelpText('before', examplesText(EXAMPLES))
     .addHelpText('after', EXIT_CODES);
@@ -77,7 +77,7 @@ function configure(program: Command, { terminal, version }: ProgramContext): voi
 export function buildProgram(context: ProgramContext): Command {
   const program = new Command();
   configure(program, context);
-  // In the order of help: what most people need comes first.
+  // Help lists commands in this order, most common first.
   program.commandsGroup('Clusters:');
   declareTemplateCommands(program, context);
   declareClusterCommands(program, context);

@@ -5,7 +5,7 @@ import { group, leaf, option, required, type ProgramContext } from './declare-le
 
 const FILE = () => option('--file <path>', 'write to this file, readable only by you, instead of printing');
 
-/** Of `quorate cluster`. */
+/** Subcommands of `quorate cluster`. */
 export function declareCredentialCommands(cluster: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/credentials/credential-actions') as typeof actions;
   leaf(cluster, {
@@ -56,7 +56,7 @@ export function declareSupportCredentialCommands(
   }
 }
 
-/** What other programs run. */
+/** Commands that kubectl runs. */
 export function declareCredentialPlugins(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof plugin => require('../commands/credentials/kubernetes-credential') as typeof plugin;
   leaf(group(program, 'credential', 'Credential plugin for kubectl'), {

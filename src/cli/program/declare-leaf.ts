@@ -1,6 +1,6 @@
 /**
- * One command: its words, its flags, an example. Its code is loaded by `require` when it is called, so that no command
- * pays for the others (TypeScript would want a file suffix in `import()`).
+ * Declares one command. Its code is loaded on use, for a fast startup, with `require` because `import()` needs a file
+ * suffix.
  */
 import { Command, Option } from 'commander';
 import type { Terminal } from '../terminal/terminal';
@@ -18,7 +18,7 @@ export interface LeafSpec {
   readonly about: string;
   readonly examples: readonly string[];
   readonly options?: readonly Option[];
-  /** What a command without a server needs not. */
+  /** Omits flags that a local command does not need. */
   readonly local?: 'no-server' | 'no-output';
   readonly run: (args: readonly string[], flags: never) => Promise<void>;
 }
@@ -64,7 +64,7 @@ export function leaf(parent: Command, spec: LeafSpec): Command {
     return noun === undefined ? text : text.slice(noun.length + 1);
   };
   return command.action((...all: unknown[]) => {
-    // commander appends the flags and the command itself, and gathers what may be given many times in a list.
+    // commander appends the flags and the command, and collects variadic arguments in a list.
     const given = all.slice(0, -2).flat();
     const args = given
       .filter((one) => one !== undefined)

@@ -3,7 +3,7 @@ import type * as actions from '../commands/templates/scale-actions';
 import { leaf, type ProgramContext } from './declare-leaf';
 import { CHANGE } from './template-commands';
 
-/** The commands of `quorate cluster` that ask for more machines, fewer, or others. */
+/** The `quorate cluster` commands that scale and resize. */
 export function declareScaleCommands(cluster: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/templates/scale-actions') as typeof actions;
   leaf(cluster, {

@@ -9,7 +9,7 @@ const VERSIONS = (): Option[] => [
   option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
 ];
 
-/** The commands of `quorate cluster` that ask for other versions. */
+/** The `quorate cluster` commands that upgrade. */
 export function declareUpgradeCommands(cluster: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/upgrades/upgrade-actions') as typeof actions;
   leaf(cluster, {

@@ -1,4 +1,4 @@
-/** The danger ladder: what destroys a cluster asks for its name, or wants it on the command line. */
+/** Confirms a destructive command by cluster name, from a prompt or --confirm. */
 import { CliError, usageError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import type { Terminal } from './terminal';

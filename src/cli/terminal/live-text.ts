@@ -1,4 +1,4 @@
-/** Lines on a screen that are drawn over themselves. The cursor stays visible: however a process ends, nothing is to be restored. */
+/** Redraws lines in place. The cursor stays visible, so nothing needs restoring on exit. */
 import type { Terminal } from './terminal';
 
 export const canDraw = ({ env }: Pick<Terminal, 'env'>, isTty: boolean): boolean =>
@@ -13,17 +13,17 @@ export class LiveText {
   ) {}
 
   draw(lines: readonly string[]): void {
-    // What has left the top of the screen cannot be drawn over.
+    // Lines that scrolled off the screen cannot be redrawn.
     const room = Math.max(2, this.terminal.rows - 1);
     const hidden = lines.length - room + 1;
     const shown = hidden > 1 ? [...lines.slice(0, -hidden), `… ${hidden} more lines`] : lines;
-    // Up over what was drawn last time, and clear from there.
+    // Move up over the previous output and clear it.
     const back = this.drawn === 0 ? '' : `\u001b[${this.drawn}A\u001b[J`;
     this.write(`${back}${shown.join('\n')}\n`);
     this.drawn = shown.length;
   }
 
-  /** What was drawn stays, and the next comes below it. */
+  /** Keeps the current output; the next goes below it. */
   leave(): void {
     this.drawn = 0;
   }

@@ -1,4 +1,4 @@
-/** Everything that the commands know of the outside world, so that tests can give them another one. */
+/** All I/O of the commands, so that tests can replace it. */
 import type { Verbatim } from '../output/plain-text';
 
 export interface Terminal {
@@ -9,7 +9,7 @@ export interface Terminal {
   readonly stdinIsTty: boolean;
   readonly stdoutIsTty: boolean;
   readonly stderrIsTty: boolean;
-  /** Of the screen, as wide and high as it is now. */
+  /** The current terminal size. */
   readonly columns: number;
   readonly rows: number;
   /** Data only. Like `err` and `ask`, it escapes control characters in strings. */
@@ -23,7 +23,7 @@ export interface Terminal {
   now(): number;
   /** Ends early when the signal says so. */
   pause(ms: number, signal?: AbortSignal): Promise<void>;
-  /** Calls back at the first Ctrl-C; a second one ends the process. Answers how to stop listening. */
+  /** Calls back on the first Ctrl-C; a second one exits. Returns an unsubscribe function. */
   onInterrupt(callback: () => void): () => void;
 }
 

@@ -1,10 +1,10 @@
-/** A list that changes, for pipes and logs: everything once, then a line for each item that is new or has changed. */
+/** Watch output for pipes and logs: the full list, then one line per new or changed item. */
 import type { Session } from '../commands/session';
 import { columnsOf, documentOf, isTable, tableText } from '../output/print-result';
 import type { View } from './view';
 
 export class ChangeLines<T> {
-  /** By name: the item, and what was told of it. */
+  /** Each item and its last printed text, by name. */
   private told = new Map<string, { readonly item: T; readonly text: string }>();
   private noted: string | undefined;
   private hasHeader = false;
@@ -31,7 +31,7 @@ export class ChangeLines<T> {
     await this.tellGone(new Set(items.map((item) => shape.name(item))), shape.noun);
   }
 
-  /** What is in the cells of a table, without their ages: those grow and are no news. */
+  /** The table cells without ages, which always change. */
   private textOf(item: T): string {
     const { format } = this.session;
     const cells = columnsOf(format, this.view.shape(0)).map(({ cell }) => cell(item));
@@ -48,7 +48,7 @@ export class ChangeLines<T> {
     this.hasHeader = true;
   }
 
-  /** Of a history only the newest are listed: the others are still there. */
+  /** Reports deleted items, except in a history, which lists only the newest. */
   private async tellGone(names: ReadonlySet<string>, noun: string): Promise<void> {
     const { terminal, format } = this.session;
     for (const [name, { item }] of [...this.told].filter(([name]) => !names.has(name))) {
@@ -64,7 +64,7 @@ export class ChangeLines<T> {
     }
   }
 
-  /** Once, until something else is to be said. */
+  /** Skips a repeated notice. */
   private note(text: string): void {
     if (text !== '' && text !== this.noted) {
       this.session.terminal.err(`${text}\n`);

@@ -1,4 +1,4 @@
-/** A list that is shown until somebody ends it: on a screen drawn over itself, elsewhere a line for each change. */
+/** Watches a list: redrawn on a terminal, otherwise one line per change. */
 import { isTransient } from '../api/is-transient';
 import type { Session } from '../commands/session';
 import { isTable, tableText } from '../output/print-result';
@@ -9,18 +9,18 @@ import { ServerChanges } from './server-changes';
 import { plain } from '../output/plain-text';
 import type { View } from './view';
 
-/** `lost` says why what is shown may be old. */
+/** `lost` says why the data may be stale. */
 export type Show<T> = (items: readonly T[], lost: string | undefined) => Promise<void>;
 
 const TICK_MS = 1000;
 
-/** Ctrl-C ends the process: nothing is to be tidied up. */
+/** Ctrl-C exits the process; no cleanup is needed. */
 export async function followView<T>(session: Session, view: View<T>): Promise<never> {
   const { terminal, api, format } = session;
   const isScreen = isTable(format) && canDraw(terminal, terminal.stdoutIsTty);
   const lines = new ChangeLines(session, view);
   const show: Show<T> = isScreen ? onScreen(session, view) : (items, lost) => lines.show(items, lost);
-  let items = await view.read(); // a server that is not there is told at once; one that goes away is waited for
+  let items = await view.read(); // fail at once if the server is unreachable at the start; wait out later outages
   let lost: string | undefined;
   const changes = new ServerChanges(terminal, api, view.kinds);
   try {

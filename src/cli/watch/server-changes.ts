@@ -1,11 +1,11 @@
-/** Whether something has changed on the server, told by its watch: nobody has to ask again and again. */
+/** Detects changes through the server's watch, instead of polling. */
 import type { ApiClient } from '../api/api-client';
 import { isTransient } from '../api/is-transient';
 import { toApiError } from '../api/read-problem';
 import type { Terminal } from '../terminal/terminal';
 
 const RETRY_MS = 1000;
-/** The server says something every 15 s. */
+/** The server sends a keepalive every 15 s. */
 const SILENCE_MS = 40_000;
 
 interface Frame {
@@ -26,7 +26,7 @@ export class ServerChanges {
     void this.listen();
   }
 
-  /** Whether there was a change since this was called last. Throws when the server lets nobody watch. */
+  /** Whether anything changed since the last call. Throws if the server refuses the watch. */
   take(): boolean {
     if (this.refusal !== undefined) {
       throw this.refusal;
@@ -70,7 +70,7 @@ export class ServerChanges {
           if (frame.type === 'ERROR') {
             throw toApiError(frame.object?.status ?? 500, JSON.stringify(frame.object), undefined);
           }
-          // The first one says from when on the server tells: what was before that is to be read.
+          // The first frame counts as a change, so that earlier changes are read.
           this.changed ||= isNew || frame.type !== 'BOOKMARK';
           isNew = false;
         }
@@ -81,7 +81,7 @@ export class ServerChanges {
   }
 }
 
-/** Of a block of a stream of server-sent events; comments and the like are none. */
+/** Parses a block of server-sent events, ignoring comments. */
 function frameOf(block: string): Frame[] {
   const data = block.split('\n').find((line) => line.startsWith('data: '));
   return data === undefined ? [] : [JSON.parse(data.slice('data: '.length)) as Frame];

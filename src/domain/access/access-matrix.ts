@@ -1,9 +1,9 @@
-/** Who may do what: every resource and verb with the roles that may use it. Not listed = refused. */
+/** The roles allowed for each resource and verb. Anything not listed is denied. */
 import type { AccessRole } from './roles';
 
 /**
- * own: in the tenant that the token belongs to. any: in every tenant.
- * A tenant's token never gets `any`; the platform's staff get inside a tenant's objects by a support session only.
+ * own: the token's tenant. any: every tenant. Tenant tokens never get `any`; operators access tenant objects only through
+ * support sessions.
  */
 export type Reach = 'own' | 'any';
 
@@ -11,25 +11,25 @@ export interface AccessRow {
   readonly resource: string;
   readonly verb: string;
   readonly reach: Readonly<Partial<Record<AccessRole, Reach>>>;
-  /** Of the platform's own objects inside a tenant's cluster; absent: as `reach`. */
+  /** Access to platform-owned objects in a tenant's cluster. Defaults to `reach`. */
   readonly managed?: Readonly<Partial<Record<AccessRole, Reach>>>;
 }
 
 const everyone = { viewer: 'own', operator: 'own', admin: 'own' } as const;
 const operators = { operator: 'own', admin: 'own' } as const;
-/** Of clusters, and what hangs on them: the database shows a token for single clusters its own, and no others. */
+/** For cluster resources. The database limits a cluster-scoped token to its own clusters. */
 const clusterReaders = { ...everyone, 'cluster-viewer': 'own', 'cluster-operator': 'own' } as const;
 const clusterOperators = { ...operators, 'cluster-operator': 'own' } as const;
-/** What support sessions see too, of the clusters that they name. */
+/** Adds support sessions, for their clusters. */
 const readers = { ...clusterReaders, 'support-viewer': 'own', 'support-operator': 'own' } as const;
-/** What an elevated support session does too. */
+/** Adds elevated support sessions. */
 const handlers = { ...clusterOperators, 'support-operator': 'own' } as const;
 const support = { 'support-viewer': 'own', 'support-operator': 'own' } as const;
 const admins = { admin: 'own' } as const;
 const staff = { 'platform-support': 'any', 'platform-admin': 'any' } as const;
-/** What is the platform's inside a tenant's cluster, its staff may handle there. */
+/** Operators may act on platform-owned objects in a tenant's cluster. */
 const caretakers = { 'platform-admin': 'any' } as const;
-/** They read who did what, everywhere, and do nothing. */
+/** Read-only access to all audit logs. */
 const auditors = { 'platform-admin': 'any', 'platform-auditor': 'any' } as const;
 const staffAtHome = { 'platform-support': 'own', 'platform-admin': 'own' } as const;
 
@@ -47,7 +47,7 @@ export const ACCESS_MATRIX = [
   { resource: 'token', verb: 'rotate', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'token', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
 
-  // Whoever makes one signs in as themselves.
+  // A link signs in its creator.
   {
     resource: 'sign-in-link',
     verb: 'create',
@@ -64,7 +64,7 @@ export const ACCESS_MATRIX = [
   { resource: 'role-binding', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'role-binding', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
 
-  // Whoever is in a tenant sees who else is. To open one takes staff, to act in one an admin of theirs.
+  // All members see support sessions. Operators open them; only platform admins elevate them.
   { resource: 'support-session', verb: 'list', reach: { ...everyone, ...staff, ...auditors } },
   { resource: 'support-session', verb: 'open', reach: staff },
   { resource: 'support-session', verb: 'elevate', reach: { 'platform-admin': 'any' } },
@@ -75,7 +75,7 @@ export const ACCESS_MATRIX = [
 
   { resource: 'template', verb: 'validate', reach: clusterReaders },
   { resource: 'template', verb: 'render', reach: clusterReaders },
-  // Operators, since what it shows of a cluster's patches is more than a viewer sees elsewhere.
+  // Not for viewers, because a preview shows the cluster's patches.
   { resource: 'template', verb: 'preview', reach: clusterOperators },
   { resource: 'template', verb: 'status', reach: clusterReaders },
   // Patches may hold secrets, and an export shows them as they were written.
@@ -83,7 +83,7 @@ export const ACCESS_MATRIX = [
   { resource: 'template', verb: 'sync', reach: clusterOperators },
   { resource: 'template', verb: 'delete', reach: clusterOperators },
 
-  // By a sync of a template that names none yet: whoever is for single clusters changes those.
+  // Creating is syncing a new name. Cluster-scoped tokens can only update.
   { resource: 'cluster', verb: 'create', reach: operators },
   { resource: 'cluster', verb: 'list', reach: readers },
   { resource: 'cluster', verb: 'get', reach: readers },
@@ -125,9 +125,9 @@ export const ACCESS_MATRIX = [
 
   { resource: 'backup', verb: 'list', reach: clusterReaders },
   { resource: 'backup', verb: 'create', reach: clusterOperators },
-  // It takes the cluster down, and back to what it was.
+  // A restore causes downtime and data loss.
   { resource: 'backup', verb: 'restore', reach: clusterOperators },
-  // All that etcd holds, outside of every rule of Kubernetes. Of a control plane of the platform's nobody gets it.
+  // A snapshot bypasses Kubernetes RBAC. Those of managed control planes are never downloadable.
   { resource: 'backup', verb: 'download', reach: admins, managed: {} },
   { resource: 'backup-bucket', verb: 'get', reach: admins },
   { resource: 'backup-bucket', verb: 'set', reach: admins },
@@ -154,16 +154,16 @@ export const ACCESS_MATRIX = [
 
   { resource: 'stuck-object', verb: 'list', reach: readers },
   { resource: 'stuck-object', verb: 'list-all', reach: staffAtHome },
-  // How the installation is: names, states and reasons of all tenants' clusters, and nothing that is in them.
+  // Names, states and reasons of all tenants' clusters, without their contents.
   { resource: 'fleet', verb: 'get', reach: staffAtHome },
-  // It reaches into the clusters of all tenants, by the rules of each.
+  // Affects all tenants' clusters, under each tenant's rules.
   { resource: 'fleet-upgrade', verb: 'start', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'pause', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'resume', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'abort', reach: { 'platform-admin': 'own' } },
   { resource: 'remediation-breaker', verb: 'release', reach: { 'platform-admin': 'own' } },
   { resource: 'installation', verb: 'get', reach: staffAtHome },
-  // Whoever is held up by it reads why.
+  // Blocked users can read the reason.
   { resource: 'freeze', verb: 'get', reach: { ...readers, ...staffAtHome, 'platform-auditor': 'own' } },
   { resource: 'freeze', verb: 'set', reach: { 'platform-admin': 'own' } },
   { resource: 'freeze', verb: 'end', reach: { 'platform-admin': 'own' } },
@@ -171,7 +171,7 @@ export const ACCESS_MATRIX = [
   // Platform admins read only remediations: see operations.handler.ts.
   { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...caretakers } },
   { resource: 'event', verb: 'list', reach: readers },
-  // Who did what in a tenant is its admins' to know, and the platform's, which answers for the trail.
+  // Only the tenant's admins and the platform can read the audit log.
   { resource: 'audit', verb: 'list', reach: { ...admins, ...auditors } },
   { resource: 'audit', verb: 'export', reach: { ...admins, ...auditors } },
   { resource: 'audit', verb: 'verify', reach: { ...admins, ...auditors } },

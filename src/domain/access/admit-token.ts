@@ -1,19 +1,19 @@
-/** Which tokens may be made, by whom: a tenant's are its admins' to make, and the platform has a way in for those who lost theirs. */
+/** Who may create which tokens. Tenant admins create their own; the platform can recover a tenant that lost its admins. */
 import { DomainError } from '../shared/errors';
 import { isPlatformRole, type TokenRole } from './roles';
 
-/** The platform's staff make tokens at home; abroad, as a visitor, nothing but an admin for a tenant that has none. */
+/** `visitor`: an operator in another tenant, who may create only its admin token. */
 export type TokenMaker = 'tenant' | 'platform' | 'visitor';
 
 export interface TokenWish {
   readonly maker: TokenMaker;
   readonly role: TokenRole;
   readonly forClusters: boolean;
-  /** Why the platform makes an admin where there seems to be one. */
+  /** The reason for creating an admin token although the tenant has one. */
   readonly recovery: string | undefined;
 }
 
-/** As long as this whoever is admin after all can see the token in the list and in the trail, and revoke it. */
+/** Time in which an existing admin can notice and revoke a recovery token. */
 export const OBJECTION_MS = 24 * 60 * 60_000;
 
 /** @throws TOKEN_ROLE_INVALID */

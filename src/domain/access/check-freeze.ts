@@ -1,11 +1,11 @@
 /**
- * While staff have frozen the installation, tenants change nothing (docs/adr/0023). They go on looking, getting into what
- * runs, and taking access away: whoever has to shut somebody out cannot wait for the end of an incident.
+ * A freeze blocks tenant changes (docs/adr/0023). Reads, cluster access and revocations continue, because they cannot wait
+ * for the end of an incident.
  */
 import type { AccessKey } from './access-matrix';
 import { isPlatformRole, type AccessRole } from './roles';
 
-/** Of what is no GET. What is new is held, unless it is written down here. */
+/** Non-GET requests allowed during a freeze. All others are blocked. */
 const GOES_ON: ReadonlySet<string> = new Set([
   'template.validate',
   'template.render',

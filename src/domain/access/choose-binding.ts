@@ -1,9 +1,9 @@
-/** What people get in a tenant by their groups: one role, and how far it reaches. */
+/** Derives a user's role and scope in a tenant from their groups. */
 import type { NamedCluster } from './principal';
 import type { TokenRole } from './roles';
 
 export interface Identity {
-  /** Name of the issuer in the configuration: a group of one is never a group of another. */
+  /** The configured issuer name. Groups of different issuers are distinct. */
   readonly issuer: string;
   readonly groups: readonly string[];
 }
@@ -19,7 +19,7 @@ export interface Binding {
 export interface Grant<B extends Binding = Binding> {
   readonly role: TokenRole;
   readonly clusters: readonly NamedCluster[] | null;
-  /** Without any of these it would be another one. */
+  /** The bindings that this grant depends on. */
   readonly restsOn: readonly B[];
 }
 
@@ -40,8 +40,8 @@ export function bindingsOf<B extends Binding>(
 }
 
 /**
- * As far as the bindings of one person reach together, with the highest role that holds on all of it: the whole tenant if
- * one is for that, otherwise every cluster that is named. With `cluster`, that one alone, and what is given on it by name.
+ * Returns the widest scope of a user's bindings, with the highest role that covers all of it: the whole tenant, or else all
+ * named clusters. With `cluster`, only bindings that name it count.
  */
 export function chooseGrant<B extends Binding>(
   bindings: readonly B[],

@@ -1,4 +1,4 @@
-/** Allowed, forbidden or hidden: what a caller may see but not do is forbidden, what it may not know of is hidden. */
+/** Decides access: forbidden if the caller may see the object but not act, hidden if it may not know of it. */
 import { findAccessRow, type AccessKey } from './access-matrix';
 import { isPlatformRole, type AccessRole } from './roles';
 
@@ -14,7 +14,7 @@ export interface AccessQuestion {
 }
 
 export function decideAccess({ role, ownTenant, access, managed }: AccessQuestion): AccessDecision {
-  // Tenants do not know of one another; the platform's staff know every tenant's name, and no more.
+  // Tenants are hidden from each other. Operators see only their names.
   if (!ownTenant && !isPlatformRole(role)) {
     return 'hidden';
   }

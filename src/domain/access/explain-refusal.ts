@@ -1,4 +1,4 @@
-/** Whose token it takes instead of the caller's, and how to send it: read from the matrix, so that the words stay true. */
+/** Explains which token a denied request needs and how to send it, based on the access matrix. */
 import { findAccessRow, type AccessKey } from './access-matrix';
 import {
   isClusterRole,

@@ -1,10 +1,10 @@
-/** Who calls: one token, its role, and the one tenant that it belongs to. */
+/** The caller: a token, its role and its tenant. */
 import { supportReach, supportRoleOn, type ClusterRef, type SupportGrant } from '../support/support-grant';
 import type { AccessRole } from './roles';
 
 export interface Principal {
   readonly tokenId: string;
-  /** Name of the token, or of the person who logged in; what audit rows and operations call the caller. */
+  /** The token's or user's name, as shown in audit entries and operations. */
   readonly name: string;
   readonly isPerson?: boolean;
   readonly tenantId: string;
@@ -12,14 +12,14 @@ export interface Principal {
   readonly role: AccessRole;
   /** The token belongs to the platform tenant. */
   readonly isPlatform: boolean;
-  /** The caller is of the platform's staff, inside a support session in this tenant. */
+  /** Set for an operator in a support session in this tenant. */
   readonly support?: SupportGrant;
-  /** The token is for these clusters and nothing else of its tenant; absent = for all of it. */
+  /** Limits the token to these clusters; absent for the whole tenant. */
   readonly clusters?: readonly NamedCluster[];
 }
 
 export interface NamedCluster {
-  /** A later cluster of the same name is another one. */
+  /** Distinguishes clusters that reuse a name. */
   readonly id: string;
   readonly name: string;
 }
@@ -28,7 +28,7 @@ export interface NamedCluster {
 export const roleOn = ({ role, support }: Principal, cluster: ClusterRef): AccessRole =>
   support === undefined ? role : supportRoleOn(support, cluster);
 
-/** What a request may touch at all inside its tenant; the database holds it to that. undefined = everything. */
+/** The clusters that a request may access, enforced by the database. Undefined means all. */
 export interface ClusterScope {
   readonly of: 'support' | 'token';
   readonly clusterIds: readonly string[];
@@ -42,7 +42,7 @@ export function scopeOf(
   if (support !== undefined) {
     return { of: 'support', ...supportReach(support, { reading }) };
   }
-  // Reads of what may be secret are written into the trail.
+  // Reads that may expose secrets are audited.
   return clusters && { of: 'token', clusterIds: clusters.map(({ id }) => id), readOnly: false };
 }
 

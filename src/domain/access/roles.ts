@@ -1,8 +1,8 @@
-/** The roles a caller can have: in a tenant, on single clusters of one, as the platform's staff, inside a support session. */
+/** Caller roles: tenant, cluster-scoped, platform and support session. */
 
 export const TENANT_ROLES = ['viewer', 'operator', 'admin'] as const;
 export const PLATFORM_ROLES = ['platform-support', 'platform-admin', 'platform-auditor'] as const;
-/** No token is made with one: a support session gives the second on the clusters that it is elevated on. */
+/** Roles of support sessions, never of tokens. The second applies to elevated clusters. */
 export const SUPPORT_ROLES = ['support-viewer', 'support-operator'] as const;
 /** What `viewer` and `operator` are in a token for single clusters. */
 export const CLUSTER_ROLES = ['cluster-viewer', 'cluster-operator'] as const;

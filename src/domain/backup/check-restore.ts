@@ -1,6 +1,6 @@
 /**
- * May this snapshot be restored there? Refuses a broken one, a foreign one that nobody asked for, one of a newer etcd, and one
- * whose objects another Kubernetes wrote than the new one reads.
+ * Checks whether a snapshot may be restored. Refuses one that is broken, from another cluster without consent, from a newer
+ * etcd, or from an incompatible Kubernetes.
  */
 import { compareVersions, minorOf, minorsUp } from '../version/parse-version';
 
@@ -9,9 +9,9 @@ export interface RestoreQuestion {
     readonly clusterId: string;
     /** Why it cannot be read; absent while nothing is wrong with it. */
     readonly broken?: string | undefined;
-    /** It was read back from its store, and its own hash agreed. */
+    /** It was read back and its hash verified. */
     readonly verified: boolean;
-    /** Of the cluster when it was taken, without v. */
+    /** The cluster's version at backup time, without v. */
     readonly talosVersion: string;
     readonly kubernetesVersion: string;
   };
@@ -21,7 +21,7 @@ export interface RestoreQuestion {
     readonly talosVersion: string;
     readonly kubernetesVersion: string;
   };
-  /** Whoever asks has named the other cluster. */
+  /** The caller explicitly named the other cluster. */
   readonly foreignNamed: boolean;
 }
 
@@ -36,10 +36,10 @@ export interface RestoreRefusal {
   readonly remedy: string;
 }
 
-/** What helps when a backup is not the right one. */
+/** Help text for choosing another backup. */
 export const CHOOSE_BACKUP = 'List the backups with their cluster IDs: quorate backup list -o yaml.';
 
-/** Minor of etcd by the Talos that brings it: data of a newer one is not opened by an older one. */
+/** The etcd minor of each Talos version. An older etcd cannot open newer data. */
 const ETCD_SINCE: readonly (readonly [string, string])[] = [
   ['1.14.0', '3.7'],
   ['1.11.0', '3.6'],
@@ -76,10 +76,7 @@ export function refuseRestore({ backup, target, foreignNamed }: RestoreQuestion)
   return refuseKubernetes(backup, target);
 }
 
-/**
- * An API server reads what the minor before it stored, and not surely what older ones did. A cluster that is restored in place
- * has no other Kubernetes to choose: it keeps its own.
- */
+/** An API server reliably reads only data of its own and the previous minor. An in-place restore keeps the cluster's version. */
 function refuseKubernetes(
   backup: RestoreQuestion['backup'],
   target: RestoreQuestion['target'],

@@ -1,10 +1,10 @@
 /**
- * Which of the due backups begin now: the one that waits longest first, so many at a time, and of one tenant no more than
- * its share. Clusters that hang until their limit take that share and nobody else's.
+ * Chooses due backups, longest waiting first, within a total and a per-tenant limit. Hanging backups use only their tenant's
+ * share.
  */
 
 export interface BackupLimits {
-  /** At the same time, in one process. */
+  /** Concurrent backups per process. */
   readonly total: number;
   readonly perTenant: number;
 }
@@ -15,7 +15,7 @@ export interface DueBackup {
   readonly dueAt: Date;
 }
 
-/** @param running tenants of those under way, one entry each. */
+/** @param running the tenant of each running backup. */
 export function chooseBackups<T extends DueBackup>(
   due: readonly T[],
   running: readonly string[],

@@ -1,23 +1,23 @@
 /**
- * Is the newest backup new enough? One missed turn is nobody's concern, the second is an alert. What
- * disrupts the only etcd member of a cluster asks for more: a verified backup within the limit.
+ * Evaluates backup age. The second missed backup raises an alert. Disrupting a single-member etcd needs a recent verified
+ * backup.
  */
 
 export interface BackupAge {
   readonly now: Date;
-  /** 0: nobody expects any. */
+  /** 0: scheduled backups are off. */
   readonly intervalMs: number;
-  /** Of the newest verified backup; absent when there is none. */
+  /** Time of the newest verified backup, if any. */
   readonly newestAt?: Date;
-  /** When the first one could be expected: etcd was started. */
+  /** When etcd was bootstrapped. */
   readonly since: Date;
 }
 
 export type BackupStanding = 'Fresh' | 'Due' | 'Missed' | 'Off';
 
-/** Two turns, and what a backup may be late by its spread and its own duration. */
+/** Two intervals, plus jitter and the backup's duration. */
 const ALERT_AFTER = 2.2;
-/** Younger than one turn with its spread: the schedule alone keeps a healthy cluster covered. */
+/** One interval plus jitter, so that scheduled backups always keep a healthy cluster covered. */
 const COVERED_FOR = 1.2;
 
 const ageOf = ({ now, newestAt, since }: BackupAge): number => now.getTime() - (newestAt ?? since).getTime();
@@ -32,5 +32,5 @@ export function evaluateBackupAge(age: BackupAge): BackupStanding {
   return age.newestAt !== undefined && ageOf(age) <= age.intervalMs * COVERED_FOR ? 'Fresh' : 'Due';
 }
 
-/** What would be lost is less than one turn. */
+/** Whether less than one backup interval of data would be lost. */
 export const coversLoss = (age: BackupAge): boolean => evaluateBackupAge(age) === 'Fresh';

@@ -1,7 +1,4 @@
-/**
- * Which failure says that a backup itself is damaged, and not that its store is away: only that is held against it, since
- * what is called broken is never restored.
- */
+/** Distinguishes a damaged backup from a store outage. A backup marked broken is never restored. */
 import { DomainError } from '../shared/errors';
 
 const WORDS: Readonly<Record<string, string>> = {
@@ -12,6 +9,6 @@ const WORDS: Readonly<Record<string, string>> = {
   BACKUP_KEY_MISSING: 'its encryption key was destroyed',
 };
 
-/** Why it can never be restored; undefined: it may be whole. */
+/** Why the backup is unusable; undefined if it may be intact. */
 export const damageOf = (error: unknown): string | undefined =>
   error instanceof DomainError ? WORDS[error.code] : undefined;

@@ -1,4 +1,4 @@
-/** From which member a backup is read: a healthy follower, since reading all of its data slows a member down; the leader last. */
+/** Orders members as backup sources: healthy followers first and the leader last, because a snapshot slows a member down. */
 import type { MachineFacts } from '../machine/machine-facts';
 
 export interface BackupSource {

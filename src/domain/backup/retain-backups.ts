@@ -1,6 +1,6 @@
 /**
- * Which backups may go: the last ones are kept, then the newest of each hour, day and week. The newest
- * verified one is kept whatever the numbers say, and the newest that an etcd was started from; a deleted cluster keeps what it had until its retention ends.
+ * Backup retention: keeps the latest few, then the newest of each hour, day and week. The newest verified and the newest
+ * test-restored backup are always kept. A deleted cluster keeps its backups until its retention ends.
  */
 
 export interface Retention {
@@ -10,7 +10,7 @@ export interface Retention {
   readonly weekly: number;
 }
 
-/** Of hourly backups: a day by the hour, a fortnight by the day, two months by the week. */
+/** Hourly backups for a day, daily for two weeks, weekly for two months. */
 export const DEFAULT_RETENTION: Retention = { last: 3, hourly: 24, daily: 14, weekly: 8 };
 /** How long the backups of a deleted cluster can still be restored. */
 export const KEPT_AFTER_DELETION_MS = 30 * 86_400_000;
@@ -19,7 +19,7 @@ export interface KeptBackup {
   readonly id: string;
   readonly takenAt: Date;
   readonly verified: boolean;
-  /** An etcd was started from it. */
+  /** It passed a restore drill. */
   readonly proven?: boolean;
 }
 
@@ -42,7 +42,7 @@ export function expiredBackups(backups: readonly KeptBackup[], retention: Retent
   const kept = new Set([
     ...whole.slice(0, 1),
     ...newestFirst.filter((b) => b.proven).slice(0, 1),
-    // What was found broken may be whole again, and is no reason to give up another one of its day.
+    // A broken backup may become readable again, but must not displace an intact one.
     ...[newestFirst, whole].flatMap((some) => thinOut(some, retention)),
   ]);
   return newestFirst.filter((b) => !kept.has(b)).map((b) => b.id);

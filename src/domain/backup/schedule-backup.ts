@@ -1,27 +1,27 @@
 /**
- * When a cluster is backed up next: once per interval, spread over the clock so that clusters do not
- * come all at once, and once after any number of missed turns. A failed one is tried again soon, later each time.
+ * Schedules backups: once per interval, with jitter across clusters. Missed runs are made up once. Failures are retried with
+ * backoff.
  */
 
-/** Of the interval: how far apart the clusters of an installation are spread. */
+/** Jitter, as a share of the interval. */
 const SPREAD = 0.1;
-/** Of the platform's own database. */
+/** For the platform database. */
 export const PLATFORM_BACKUP_INTERVAL_MS = 3_600_000;
 const FIRST_RETRY_MS = 60_000;
-/** A cluster that fails all the time is still tried this often. */
+/** The maximum retry delay. */
 const LAST_RETRY_MS = 15 * 60_000;
 
 export interface BackupTurn {
   readonly now: Date;
-  /** 0: no backups by themselves. */
+  /** 0: scheduled backups are off. */
   readonly intervalMs: number;
   /** 0 to 1, the same for a cluster's whole life. */
   readonly spread: number;
-  /** In a row, the one that has just ended among them. */
+  /** Consecutive failures, including the latest. */
   readonly failures: number;
 }
 
-/** Counted from now, never from the turn that was missed: what was missed is made up for once. */
+/** Counts from now, so that several missed runs cause only one backup. */
 export function nextBackupAt({ now, intervalMs, spread, failures }: BackupTurn): Date | undefined {
   if (intervalMs === 0) {
     return undefined;

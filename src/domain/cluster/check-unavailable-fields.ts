@@ -1,6 +1,6 @@
 /**
- * Fields that the template language has and that this release does not act on. Where ignoring one would harm (a restore,
- * encryption) the template is refused; the others are kept, and a warning says so. Listed in docs/known-gaps.md.
+ * Template fields that this release does not implement (docs/known-gaps.md). They are rejected if ignoring them would do
+ * harm, and otherwise kept with a warning.
  */
 import type { Violation } from '../shared/errors';
 import type { ClusterSpec, MachineSetSpec } from './cluster-spec';

@@ -6,11 +6,11 @@ export interface PatchSpec {
   readonly idOverride?: string;
   /** YAML text, possibly several documents. */
   readonly content: string;
-  /** Of a whole managed cluster, and about machines: the control plane's are the platform's. */
+  /** A cluster-wide machine patch of a managed cluster: it skips the control plane. */
   readonly workersOnly?: true;
 }
 
-/** The three ways of a machine set to get machines; they exclude one another. */
+/** The three mutually exclusive machine sources of a set. */
 export type MachineSource =
   | { readonly kind: 'managed'; readonly provider: string; readonly size: string }
   | { readonly kind: 'machines'; readonly machineIds: readonly string[] }

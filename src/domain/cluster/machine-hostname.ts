@@ -1,9 +1,9 @@
-/** A machine's hostname out of names that people chose: always a DNS label, and unique in its cluster by the id's tail. */
+/** Builds a hostname from user-chosen names: a DNS label, made unique by the end of the ID. */
 
 const MAX_STEM = 48;
 const TAIL = 12;
 
-/** `names`: of the cluster, and of what the machine is for. Names may begin with - or _; a DNS label may not. */
+/** `names`: the cluster and the machine's set. They may begin with - or _; a DNS label may not. */
 export function machineHostname(names: readonly string[], id: string): string {
   const tail = id.replaceAll('-', '').slice(-TAIL);
   return `${stemOf(names) || 'm'}-${tail}`;

@@ -1,6 +1,6 @@
 /**
- * An older etcd cannot read what a newer one wrote, and a patch may name the image of etcd: neither a patch that pins it
- * nor one that is taken away may lead a living control plane back by a minor. Source: etcd's upgrade guides.
+ * Refuses adding or removing an etcd image patch if that would downgrade a running etcd by a minor version: it could not
+ * read its data. Source: etcd's upgrade guides.
  */
 import { readPatch } from '../machine-config/merge/apply-patch';
 import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-document';
@@ -13,7 +13,7 @@ import type { ClusterSpec, PatchSpec } from './cluster-spec';
 
 interface Etcd {
   readonly version: string;
-  /** What decides it. */
+  /** The template path that sets the version. */
   readonly path: string;
 }
 
@@ -48,7 +48,7 @@ export function refuseEtcdDowngrade(
       ];
 }
 
-/** Of the control plane as a whole, and of each machine of it that has patches of its own. */
+/** The etcd version of the control plane, and of each machine with its own patches. */
 function etcdsOf(spec: ClusterSpec, { catalogue, createdWithTalos }: EtcdContext): Etcd[] {
   const { controlPlane, machines, talosVersion } = spec;
   const ids = controlPlane.source.kind === 'machines' ? controlPlane.source.machineIds : [];
@@ -76,7 +76,7 @@ interface Pin {
   readonly image: string;
 }
 
-/** The last word counts, also when it takes the image back. */
+/** The last patch wins, even if it removes the image. */
 function pinnedBy(patches: readonly PlacedPatch[], base: () => ConfigMap[]): Pin | undefined {
   if (!patches.some(({ content }) => content.includes('etcd'))) {
     return undefined;
@@ -92,7 +92,7 @@ function pinnedBy(patches: readonly PlacedPatch[], base: () => ConfigMap[]): Pin
   return pin;
 }
 
-/** What does not apply is refused elsewhere, with its reason. */
+/** Invalid patches are reported elsewhere. */
 function applied(documents: ConfigMap[], content: string): ConfigMap[] {
   try {
     return readPatch(content)(documents);

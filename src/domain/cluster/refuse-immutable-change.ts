@@ -1,4 +1,4 @@
-/** What of a living cluster cannot change: whether it is managed and where, and the source of a set that holds machines. */
+/** Immutable after creation: whether the cluster is managed, its provider, and the source of a set that has machines. */
 import type { Violation } from '../shared/errors';
 import { isManaged, type ClusterSpec, type MachineSetSpec, type MachineSource } from './cluster-spec';
 import { listMachineSets } from './list-machine-sets';
@@ -64,7 +64,7 @@ const providerChange = (provider: string): Violation => ({
   remedy: `Set it back to ${provider}, or create a new cluster with another name.`,
 });
 
-/** `was`: of the set with its machines; undefined when it holds none. */
+/** `was`: the set's previous source; undefined if it has no machines. */
 function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec): Violation[] {
   if (was === undefined || wordsFor(was) === wordsFor(set.source)) {
     return [];
@@ -82,7 +82,7 @@ function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec)
   ];
 }
 
-/** Two classes may belong to two providers: machines of one cannot be asked of the other. */
+/** Includes the class, because two classes may use different providers. */
 function wordsFor(source: MachineSource): string {
   switch (source.kind) {
     case 'managed':

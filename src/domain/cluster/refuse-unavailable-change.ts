@@ -1,7 +1,4 @@
-/**
- * Changes that are legal and that this release cannot carry out: better refused by the API than accepted and never done.
- * Listed in docs/known-gaps.md.
- */
+/** Rejects valid changes that this release cannot perform. Listed in docs/known-gaps.md. */
 import type { Violation } from '../shared/errors';
 import { listImageChanges } from '../preview/list-image-changes';
 import { compareVersions } from '../version/parse-version';
@@ -11,7 +8,7 @@ import { listMachineSets } from './list-machine-sets';
 export interface WantedChange {
   readonly before: ClusterSpec;
   readonly after: ClusterSpec;
-  /** Upgrade the machine of a control plane of one although there is no verified backup of it. */
+  /** Upgrade a single-machine control plane without a verified backup. */
   readonly allowUnprotected: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What a template becomes: the cluster, its machine sets and machines, every patch with its weight, every manifest. For
- * people and reviews, so contents are redacted; `printTemplate` is what can be synced again.
+ * Renders a template's cluster, sets, machines, weighted patches and manifests for review, with contents redacted. Use
+ * `printTemplate` for output that can be synced.
  */
 import { redactConfig } from '../machine-config/secrets/redact-config';
 import { isManaged, type ClusterSpec, type MachineSetSpec, type MachineSpec } from './cluster-spec';

@@ -1,5 +1,5 @@
 import type { MachineSetSpec } from './cluster-spec';
 
-/** How violations call a set: as its document in the template. */
+/** A set's path in violations: its template document. */
 export const setPath = ({ role, name }: Pick<MachineSetSpec, 'role' | 'name'>): string =>
   role === 'control-plane' ? 'ControlPlane' : `Workers[${name}]`;

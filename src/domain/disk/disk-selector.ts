@@ -1,6 +1,6 @@
 /**
- * `install.diskSelector` of a Machine document: a CEL expression over the disks that the machine shows, in the names that
- * Talos gives them. The first that matches is installed to.
+ * `install.diskSelector`: a CEL expression over a machine's disks, with Talos's field names. Talos is installed to the first
+ * match.
  */
 
 /** As Talos's Disks resource has it. */
@@ -15,7 +15,7 @@ export interface Disk {
   readonly modalias: string;
   readonly bus_path: string;
   readonly sub_system: string;
-  /** nvme, sata, virtio ...; empty for what is no disk of its own, such as a loop device. */
+  /** nvme, sata, virtio ...; empty for virtual devices such as loop. */
   readonly transport: string;
   readonly rotational: boolean;
   readonly readonly: boolean;
@@ -35,10 +35,10 @@ const SAMPLE: Disk = {
 };
 
 const MAX_LENGTH = 1000;
-/** A loop in a loop multiplies: a few hundred characters could keep a server busy for years. */
+/** Nested loops multiply: a short expression could run for years. */
 const LOOPS = /\.\s*(?:all|exists|exists_one|filter|map)\s*\(/g;
 
-/** Why no disk could ever be chosen by it; undefined when it is an expression over a disk that says yes or no. */
+/** Why the selector is invalid; undefined if it is a boolean expression over a disk. */
 export async function findSelectorFault(expression: string): Promise<string | undefined> {
   try {
     const answer = (await evaluator(expression))(SAMPLE);
@@ -48,7 +48,7 @@ export async function findSelectorFault(expression: string): Promise<string | un
   }
 }
 
-/** Undefined: none of them matches. What cannot be installed to is never chosen. */
+/** The first matching disk that Talos can be installed to, if any. */
 export async function chooseDisk(expression: string, disks: readonly Disk[]): Promise<Disk | undefined> {
   const matches = await evaluator(expression);
   return disks
@@ -56,7 +56,7 @@ export async function chooseDisk(expression: string, disks: readonly Disk[]): Pr
     .find((disk) => matches(disk) === true);
 }
 
-/** The library is large, and few templates need it: loaded by the first that does. */
+/** Loads the large CEL library on first use. */
 async function evaluator(expression: string): Promise<(disk: Disk) => unknown> {
   if (expression.length > MAX_LENGTH || (expression.match(LOOPS) ?? []).length > 1) {
     throw new Error(`it has more than ${MAX_LENGTH} characters, or more than one loop`);

@@ -1,6 +1,6 @@
 /**
- * Other versions for the managed clusters of all tenants: a few first, and the rest when those have stayed well (ADR 25).
- * Where a run stands follows from how its clusters are; nothing that was sent has to be remembered.
+ * Plans a staged upgrade of all tenants' managed clusters: a few first, the rest if those stay healthy (ADR 25). Progress is
+ * derived from the clusters' state.
  */
 import { HALTS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
@@ -13,7 +13,7 @@ export type FleetUpgradeState = (typeof FLEET_UPGRADE_STATES)[number];
 
 export type FleetUpgradeTurn = 'pause' | 'resume' | 'abort';
 
-/** What somebody may say of a run, in which states, and what it is then. */
+/** Operator actions: the states that allow each, and the resulting state. */
 export const TURNS: Readonly<
   Record<FleetUpgradeTurn, { readonly from: readonly FleetUpgradeState[]; readonly to: FleetUpgradeState }>
 > = {
@@ -32,21 +32,21 @@ export interface AskedVersions {
 }
 
 export interface FleetUpgradeTerms extends AskedVersions {
-  /** So many clusters may have begun in each stage, `3` or `10%`; after the last one all may. */
+  /** Cumulative cluster limit of each stage, `3` or `10%`. The rest follow the last stage. */
   readonly stages: readonly string[];
-  /** Between the end of a stage and the beginning of the next one. */
+  /** The wait between stages. */
   readonly soakMs: number;
-  /** Clusters that are being upgraded at a time. */
+  /** Number of concurrent cluster upgrades. */
   readonly atOnce: number;
-  /** So many failures halt the run. */
+  /** Number of failures that halts the run. */
   readonly stopAfter: number;
 }
 
 export interface FleetUpgradeView extends FleetUpgradeTerms {
   readonly state: FleetUpgradeState;
-  /** Failures that somebody has seen, and let the run go on. */
+  /** Failures that an operator acknowledged by resuming. */
   readonly forgiven: number;
-  /** In their order. */
+  /** In rollout order. */
   readonly members: readonly FleetMember[];
 }
 
@@ -57,16 +57,16 @@ export interface FleetMember {
   readonly state: MemberState;
   readonly message: string;
   readonly endedAt?: Date;
-  /** As it is now; absent: it is gone. */
+  /** Current state; absent if the cluster was deleted. */
   readonly cluster?: MemberCluster;
 }
 
 export interface MemberCluster extends Required<AskedVersions> {
   readonly state: string;
   readonly isDeleting: boolean;
-  /** What is told of it is about the spec that it has. */
+  /** Its status reflects its current spec. */
   readonly isObserved: boolean;
-  /** Why it is held, by its tenant or the platform. */
+  /** Why the tenant or the platform holds the cluster. */
   readonly held?: string;
   readonly conditions: readonly Condition[];
 }
@@ -81,22 +81,22 @@ type Judged = Omit<MemberChange, 'clusterId'>;
 
 export interface FleetUpgradePlan {
   readonly state: FleetUpgradeState;
-  /** Nothing of it is under way any more, and nothing will be. */
+  /** The run has finished. */
   readonly isOver: boolean;
-  /** Where it stands, for people. */
+  /** A status message for users. */
   readonly message: string;
   readonly changes: readonly MemberChange[];
-  /** Clusters that are asked for the versions now. */
+  /** Clusters to start upgrading now. */
   readonly begin: readonly string[];
 }
 
-/** An upgraded cluster that is degraded for so long counts as a failure; shorter is a machine that reboots. */
+/** An upgraded cluster that is degraded this long has failed. A reboot takes less. */
 export const SICK_MS = 5 * 60_000;
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const members = run.members.map((member): FleetMember => {
     const judged = evaluateMember(run, member, now);
-    // One that ends with this look ends now.
+    // Record the end time when the state changes.
     return { ...member, ...judged, ...(judged.state !== member.state && { endedAt: now }) };
   });
   const changes = members
@@ -142,13 +142,13 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
 interface Stage {
   /** 1-based. */
   readonly number: number;
-  /** So many clusters may have begun. */
+  /** Cumulative cluster limit. */
   readonly limit: number;
-  /** It has ended, and the next one waits until then. */
+  /** The stage has ended; the next one starts at this time. */
   readonly until?: Date;
 }
 
-/** A stage has ended when as many clusters have as may begin in it, and is over when they have stayed well for a while. */
+/** A stage ends when its clusters have finished, and the next starts after the soak time. */
 function stageOf({ stages, soakMs }: FleetUpgradeView, members: readonly FleetMember[], now: Date): Stage {
   const total = members.filter(({ state }) => state !== 'Skipped').length;
   const ends = members
@@ -190,7 +190,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
     return { state: 'Skipped', message: 'the cluster was deleted' };
   }
   if (hasVersions(run, cluster)) {
-    // Nobody but its tenant has asked for them: what ails it is no fault of theirs.
+    // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
     return state === 'Waiting' && message === ILL
       ? { state: 'Skipped', message: 'the cluster was already degraded, and its tenant is upgrading it' }
       : checkUpgrade(cluster, now);
@@ -203,7 +203,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
     : { state, message: whyNotNow(cluster) ?? '' };
 }
 
-/** Of one that is asked for the versions, whoever asked. */
+/** Evaluates a cluster whose spec has the target versions. */
 function checkUpgrade(cluster: MemberCluster, now: Date): Judged {
   const { isObserved, held, conditions } = cluster;
   const missing = conditions.filter(({ type, status }) => UPGRADED.includes(type) && status !== 'True');
@@ -247,12 +247,12 @@ const hasVersions = ({ talosVersion, kubernetesVersion }: AskedVersions, cluster
 const wordsFor = (state = 'gone'): string => `it is ${state}`;
 const ILL = wordsFor('Degraded'); // Compared with stored messages: do not reword.
 
-/** Nothing is added to what a cluster has to bear already. */
+/** Only Ready clusters without a hold are upgraded. */
 function whyNotNow(cluster: MemberCluster | undefined): string | undefined {
   return cluster?.held ?? (cluster?.state === 'Ready' ? undefined : wordsFor(cluster?.state));
 }
 
-/** Whether a run is for it: what it has is older, by no more than one minor, and nothing of it is newer. */
+/** Whether a cluster is eligible: behind by at most one minor, with no version ahead of the target. */
 export function isBehind(asked: AskedVersions, has: Required<AskedVersions>): boolean {
   const steps = (['talosVersion', 'kubernetesVersion'] as const).map((part) =>
     stepBetween(has[part], asked[part] ?? has[part]),

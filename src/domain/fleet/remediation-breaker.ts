@@ -39,7 +39,7 @@ export interface Breaker {
   readonly failingMachines: number;
   readonly failingClusters: number;
   readonly openedAt: Date;
-  /** Since when too few machines fail. */
+  /** When the failure rate dropped. */
   readonly recoveredAt: Date | null;
   /** An operator has let remediation go on. Only failures that begin later open it again. */
   readonly releasedAt: Date | null;

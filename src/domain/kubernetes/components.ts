@@ -1,6 +1,6 @@
 /**
- * The parts of Kubernetes that a machine runs by its config. Each has a version of its own while an upgrade is under way:
- * the API servers first, and no kubelet is ever newer than an API server.
+ * The Kubernetes components in a machine's config. Each has its own version during an upgrade: API servers go first, and a
+ * kubelet is never newer.
  */
 import { compareVersions } from '../version/parse-version';
 
@@ -11,7 +11,7 @@ export type KubernetesComponent = (typeof COMPONENTS)[number];
 /** Without v. A worker has a kubelet alone. */
 export type ComponentVersions = Readonly<Partial<Record<KubernetesComponent, string>>>;
 
-/** As people and images call them. */
+/** The names used in messages and images. */
 export const COMPONENT_NAMES: Readonly<Record<KubernetesComponent, string>> = {
   apiServer: 'kube-apiserver',
   controllerManager: 'kube-controller-manager',
@@ -26,7 +26,7 @@ export const componentsOf = (role: 'control-plane' | 'worker'): readonly Kuberne
 export const allAt = (role: 'control-plane' | 'worker', version: string): ComponentVersions =>
   Object.fromEntries(componentsOf(role).map((component) => [component, version]));
 
-/** Undefined of nothing. */
+/** Undefined for an empty list. */
 export const lowestOf = (versions: readonly string[]): string | undefined =>
   [...versions].sort(compareVersions)[0];
 
@@ -34,7 +34,7 @@ export const lowestOf = (versions: readonly string[]): string | undefined =>
 export interface VersionSpan {
   readonly lowest: string;
   readonly highest: string;
-  /** `kubelet of demo-w-1`: who is behind, where somebody is. */
+  /** The oldest component, such as `kubelet of demo-w-1`, if one lags. */
   readonly lagging?: string;
 }
 
@@ -60,15 +60,15 @@ export function spanOf(machines: readonly MachineComponents[]): VersionSpan | un
 }
 
 /**
- * What a machine that joins starts with: what every API server serves by now, so that its kubelet is not newer than any
- * of them. `asked`: for the first machines, which meet none.
+ * A joining machine starts at the oldest API server's version, so that its kubelet is never newer. The first machines start
+ * at `asked`.
  */
 export const joiningVersion = (controlPlane: readonly ComponentVersions[], asked: string): string =>
   lowestOf(controlPlane.flatMap(({ apiServer }) => apiServer ?? [])) ?? asked;
 
 /**
- * What a control plane runs that is restored from a backup: the newest that its machines ran, workers among them, which are
- * still there. Not yet what is `asked` for, where it had an API server: upgrades have an order, and may be held.
+ * A restored control plane starts at the newest version that any machine ran, including surviving workers. `asked` counts
+ * only if no API server ever ran, because upgrades are ordered and may be paused.
  */
 export const restartingVersion = (former: readonly ComponentVersions[], asked: string): string => {
   const served = former.some(({ apiServer }) => apiServer !== undefined);

@@ -1,6 +1,6 @@
 /**
- * APIs that somebody still uses and that another Kubernetes no longer has. Each API server counts which deprecated ones it
- * was asked for since it started, and knows the release that drops them.
+ * Finds APIs in use that the target Kubernetes removes. Each API server reports the deprecated APIs requested since it
+ * started, with their removal release.
  */
 import { compareVersions, minorOf, readVersion } from '../version/parse-version';
 

@@ -1,11 +1,14 @@
 /**
- * May a machine that waits for a config get that of this cluster? Talos that is on its disk already stays there: an older
- * one is upgraded afterwards, and a newer one would never go back.
+ * Checks whether a machine in maintenance mode may join. An installed Talos stays: an older one is upgraded later, but a
+ * newer one cannot be downgraded.
  */
 import { compareVersions, minorOf, readVersion } from '../version/parse-version';
 import type { MachineFacts } from './machine-facts';
 
-/** @param target Talos of the cluster. Undefined: it may, or it does not tell what it holds. */
+/**
+ * Undefined if the machine may join, or its version is unknown.
+ * @param target the cluster's Talos version.
+ */
 export function whyNotJoin(facts: MachineFacts | undefined, target: string): string | undefined {
   const { contact, isInstalled, talosVersion, minTalosVersion } = facts ?? {};
   const version = talosVersion ?? minTalosVersion ?? '';

@@ -1,7 +1,4 @@
-/**
- * Whether one machine is as it should be: a condition for each thing that must hold, and their sum. What
- * cannot be told is `Unknown`, which is neither healthy nor a reason to act.
- */
+/** Evaluates a machine's health conditions and their summary. `Unknown` is neither healthy nor a reason to act. */
 import type { ConditionDraft, ConditionStatus } from '../shared/condition';
 import { oncePer } from '../shared/once-per';
 import type { MachineFacts } from './machine-facts';
@@ -36,7 +33,7 @@ interface Check {
 const EVERY: readonly MachineRole[] = ['control-plane', 'worker'];
 const CONTROL_PLANE: readonly MachineRole[] = ['control-plane'];
 
-/** In the order in which one explains the next: the first that does not hold names the reason. */
+/** Ordered by dependency: the first failing check gives the reason. */
 const CHECKS: readonly Check[] = [
   { type: 'TalosAnswers', of: EVERY, judge: evaluateContact },
   { type: 'Running', of: EVERY, judge: evaluateStage },
@@ -47,7 +44,7 @@ const CHECKS: readonly Check[] = [
   { type: 'TalosReady', of: EVERY, judge: evaluateReadiness },
 ];
 
-/** @param facts undefined: nobody has looked at it yet. */
+/** @param facts undefined if the machine was never probed. */
 export function evaluateMachineConditions(
   facts: MachineFacts | undefined,
   role: MachineRole,
@@ -142,7 +139,7 @@ function evaluateStaticPods(facts: MachineFacts): HealthVerdict {
     : untold(facts, 'the static pods');
 }
 
-/** One that does not register has none: Talos asks for it only where it does. */
+/** A machine that does not register has no Node status. */
 function evaluateNode(facts: MachineFacts): HealthVerdict {
   if (facts.nodeReady === undefined) {
     return untold(facts, 'the Kubernetes Node');

@@ -1,4 +1,4 @@
-/** What was seen of a machine at its Talos API, and when. Stored as `machines.facts`; only probes write it. */
+/** The result of probing a machine's Talos API. Stored as `machines.facts`; only probes write it. */
 import type { ComponentVersions } from '../kubernetes/components';
 import type { ObservedLink } from '../link/link-state';
 
@@ -13,7 +13,7 @@ export const MACHINE_STAGES = [
   'resetting',
   'upgrading',
 ] as const;
-/** Words of Talos's MachineStatus resource. */
+/** Stages of Talos's MachineStatus resource. */
 export type MachineStage = (typeof MACHINE_STAGES)[number];
 
 export interface EtcdMemberFact {
@@ -70,18 +70,18 @@ export interface MachineFacts {
   readonly talosVersion?: string;
   /** A lower bound, for a machine in maintenance mode that does not report its version. */
   readonly minTalosVersion?: string;
-  /** Talos is on its disk, and will boot from there. Told in maintenance mode only. */
+  /** Talos is installed on its disk. Reported in maintenance mode only. */
   readonly isInstalled?: boolean;
-  /** Schematic of its image; '' when no Image Factory made it, absent when it has not told. */
+  /** The image's schematic: '' if not from an Image Factory, absent if unknown. */
   readonly schematicId?: string;
   /** Changes with every boot of the machine. */
   readonly bootId?: string;
   readonly hostname?: string;
   /** The name under which its kubelet registers. */
   readonly nodeName?: string;
-  /** Of its hardware, as it says itself. */
+  /** The hardware UUID that it reports. */
   readonly uuid?: string;
-  /** Unreachable, since the machine of this uuid has its address now. */
+  /** The UUID of another machine that now has this address. */
   readonly answeredBy?: string;
   /** The tunnel of a linked machine that is unreachable. */
   readonly link?: ObservedLink;
@@ -90,7 +90,7 @@ export interface MachineFacts {
   readonly services?: Readonly<Record<string, ServiceFact>>;
   /** Absent: not a control plane, or etcd does not answer. */
   readonly etcd?: EtcdFacts;
-  /** Components of the Kubernetes control plane, `kube-apiserver`, whether each is ready here; also of a machine without a Node. */
+  /** Readiness of each control-plane component, such as `kube-apiserver`. Needs no Node. */
   readonly staticPods?: Readonly<Record<string, boolean>>;
   /** The containers of those pods. Talos refreshes them every 15 seconds. */
   readonly containers?: Readonly<Record<string, ContainerFact>>;
@@ -106,7 +106,7 @@ export interface MachineFacts {
   readonly apiServerRejectsFlags?: true;
   /** Its Talos API does not answer, but its API server does, ready or not. */
   readonly kubernetesAnswers?: true;
-  /** What runs of Kubernetes, as opposed to what its config says; also of a machine without a Node. */
+  /** The running versions, which may differ from the config. Needs no Node. */
   readonly kubernetesVersions?: ComponentVersions;
   /** Kubernetes says that the Node is Ready; absent when it does not register. */
   readonly nodeReady?: boolean;

@@ -1,11 +1,11 @@
-/** What must be remembered of a machine between two looks at it. Stored as `machines.history`; only probes write it. */
+/** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
 import type { MachineFacts } from './machine-facts';
 import { evaluateMachineHealth } from './evaluate-machine-health';
 
 export interface MachineHistory {
-  /** Its own etcd member id, as it said last: how its member is known when it does not answer. 16 hex digits. */
+  /** The last reported etcd member ID (16 hex digits), which identifies the member while the machine is unreachable. */
   readonly memberId?: string;
-  /** The schematic of its image, as it said last: a config that names the image must not change when it says nothing. */
+  /** The last reported schematic, so that the config stays stable while the machine is unreachable. */
   readonly schematicId?: string;
   /** The names that it reported last. A patch may replace the hostname that Quorate assigned. */
   readonly hostname?: string;
@@ -18,23 +18,23 @@ export interface MachineHistory {
   readonly returnedAt?: Date;
   /** Since when neither its Talos API nor its Kubernetes API has answered. */
   readonly silentSince?: Date;
-  /** Since when it is not as it should be; absent while it is, and while nobody can tell. */
+  /** When it became unhealthy; absent while healthy or unknown. */
   readonly unhealthySince?: Date;
   /** When a probe last failed because of the link role. No earlier time counts against the machine. */
   readonly linkOutageAt?: Date;
 }
 
-/** Whoever is ill is looked at each minute. What is longer nobody has seen, and an hour may be a clock that was set. */
+/** Unhealthy machines are probed every minute. A longer gap is unobserved time, or a clock change. */
 const LONGEST_LOOK_MS = 90_000;
 
-/** What was known until now, and of when that is. */
+/** The previous state and its time. */
 export interface Known {
   readonly history: MachineHistory;
   readonly facts?: MachineFacts;
   readonly factsAt?: Date;
 }
 
-/** One missed probe changes nothing but the start of the clock: whoever acts on it waits for its own threshold. */
+/** A missed probe only starts a timer; callers apply their own thresholds. */
 export function remember(
   { history, factsAt, facts: previous }: Known,
   facts: MachineFacts,
@@ -84,7 +84,7 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
   };
 }
 
-/** While the platform was away a machine may have been well: that time does not count against it. */
+/** Excludes platform downtime, during which the machine may have been healthy. */
 function leaveOutUnseen(since: Date, lookedAt: Date | undefined, at: Date): Date {
   const unseenMs = Math.max(0, at.getTime() - (lookedAt?.getTime() ?? 0) - LONGEST_LOOK_MS);
   return new Date(Math.min(at.getTime(), since.getTime() + unseenMs));

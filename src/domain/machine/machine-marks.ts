@@ -1,4 +1,4 @@
-/** What somebody may say of one machine: no changes; never replaced by itself; another one in its place, once; its end. */
+/** User marks on a machine: lock, exclude from replacement, replace once, force removal. */
 import type { Hold } from '../shared/hold';
 
 export const MARK_KINDS = ['lock', 'keep', 'replace', 'end'] as const;

@@ -1,10 +1,10 @@
 /**
- * Addresses change hands: what answers at that of a machine may be another one of its cluster, certificates and all, and
- * would be wiped or upgraded in its place. Each tells its own UUID (SMBIOS), by which its provider reports it.
+ * Addresses are reused, so another machine of the same cluster may answer and be wiped or upgraded by mistake. The SMBIOS
+ * UUID detects this.
  */
 import type { MachineFacts } from './machine-facts';
 
-/** What was seen of the machine itself: of one that only has its address, nothing. */
+/** Treats the machine as unreachable if another one answered. */
 export function refuseImpostor(id: string, facts: MachineFacts): MachineFacts {
   const { uuid } = facts;
   return uuid === undefined || isSameMachine(id, uuid)
@@ -12,7 +12,7 @@ export function refuseImpostor(id: string, facts: MachineFacts): MachineFacts {
     : { contact: 'unreachable', answeredBy: uuid, error: `machine ${uuid} has this address` };
 }
 
-/** Firmware before SMBIOS 2.6 writes the first three fields the other way round, and not everybody who reads them minds. */
+/** Firmware before SMBIOS 2.6 byte-swaps the first three fields, and not every reader corrects that. */
 export function isSameMachine(id: string, uuid: string): boolean {
   const [a, b] = [uuid.toLowerCase(), id.toLowerCase()];
   return a === b || swapped(a) === b;

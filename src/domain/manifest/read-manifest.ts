@@ -1,4 +1,4 @@
-/** `kubernetes.manifests` of a template: Kubernetes objects as YAML documents, each with what the API needs to find its place. */
+/** Parses a template's `kubernetes.manifests` into Kubernetes objects. */
 import type { Violation } from '../shared/errors';
 import { readYaml } from '../yaml/read-yaml';
 import { Report } from '../yaml/report';
@@ -12,7 +12,7 @@ export interface ObjectRef {
   readonly apiVersion: string;
   readonly kind: string;
   readonly name: string;
-  /** Absent: none is written, and the object's kind decides what that means. */
+  /** If absent, the object's kind decides the default. */
   readonly namespace?: string;
 }
 
@@ -60,7 +60,7 @@ function objectsOf(
 ): KubernetesObject[] {
   return nodes.flatMap((node, index) => {
     const body = toManifestJson(node, version);
-    // A document of comments, as renderers leave them.
+    // Renderers emit comment-only documents.
     const found = body === null ? [] : toObjects(body);
     if (found === undefined) {
       const reason = 'A manifest is a Kubernetes object with apiVersion, kind and metadata.name.';
@@ -84,7 +84,7 @@ export const namespaceOf = ({ namespace = '' }: ObjectRef): string =>
 
 const groupOf = ({ apiVersion }: ObjectRef): string => apiVersion.split('/').slice(0, -1).join();
 
-/** Its version is only a way to write it; `namespaced` says whether its kind looks at the namespace. */
+/** Ignores the API version. `namespaced` says whether the kind has a namespace. */
 export const isSameObject = (a: ObjectRef, b: ObjectRef, namespaced: boolean): boolean =>
   groupOf(a) === groupOf(b) &&
   a.kind === b.kind &&
@@ -94,7 +94,7 @@ export const isSameObject = (a: ObjectRef, b: ObjectRef, namespaced: boolean): b
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** One, or those of a List; undefined when something is no Kubernetes object. */
+/** Returns the object, or a List's items; undefined if any is not a Kubernetes object. */
 export function toObjects(body: unknown): KubernetesObject[] | undefined {
   if (!isRecord(body)) {
     return undefined;

@@ -1,15 +1,14 @@
 /**
- * An object that Talos once made in a cluster, brought to what Talos makes by now. Kubernetes keeps account of who has set
- * which of its fields (`metadata.managedFields`): those of Talos follow it, also into their end, and what others have set
- * stays as they want it.
+ * Updates an object that Talos created to what Talos renders now. By `metadata.managedFields`, fields owned by Talos are
+ * updated or removed, and those of other managers are kept.
  */
 import { z } from 'zod';
 import { sortKeys } from '../shared/sort-keys';
 import type { KubernetesObject } from './read-manifest';
 
-/** In whose name it is applied: the manifests of a template have another, and count as others here. */
+/** The field manager. It differs from that of template manifests. */
 export const RENEWING = 'quorate-bootstrap-manifests';
-/** What these have set is taken over. */
+/** Managers whose fields are taken over. */
 const TALOS: readonly string[] = ['talos', 'talosctl'];
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -22,18 +21,18 @@ const Live = z.object({
 });
 
 export interface RenewedObject {
-  /** To be applied, and never by force: what others have set meanwhile is then a conflict. */
+  /** Apply without force, so that concurrent changes cause a conflict. */
   readonly body: KubernetesObject['body'];
-  /** What stays although Talos makes it otherwise: `spec.replicas (kubectl)`. */
+  /** Fields kept for other managers, such as `spec.replicas (kubectl)`. */
   readonly kept: readonly string[];
   /**
-   * A merge patch to be sent before: what Talos has set is ours from then on, or what it no longer makes would stay for ever.
-   * It is refused when somebody has changed the object since `live`. Absent: it is ours already.
+   * A merge patch to send first. It takes over Talos's fields, so that obsolete ones can be removed, and fails if the object
+   * changed since `live`. Absent if already taken over.
    */
   readonly takeover?: object;
 }
 
-/** @param live as the API of the cluster shows it. */
+/** @param live the object in the cluster. */
 export function renewObject(live: unknown, { apiVersion, body }: KubernetesObject): RenewedObject {
   const { status: _, ...made } = body;
   const { managedFields: entries = [], resourceVersion } = Live.safeParse(live).data?.metadata ?? {};
@@ -58,11 +57,11 @@ export function renewObject(live: unknown, { apiVersion, body }: KubernetesObjec
   return { ...renewed, takeover: { metadata: { resourceVersion, managedFields: [...others, ours] } } };
 }
 
-/** The name of a field, or what an item of a list is found by: `{name: 'coredns'}`. */
+/** A field name, or a list item's key: `{name: 'coredns'}`. */
 type Step = string | Fields;
 type Path = readonly Step[];
 
-/** From FieldsV1, `{"f:spec": {"f:replicas": {}}}`; what is in a list without keys is not told apart. */
+/** Parses FieldsV1, `{"f:spec": {"f:replicas": {}}}`. A list without keys is one path. */
 function pathsIn(fields: Fields): Path[] {
   return Object.entries(fields).flatMap(([segment, inner]) => {
     if (!/^[fk]:/.test(segment) || !isRecord(inner)) {
@@ -96,12 +95,12 @@ function without(value: unknown, [step, ...rest]: Path): unknown {
   return rest.length === 0 ? others : { ...others, [step]: without(inner, rest) };
 }
 
-/** Ports are of TCP where they do not say it. */
+/** A port's protocol defaults to TCP. */
 const isItem = (item: unknown, key: Fields): boolean =>
   isRecord(item) &&
   Object.entries(key).every(([name, value]) => (item[name] ?? (name === 'protocol' && 'TCP')) === value);
 
-/** Without it the item would be another one. */
+/** Whether the field is part of its list item's key. */
 function isKey(path: Path): boolean {
   const [list, field] = path.slice(-2);
   return typeof list === 'object' && typeof field === 'string' && field in list;

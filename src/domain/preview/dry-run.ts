@@ -1,4 +1,4 @@
-/** What an operator's word would do to a machine or a cluster that is stuck: told before it is given. */
+/** Dry runs of operator actions on stuck machines and clusters. */
 import type { Refusal } from '../planner/model/plan';
 import { counted } from '../shared/counted';
 import type { Consequence } from './list-consequences';
@@ -13,7 +13,7 @@ export interface EndingMachine {
 
 const harmless = (what: string): Consequence => ({ what, destructive: false });
 
-/** Its provider is offline, and nobody waits for it any more. */
+/** Previews a forced removal while the provider is offline. */
 export function previewForcedEnd({
   machine,
   cluster,
@@ -34,7 +34,7 @@ export function previewForcedEnd({
   ];
 }
 
-/** `refused`: what the last pass would not do, and why. */
+/** `refused`: the actions that the last reconcile refused. */
 export function previewReplacement(machine: string, refused: readonly Refusal[]): Consequence[] {
   const no = refused.find(({ action, target }) => action === 'Remediate' && target === machine);
   return no === undefined
@@ -48,7 +48,7 @@ export function previewReplacement(machine: string, refused: readonly Refusal[])
     : [harmless(`no change: replacement is currently blocked (${no.reason})`)];
 }
 
-/** The steps that the pause holds back are those that begin with its end. */
+/** Resuming starts the steps that the pause holds. */
 export function previewResume(refused: readonly Refusal[]): Consequence[] {
   const held = refused.filter(({ reason }) => reason === 'Paused');
   return held.length === 0

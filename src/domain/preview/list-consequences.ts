@@ -1,4 +1,4 @@
-/** What a change does to machines, in the order in which it happens, as sentences for whoever has to agree to it. */
+/** Describes a change's effects on machines, in order, for user confirmation. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { listMachineSets, type MachineSetDraft } from '../cluster/list-machine-sets';
 import { counted } from '../shared/counted';
@@ -8,7 +8,7 @@ import type { ConfigGroup } from './preview-configs';
 
 export interface Consequence {
   readonly what: string;
-  /** Something is lost that a second sync does not bring back: machines and what was on them. */
+  /** The change destroys machines and their data. */
   readonly destructive: boolean;
 }
 
@@ -102,7 +102,7 @@ function additions(before: ClusterSpec, after: ClusterSpec): Consequence[] {
   });
 }
 
-/** The machines that stay in number and not in shape; those that are added or removed are told of already. */
+/** Machines replaced by a different shape. Added and removed ones are listed separately. */
 function reshapings(before: ClusterSpec, after: ClusterSpec): Consequence[] {
   const [was] = listMachineSets(before);
   const [is] = listMachineSets(after);

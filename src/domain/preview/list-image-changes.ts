@@ -1,4 +1,4 @@
-/** Machines that are to run another image than before: each reboots into it by the rules of an upgrade. */
+/** Lists machines whose image changes. Each reboots as in an upgrade. */
 import type { ClusterSpec, MachineSetSpec } from '../cluster/cluster-spec';
 import { combineSchematic, type Schematic } from '../schematic/schematic';
 
@@ -7,7 +7,7 @@ export interface ImageChange {
   readonly role: MachineSetSpec['role'];
   /** A machine with extensions or arguments of its own; absent for the set. */
   readonly machine?: string;
-  /** Undefined: nothing is asked for any more, and it keeps the image that it has. */
+  /** Undefined: no image is specified, so the machine keeps its current one. */
   readonly image: Schematic | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What has to hold before an upgrade begins, from what is known of a cluster: asked for by people, so that nothing surprises them. */
+/** Preflight checks for an upgrade preview, based on the cluster's stored status. */
 import type { Condition } from '../shared/condition';
 import type { Hold } from '../shared/hold';
 
@@ -12,11 +12,11 @@ export interface PreflightMachine {
 export interface Preflight {
   readonly conditions: readonly Condition[];
   readonly machines: readonly PreflightMachine[];
-  /** Of the whole cluster, or of its upgrades. */
+  /** Holds on the cluster or on its upgrades. */
   readonly holds: readonly Hold[];
 }
 
-/** waits: it begins by itself when that is over. warning: it begins all the same. */
+/** waits: the upgrade starts once this passes. warning: it starts anyway. */
 export interface PreflightCheck {
   readonly name: string;
   readonly status: 'passed' | 'waits' | 'warning';
@@ -56,7 +56,7 @@ export function preflightUpgrade({ conditions, machines, holds }: Preflight): Pr
   ];
 }
 
-/** The control plane first, then the sets by name. Its leader of etcd goes last; who leads then, nobody knows now. */
+/** The control plane first, then the sets by name. The etcd leader goes last, but is not known in advance. */
 export function upgradeOrder(machines: readonly PreflightMachine[]): PreflightMachine[] {
   const key = ({ role, setName, name }: PreflightMachine): string =>
     JSON.stringify([role === 'control-plane' ? 0 : 1, setName, name]);

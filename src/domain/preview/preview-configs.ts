@@ -1,6 +1,6 @@
 /**
- * What a change of the spec does to the configs of the machines, group by group: the difference, with every secret
- * redacted, and what it costs. Of the platform's patches it includes only konnectivity, which a template can turn on.
+ * Previews a spec change for each machine group: the redacted config diff and its impact. The only platform patch included
+ * is konnectivity, which a template can enable.
  */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { isKnownContract } from '../machine-config/talos-contract';
@@ -27,7 +27,7 @@ export interface ConfigGroup {
   /** How many machines the group will have. */
   readonly machines: number;
   readonly effect: ConfigEffect;
-  /** Fields by which the machines have to reboot, such as `machine.files`. */
+  /** Changed fields that need a reboot, such as `machine.files`. */
   readonly reboot: readonly string[];
   /** Unified, empty without a difference. */
   readonly diff: string;

@@ -32,14 +32,11 @@ export type ClaimRefusal =
   | 'MACHINE_IN_USE'
   | 'MACHINE_IDENTITY_CHANGED';
 
-/**
- * Another machine was made under a reference that so far named one which only an inventory saw: no request and no cluster
- * ever had that one, and who holds the request knows what its reference names now.
- */
+/** The reference now names a new machine. The old one was seen only in an inventory, and never had a request or a cluster. */
 export const isSuperseded = (known: KnownMachine, { ref, machineId }: ReportedMachine): boolean =>
   known.ref === ref && known.machineId !== machineId && known.requestId === null && known.clusterId === null;
 
-/** Undefined: the request may have it. A machine that the inventory saw first has no owner yet, and gets one by this. */
+/** Undefined if the claim is allowed. A machine first seen in an inventory has no owner until it is claimed. */
 export function checkMachineClaim({
   requestId,
   providerId,

@@ -1,4 +1,4 @@
-/** What a provider may put into the config of a machine it made: what the owner of the provider could put there himself. */
+/** Limits a provider's config patches to what its owner could apply directly. */
 import { checkPatch } from '../patch/check-patch';
 import type { PatchTarget } from '../patch/reserved-fields';
 import type { Violation } from '../shared/errors';

@@ -1,6 +1,6 @@
 /**
- * What an agent may do with a machine request now: make a machine while one is wanted, destroy it
- * only when its end was asked for and the gate is open, and nothing while another agent's lease lives.
+ * Chooses an agent's action: provision a wanted machine, deprovision once requested and the gate is open, or nothing while
+ * the request is leased.
  */
 import type { RequestPhase } from '../planner/model/cluster-snapshot';
 
@@ -26,12 +26,12 @@ export function chooseAction(request: ClaimableView, now: Date): RequestAction |
 function chooseWhileWanted({ phase, nextAttemptAt }: ClaimableView, now: Date): RequestAction | undefined {
   switch (phase) {
     case 'Pending':
-    // Without a live lease their holder is gone: the next one goes on where it stopped.
+    // The lease has expired, so the next agent resumes the work.
     case 'Claimed':
     case 'Provisioning':
       return 'provision';
     case 'Failed':
-      // No time = given up: whoever wants the machine nevertheless asks for another one.
+      // No retry time means that the request failed permanently.
       return nextAttemptAt !== null && nextAttemptAt <= now ? 'provision' : undefined;
     default:
       return undefined;
@@ -45,7 +45,7 @@ function chooseAtTheEnd(
   if (gateOpenedAt === null || phase === 'Deprovisioned') {
     return undefined;
   }
-  // The back-off of a failed provisioning does not hold up the end, that of a failed deprovisioning does.
+  // Only a deprovisioning backoff delays deprovisioning.
   const mustWait = phase === 'Deprovisioning' && nextAttemptAt !== null && nextAttemptAt > now;
   return mustWait ? undefined : 'deprovision';
 }

@@ -1,8 +1,7 @@
 /**
- * What a complete inventory of a provider says of the machines that are known: one that nobody asked
- * for is recorded and never adopted; one that two reports in a row do not name is gone; one that comes back under the
- * same reference and id is there again, unless it went while the report was on its way. Rows of other providers are not
- * touched.
+ * Compares a provider's full inventory with its known machines. An unrequested machine is recorded, never adopted. One
+ * missing from two inventories in a row is gone. One listed again with the same reference and ID has returned, unless it was
+ * removed after the listing began.
  */
 import { isLinked } from '../link/link-addresses';
 
@@ -14,7 +13,7 @@ export interface InventoryItem {
   readonly kubernetesEndpoint: string;
   /** Set by the server, for a machine that was provisioned to connect by SideroLink. */
   readonly linkAddress?: string;
-  /** null: the provider has one only. */
+  /** null if the provider has only one. */
   readonly failureDomain: string | null;
 }
 
@@ -43,15 +42,15 @@ export interface InventoryRow {
 
 export interface InventoryVerdict {
   readonly seen: readonly string[];
-  /** Seen ones that were gone. */
+  /** Listed machines that were marked gone. */
   readonly returned: readonly string[];
-  /** Seen ones whose addresses differ from what is known. */
+  /** Listed machines whose addresses changed. */
   readonly moved: readonly InventoryItem[];
   readonly appeared: readonly InventoryItem[];
-  /** Not named for the first time. */
+  /** Unlisted for the first time. */
   readonly missing: readonly string[];
   readonly gone: readonly string[];
-  /** Named with a reference or an id that belongs to another machine; nothing is done with them. */
+  /** Ignored, because their reference or ID belongs to another machine. */
   readonly disputed: readonly ListedMachine[];
 }
 
@@ -59,15 +58,12 @@ export interface Inventory {
   readonly items: readonly ListedMachine[];
   /** All machines of this provider. */
   readonly rows: readonly InventoryRow[];
-  /** Ids of the items that machines of the owner's other providers have. */
+  /** Listed IDs that exist at the owner's other providers. */
   readonly idsElsewhere: ReadonlySet<string>;
   readonly now: Date;
   /** How long ago the listing began; it says nothing about what happened since. Older agents do not report it. */
   readonly ageMs?: number | undefined;
-  /**
-   * A report was made before it arrives, and several agents may send theirs at once: what was seen, or missed, more
-   * recently than this does not count (again).
-   */
+  /** Inventories can be delayed or concurrent, so sightings and misses more recent than this do not count again. */
   readonly settleMs: number;
 }
 

@@ -1,7 +1,4 @@
-/**
- * Whether a report about a request counts: only with the fencing token of the current claim. What was
- * reported before is accepted again and changes nothing; anything else is stale.
- */
+/** Accepts a report only with the current fencing token. A repeated report is a no-op; anything else is stale. */
 import type { RequestPhase } from '../planner/model/cluster-snapshot';
 import { actionOfPhase, nextPhase, type ReportKind } from './request-phases';
 
@@ -22,14 +19,14 @@ export type ReportVerdict =
   | { readonly is: 'stale' }
   | { readonly is: 'misplaced' };
 
-/** The phases that a report leaves behind, with no lease. */
+/** The phase that each final report leaves, without a lease. */
 const LEFT_BEHIND: Readonly<Partial<Record<ReportKind, readonly RequestPhase[]>>> = {
   provisioned: ['Provisioned', 'Joined'],
   failure: ['Failed', 'Deprovisioning'],
   deprovisioned: ['Deprovisioned'],
 };
 
-/** A lease that ran out still counts while nobody else has claimed: what is already done should not be done again. */
+/** An expired lease still counts until another agent claims, so that finished work is not repeated. */
 export function evaluateReport(request: HeldView, holder: Holder, report: ReportKind): ReportVerdict {
   if (request.fencingToken !== holder.fencingToken) {
     return { is: 'stale' };

@@ -1,9 +1,9 @@
-/** When a failed request is tried again: 5 s, doubling to 10 min, and never before the provider said so. */
+/** Retry backoff for a failed request: 5 s doubling to 10 min, and at least the provider's delay. */
 import type { RequestAction } from './choose-action';
 
 export const FIRST_RETRY_MS = 5_000;
 export const LAST_RETRY_MS = 600_000;
-/** More than this nobody waits for; a provider that asks for more gets this. */
+/** The cap on a provider's requested delay. */
 export const LONGEST_WISH_MS = 3_600_000;
 
 export interface Failure {
@@ -11,11 +11,11 @@ export interface Failure {
   /** Claims for this action so far; the first one is 1. */
   readonly attempt: number;
   readonly retryable: boolean;
-  /** 0: the provider leaves the pace to us. */
+  /** 0: use the default backoff. */
   readonly retryAfterSeconds: number;
 }
 
-/** Milliseconds from now; undefined: never, the request is given up. A machine to destroy is never given up. */
+/** The delay in milliseconds, or undefined to give up. Deprovisioning never gives up. */
 export function planRetry({ action, attempt, retryable, retryAfterSeconds }: Failure): number | undefined {
   if (!retryable && action === 'provision') {
     return undefined;

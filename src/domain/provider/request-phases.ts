@@ -1,4 +1,4 @@
-/** How a machine request moves: which report of an agent fits which phase, and what it leads to. */
+/** The state machine of a machine request: valid reports and their next phases. */
 import type { RequestPhase } from '../planner/model/cluster-snapshot';
 import type { RequestAction } from './choose-action';
 
@@ -25,7 +25,7 @@ const DEPROVISION: Readonly<Record<ReportKind, Moves>> = {
   ),
   progress: { Deprovisioning: 'Deprovisioning' },
   provisioned: {},
-  // It stays what it is: a machine that nobody destroyed is a machine that somebody pays for.
+  // Keep retrying, because a leaked machine costs money.
   failure: { Deprovisioning: 'Deprovisioning' },
   deprovisioned: { Deprovisioning: 'Deprovisioned' },
 };
@@ -39,7 +39,7 @@ export function nextPhase(
   return (action === 'provision' ? PROVISION : DEPROVISION)[report][from];
 }
 
-/** What the holder of a lease was given to do. */
+/** The action of the current lease. */
 export function actionOfPhase(phase: RequestPhase): RequestAction {
   return phase === 'Deprovisioning' || phase === 'Deprovisioned' ? 'deprovision' : 'provision';
 }

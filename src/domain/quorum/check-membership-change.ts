@@ -1,7 +1,6 @@
 /**
- * May a member be removed, disrupted or added? Every answer carries its arithmetic. A removal is judged twice: now,
- * because the removal itself must commit, and on the cluster as it will be afterwards.
- * Source: etcd's majority rule; the table "Quorum arithmetic" in docs/architecture.md.
+ * Checks whether a member may be removed, disrupted or added, with the quorum calculation. A removal needs quorum both
+ * before and after. See "Quorum arithmetic" in docs/architecture.md.
  */
 import {
   headcount,
@@ -37,7 +36,7 @@ export type Verdict =
   | { readonly allowed: true; readonly arithmetic: Arithmetic }
   | { readonly allowed: false; readonly reason: Refusal; readonly arithmetic?: Arithmetic };
 
-/** A member list older than this says nothing about now, nor does one of so much later: some clock was set. */
+/** The maximum age of a member list. One this far in the future indicates a clock change. */
 export const MEMBERSHIP_FRESH_MS = 10_000;
 
 interface Circumstances {
@@ -91,7 +90,7 @@ interface DisruptionTerms extends Circumstances {
   readonly singleMemberCovered: boolean;
 }
 
-/** Reboot, upgrade, or a config that needs a reboot: the member comes back, yet is away meanwhile. */
+/** For a reboot, upgrade or config change that takes the member down temporarily. */
 export function mayDisrupt(membership: Membership, memberId: string, terms: DisruptionTerms): Verdict {
   const list = usable(membership, terms);
   if (typeof list === 'string') {
@@ -130,6 +129,6 @@ export function mayAdd(membership: Membership, circumstances: Circumstances): Ve
   if (healthy < quorum) {
     return refused('QuorumLost', arithmetic);
   }
-  // A newcomer would be refused again and again, and who is away is not replaced while another one joins.
+  // etcd would keep rejecting the new member, and a pending join blocks replacing the voter that is down.
   return healthy < n ? refused('VoterAway', arithmetic) : { allowed: true, arithmetic };
 }

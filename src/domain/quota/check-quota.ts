@@ -1,14 +1,14 @@
-/** How much a tenant may have of what it can ask for without end; machines of managed control planes never count. */
+/** Tenant quotas. Machines of managed control planes never count. */
 import { DomainError } from '../shared/errors';
 
 export const QUOTA_KINDS = ['clusters', 'machines', 'tokens'] as const;
 export type QuotaKind = (typeof QUOTA_KINDS)[number];
 export type Amounts = Readonly<Record<QuotaKind, number>>;
 
-/** Where the platform has set nothing. */
+/** Applies unless the platform sets a limit. */
 export const DEFAULT_QUOTA: Amounts = { clusters: 500, machines: 5000, tokens: 1000 };
 
-/** `used` counts what is about to be made. Throws QUOTA_EXCEEDED. */
+/** `used` includes the objects being created. Throws QUOTA_EXCEEDED. */
 export function refuseBeyondQuota(kind: QuotaKind, used: number, limit: number): void {
   if (used > limit) {
     throw new DomainError('limited', 'QUOTA_EXCEEDED', `the quota is ${limit} ${kind}; ${used} requested`);

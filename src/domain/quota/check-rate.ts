@@ -1,11 +1,11 @@
-/** How fast a tenant may ask: for each class of routes a bucket that holds some seconds' worth and fills evenly. */
+/** Tenant rate limits: one token bucket for each class of routes. */
 
 export const ROUTE_CLASSES = ['read', 'write'] as const;
 export type RouteClass = (typeof ROUTE_CLASSES)[number];
 
 /** Writes lock, render and audit: they cost several times what a read does. */
 const SHARE: Readonly<Record<RouteClass, number>> = { read: 1, write: 0.2 };
-/** Scripts come in bursts, people as well. */
+/** The burst size, in seconds of requests. */
 const BURST_SECONDS = 10;
 
 export interface Bucket {
@@ -23,7 +23,7 @@ export interface RateVerdict {
   readonly waitMs: number;
 }
 
-/** `perSecond` is for reads; `before` undefined: nobody has asked for long. */
+/** `perSecond` is the read rate. An undefined `before` is a full bucket. */
 export function checkRate(
   before: Bucket | undefined,
   { perSecond, routeClass, now }: { perSecond: number; routeClass: RouteClass; now: number },

@@ -1,9 +1,6 @@
-/**
- * Whom the anonymous rate limit counts: an IPv4 address, or a /64 of IPv6, all of which one client has. A connection that is
- * closed already has no address.
- */
+/** The key of the anonymous rate limit: an IPv4 address or an IPv6 /64. A closed connection has no address. */
 export function sourceOf(address = ''): string {
-  // An IPv4 address may be written as one of IPv6.
+  // This includes IPv4-mapped IPv6 addresses.
   if (!address.includes(':') || address.includes('.')) {
     return address;
   }

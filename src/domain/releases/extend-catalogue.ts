@@ -1,6 +1,6 @@
 /**
- * The catalogue of an installation: the shipped one, with what an Image Factory named since and what operators withdrew.
- * Nothing is ever taken off it: a factory that forgets a release does not make clusters on it unsupported.
+ * Extends the shipped catalog with Image Factory releases and operator withdrawals. Releases are never removed, even if the
+ * factory stops listing them.
  */
 import { compareVersions, minorOf, readVersion } from '../version/parse-version';
 import { findRelease, latestOfMinor, type ReleaseCatalogue, type TalosRelease } from './release';
@@ -35,8 +35,8 @@ export function extendCatalogue(
 }
 
 /**
- * Of all that a factory names, the releases that are news, without v: newer than all that is known of their minor. What
- * is older and not known was left out by somebody who knew it.
+ * The factory's releases that are newer than all known ones of their minor, without v. Older unknown releases were omitted
+ * on purpose.
  */
 export function selectNews(shipped: ReleaseCatalogue, named: readonly string[]): string[] {
   const versions = named.flatMap((text) => {

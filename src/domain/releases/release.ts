@@ -1,16 +1,16 @@
-/** What is known of a Talos release and of its minor, and the questions asked of a catalogue of them. */
+/** Talos releases and minor versions, and catalog queries. */
 import { canonicalVersion, compareVersions, isPrerelease, minorOf } from '../version/parse-version';
 
 export interface TalosRelease {
   /** Canonical: without the leading v, in three parts. */
   readonly version: string;
-  /** YYYY-MM-DD; absent when an Image Factory named it before anybody looked at it. */
+  /** YYYY-MM-DD; absent for a release discovered at an Image Factory. */
   readonly releasedOn?: string;
   /** What `talosctl gen config` of that release would write. */
   readonly defaultKubernetes?: string;
   readonly etcd?: string;
   readonly withdrawn?: { readonly reason: string; readonly use: string };
-  /** Known to hurt; allowed, and said. */
+  /** A known issue. The release is allowed, with a warning. */
   readonly caution?: string;
   /** Named by an Image Factory, and not part of the shipped catalogue. */
   readonly discovered?: true;

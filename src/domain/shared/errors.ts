@@ -1,4 +1,4 @@
-/** The one taxonomy of refusals; each transport (HTTP, gRPC, reconcile loop, CLI) maps `kind`, people read `code`. */
+/** Domain errors. Each transport (HTTP, gRPC, reconcile loop, CLI) maps `kind`; users see `code`. */
 
 export const ERROR_KINDS = [
   'invalid',
@@ -13,7 +13,7 @@ export const ERROR_KINDS = [
 ] as const;
 export type ErrorKind = (typeof ERROR_KINDS)[number];
 
-/** One fault in something that a person wrote: where it is, why it is wrong, what to do. */
+/** One error in user input: location, reason and fix. */
 export interface Violation {
   /** File as the caller named it; absent for request bodies. */
   readonly file?: string;
@@ -27,7 +27,7 @@ export interface Violation {
   readonly code: string;
   readonly reason: string;
   readonly remedy: string;
-  /** The name of what is asked for and not there: a file, a machine class, a machine. */
+  /** The name of the missing file, machine class or machine. */
   readonly missing?: string;
 }
 

@@ -1,4 +1,4 @@
-/** Somebody's word that stops something, or asks for it: who gave it, when, and why. */
+/** Who paused or requested something, when, and why. */
 export interface Hold {
   /** `token:<name>`. */
   readonly by: string;

@@ -1,4 +1,4 @@
-/** Work on a value that never changes and that many ask about: done once for each such value, as long as it lives. */
+/** Memoizes a function of an immutable object, for the object's lifetime. */
 export function oncePer<Of extends object, Found extends object>(work: (of: Of) => Found): (of: Of) => Found {
   const known = new WeakMap<Of, Found>();
   return (of) => {

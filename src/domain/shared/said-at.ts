@@ -1,2 +1,2 @@
-/** `2026-06-01T12:00:00Z`: a time inside of a sentence, as whoever looks for it in a log can use it. */
+/** Formats a time for messages: `2026-06-01T12:00:00Z`. */
 export const saidAt = (at: Date): string => at.toISOString().replace(/\.\d+/, '');

@@ -1,7 +1,4 @@
-/**
- * The same value for equal data, in whatever order its fields were written: what is hashed must not depend on it, since
- * neither JSONB nor a tidied line of code keeps the order of keys.
- */
+/** Sorts object keys for stable hashing, because neither JSONB nor refactoring preserves key order. */
 export function sortKeys(value: unknown): unknown {
   if (Array.isArray(value)) {
     return value.map(sortKeys);

@@ -1,2 +1,2 @@
-/** NUL and halves of characters: JSON and YAML can write them, and PostgreSQL takes them in no text. */
+/** NUL and unpaired surrogates: valid in JSON and YAML, but not in PostgreSQL text. */
 export const UNSTORABLE = /[\0\p{Cs}]/u;

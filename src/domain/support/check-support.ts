@@ -1,4 +1,4 @@
-/** When a support session may be opened and elevated: managed control planes or the tenant's word. */
+/** Opening or elevating a support session needs a managed control plane or the tenant's consent. */
 import { DomainError } from '../shared/errors';
 
 export const SUPPORT_SECONDS = { default: 3600, longest: 8 * 3600 } as const;
@@ -22,7 +22,7 @@ export function admitSupport(
 ): readonly { readonly id: string; readonly name: string }[] {
   const consents = consent !== undefined && (consent.until === null || consent.until > now);
   return named.map(({ name, found }) => {
-    // One answer for both: what the platform does not manage is the tenant's, its names included.
+    // The same error for both, so that names of unmanaged clusters do not leak.
     if (found === undefined || !(found.managed || consents)) {
       const message = `support cannot access cluster ${name}: it needs a managed control plane or the tenant's consent`;
       throw new DomainError('refused', 'SUPPORT_NOT_ALLOWED', message);

@@ -1,8 +1,8 @@
-/** How far a support session reaches: the clusters that it names, to read; to act only where elevated. */
+/** A support session's scope: read access to its clusters, and write access where elevated. */
 import type { SupportRole } from '../access/roles';
 
 export interface SupportCluster {
-  /** The session is bound to it: a later cluster of the same name is another one. */
+  /** Distinguishes clusters that reuse a name. */
   readonly id: string;
   readonly name: string;
   readonly elevated: boolean;
@@ -10,7 +10,7 @@ export interface SupportCluster {
 
 export interface SupportGrant {
   readonly sessionId: string;
-  /** Of the token of whoever opened it. */
+  /** The name of the operator's token. */
   readonly staff: string;
   readonly staffTenantId: string;
   readonly reason: string;
@@ -18,7 +18,7 @@ export interface SupportGrant {
   readonly clusters: readonly SupportCluster[];
 }
 
-/** By what a request names, or by what a row is. */
+/** A cluster by name or by ID. */
 export type ClusterRef = Readonly<Partial<Record<'id' | 'name', string | undefined>>>;
 
 export function supportRoleOn({ clusters }: SupportGrant, cluster: ClusterRef): SupportRole {
@@ -27,7 +27,7 @@ export function supportRoleOn({ clusters }: SupportGrant, cluster: ClusterRef): 
     : 'support-viewer';
 }
 
-/** What a request may touch at all; the database holds it to that. */
+/** The clusters that a request may access, enforced by the database. */
 export function supportReach(
   { clusters }: SupportGrant,
   { reading }: { readonly reading: boolean },

@@ -1,6 +1,6 @@
 /**
- * Whether a call of the Talos API may pass, to which machines, and with which role there. A tenant never reaches the
- * machines of a managed control plane: not by name, id or address, not in a list, not for a call that names nobody.
+ * Authorizes a Talos API call, and chooses its targets and role. Tenants never reach managed machines: not by name, ID,
+ * address, list or default target.
  */
 import { decideAccess } from '../access/decide-access';
 import { type AccessRole, isSupportRole } from '../access/roles';
@@ -18,13 +18,13 @@ export interface TalosCall<N extends TalosNode> {
   readonly nodes: readonly string[];
 }
 
-/** What the machine is told of the caller. Never os:admin: the life and the secrets of a machine are the platform's. */
+/** The role sent to the machine. Never os:admin, because the platform owns the machine's lifecycle and secrets. */
 export type TalosRole = 'os:reader' | 'os:operator';
 
 export type TalosRoute<N extends TalosNode> =
-  /** The answer passes as it is. */
+  /** The response is forwarded unchanged. */
   | { readonly kind: 'one'; readonly node: N; readonly role: TalosRole }
-  /** The answers are merged, each under the name by which its machine was called. */
+  /** The responses are merged, each labeled with its target's name. */
   | {
       readonly kind: 'several';
       readonly targets: readonly { readonly name: string; readonly node: N }[];
@@ -37,7 +37,7 @@ const MOST_NODES = 100;
 export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRoute<N> {
   const role = roleFor(call.role);
   const names = [...new Set(call.nodes.flatMap((value) => value.split(',')))].filter((name) => name !== '');
-  // Who names a machine of the platform is told so first, whatever the method.
+  // Report a platform machine first, whatever the method.
   const route: TalosRoute<N> =
     names.length > 0
       ? { kind: 'several', targets: findAll(call, names), streams: answersInStream(call.method), role }
@@ -59,7 +59,7 @@ export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRo
   return route;
 }
 
-/** By the rows of the access matrix. */
+/** Derived from the access matrix. */
 function roleFor(role: AccessRole): TalosRole {
   const may = (verb: 'read' | 'operate'): boolean =>
     decideAccess({
@@ -88,14 +88,14 @@ function findAll<N extends TalosNode>(
   }
   const targets = names.map((name) => ({ name, node: findNode(cluster, name) }));
   if (!isForSeveral(method)) {
-    // In Talos's own words: clients know them.
+    // Talos's exact message, which clients recognize.
     const message = `one-2-many proxying is not supported for method ${method}`;
     throw new DomainError('invalid', 'ONE_NODE_ONLY', message, { help: 'Target one machine.' });
   }
   return targets;
 }
 
-/** Without a name the endpoint itself would answer; here that is a control-plane machine, if the tenant has one. */
+/** Without a target, Talos uses the endpoint. Here that is one of the tenant's own control-plane machines. */
 function findOne<N extends TalosNode>({ cluster, node }: TalosCall<N>): N {
   const [name, second] = node;
   if (second !== undefined) {

@@ -1,4 +1,4 @@
-/** Which machine a name of the Talos API's caller means: a hostname, an id, an address; each may follow `cluster/`. */
+/** Resolves a Talos API target: a hostname, ID or address, optionally prefixed with `cluster/`. */
 import { DomainError } from '../shared/errors';
 
 export interface TalosNode {
@@ -8,7 +8,7 @@ export interface TalosNode {
   readonly role: 'control-plane' | 'worker';
   /** A platform machine that is closed to the caller, whatever it is called. */
   readonly managed: boolean;
-  /** Before its first config a machine trusts everybody, and so nobody is let through to it. */
+  /** An unconfigured machine has no authentication, so no calls are forwarded to it. */
   readonly configured: boolean;
 }
 
@@ -17,10 +17,7 @@ export interface NamedCluster<N extends TalosNode = TalosNode> {
   readonly nodes: readonly N[];
 }
 
-/**
- * Throws MANAGED_RESOURCE when any machine of that name is the platform's: a tenant that gives its own machine the name
- * of another reaches neither.
- */
+/** Throws MANAGED_RESOURCE if any match is a platform machine, even if a tenant's machine has the same name. */
 export function findNode<N extends TalosNode>(cluster: NamedCluster<N>, name: string): N {
   const named = nodesOf(cluster, name);
   const managed = named.find((node) => node.managed);

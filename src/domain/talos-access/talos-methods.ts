@@ -1,6 +1,6 @@
 /**
- * What is known of the methods of the Talos API, by their path: which a tenant may call, which only read, which answer
- * for several machines at once. A method that is not listed passes, and the machine itself judges it by the caller's role.
+ * Classifies Talos API methods: allowed for tenants, read-only, and multi-target. Unlisted methods are forwarded, and the
+ * machine authorizes them by role.
  */
 
 const MACHINE = '/machine.MachineService/';
@@ -8,7 +8,7 @@ const MACHINE = '/machine.MachineService/';
 const paths = (service: string, names: string): readonly string[] =>
   names.split(' ').map((name) => `${service}${name}`);
 
-/** Talos wants os:admin for them: they hand out secrets of the cluster, or change what the platform looks after. */
+/** These need os:admin: they expose cluster secrets or change what the platform manages. */
 const ADMINS_ONLY: ReadonlySet<string> = new Set([
   ...paths(
     MACHINE,
@@ -21,7 +21,7 @@ const ADMINS_ONLY: ReadonlySet<string> = new Set([
 ]);
 const ADMIN_SERVICES: readonly string[] = ['/machine.LifecycleService/'];
 
-/** A machine may take other writings for the same method, one without its first slash for instance. */
+/** Only the canonical form: a machine may accept other spellings, such as without the first slash. */
 const PATH = /^\/[\w.]+\/\w+$/;
 
 export const isForAdminsOnly = (method: string): boolean =>
@@ -52,7 +52,7 @@ const STREAMS: ReadonlySet<string> = new Set([
   '/cluster.ClusterService/HealthCheck',
 ]);
 
-/** Whether the machine answers with a stream; it decides how answers of several machines become one. */
+/** Streamed and unary responses are merged differently. */
 export const answersInStream = (method: string): boolean => STREAMS.has(method) || method.endsWith('Stream');
 
 const FOR_SEVERAL = [
@@ -63,6 +63,6 @@ const FOR_SEVERAL = [
   '/time.TimeService/',
 ];
 
-/** Talos merges the answers of these services alone; their messages are made for it. */
+/** Talos can merge responses only for these services. */
 export const isForSeveral = (method: string): boolean =>
   FOR_SEVERAL.some((service) => method.startsWith(service));

@@ -14,7 +14,7 @@ import {
 const IMPLAUSIBLE_PATCH = 40;
 
 export interface KubernetesTarget extends VersionPair {
-  /** Talos that the cluster has now; absent for a new one. */
+  /** The cluster's current Talos; absent for a new cluster. */
   readonly from?: string;
 }
 
@@ -74,7 +74,7 @@ function checkRange(target: KubernetesTarget, context: VersionContext, findings:
   return checkDocumented(target, range, context, findings);
 }
 
-/** Another Kubernetes, or the newest Talos within reach that runs this one. */
+/** Suggests another Kubernetes, or the newest reachable Talos that supports this one. */
 function remedyFor(
   target: KubernetesTarget,
   { min, max }: Pick<KubernetesRange, 'min' | 'max'>,
@@ -84,7 +84,7 @@ function remedyFor(
   return `Choose a version from ${min} to ${max}${other === undefined ? '' : `, or Talos v${other.version}`}.`;
 }
 
-/** What the node accepts beyond its documentation: nothing to build a managed control plane on. */
+/** Managed control planes must stay within the documented range, although Talos accepts more. */
 function checkDocumented(
   target: KubernetesTarget,
   { documentedMin, max }: KubernetesRange,

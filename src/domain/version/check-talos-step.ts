@@ -1,4 +1,4 @@
-/** May a cluster go from one Talos version to another? One minor at a time, and down never when managed. */
+/** Checks a Talos version change: one minor at a time, and no downgrades of managed clusters. */
 import { findRelease, type ReleaseCatalogue } from '../releases/release';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';

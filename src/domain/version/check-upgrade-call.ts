@@ -1,16 +1,16 @@
-/** The last word before an upgrade is sent to a machine: judged by what it runs now, not by what was planned. */
+/** The final check before an upgrade is sent, against the machine's running version instead of the plan. */
 import { DomainError } from '../shared/errors';
 import { compareVersions, readVersion } from './parse-version';
 
 export interface UpgradeCall {
-  /** What the machine runs now, without v; undefined when it has not told. */
+  /** The running version, without v; undefined if unknown. */
   readonly observed: string | undefined;
   /** Without v. */
   readonly target: string;
   readonly managed: boolean;
 }
 
-/** @throws DomainError `refused`: a managed machine never goes down, and none is sent anywhere from an unknown version. */
+/** @throws DomainError `refused` for a managed downgrade or an unknown running version. */
 export function refuseIllegalUpgrade({ observed, target, managed }: UpgradeCall): void {
   if (observed === undefined || readVersion(observed) === undefined) {
     throw new DomainError(
@@ -27,7 +27,7 @@ export function refuseIllegalUpgrade({ observed, target, managed }: UpgradeCall)
   }
 }
 
-/** The same for a part of Kubernetes: `observed` is what runs, or what its config says. */
+/** The same for a Kubernetes component. `observed` is its running or configured version. */
 export function refuseIllegalComponent({
   observed,
   target,

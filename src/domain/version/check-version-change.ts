@@ -1,6 +1,6 @@
 /**
- * A change of a cluster that runs: what was asked for last may not have reached every machine, so that a step is legal from
- * where each of them is, or not at all. What no machine was ever sent is nothing to go down from.
+ * Checks a version change on a running cluster. The previous change may be incomplete, so the new one must be valid for
+ * every machine. Reverting a version that no machine received is not a downgrade.
  */
 import type { VersionSpan } from '../kubernetes/components';
 import type { Violation } from '../shared/errors';
@@ -17,7 +17,7 @@ import {
 export interface LivingChange extends VersionChange {
   /** What its machines run now; some may be behind while an upgrade runs. */
   readonly observedTalos: readonly string[];
-  /** What of Kubernetes is in their configs; absent before there are any. */
+  /** The Kubernetes versions in their configs; absent before the first config. */
   readonly kubernetesSpan?: VersionSpan | undefined;
 }
 
@@ -34,7 +34,7 @@ export function checkLivingChange(change: LivingChange, context: VersionContext)
   return { warnings: verdicts[0]?.warnings ?? [], violations: refused?.violations ?? [] };
 }
 
-/** Refused for one part alone, which nobody would look for: the versions that were asked for say nothing of it. */
+/** Names the lagging component that caused the refusal, since the requested versions do not show it. */
 function blame(violation: Violation, { kubernetesVersion }: VersionPair, change: LivingChange): Violation {
   const { lagging, lowest } = change.kubernetesSpan ?? {};
   const isForIt =
@@ -58,7 +58,7 @@ const isSame = (a: VersionPair, b: VersionPair): boolean =>
   sameVersion(a.talosVersion, b.talosVersion) && sameVersion(a.kubernetesVersion, b.kubernetesVersion);
 
 function whereMachinesAre({ from, to, observedTalos, kubernetesSpan }: LivingChange): VersionPair[] {
-  // Who asks for no other Talos is not answerable for machines that are still behind.
+  // Lagging machines matter only if the Talos version changes.
   const isNewTalos = !sameVersion(from.talosVersion, to.talosVersion);
   const observed = isNewTalos ? observedTalos.filter((version) => readVersion(version) !== undefined) : [];
   const talos = new Set([from.talosVersion, ...observed]);

@@ -1,7 +1,6 @@
 /**
- * The version rules: what a cluster may be created with, and what it may change to. Only what changes is judged, so
- * that a cluster on a version that is no longer offered can still be repaired, shrunk or deleted.
- * Source: Talos's and Kubernetes's upgrade rules; docs/compatibility.md (Versions).
+ * Version rules for creating and changing a cluster. Only changed versions are checked, so a cluster on a retired version
+ * can still be repaired, shrunk or deleted. See docs/compatibility.md (Versions).
  */
 import { readVersion, sameVersion } from './parse-version';
 import { checkKubernetesStep } from './check-kubernetes-step';
@@ -54,7 +53,7 @@ export function checkChange(change: VersionChange, context: VersionContext): Ver
   return findings;
 }
 
-/** `1.36` is neither above 1.36.0, nor below it, nor the same: there are no images of it. */
+/** `1.36` names no release, so it has no images and cannot be compared with 1.36.0. */
 const namesNoRelease = (version: string, before: string): boolean =>
   version !== before && readVersion(version)?.full !== true;
 
@@ -90,7 +89,7 @@ function checkRunningKubernetes(
   findings.refuse(TALOS_PATH, 'KUBERNETES_UNSUPPORTED', reason, remedy);
 }
 
-/** Versions without v, or nothing after a fault: what is no version cannot be compared. */
+/** Strips the v prefixes. Undefined if a version is invalid. */
 function legibleChange(change: VersionChange, findings: VersionFindings): VersionChange | undefined {
   const from = legiblePair(change.from);
   const to = legiblePair(change.to);
@@ -106,7 +105,7 @@ function legibleChange(change: VersionChange, findings: VersionFindings): Versio
     return undefined;
   }
   if (from === undefined) {
-    // Guessing the present version is how upgrades go wrong.
+    // Never guess the current version.
     const reason = "The cluster's current version is unknown.";
     findings.refuse(
       TALOS_PATH,

@@ -37,10 +37,7 @@ export function findTalosFault(target: TalosTarget, context: VersionContext): Ta
   return findOfferFault(version, isWayUp, context);
 }
 
-/**
- * From one minor to the next is the only way up: who is below the minimum, or on a minor past its support, passes through
- * others like it, and must not be locked out of what is newer.
- */
+/** Upgrades go one minor at a time, so a cluster may pass through unsupported versions on its way up. */
 function isStepUp({ version, from }: TalosTarget): boolean {
   return from !== undefined && compareVersions(version, from) > 0;
 }
@@ -72,7 +69,7 @@ function findOfferFault(version: string, isWayUp: boolean, context: VersionConte
 export const endOfSupportReason = (version: string, endedOn: string): string =>
   `Community support of Talos ${minorOf(version)} ended on ${endedOn}.`;
 
-/** The day on which support ended, once the policy's days of grace are over, too. */
+/** The end-of-support date, if the grace period has passed too. */
 export function supportOver(
   version: string,
   { catalogue, policy, now }: Pick<VersionContext, 'catalogue' | 'policy' | 'now'>,

@@ -15,7 +15,7 @@ export interface OfferedRange {
   readonly max: string;
 }
 
-/** What is promised: what a node accepts beyond its documentation is nothing to build a managed control plane on. */
+/** The range on offer: only the documented versions for managed control planes. */
 export function offeredRange(
   talosVersion: string,
   context: Pick<VersionContext, 'catalogue' | 'managed'>,

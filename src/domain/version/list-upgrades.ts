@@ -1,6 +1,6 @@
 /**
- * Where a living cluster may go from here, and why not elsewhere: the answers of `checkLivingChange`, asked for one component
- * at a time. Kubernetes patch releases are not catalogued: the list names those that a Talos release is known to begin with.
+ * Lists a running cluster's upgrade targets and refusals, by calling `checkLivingChange` for each component. The Kubernetes
+ * targets are the defaults of Talos releases.
  */
 import type { VersionSpan } from '../kubernetes/components';
 import { checkLivingChange } from './check-version-change';
@@ -20,7 +20,7 @@ export interface UpgradeTarget {
   readonly allowed: boolean;
   /** Why not. */
   readonly refusal?: UpgradeRemark;
-  /** What to know before it is done. */
+  /** Warnings about this upgrade. */
   readonly warnings: readonly UpgradeRemark[];
   /** The same component at the version to go to first; only where a minor would be skipped. */
   readonly next?: string;
@@ -78,7 +78,7 @@ function checkTarget(
 const isBeyond = (version: string, next: string | undefined): boolean =>
   next !== undefined && (minorsUp(next, version) ?? 0) > 0;
 
-/** What is above the current version; of minors that are too far, the last one each. */
+/** Newer versions; only the latest of each minor that is too far ahead. */
 function worthNaming(current: string, ascending: readonly string[]): string[] {
   const above = ascending.filter((version) => compareVersions(version, current) > 0);
   return above.filter((version, index) => {
@@ -99,7 +99,7 @@ function knownTalos({ catalogue, policy }: VersionContext): string[] {
   );
 }
 
-/** A minor that no Talos release begins with is known by its first release. */
+/** A minor that is no Talos default is listed by its first release. */
 function knownKubernetes(current: string, { catalogue, policy }: VersionContext): string[] {
   const defaults = catalogue.releases.flatMap(({ defaultKubernetes: version }) =>
     version !== undefined && (policy.allowPrereleases || !isPrerelease(version)) ? [version] : [],

@@ -1,11 +1,11 @@
-/** Which Talos to use instead of one that is refused: offered, within reach, and one that runs the Kubernetes at hand. */
+/** Suggests a replacement for a refused Talos version: offered, reachable, and compatible with the cluster's Kubernetes. */
 import { findTalosFault, supportOver, type TalosTarget } from './find-talos-fault';
 import { isWithin, offeredRange, type OfferedRange } from './kubernetes-range';
 import { compareVersions, isPrerelease, minorOf, minorsUp, readVersion } from './parse-version';
 import type { VersionContext } from './version-verdict';
 
 export interface RefusedTalos extends TalosTarget {
-  /** What is to run on it. */
+  /** The Kubernetes that it must support. */
   readonly kubernetesVersion: string;
 }
 
@@ -14,7 +14,7 @@ export interface Offer {
   readonly kubernetes: OfferedRange;
 }
 
-/** All that a cluster may be put on from here, or from nothing; newest first. */
+/** All versions allowed from the current one, or for a new cluster; newest first. */
 export function listOffers(from: string | undefined, context: VersionContext): Offer[] {
   return context.catalogue.releases
     .filter(({ version }) => from === undefined || isOneStep(from, version))
@@ -26,7 +26,7 @@ export function listOffers(from: string | undefined, context: VersionContext): O
     .sort((a, b) => compareVersions(b.version, a.version));
 }
 
-/** Pre-releases are never named as a remedy, whoever may use them. */
+/** Never suggests pre-releases. */
 export const listRemedies = (from: string | undefined, context: VersionContext): Offer[] =>
   listOffers(from, context).filter(({ version }) => !isPrerelease(version));
 
@@ -68,7 +68,7 @@ function describe(
   const { kubernetesVersion } = target;
   const fitting = offers.filter((offer) => runs(offer, kubernetesVersion));
   if (fitting.length > 0) {
-    // Another patch of the minor that was asked for is the smallest change; past its support it is no advice.
+    // Prefer another patch of the requested minor, if it is still supported.
     const near = fitting.find((offer) => isSameMinor(offer, target) && isSupported(offer, context));
     const named = new Set([near, fitting[0]].flatMap((offer) => (offer ? [`v${offer.version}`] : [])));
     return `Use ${[...named].join(' or ')}.`;
@@ -86,7 +86,7 @@ function isSameMinor({ version }: Offer, target: RefusedTalos): boolean {
   return asked !== undefined && minorOf(asked.text) === minorOf(version);
 }
 
-/** The pair that asks for the smallest step of Kubernetes; of two that ask alike, the newer Talos. */
+/** The offer that needs the smallest Kubernetes change; on a tie, the newer Talos. */
 function nearestTo(kubernetesVersion: string, offers: readonly Offer[]): Offer | undefined {
   const distance = ({ kubernetes: { min, max } }: Offer): number =>
     compareVersions(kubernetesVersion, min) < 0

@@ -4,7 +4,7 @@ import { SemVer } from 'semver';
 const TOLERANT =
   /^v?(0|[1-9]\d{0,8})(?:\.(0|[1-9]\d{0,8}))?(?:\.(0|[1-9]\d{0,8}))?(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$/;
 
-/** What was written, judged as a version. `full` is false for v1.7, which is legible but names no release. */
+/** A parsed version. `full` is false for v1.7, which names no release. */
 export interface ReadVersion {
   /** Without the leading v, otherwise as written: 1.30 stays 1.30. */
   readonly text: string;
@@ -54,7 +54,7 @@ export function sameVersion(a: string, b: string): boolean {
   return compareVersions(a, b) === 0;
 }
 
-/** The one text of all that are the same version: without the leading v and build metadata, with all three parts. */
+/** The canonical form: three parts, without v or build metadata. */
 export function canonicalVersion(version: string): string {
   return mustRead(version).semver.version;
 }

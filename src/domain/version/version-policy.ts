@@ -1,4 +1,4 @@
-/** What an installation allows beyond the facts: minimum, pre-releases, support. Tiers and tenants only narrow it. */
+/** The version policy: minimums, pre-releases and support. Tier and tenant policies can only restrict it. */
 import { compareVersions } from './parse-version';
 
 export interface VersionPolicy {
@@ -15,10 +15,10 @@ export interface VersionPolicy {
   readonly talosVersions?: readonly string[];
 }
 
-/** What somebody wrote down of a policy; the rest is as the wider one says. */
+/** A partial policy. Omitted fields are inherited. */
 export type PolicyPart = Partial<VersionPolicy>;
 
-/** Each absent where nobody wrote one. */
+/** Each is absent if not set. */
 export interface WrittenPolicies {
   readonly installation?: PolicyPart;
   readonly tier?: PolicyPart;
@@ -47,7 +47,7 @@ export function effectivePolicy(
   return narrowPolicy(narrowPolicy(installationPolicy(base, installation), tier), tenant);
 }
 
-/** The operator's own word replaces the defaults; below the shipped minimums nothing has been tried. */
+/** The operator's policy overrides the defaults. Versions below the shipped minimums are untested. */
 function installationPolicy(base: VersionPolicy, written: PolicyPart): VersionPolicy {
   return {
     ...base,

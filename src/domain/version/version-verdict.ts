@@ -1,4 +1,4 @@
-/** What version rules answer with: refusals and warnings, placed in the template when its places are known. */
+/** The result of version checks: errors and warnings, with template locations where known. */
 import type { ReleaseCatalogue } from '../releases/release';
 import type { Violation } from '../shared/errors';
 import type { VersionPolicy } from './version-policy';
@@ -16,7 +16,7 @@ export interface VersionPair {
 export interface VersionChange {
   readonly from: VersionPair;
   readonly to: VersionPair;
-  /** Asked for in words; never honored for managed clusters. */
+  /** Explicit consent; ignored for managed clusters. */
   readonly allowDowngrade?: boolean;
   /** Unmanaged clusters never go below the minor that they were created with. */
   readonly createdWithTalos?: string;

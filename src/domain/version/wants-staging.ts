@@ -1,6 +1,6 @@
 /**
- * Talos 1.9.0 to 1.9.2 may hang on their way into another version when their Node is not ready. Staged, the new one is
- * installed at the next boot, before anything runs that could hold it up. Source: siderolabs/talos#10163.
+ * Talos 1.9.0 to 1.9.2 can hang during an upgrade if their Node is not ready. A staged upgrade installs at the next boot
+ * instead. Source: siderolabs/talos#10163.
  */
 import { compareVersions } from './parse-version';
 

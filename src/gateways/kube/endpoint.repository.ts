@@ -1,9 +1,6 @@
-/** Where the Kubernetes API of a cluster answers right now. */
+/** Resolves the current API server addresses of a cluster. */
 export abstract class EndpointRepository {
-  /**
-   * host:port of control-plane machines, in changing order: those whose Kubernetes API was ready when it was asked last,
-   * then the others. Empty for a name that no cluster has.
-   */
+  /** host:port of control-plane machines, shuffled, with ready ones first. Empty for an unknown name. */
   abstract resolve(endpointHost: string): Promise<readonly string[]>;
   /** Reads the routes of all clusters. `resolve` falls back on them for as long as the database is unavailable. */
   abstract preload(): Promise<void>;

@@ -3,14 +3,14 @@ import { dialMachine, splitEndpoint } from '../../platform/network/machine-diale
 
 const CONNECT_TIMEOUT_MS = 3_000;
 
-/** Of somebody who neither reads the rest nor hangs up. */
+/** Timeout for a client that neither reads nor closes. */
 const SILENCE_MS = 60_000;
 
 /** Passes bytes both ways until one side hangs up. */
 export function joinSockets(client: Socket, machine: Socket): void {
   client.once('close', () => machine.destroy());
   machine.once('close', () => {
-    // Who reads slowly has not got all yet. What they say meanwhile is read, or the system would cut off the rest.
+    // A slow client may still have unread data. Drain its input, or the kernel would reset the connection.
     client.setTimeout(SILENCE_MS, () => client.destroy()).end();
     client.unpipe(machine).resume();
   });

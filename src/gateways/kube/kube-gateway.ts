@@ -12,14 +12,14 @@ import { isTls, readServerName } from './read-server-name';
 import { SOCKET_BUFFER_BYTES } from '../../platform/network/machine-dialer';
 import { receiveHello, upstreamsFor } from './route-hello';
 
-/** For a whole hello, however it trickles in; and to hang up after a refusal. */
+/** Timeout for the whole ClientHello, and for closing after a refusal. */
 const UNAUTHENTICATED_MS = 5_000;
 const PRELOAD_PERIOD_MS = 30_000;
 /** Kept open watches are quiet for minutes; dead peers are found by TCP keep-alive. */
 const KEEP_ALIVE_MS = 30_000;
 /** TLS alert: fatal, unrecognized_name (RFC 6066). */
 const UNRECOGNIZED_NAME = Buffer.from([21, 3, 3, 0, 2, 2, 112]);
-/** TLS alert: fatal, internal_error: the name is known, and nobody answers behind it or too many ask. */
+/** TLS alert: fatal, internal_error. The cluster is unreachable or has too many connections. */
 const INTERNAL_ERROR = Buffer.from([21, 3, 3, 0, 2, 2, 80]);
 
 export interface GatewayOptions {
@@ -131,7 +131,7 @@ export class KubeGateway {
   private async route(client: Socket, host: string, hello: Buffer): Promise<void> {
     const candidates = await this.directory.resolve(host).catch(() => undefined);
     if (client.destroyed) {
-      return; // Its close has been: a place that is taken now would never be given back.
+      return; // It has already closed, so a slot taken now would leak.
     }
     if (candidates?.length === 0) {
       this.refuse(client, UNRECOGNIZED_NAME);

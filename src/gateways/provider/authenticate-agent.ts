@@ -1,4 +1,4 @@
-/** Who calls, by the client certificate that the agent was given at registration. */
+/** Identifies an agent by its client certificate. */
 import type { ServerUnaryCall } from '@grpc/grpc-js';
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
@@ -25,7 +25,7 @@ const verified = new BoundedCache<VerifiedCertificate>({
   now: () => performance.now(),
 });
 
-/** One text for all reasons: a stranger learns nothing from it. */
+/** One message for all causes, so that unauthenticated clients learn nothing. */
 const refusal = (): DomainError =>
   new DomainError(
     'unauthenticated',
@@ -33,9 +33,7 @@ const refusal = (): DomainError =>
     'a client certificate from this installation is required; register with a join token',
   );
 
-/**
- * The TLS layer asks for a certificate and does not insist, because Register works without; so the chain is checked here.
- */
+/** Client certificates are optional in TLS, for Register, so the chain is verified here. */
 export async function authenticateAgent(
   call: AnyCall,
   caPem: string,

@@ -5,12 +5,12 @@ import { ProviderServiceService } from '../../generated/proto/quorate/provider/v
 import type { CertificateWithKey } from '../../modules/providers/provider-ca';
 import { createProviderService, type ProviderServiceParts } from './provider-service';
 
-/** An agent has one. Whoever comes beyond that is cut off, and comes again elsewhere. */
+/** Each agent uses one. Further connections are closed, and retry on another replica. */
 const MAX_CONNECTIONS = 10_000;
-/** Agents always wait for work; a connection without a call is nobody's. */
+/** Agents always have a poll open, so an idle connection is unused. */
 const IDLE_MS = 2 * 60_000;
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
-/** Calls that are not answered by then are cut; agents call again elsewhere. */
+/** Unfinished calls are then cancelled; agents retry on another replica. */
 const DRAIN_MS = 2_000;
 
 /** A process may live longer than a certificate. */
@@ -110,7 +110,7 @@ class RenewedIdentity implements experimental.CertificateProvider {
   }
 
   removeCaCertificateListener(): void {
-    // The authority never changes.
+    // The CA never changes.
   }
 
   addIdentityCertificateListener(listener: experimental.IdentityCertificateUpdateListener): void {
@@ -128,9 +128,6 @@ class RenewedIdentity implements experimental.CertificateProvider {
   }
 }
 
-/**
- * grpc-js knows "insist on a client certificate" and "do not ask"; this is the third: ask, and let the call decide. Its
- * credentials from a certificate provider have that choice.
- */
+/** Makes client certificates optional. grpc-js supports that only for credentials from a certificate provider. */
 const askForCertificates = (identity: RenewedIdentity): ServerCredentials =>
   experimental.createCertificateProviderServerCredentials(identity, identity, false);

@@ -1,4 +1,4 @@
-/** The provider contract v1 as calls of the module: reads fields, asks, writes fields. No rule lives here. */
+/** Translates the provider contract v1 into module calls. It contains no business rules. */
 import type { handleUnaryCall, sendUnaryData, ServerUnaryCall } from '@grpc/grpc-js';
 import {
   Action,
@@ -53,10 +53,10 @@ export interface ProviderServiceParts {
   /** Absent when the installation has no link role. */
   readonly joinFor?: (requestId: string) => Promise<JoinConfiguration>;
   readonly caPem: () => Promise<string>;
-  /** Aborted when the door closes: polls answer at once, so that agents ask the next server. */
+  /** Aborted on shutdown: polls return at once, so that agents move to another replica. */
   readonly closing: AbortSignal;
   readonly authenticate: (call: ServerUnaryCall<never, unknown>) => Promise<ProviderAgent>;
-  /** Hears of errors that are no refusals. */
+  /** Called for unexpected errors. */
   readonly onFault: (rpc: string, error: unknown) => void;
 }
 

@@ -9,7 +9,7 @@ import { linkAddressOf, linkEndpoints } from '../../domain/link/link-addresses';
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const ENDPOINT = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9.-]{1,253}):([0-9]{1,5})$/;
-/** PostgreSQL takes no NUL, and no log and no terminal wants the others. */
+/** PostgreSQL rejects NUL, and other control characters harm logs and terminals. */
 const CONTROL = /[\p{Cc}\p{Cs}]/u;
 const CONTROLS = /[\p{Cc}\p{Cs}]+/gu;
 const MAX_ADDRESSES = 32;
@@ -62,7 +62,7 @@ export function readText(path: string, value: string, maxLength: number): string
     : readLines(path, value, maxLength);
 }
 
-/** Of several lines, for instance PEM or YAML. */
+/** Multi-line text, such as PEM or YAML. */
 export function readLines(path: string, value: string, maxLength: number): string {
   if (value.includes('\0')) {
     return refuse(path, 'Contains a NUL character.', 'Remove it.');
@@ -72,13 +72,13 @@ export function readLines(path: string, value: string, maxLength: number): strin
     : refuse(path, `Longer than ${maxLength} characters.`, 'Shorten it.');
 }
 
-/** Words for people are cut and never refused: a report must not be lost because the infrastructure said too much. */
+/** Free text is truncated, not rejected, so that a long message cannot lose a report. */
 export function readWords(value: string, maxLength: number): string {
   const words = value.replace(CONTROLS, ' ').trim();
   return words.length <= maxLength ? words : `${words.slice(0, maxLength - 1).replace(CONTROL, '')}…`;
 }
 
-/** No lease ever had a token above what the database counts to. */
+/** Rejects tokens outside the database's integer range. */
 export function readFencingToken(path: string, value: bigint): bigint {
   return value <= MAX_FENCING_TOKEN
     ? value

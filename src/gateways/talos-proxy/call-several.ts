@@ -1,4 +1,4 @@
-/** One call to several machines at once, answered as one. */
+/** Sends one call to several machines and merges the responses. */
 import { status } from '@grpc/grpc-js';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
 import type { GrpcAnswer } from './grpc-answer';
@@ -8,12 +8,12 @@ import type { LinkTokenMask } from './link-token-mask';
 
 /** Talos's own limit, in both directions. */
 const LONGEST_ANSWER = 32 * 1024 * 1024;
-/** Of all machines together, for as long as it is held here: a hundred of them may answer at once. */
+/** The buffer limit shared by all machines, of which a hundred may respond at once. */
 interface Room {
   left: number;
 }
 
-/** Nothing that one asks several machines is long. */
+/** Multi-target requests are small. */
 const LONGEST_REQUEST = 1024 * 1024;
 
 interface Target {
@@ -84,10 +84,10 @@ async function* call(
   room: Room,
 ): AsyncGenerator<Buffer> {
   const machine = await open();
-  machine.on('error', () => undefined); // also after its answer; the close that follows says it
+  machine.on('error', () => undefined); // the close event reports errors
   const cancel = (): void => machine.close(constants.NGHTTP2_CANCEL);
   if (answer.over.aborted) {
-    // Nobody would ever end a stream that goes on for as long as somebody listens.
+    // Nothing else would end an endless stream.
     cancel();
     return;
   }

@@ -11,10 +11,10 @@ import type { LinkTokenMask } from './link-token-mask';
 
 const { NGHTTP2_CANCEL, NGHTTP2_FLAG_END_STREAM } = constants;
 
-/** Held for a client that reads slowly. A stream of HTTP/2 would take 16 KiB, and stop the machine for each frame. */
+/** The buffer for a slow client. The 16 KiB default would pause the machine on every frame. */
 const HELD_BYTES = 256 * 1024;
 
-/** It ends at each hop. Node takes it from a machine, which may run any program, and throws when it is to be sent on. */
+/** Drops this hop-by-hop header. Node accepts it from an untrusted machine, but throws when forwarding it. */
 const passable = ({ 'http2-settings': _, ...fields }: IncomingHttpHeaders): IncomingHttpHeaders => fields;
 
 function pass(from: ClientHttp2Stream, to: ServerHttp2Stream, mask?: LinkTokenMask): void {
@@ -58,14 +58,14 @@ export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream, mask
     read = true;
     finish();
   });
-  machine.on('error', () => undefined); // the close that follows says it
+  machine.on('error', () => undefined); // the close event reports errors
   machine.on('close', () => answer.fail(status.UNAVAILABLE, 'the machine disconnected'));
   client.pipe(machine);
   const leave = (): void => {
     if (trailers === undefined) {
       machine.close(NGHTTP2_CANCEL);
     } else {
-      // Servers take many cancelled streams for an attack, and hang up.
+      // Servers treat many cancelled streams as an attack and disconnect.
       machine.end();
     }
   };

@@ -3,21 +3,21 @@ import { statusTrailers } from './grpc-wire';
 
 const GRPC = { ':status': 200, 'content-type': 'application/grpc' } as const;
 
-/** The answer to one call: headers once, a status once, whoever is first to end it. */
+/** The response to one call. Headers and status are each sent once; the first to end it wins. */
 export class GrpcAnswer {
   private readonly ended = new AbortController();
   private trailers: OutgoingHttpHeaders | undefined;
 
   constructor(readonly stream: ServerHttp2Stream) {
     stream.on('wantTrailers', () => stream.sendTrailers(this.trailers ?? {}));
-    // What goes wrong with a client's stream closes it, and that is heard.
+    // Stream errors are handled by the close event.
     stream.on('error', () => undefined);
     stream.on('close', () => this.ended.abort());
-    // It closes only when all that came before has been read, and takes no answer any more.
+    // An aborted stream accepts no response, but closes only after it is drained.
     stream.on('aborted', () => this.leave());
   }
 
-  /** Aborted when nobody waits for more: whatever works for this answer stops. */
+  /** Aborted when the response has ended or the client has left. */
   get over(): AbortSignal {
     return this.ended.signal;
   }
@@ -63,7 +63,7 @@ export class GrpcAnswer {
 
   private leave(): void {
     this.ended.abort();
-    // What the client has sent still concerns nobody.
+    // Discard any remaining client data.
     this.stream.unpipe();
     this.stream.resume();
   }

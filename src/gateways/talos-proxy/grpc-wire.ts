@@ -86,7 +86,7 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   u: 1e-3,
   n: 1e-6,
 };
-/** What a timer takes; longer ones are as good as none. */
+/** The maximum timer delay. Longer timeouts are treated as none. */
 const LONGEST_MS = 2 ** 31 - 1;
 
 /** Milliseconds of a `grpc-timeout`; undefined without one. */

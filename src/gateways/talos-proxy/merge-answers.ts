@@ -1,6 +1,6 @@
 /**
- * How apid makes one answer out of those of several machines: each entry gets the name by which its machine was called,
- * and a machine that fails is an entry with its error, not the end of the call. All of it is done on protobuf's bytes.
+ * Merges responses as apid does, on raw protobuf bytes. Each entry gets its target's name, and a failing machine becomes an
+ * error entry without ending the call.
  */
 import { status } from '@grpc/grpc-js';
 import { Metadata } from '../../generated/proto/talos/common/common';
@@ -9,7 +9,7 @@ import { GrpcFailure } from './grpc-wire';
 /** Field 1, length-delimited: `messages` of every answer, `metadata` of every message. */
 const FIELD_1 = 0x0a;
 
-/** Of Go's codes: clients show them. */
+/** Go's names for status codes, which clients display. */
 const GO_NAMES: Readonly<Record<number, string>> = {
   [status.CANCELLED]: 'Canceled',
   [status.UNKNOWN]: 'Unknown',

@@ -4,8 +4,8 @@ import type { TalosMachine } from '../../modules/talos-access/talos-cluster.repo
 /** Streams to the Talos API of machines that an admitted call may reach. */
 export abstract class NodeConnections {
   /**
-   * A stream with these headers, its request yet to be written. Whoever answers has proved to be a machine of the cluster,
-   * and to have none of the hostnames in `closed`: an address may lead elsewhere than it says. Throws GrpcFailure.
+   * Opens a stream with these headers. The peer is verified to belong to the cluster and to have none of the hostnames in
+   * `closed`, because addresses can be forged. Throws GrpcFailure.
    */
   abstract open(
     machine: TalosMachine,

@@ -1,4 +1,4 @@
-/** The calls that are under way: how many a tenant may have, until when each may last, and who still may. */
+/** Tracks open calls: per-tenant limits, deadlines and reauthentication. */
 import { status } from '@grpc/grpc-js';
 import type { Http2Session } from 'node:http2';
 import { DomainError } from '../../domain/shared/errors';
@@ -12,13 +12,13 @@ const CONFIRM_MS = 2_000;
 export interface OpenCall {
   readonly credential: TalosCredential;
   readonly answer: GrpcAnswer;
-  /** Of the credential, in milliseconds since the epoch. */
+  /** The credential's expiry, in epoch milliseconds. */
   readonly expiresAt: number;
 }
 
 export interface OpenCallsOptions {
   readonly perTenant: number;
-  /** Rejects as soon as the caller would not be let in any more. */
+  /** Rejects once the caller has lost access. */
   readonly confirm: (credential: TalosCredential) => Promise<void>;
   readonly refuse: (answer: GrpcAnswer, error: unknown) => void;
 }
@@ -73,7 +73,7 @@ export class OpenCalls {
         answer.fail(status.UNAUTHENTICATED, 'the talosconfig has expired');
       } else {
         this.options.confirm(credential).catch((error: unknown) => {
-          // A database that is away says nothing of the caller.
+          // A database outage does not revoke access.
           if (error instanceof DomainError && error.kind !== 'unavailable') {
             this.options.refuse(answer, error);
           }

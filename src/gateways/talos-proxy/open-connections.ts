@@ -1,9 +1,9 @@
-/** Who may keep a connection: an unauthenticated client for a moment, a tenant so many. Calls are counted apart, in `open-calls.ts`. */
+/** Limits connections: by time for unauthenticated clients, by count for tenants. `open-calls.ts` limits calls. */
 import type { Http2Session } from 'node:http2';
 import { DomainError } from '../../domain/shared/errors';
 import { Places } from '../../platform/places';
 
-/** Clients connect in order to call. */
+/** Time allowed until the first authenticated call. */
 const UNAUTHENTICATED_MS = 30_000;
 
 export interface OpenConnectionsOptions {
@@ -12,7 +12,7 @@ export interface OpenConnectionsOptions {
 }
 
 export class OpenConnections {
-  /** No call of theirs was let in yet. */
+  /** Sessions without an authenticated call yet. */
   private readonly unauthenticated = new Map<Http2Session, NodeJS.Timeout>();
   private readonly places: Places;
 
@@ -20,7 +20,7 @@ export class OpenConnections {
     this.places = new Places(options.perTenant);
   }
 
-  /** Pings keep a connection from being idle, so whoever is let in nowhere is cut off by the clock. */
+  /** Uses a fixed deadline, because pings defeat an idle timeout. */
   greet(session: Http2Session): void {
     const cut = setTimeout(() => session.destroy(), this.options.unauthenticatedMs ?? UNAUTHENTICATED_MS);
     this.unauthenticated.set(session, cut);

@@ -12,7 +12,7 @@ export interface Visitor {
   readonly expiresAt: number;
 }
 
-/** Undefined without a certificate of ours: TLS has checked the chain, and asked for one without insisting. */
+/** Undefined without a valid client certificate, which TLS treats as optional. */
 export function readVisitor(session: ServerHttp2Session): Visitor | undefined {
   const socket = session.socket as TLSSocket;
   const { raw } = socket.getPeerCertificate() as { readonly raw?: Buffer };

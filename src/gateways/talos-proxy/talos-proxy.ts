@@ -1,6 +1,6 @@
 /**
- * What talosctl connects to: speaks gRPC as apid does, lets callers through to the machines of their own tenant, and
- * knows of no method what it says. Who may do what is judged behind `admission`.
+ * The talosctl endpoint. It proxies gRPC as apid does, to the caller's own machines, without decoding messages. `admission`
+ * authorizes each call.
  */
 import {
   createSecureServer,
@@ -38,7 +38,7 @@ export interface TalosProxyOptions {
   readonly kubernetes?: KubernetesReads;
   readonly caPem: () => Promise<string>;
   readonly certificate: () => Promise<CertificateWithKey>;
-  /** Hears of errors that are no refusals. */
+  /** Called for unexpected errors. */
   readonly onFault: (what: string, error: unknown) => void;
   readonly maxConnections?: number;
   readonly callsPerTenant?: number;
@@ -49,15 +49,15 @@ const CALLS_PER_TENANT = 200;
 const CONNECTIONS_PER_TENANT = 500;
 const CALLS_PER_CONNECTION = 100;
 const HANDSHAKE_MS = 10_000;
-/** A stream may be quiet for hours; whoever is gone without a word must not keep its place. */
+/** Streams can be idle for hours; keepalive frees the slots of dead clients. */
 const KEEP_ALIVE_MS = 30_000;
-/** Without a call. */
+/** Timeout for a connection without calls. */
 const IDLE_MS = 10 * 60_000;
 const RENEW_MS = 24 * 3_600_000;
 const DRAIN_MS = 2_000;
 const WINDOW_BYTES = 1024 * 1024;
 
-/** Ours to say to a machine, or between the client and us. */
+/** Hop-by-hop headers, and those that the proxy sets itself. */
 const NOT_FORWARDED = new Set(
   'authorization connection context cookie host http2-settings keep-alive node nodes proxy-connection proxyfrom runtime talos-role te transfer-encoding upgrade'.split(
     ' ',
@@ -86,7 +86,7 @@ export class TalosProxy {
     const server = createSecureServer({
       ...(await this.identity()),
       requestCert: true,
-      // Tokens come without a certificate: the call decides.
+      // Token callers have no certificate; each call is authenticated.
       rejectUnauthorized: false,
       minVersion: 'TLSv1.2',
       handshakeTimeout: HANDSHAKE_MS,
@@ -120,7 +120,7 @@ export class TalosProxy {
     return typeof address === 'object' && address !== null ? address.port : port;
   }
 
-  /** Unary calls are answered still; streams end, and clients come back elsewhere. */
+  /** Unary calls finish. Streams end, and clients reconnect to another replica. */
   async stop(): Promise<void> {
     const { server } = this;
     if (server === undefined) {
@@ -208,7 +208,7 @@ export class TalosProxy {
     if (route.kind === 'one') {
       forwardCall(answer, await open(route.node), maskFor(route.node));
     } else {
-      // Merging looks into the answers.
+      // Merging needs uncompressed responses.
       delete sent['grpc-accept-encoding'];
       const targets = route.targets.map(({ name, node }) => ({
         name,
@@ -245,7 +245,7 @@ const uncompressed = (headers: OutgoingHttpHeaders): OutgoingHttpHeaders => ({
   'grpc-accept-encoding': 'identity',
 });
 
-/** The caller's own metadata passes; what says where a call goes, and as whom, is ours. */
+/** Forwards the caller's metadata, except routing and identity headers. */
 function forwarded(headers: IncomingHttpHeaders, role: TalosRole): OutgoingHttpHeaders {
   const kept = Object.entries(headers).filter(([name]) => !name.startsWith(':') && !NOT_FORWARDED.has(name));
   return {
@@ -254,7 +254,7 @@ function forwarded(headers: IncomingHttpHeaders, role: TalosRole): OutgoingHttpH
     ...Object.fromEntries(kept),
     te: 'trailers',
     'talos-role': role,
-    // With it apid answers itself, whatever else a call says.
+    // Makes apid handle the call itself instead of proxying it.
     proxyfrom: 'quorate',
   };
 }

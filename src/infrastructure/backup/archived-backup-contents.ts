@@ -7,7 +7,7 @@ import type { BackupKeys } from '../../reconcile/backup/backup-keys';
 
 export class ArchivedBackupContents extends BackupContents {
   constructor(
-    /** Absent: this process knows no store. */
+    /** Absent if this process has no backup store. */
     private readonly archive: BackupArchive | undefined,
     private readonly keys: BackupKeys,
   ) {
@@ -24,7 +24,7 @@ export class ArchivedBackupContents extends BackupContents {
     }
     try {
       const parts = keepLast(this.archive.read({ id, clusterId }, await this.keys.load(clusterId)));
-      // What is not there, or small and damaged, is refused in words. Later there is only the end of the connection.
+      // Read the first chunk now, so that early failures become proper errors. Later ones can only close the connection.
       const first = await parts.next();
       return resume(first, parts);
     } catch (error) {
@@ -36,7 +36,7 @@ export class ArchivedBackupContents extends BackupContents {
   }
 }
 
-/** The archive judges after the last part: until then it is held back. */
+/** Holds back the last chunk until the archive has verified the backup. */
 async function* keepLast(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let last: Uint8Array | undefined;
   for await (const part of source) {
@@ -60,7 +60,7 @@ async function* resume(
       yield* rest;
     }
   } finally {
-    // Also for who went away before the second part: the store is let go.
+    // Release the store even if the client left early.
     await rest.return(undefined);
   }
 }

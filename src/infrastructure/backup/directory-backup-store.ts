@@ -17,7 +17,7 @@ export class DirectoryBackupStore extends BackupStore {
     const file = this.fileOf(name);
     const part = `${file}.part`;
     await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
-    // Opened first: a stream that ends early would still make its file, after it was removed.
+    // Open first: a stream that ends early could create the file after its cleanup.
     const handle = await open(part, 'w', 0o600);
     try {
       await pipeline(content, handle.createWriteStream({ flush: true }));
@@ -54,7 +54,7 @@ export class DirectoryBackupStore extends BackupStore {
     const file = this.fileOf(name);
     await rm(file, { force: true });
     await rm(`${file}.part`, { force: true });
-    // The last one takes its cluster's directory along.
+    // Removes the cluster's directory if it is now empty.
     await rmdir(path.dirname(file)).catch(() => undefined);
   }
 
@@ -66,7 +66,7 @@ export class DirectoryBackupStore extends BackupStore {
   }
 }
 
-/** A rename is on the disk when its directory is. */
+/** A rename is durable only after its directory is synced. */
 async function syncDirectory(dir: string): Promise<void> {
   const handle = await open(dir);
   await handle.sync().finally(() => handle.close());

@@ -13,7 +13,7 @@ import { removeAbandonedDrills, withDrillDirectory } from './drill-directory';
 const START_LIMIT_MS = 60_000;
 const RESTORE_LIMIT_MS = 10 * 60_000;
 const LOOK_MS = 200;
-/** Sockets in a directory of our own: what is in etcd is not for others on this host. */
+/** Unix sockets in a private directory keep the data from other users of this host. */
 const [CLIENTS, PEERS] = ['localhost:1', 'localhost:2'];
 
 const ENVIRONMENT = { ETCDCTL_API: '3' };
@@ -99,7 +99,7 @@ async function untilAnswered(
   throw new Error(`etcd did not respond within ${START_LIMIT_MS / 1000} s`);
 }
 
-/** All keys, by a read that needs a leader; undefined while there is none. */
+/** Reads all keys with a linearizable read; undefined while there is no leader. */
 function askForContent(socketPath: string): Promise<DrilledContent | undefined> {
   return new Promise((resolve, reject) => {
     const request = http.request(

@@ -1,4 +1,4 @@
-/** Connections to addresses that somebody else named: each is looked at when it is dialed, since a name may lead elsewhere by then. */
+/** HTTP agents for tenant-supplied hosts. Each address is checked when dialed, because DNS may change. */
 import { lookup, type LookupAddress } from 'node:dns';
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';

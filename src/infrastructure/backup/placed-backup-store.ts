@@ -2,7 +2,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { BackupStore } from '../../reconcile/ports/backup-store';
 import type { TenantBuckets } from './tenant-buckets';
 
-/** The platform's store, and for backups of tenants that have one, their bucket. */
+/** Routes each backup to the platform's store or its tenant's bucket. */
 export class PlacedBackupStore extends BackupStore {
   constructor(
     private readonly home: BackupStore,
@@ -24,10 +24,7 @@ export class PlacedBackupStore extends BackupStore {
     return this.home.list(folder);
   }
 
-  /**
-   * Nobody waits for the bucket of a tenant, or is kept from the next thing by it: what it does not let go at once stays
-   * there, encrypted, until the tenant's own rule removes it.
-   */
+  /** Deletes from tenant buckets are best effort. Leftovers stay encrypted until the bucket's lifecycle rule removes them. */
   async delete(name: string): Promise<void> {
     const bucket = await this.buckets.find(idOf(name)).catch((error: unknown) => {
       if (error instanceof DomainError) {

@@ -13,7 +13,7 @@ export interface S3Place {
   readonly secretAccessKey: string;
 }
 
-/** How it is reached. */
+/** Connection options. */
 export interface S3Way {
   readonly agents?: { readonly httpAgent: HttpAgent; readonly httpsAgent: HttpsAgent };
   readonly maxAttempts?: number;
@@ -25,13 +25,13 @@ export interface S3Way {
 /** It serves only us-east-1, so the SDK chooses the endpoint of the bucket's region instead. */
 const AWS_ENDPOINT = /^https:\/\/s3\.amazonaws\.com\/?$/;
 const CONNECT_MS = 5_000;
-/** Whoever is silent for longer has failed. The client itself would wait forever, and every other backup with it. */
+/** Idle timeout. The client has none, and a hang would block other backups. */
 const IDLE_MS = 60_000;
-/** What is in memory at a time: parts that are on their way. 10,000 of them are the most that S3 takes: 80 GiB. */
+/** The upload part size, which bounds memory use. S3 allows 10,000 parts: 80 GiB. */
 const PART_BYTES = 8 * 1024 * 1024;
 const PARTS_AT_ONCE = 2;
 
-/** Objects of one bucket, at anybody who speaks S3. */
+/** Stores backups in an S3-compatible bucket. */
 export class S3BackupStore extends BackupStore {
   private connecting: Promise<S3Client> | undefined;
 
@@ -42,7 +42,7 @@ export class S3BackupStore extends BackupStore {
     super();
   }
 
-  /** The client is large: loaded with the first backup, and nowhere else. */
+  /** Loads the large S3 client on first use. */
   private connect(): Promise<S3Client> {
     this.connecting ??= this.makeClient();
     return this.connecting;
@@ -57,16 +57,16 @@ export class S3BackupStore extends BackupStore {
       ...(maxAttempts === undefined ? {} : { maxAttempts }),
       ...(AWS_ENDPOINT.test(endpoint) ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
       region,
-      // A bucket in the path works everywhere; one in the name of the host needs DNS of its own.
+      // Path-style URLs work everywhere; virtual hosts need DNS.
       forcePathStyle: true,
       ...(!(hostCredentials && accessKeyId === '') && { credentials: { accessKeyId, secretAccessKey } }),
-      // Checksums in trailers are Amazon's own; a backup carries its hashes itself.
+      // Trailing checksums are AWS-specific, and backups have their own hashes.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
     });
   }
 
-  /** S3 shows an object when its last part was confirmed; what failed is aborted. */
+  /** The object appears only when complete. A failed upload is aborted. */
   async put(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
     let failure: unknown;
     const watched = async function* (): AsyncGenerator<Uint8Array> {
@@ -85,7 +85,7 @@ export class S3BackupStore extends BackupStore {
       queueSize: PARTS_AT_ONCE,
     });
     await upload.done().catch((error: unknown) => {
-      // Why the content ended is told, not what the server thought of the abort.
+      // Report the source's error, not that of the abort.
       throw failure ?? error;
     });
   }

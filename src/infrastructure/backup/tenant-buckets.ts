@@ -10,13 +10,13 @@ import type { SystemPrisma } from '../prisma/prisma-clients';
 import { guardedAgents, refusedAddress } from './guarded-agents';
 import { S3BackupStore } from './s3-backup-store';
 
-/** Whoever is silent for longer has failed: a backup that waits takes the place of another. */
+/** Idle timeout, because a hanging backup holds a slot. */
 const IDLE_MS = 15_000;
 const PROBE_MS = 15_000;
 
 const secretOf = (bucketId: string): string => `backup-bucket:${bucketId}`;
 
-/** Across tenants: which backup is in whose bucket, and how one is reached. */
+/** Tracks which backups are in tenant buckets, and connects to them. Works across tenants. */
 export class TenantBuckets extends BackupBuckets {
   constructor(
     private readonly prisma: SystemPrisma,
@@ -33,7 +33,7 @@ export class TenantBuckets extends BackupBuckets {
     const tried = (async () => {
       await store.put(name, one(Buffer.from('quorate')));
       for await (const _ of store.get(name)) {
-        // Only that it comes back counts.
+        // Only check that it can be read.
       }
       await store.delete(name);
     })();
@@ -57,8 +57,8 @@ export class TenantBuckets extends BackupBuckets {
   }
 
   /**
-   * Where a new backup goes, written down before its first byte; undefined = to the platform's store. One that another
-   * member is restored goes where it was to go.
+   * Records the bucket for a new backup before the upload; undefined for the platform's store. A retry keeps the same
+   * bucket.
    */
   async choose(clusterId: string, backupId: string): Promise<BackupStore | undefined> {
     await this.prisma.$executeRaw`
@@ -90,7 +90,7 @@ export class TenantBuckets extends BackupBuckets {
     await this.forgetLeft();
   }
 
-  /** Addresses are looked at here, names when they are dialed. */
+  /** IP addresses are checked here, hostnames when they are dialed. */
   private open({ endpoint, region, bucket, accessKeyId }: BucketPlace, secretAccessKey: string): BackupStore {
     const host = new URL(endpoint).hostname.replace(/^\[|\]$/g, '');
     if (isIP(host) !== 0 && !this.networks.holds(host)) {
@@ -107,7 +107,7 @@ async function* one(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
 
-/** What S3 calls it, and no more: whatever else answers there is not read out to whoever named the address. */
+/** Only the S3 error name, so that a tenant cannot read responses of other services. */
 function whyOf(error: unknown): string {
   const { name, $metadata } = error as {
     readonly name?: string;

@@ -6,7 +6,7 @@ import type { QueueConnection } from './queue-connection';
 
 export const RECONCILE_QUEUE = 'reconcile';
 
-/** Keys only: a job says where to look, never what was seen. */
+/** Jobs carry only a key, never state. */
 const Payload = z.object({ key: z.string().max(200) });
 type Payload = z.output<typeof Payload>;
 type HintQueue = Queue<Payload, void, string, Payload, void, string, IQueueBackend>;
@@ -34,7 +34,7 @@ export interface BullmqReconcileQueueOptions {
   readonly log: ReconcileLog;
   /** A worker that died is noticed after this; its jobs run again. In milliseconds. */
   readonly lockMs?: number;
-  /** An own name keeps suites on one Redis apart. */
+  /** A separate name isolates test suites that share a Redis. */
   readonly name?: string;
 }
 
@@ -83,7 +83,7 @@ export class BullmqReconcileQueue extends ReconcileQueue {
         concurrency: this.options.concurrency,
         lockDuration,
         stalledInterval: lockDuration,
-        // An idle worker is woken by the backend; this is how often it looks by itself, in seconds.
+        // The fallback poll interval of an idle worker, in seconds.
         drainDelay: 30,
       },
       this.connection.backend,

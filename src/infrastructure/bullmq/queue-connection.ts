@@ -27,8 +27,8 @@ export function connectQueues(options: QueueConnectionOptions): Promise<QueueCon
 }
 
 async function onPostgres({ systemUrl, poolSize }: QueueConnectionOptions): Promise<QueueConnection> {
-  // One pool for all queues and workers; BullMQ would make one for each. A job that a crash of the database takes back
-  // was only a hint, so commits need not wait for the disk.
+  // One pool for all queues and workers, instead of BullMQ's one each. Jobs are only hints, so commits need not be
+  // synchronous.
   const pool = new Pool({
     connectionString: systemUrl,
     max: poolSize,
@@ -44,8 +44,8 @@ async function onPostgres({ systemUrl, poolSize }: QueueConnectionOptions): Prom
 }
 
 /**
- * BullMQ begins with CREATE SCHEMA IF NOT EXISTS, for which PostgreSQL wants the right to make schemas even when there is
- * nothing to make. The schema is made by our own migration, so the role need not have that right.
+ * BullMQ runs CREATE SCHEMA IF NOT EXISTS, which needs the CREATE privilege even if the schema exists. Our migration creates
+ * it, so the role needs no such privilege.
  */
 async function migrateQueues(pool: Pool): Promise<void> {
   const client = await pool.connect();

@@ -13,8 +13,8 @@ export interface AffiliateRecord {
 }
 
 /**
- * What a machine published about itself: nonce, AES-256-GCM ciphertext, tag, under the cluster's secret. Anybody who
- * knows the cluster id can publish rubbish, so what does not open is an empty record and no error.
+ * Decrypts a machine's record (nonce, AES-256-GCM ciphertext, tag) with the cluster's secret. Anyone with the cluster ID can
+ * publish garbage, so an unreadable record is empty, not an error.
  */
 export function openAffiliateRecord(data: Uint8Array, secret: string): AffiliateRecord {
   try {

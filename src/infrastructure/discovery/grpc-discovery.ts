@@ -12,7 +12,7 @@ export interface GrpcDiscoveryOptions {
 }
 
 const TIMEOUT_MS = 10_000;
-/** A service that sends its clients in a circle must not keep us. */
+/** Stops redirect loops. */
 const MAX_REDIRECTS = 3;
 const CLIENT_VERSION = 'quorate';
 
@@ -38,7 +38,7 @@ export class GrpcDiscovery extends Discovery {
     );
   }
 
-  /** Says hello first, as every client must, and goes where it is sent. */
+  /** Calls Hello first, as the protocol requires, and follows redirects. */
   private async withClient<T>(clusterId: string, call: Call<T>): Promise<T> {
     const deadline = Date.now() + (this.options.timeoutMs ?? TIMEOUT_MS);
     let url = this.options.url;
@@ -91,7 +91,7 @@ function dial(url: string): { target: string; credentials: ChannelCredentials } 
   };
 }
 
-/** A redirect names host:port only; it never takes the encryption away. */
+/** A redirect names only host:port, and never disables TLS. */
 function withScheme(endpoint: string, from: string): string {
   return endpoint.includes('://')
     ? endpoint.replace(/^http:/, new URL(from).protocol)

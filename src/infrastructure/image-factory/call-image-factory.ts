@@ -6,9 +6,9 @@ export interface ImageFactoryOptions {
 }
 
 export interface FactoryCall {
-  /** Below the factory's address, without a slash in front. */
+  /** Relative to the factory's URL, without a leading slash. */
   readonly path: string;
-  /** Sent as it is; absent: something is read. */
+  /** The raw body; absent for a GET. */
   readonly body?: string;
   readonly signal?: AbortSignal;
 }
@@ -18,8 +18,8 @@ const TIMEOUT_MS = 15_000;
 const MAX_BYTES = 1024 * 1024;
 
 /**
- * What the factory answers, as JSON.
- * @throws DomainError `unavailable` IMAGE_FACTORY_UNAVAILABLE when it does not answer, or not as it should.
+ * Returns the factory's JSON response.
+ * @throws DomainError `unavailable` IMAGE_FACTORY_UNAVAILABLE if there is no valid response.
  */
 export async function callImageFactory(
   { url, timeoutMs = TIMEOUT_MS }: ImageFactoryOptions,
@@ -28,7 +28,7 @@ export async function callImageFactory(
   const limit = AbortSignal.timeout(timeoutMs);
   try {
     const response = await fetch(new URL(path, url.endsWith('/') ? url : `${url}/`), {
-      // Whoever redirects could lead inside, or to a place without TLS.
+      // A redirect could lead to an internal or plaintext address.
       redirect: 'error',
       headers: { accept: 'application/json', ...(body !== undefined && { 'content-type': 'text/yaml' }) },
       signal: signal === undefined ? limit : AbortSignal.any([signal, limit]),

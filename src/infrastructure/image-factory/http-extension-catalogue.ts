@@ -5,10 +5,10 @@ import { callImageFactory, type ImageFactoryOptions } from './call-image-factory
 
 const Extensions = z.array(z.object({ name: z.string().max(256) })).max(10_000);
 
-/** A person waits for it, and a sync goes on without it. */
+/** Short, because a user is waiting and a sync can continue without it. */
 const TIMEOUT_MS = 3_000;
 const CACHED_VERSIONS = 50;
-/** Of a released Talos it never changes; of an outage nobody shall wait again at once. */
+/** A release's extensions never change. Failures are cached too, so that an outage does not delay every call. */
 const KEPT_MS = 60 * 60_000;
 const FAILURE_KEPT_MS = 10_000;
 

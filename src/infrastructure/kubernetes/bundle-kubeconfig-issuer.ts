@@ -17,7 +17,7 @@ export interface BundleKubeconfigIssuerOptions {
   readonly gatewayAddress: string;
 }
 
-/** Past RBAC, as the admin kubeconfig of Talos: the tenant owns its cluster. */
+/** Bypasses RBAC, like Talos's admin kubeconfig: the tenant owns its cluster. */
 const GROUPS = ['system:masters'];
 
 /** Signs with the CA of the secrets bundle; the cluster itself need not answer. */

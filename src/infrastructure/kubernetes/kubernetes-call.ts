@@ -18,9 +18,9 @@ export interface KubernetesAnswer {
 export interface KubernetesCall {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
   readonly path: string;
-  /** Media type of the answer; JSON when it is not said. */
+  /** The Accept header; JSON by default. */
   readonly accept?: string;
-  /** Keeps the lines that begin so and no others: however long the answer is, only these count. */
+  /** Keeps only lines with this prefix, so that the response may be any size. */
   readonly lines?: string;
   /** Media type of the body. */
   readonly type?: string;
@@ -30,12 +30,12 @@ export interface KubernetesCall {
 
 /** A name that Talos puts into the certificate of every API server. */
 const SERVICE_NAME = 'kubernetes';
-/** More than any node has pods for. */
+/** Enough for the pod list of any node. */
 const BODY_LIMIT = 16 * 1024 * 1024;
-/** Of one that has not ended yet. */
+/** The limit for an unfinished line. */
 const LINE_LIMIT = 64 * 1024;
 
-/** Passes follow one another closely, and a handshake costs both sides more than a call. */
+/** Reuses connections across reconciles, because a handshake costs more than a call. */
 const KEEP_MS = 10_000;
 const agents = new WeakMap<ClientIdentity, Agent>();
 
@@ -50,8 +50,8 @@ function agentOf(identity: ClientIdentity): Agent {
 const ENDED = ['ECONNRESET', 'EPIPE'];
 
 /**
- * One call to the Kubernetes API of one machine, whatever the endpoint of its cluster is. Rejects when nobody answers. It
- * may arrive twice: when a kept connection ends under it, another one is made.
+ * Calls the API server of one machine. Rejects if it is unreachable. The request may arrive twice: it is retried when a
+ * reused connection closes.
  */
 export function callKubernetes(
   target: KubernetesTarget,
@@ -101,7 +101,7 @@ export function callKubernetes(
   });
 }
 
-/** Of a text that comes in parts, each line once it is whole. */
+/** Filters complete lines from a chunked text. */
 function linesThatBegin(start: string): (part: string) => string {
   let rest = '';
   return (part) => {

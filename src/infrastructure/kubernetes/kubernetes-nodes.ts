@@ -7,7 +7,7 @@ import { callKubernetes, type KubernetesAnswer, type KubernetesCall } from './ku
 import { isSuccess, parseResponse, unavailable } from './kubernetes-response';
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
 
-/** Tells our cordon from that of somebody else, whatever dies in between. */
+/** Marks our own cordon, so that it is recognized after a crash. */
 const CORDONED = 'quorate.dev/cordoned';
 const MIRROR = 'kubernetes.io/config.mirror';
 const TIMEOUT_MS = 20_000;
@@ -83,7 +83,7 @@ export class KubernetesNodes extends ClusterNodes {
     await this.call(via, { method: 'PATCH', path: pathOf(name), ...patch }, [404]);
   }
 
-  /** Those that can move. */
+  /** Lists the evictable pods. */
   private podsOn(via: ConfiguredTarget, name: string): Promise<readonly Listed[]> {
     return listMetadata((call) => this.call(via, call), '/api/v1/pods', {
       fieldSelector: `spec.nodeName=${name}`,
@@ -130,6 +130,6 @@ export class KubernetesNodes extends ClusterNodes {
 
 const pathOf = (node: string): string => `/api/v1/nodes/${encodeURIComponent(node)}`;
 
-/** As `kubectl drain`: static pods cannot go, and a DaemonSet would send its own back at once. */
+/** As in `kubectl drain`, skips static and DaemonSet pods. */
 const isMovable = ({ annotations, ownerReferences }: ObjectMetadata): boolean =>
   annotations[MIRROR] === undefined && !ownerReferences.some(({ kind }) => kind === 'DaemonSet');

@@ -75,7 +75,7 @@ export class RestKubernetesObjects extends KubernetesObjects {
   }
 }
 
-/** @returns the fields that stay as others want them. */
+/** @returns the fields kept for other managers. */
 async function renewInPlace(api: ObjectApi, object: KubernetesObject): Promise<readonly string[]> {
   const path = (await api.findPaths(object))?.item;
   const found = path && (await api.call(object, { method: 'GET', path }, [404]));
@@ -91,7 +91,7 @@ async function renewInPlace(api: ObjectApi, object: KubernetesObject): Promise<r
   return kept;
 }
 
-/** Whoever may write the object may write into its account of fields what nobody can read. */
+/** Any writer of the object can make its managedFields unparsable. */
 function renewed(live: unknown, object: KubernetesObject): RenewedObject {
   try {
     return renewObject(live, object);

@@ -147,7 +147,7 @@ export class OidcIdentityProviders extends IdentityProviders {
 
   private readMetadata(name: string): Discovered {
     const { url, clientId, clientSecret, clientAuthentication } = this.find(name);
-    const isPlain = url.startsWith('http:'); // the configuration admits it on this machine only
+    const isPlain = url.startsWith('http:'); // the configuration allows HTTP only on loopback
     const method = clientAuthentication ?? (new URL(url).host === 'accounts.google.com' ? 'post' : 'basic');
     const withSecret = method === 'post' ? oidc.ClientSecretPost : oidc.ClientSecretBasic;
     const authentication = clientSecret === undefined ? oidc.None() : withSecret(clientSecret);

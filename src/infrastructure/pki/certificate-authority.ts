@@ -4,7 +4,7 @@ import { exportKeyPem, generateKeyPair, importPrivateKey, signingAlgorithm, type
 import { x509, type CryptoKey } from './webcrypto';
 
 const HOUR = 3_600_000;
-/** As Talos's own: ten years. */
+/** Ten years, as in Talos. */
 const CA_VALIDITY_MS = 87_600 * HOUR;
 /** A machine whose clock is behind, for example before its first NTP sync, must accept new CAs and leaves. */
 const BACKDATE_MS = HOUR;

@@ -10,13 +10,13 @@ process.on('message', (modulusLength) => {
 });`;
 
 /**
- * Makes RSA keys (PKCS#1 PEM) one after another, in a process of its own that the system runs when nothing else wants its
- * processor. A thread would not do: only Linux knows a priority of threads. It ends with this process, however that ends.
+ * Generates RSA keys (PKCS#1 PEM) serially in a low-priority child process, because thread priorities exist only on Linux.
+ * The child exits with this process.
  */
 export class KeyMaker {
   private readonly child: ChildProcess;
 
-  /** `ended` hears of an end that nobody asked for. */
+  /** `ended` is called on an unexpected exit. */
   constructor(made: (pem: string) => void, ended: () => void) {
     this.child = spawn(process.execPath, ['-e', SCRIPT], {
       env: {},
@@ -25,22 +25,22 @@ export class KeyMaker {
     this.child.on('message', (pem) => made(pem as string));
     this.child.once('error', ended);
     this.child.once('exit', ended);
-    // Nobody's process stays for it.
+    // Do not keep the parent alive.
     this.child.unref();
     this.child.channel?.unref();
     const { pid } = this.child;
-    // Without one nothing was started; and 0 would be this very process, which never gets its priority back.
+    // No PID means the spawn failed. Passing 0 would lower this process's own priority for good.
     if (pid !== undefined) {
       try {
         setPriority(pid, constants.priority.PRIORITY_LOW);
       } catch {
-        // It has ended already, or may not be told: then it is a process like any other.
+        // The child has exited, or keeps its normal priority.
       }
     }
   }
 
   make(modulusLength: number): void {
-    // An end is heard of by its own event, also where files ran out before there was a channel.
+    // The exit event reports failures, including a spawn that ran out of file descriptors.
     if (this.child.connected) {
       this.child.send(modulusLength, () => undefined);
     }

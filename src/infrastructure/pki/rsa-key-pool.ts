@@ -15,19 +15,18 @@ export interface RsaKeyPoolOptions {
 
 /** libuv runs these on its four threads, which serve files, DNS and WebCrypto too: never take them all. */
 const CONCURRENCY = 2;
-/** A process that cannot make keys should not be asked again at once. */
+/** Retry delay after the key generator fails. */
 const REFILL_RETRY_MS = 10_000;
 
 /**
- * Ready-made RSA keys: one of 4096 bits takes seconds of CPU, which no cluster should wait for. The pool is refilled
- * aside, one key at a time and at the lowest priority: what is in work now goes before what may come. For someone who
- * waits, keys are made on libuv's threads.
+ * Pregenerates RSA keys, because a 4096-bit key takes seconds of CPU. The pool refills in the background at the lowest
+ * priority. If it is empty, keys are generated on libuv's threads.
  */
 export class RsaKeyPool {
   private readonly ready: string[] = [];
   private readonly waiters: Waiter[] = [];
   private running = 0;
-  /** There while the pool is not full: nothing waits for work for hours. */
+  /** Runs only while the pool is not full. */
   private maker: KeyMaker | undefined;
   private retry: NodeJS.Timeout | undefined;
   private closed = false;
@@ -60,7 +59,7 @@ export class RsaKeyPool {
     return taken;
   }
 
-  /** Refuses those that wait; a key that is being made is dropped when it is done. */
+  /** Rejects waiting callers, and discards any key in progress. */
   close(): void {
     this.closed = true;
     clearTimeout(this.retry);

@@ -4,19 +4,19 @@ import type { CertificateWithKey } from '../../modules/providers/provider-ca';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { CertificateAuthority } from './certificate-authority';
 
-/** Renewed with the process: replicas do not live for a month. */
+/** Renewed at each start; replicas are assumed to restart within a month. */
 const SERVER_TTL_MS = 90 * 24 * 3_600_000;
 
 export interface StoredCaOptions {
   readonly store: SecretRepository;
   readonly now: () => Date;
-  /** Of the secret. */
+  /** The name of the stored secret. */
   readonly secret: string;
-  /** In the subject of the authority and of its server certificates. */
+  /** The subject of the CA and its server certificates. */
   readonly name: string;
 }
 
-/** A CA of one listener: made at the first use, kept among the secrets, and the same for all replicas. */
+/** A listener's CA: created on first use, stored as a secret, and shared by all replicas. */
 export class StoredCa {
   private loaded: Promise<{ pem: string; authority: CertificateAuthority }> | undefined;
 
@@ -52,7 +52,7 @@ export class StoredCa {
     return this.loaded;
   }
 
-  /** Of replicas that start together the first one's authority wins. */
+  /** If replicas race, the first stored CA wins. */
   private async make(): Promise<{ pem: string; authority: CertificateAuthority }> {
     const { store, secret, name: organization, now } = this.options;
     const create = async (): Promise<Buffer> =>

@@ -19,7 +19,7 @@ export class PrismaSecretRepository extends SecretRepository {
   constructor(
     private readonly prisma: SystemPrisma,
     private readonly key: WrappingKey,
-    /** Only opens: the one before, or the next. */
+    /** The decrypt-only key of a rotation. */
     private readonly second?: WrappingKey,
   ) {
     super();
@@ -71,7 +71,7 @@ export class PrismaSecretRepository extends SecretRepository {
     await this.prisma.secret.deleteMany({ where: { tenantId: await this.platformTenant(), name } });
   }
 
-  /** Encrypts with the current key whatever another one encrypted; answers how many. Repeated, it does the rest. */
+  /** Re-encrypts secrets with the current key, and returns their number. Resumable. */
   async rotate(): Promise<number> {
     const others = { keyId: { not: this.key.id } };
     let count = 0;

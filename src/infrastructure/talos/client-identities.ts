@@ -20,7 +20,7 @@ const CACHED_IDENTITIES = 15_000;
 
 type Subject = Pick<LeafRequest, 'commonName' | 'organizations' | 'kind'>;
 
-/** Short-lived certificates with which the platform itself speaks to machines. */
+/** Short-lived client certificates for the platform's calls to machines. */
 export class ClientIdentities {
   private readonly cache: BoundedCache<Promise<ClientIdentity>>;
 
@@ -37,12 +37,12 @@ export class ClientIdentities {
     return this.cached(secrets, 'os', { organizations: ['os:admin'], kind: 'ed25519' });
   }
 
-  /** Nothing by itself: each call says with which role it comes, on behalf of whom it is made. */
+  /** Has no rights of its own: each call states the role that it impersonates. */
   talosImpersonator(secrets: SecretsBundle): Promise<ClientIdentity> {
     return this.cached(secrets, 'os', { organizations: ['os:impersonator'], kind: 'ed25519' });
   }
 
-  /** Past RBAC at the Kubernetes API, which Talos runs without anonymous access even to /readyz. */
+  /** Bypasses RBAC. Talos allows no anonymous access, even to /readyz. */
   kubernetesAdmin(secrets: SecretsBundle): Promise<ClientIdentity> {
     return this.cached(secrets, 'k8s', {
       commonName: 'quorate:probe',

@@ -78,7 +78,7 @@ function rememberBoot(connection: TalosConnection, facts: Gathered): void {
   }
 }
 
-/** Talos tells them in two places. */
+/** Merges the component versions from Talos's two sources. */
 function versionsOf(...parts: readonly Gathered[]): Pick<Gathered, 'kubernetesVersions'> {
   const found = parts.flatMap(({ kubernetesVersions }) => kubernetesVersions ?? []);
   return found.length === 0 ? {} : { kubernetesVersions: Object.assign({}, ...found) as ComponentVersions };
@@ -109,7 +109,7 @@ export async function maintenanceVersion(connection: TalosConnection, deadline: 
   }
 }
 
-/** There is one as soon as Talos is installed. */
+/** The system disk exists once Talos is installed. */
 export async function systemDisk(connection: TalosConnection, deadline: number): Promise<Gathered> {
   const found = await listResources(connection, ['runtime', 'SystemDisks.block.talos.dev'], deadline);
   return { isInstalled: found.length > 0 };
@@ -134,7 +134,7 @@ async function identity(connection: TalosConnection, deadline: number): Promise<
   );
 }
 
-/** The kernel's own: another one means that the machine went down in between. */
+/** The kernel's boot ID, which changes on every reboot. */
 export async function bootId({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
   const request = { path: '/proc/sys/kernel/random/boot_id' };
   const parts = await collect(machine.read(request, new Metadata(), { deadline }));
@@ -176,7 +176,7 @@ async function nodeName(connection: TalosConnection, deadline: number): Promise<
   return { nodeName: Nodename.parse(spec).nodename };
 }
 
-/** A factory writes the id of the schematic into the image as if it were one more extension. */
+/** The Image Factory records the schematic ID as an extension. */
 export async function schematic(connection: TalosConnection, deadline: number): Promise<Gathered> {
   const found = await listResources(connection, ['runtime', 'ExtensionStatuses.runtime.talos.dev'], deadline);
   const extensions = found.map(({ yaml }) => Extension.parse(parseSpec(yaml)));

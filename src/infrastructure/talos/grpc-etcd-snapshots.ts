@@ -6,12 +6,12 @@ import { commandFailure, isServiceError } from './call-failures';
 import { ClientIdentities } from './client-identities';
 import { TalosConnection } from './talos-connection';
 
-/** Far below what Talos takes in one message. */
+/** Far below Talos's message size limit. */
 const PART_BYTES = 256 * 1024;
-/** A machine that sends or takes nothing for so long has gone silent. */
+/** Idle timeout for a transfer. */
 const SILENCE_MS = 60_000;
 
-/** A connection of its own for each: it lives for minutes, and must not end with a cached one. */
+/** Each transfer has its own connection, because it may outlast a cached one. */
 export class GrpcEtcdSnapshots extends EtcdSnapshots {
   private readonly identities: ClientIdentities;
 
@@ -28,7 +28,7 @@ export class GrpcEtcdSnapshots extends EtcdSnapshots {
     signal.addEventListener('abort', cancel, { once: true });
     try {
       for await (const part of call) {
-        // However long whoever stores it takes: that is not the machine's silence.
+        // Time spent in the consumer does not count as idle.
         watchdog.end();
         yield (part as { readonly bytes: Uint8Array }).bytes;
         watchdog.pat();

@@ -58,7 +58,7 @@ async function isReady(connection: TalosConnection, deadline: number): Promise<b
   return stage === 'running' && ready === true;
 }
 
-/** A member without space goes on answering, and Talos goes on calling it healthy. */
+/** Whether etcd has no alarms. Talos reports a member that is out of space as healthy. */
 async function isQuiet({ machine }: TalosConnection, deadline: number): Promise<boolean> {
   const { messages } = await unary(machine, MachineServiceService.etcdAlarmList, {}, deadline);
   const alarms = messages.flatMap(({ memberAlarms }) => memberAlarms);

@@ -17,10 +17,10 @@ import { splitEndpoint, dialMachine } from '../../platform/network/machine-diale
 import type { ClientIdentity } from './talos-connection';
 
 const CONNECTIONS = 1024;
-/** Long before the certificate runs out with which one was made. */
+/** Maximum connection age, far below the certificate's lifetime. */
 const AGE_MS = 10 * 60_000;
 const CONNECT_MS = 5_000;
-/** A machine that is gone answers nothing, not even that it is gone. */
+/** Timeout that detects a dead machine. */
 const SILENCE_MS = 20_000;
 const PING_MS = 5_000;
 const WINDOW_BYTES = 1024 * 1024;
@@ -43,7 +43,7 @@ export class Http2NodeConnections extends NodeConnections {
       maxEntries: CONNECTIONS,
       maxAgeMs: AGE_MS,
       now: () => performance.now(),
-      // Calls that are open go on to their end.
+      // Open calls finish first.
       onEvict: (session) => void session.then((one) => one.close()).catch(() => undefined),
     });
   }
@@ -147,7 +147,7 @@ async function dial(
   });
 }
 
-/** The hostname of a managed machine is in its certificate, and no tenant can take it out of there. */
+/** A managed machine's certificate contains its hostname, which tenants cannot change. */
 function refuseClosed(certificate: PeerCertificate, closed: readonly string[]): Error | undefined {
   const names = (certificate.subjectaltname ?? '')
     .split(', ')
@@ -158,7 +158,7 @@ function refuseClosed(certificate: PeerCertificate, closed: readonly string[]): 
     : undefined;
 }
 
-/** Once for a call that gets no answer at all: Talos takes frequent pings for an attack. */
+/** Pings once if a call gets no response. Talos rejects frequent pings. */
 function watch(session: ClientHttp2Session, stream: ClientHttp2Stream): void {
   const timer = setTimeout(() => {
     const silent = setTimeout(() => session.destroy(), PING_MS);

@@ -3,10 +3,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { dialMachine, splitEndpoint } from '../../platform/network/machine-dialer';
 
 export interface TlsInspection {
-  /**
-   * silent: nothing answers TLS there. open: serves who shows no certificate, as in maintenance mode.
-   * closed: asks for a certificate.
-   */
+  /** silent: no TLS response. open: needs no client certificate, as in maintenance mode. closed: requires one. */
   readonly door: 'silent' | 'open' | 'closed';
   /** The server's certificate comes from the CA given. */
   readonly isOurs: boolean;
@@ -14,8 +11,8 @@ export interface TlsInspection {
 }
 
 /**
- * Finds out who is behind a Talos endpoint by a TLS handshake without a client certificate. With TLS 1.3 a server
- * refuses only after the handshake, so it is the first bytes that tell: an HTTP/2 server that serves us speaks first.
+ * Identifies a Talos endpoint by a TLS handshake without a client certificate. A TLS 1.3 server refuses only after the
+ * handshake, so this waits for its first HTTP/2 bytes.
  */
 export function inspectTls(
   endpoint: string,
@@ -43,7 +40,7 @@ function handshake(
       ...(ca === undefined ? {} : { ca }),
       ...(isIP(host) === 0 ? { servername: host } : {}),
       ALPNProtocols: ['h2'],
-      rejectUnauthorized: false, // who it is is the question; nothing is sent or believed
+      rejectUnauthorized: false, // only inspects the certificate; no data is sent
       checkServerIdentity: () => undefined,
     });
     const timer = setTimeout(() => finish('silent', 'timed out'), Math.max(0, deadline - Date.now()));
@@ -70,6 +67,6 @@ const isAlert = (error: NodeJS.ErrnoException): boolean => error.code?.includes(
 
 function destroy(socket: TLSSocket): void {
   socket.removeAllListeners();
-  socket.on('error', () => undefined); // late ones concern nobody
+  socket.on('error', () => undefined); // ignore late errors
   socket.destroy();
 }

@@ -1,6 +1,6 @@
 /**
- * Brings another Talos onto a machine: up to 1.12 by one call that counts etcd's members, installs and reboots; later by a
- * service that only writes it, after which the machine runs on until somebody reboots it.
+ * Upgrades Talos. Up to 1.12, one call checks etcd, installs and reboots. Later versions only install, and need a separate
+ * reboot.
  */
 import { DomainError } from '../../domain/shared/errors';
 import { wantsStaging } from '../../domain/version/wants-staging';
@@ -12,13 +12,13 @@ import {
 import { NAMESPACES, pullFailure, pullImage } from './pull-image';
 import { collect, unary, type TalosConnection } from './talos-connection';
 
-/** Returns when the machine has taken the call, which it does after it pulled the image. */
+/** Returns once the machine has pulled the image and accepted the call. */
 export async function upgradeAtOnce(
   { machine }: TalosConnection,
   { observed, image }: { readonly observed: string; readonly image: string },
   deadline: number,
 ): Promise<void> {
-  // Neither forced nor preserving: both skip Talos's own count of etcd's members. Data is kept from 1.8 on anyway.
+  // Neither `force` nor `preserve`: both skip Talos's etcd check. Data is always kept since 1.8.
   const request = {
     image,
     preserve: false,
@@ -29,7 +29,7 @@ export async function upgradeAtOnce(
   await unary(machine, MachineServiceService.upgrade, request, deadline);
 }
 
-/** @throws DomainError `INSTALLER_FAILED` when the installer ran and did not succeed: what runs is what ran before. */
+/** @throws DomainError `INSTALLER_FAILED` if the installer failed. The running system is unchanged. */
 export async function writeTalos(
   connection: TalosConnection,
   { observed, image }: { readonly observed: string; readonly image: string },

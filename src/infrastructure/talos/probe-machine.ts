@@ -21,17 +21,15 @@ import { countKonnectivityAgents } from '../kubernetes/count-konnectivity-agents
 import type { ClientIdentities } from './client-identities';
 import { withConnection } from './shared-connections';
 
-/** A first contact that brings no answer must leave time to find out why. */
+/** The share of the timeout for the first attempt. The rest is for diagnosis. */
 const CONTACT_SHARE = 0.6;
-/** A process that was stopped, or got no processor, for so much of the time that a machine has looks again. */
+/** The probe is repeated if this process stalled for this share of its timeout. */
 const HUNG_SHARE = 0.4;
 const BEAT_MS = 100;
 
 /**
- * Looks at one machine: as its cluster first, as nobody when it does not know us. Never throws.
- *
- * Each part of the look has a time of its own, which begins when the machine is asked: a server that has just started signs
- * certificates first, and a machine that is well would be said not to answer.
+ * Probes one machine with its cluster's credentials, then without any. Never throws. Each phase's timeout starts at its
+ * call, so that time spent signing certificates does not make a healthy machine look unreachable.
  */
 export async function probeMachine(
   target: TalosTarget,
@@ -45,7 +43,7 @@ export async function probeMachine(
     }));
   const rest = watchForRest();
   const facts = await look();
-  // Answers that came while this process hung were not read in time: that says nothing of the machine.
+  // A timeout while this process stalled says nothing about the machine.
   return withLinkState(target, rest.longestMs() < timeoutMs * HUNG_SHARE ? facts : await look());
 }
 
@@ -55,7 +53,7 @@ async function withLinkState({ talosEndpoint }: TalosTarget, facts: MachineFacts
   return link === undefined ? facts : { ...facts, link };
 }
 
-/** For how long at most this process did nothing since, in milliseconds. */
+/** Measures the longest stall of this process, in milliseconds. */
 function watchForRest(): { longestMs(): number } {
   let [at, longest] = [performance.now(), 0];
   const beat = (): void => {
@@ -102,7 +100,7 @@ async function probe(
   if (seen.contact !== 'unreachable' || !seen.isOurs) {
     return { ...withoutOwnership(seen, first.error), ...kubernetes };
   }
-  // It is ours and listens: the connection at hand was a stale one, from before a restart.
+  // The machine is ours and listening, so the old connection was stale.
   const second = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
   return second.facts ?? { contact: 'unreachable', error: second.error, ...kubernetes };
 }

@@ -1,4 +1,4 @@
-/** Has a machine pull an image: up to Talos 1.12 by a call of its machine service, later by a service of its own. */
+/** Pulls an image on a machine: by MachineService up to Talos 1.12, by ImageService later. */
 import { status } from '@grpc/grpc-js';
 import semver from 'semver';
 import { DomainError } from '../../domain/shared/errors';
@@ -38,7 +38,7 @@ export async function pullImage(
   return names.at(-1) ?? image;
 }
 
-/** Whether a registry has it is no matter of the machine's health: told apart from a machine that does not answer. */
+/** Distinguishes a registry failure from an unreachable machine. */
 export function pullFailure(error: unknown, image: string): DomainError | undefined {
   const isAnswer =
     isServiceError(error) &&

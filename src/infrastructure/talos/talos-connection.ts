@@ -43,7 +43,7 @@ export interface ClientIdentity {
 
 const contexts = new WeakMap<ClientIdentity, SecureContext>();
 
-/** To read keys and certificates costs more than a call does: once for each identity. */
+/** Cached per identity, because parsing keys costs more than a call. */
 export function contextOf(identity: ClientIdentity): SecureContext {
   const { ca, crt, key } = identity;
   const context =
@@ -52,7 +52,7 @@ export function contextOf(identity: ClientIdentity): SecureContext {
   return context;
 }
 
-/** To look at the authorities of the system costs as much, and here none of them is asked. */
+/** Shared, because loading the system CAs is slow and they are not used. */
 const ofNobody = createSecureContext({ minVersion: 'TLSv1.2' });
 
 const unverified = (): ChannelCredentials =>

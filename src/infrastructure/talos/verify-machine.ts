@@ -5,9 +5,8 @@ import { hardware } from './gather-machine-facts';
 import type { TalosConnection } from './talos-connection';
 
 /**
- * A machine without a config trusts everybody and proves nothing, and a config holds the secrets of its cluster. Before it
- * leaves, whoever listens says once more, and on the same connection, that it is the machine which the provider means: the
- * provider may be a tenant's that names the address of somebody else.
+ * An unconfigured machine is unauthenticated, and a config holds cluster secrets. So the machine's identity is checked on
+ * the same connection before sending: a tenant's provider could report another machine's address.
  */
 export async function verifyMachine(
   connection: TalosConnection,

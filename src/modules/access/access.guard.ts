@@ -14,7 +14,7 @@ import { RequestRates } from './request-rates';
 import { AnonymousRates } from './anonymous-rates';
 import { SupportTrail } from './support-trail';
 
-/** The one door check: reads the route's row of the access matrix. A handler without a row is not served under /api. */
+/** Authorizes every request by the access matrix. A handler without a row is not served under /api. */
 @Injectable()
 export class AccessGuard implements CanActivate {
   constructor(
@@ -34,7 +34,7 @@ export class AccessGuard implements CanActivate {
       return !request.url.startsWith('/api');
     }
     if (route.access === 'public') {
-      // Whoever signs in may have the cookie of a session that is over.
+      // A sign-in request may carry an expired session cookie.
       const credential = route.method === 'POST' ? undefined : this.credentials.read(request);
       this.strangers.countVisit(request.ip, credential);
       return true;
@@ -85,7 +85,7 @@ export class AccessGuard implements CanActivate {
     return true;
   }
 
-  /** A tenant's own token never makes us look for another tenant: not even the time it takes tells. */
+  /** Never looks up another tenant for a tenant token, so that timing reveals nothing. */
   private async tenantOf(request: FastifyRequest, principal: Principal): Promise<TenantRef | undefined> {
     const name = namedTenant(request);
     if (name === undefined || name === principal.tenantName) {

@@ -9,15 +9,15 @@ import type { Credential } from './credential';
 
 const now = (): number => performance.now();
 const ENTRIES = 20_000;
-/** A bucket is full again long before. */
+/** Much longer than a bucket takes to refill. */
 const REMEMBERED_MS = 60_000;
 const TRUSTED_MS = 10 * 60_000;
 
 const HELD = { maxEntries: ENTRIES, maxAgeMs: REMEMBERED_MS, now };
 
 /**
- * How often an address may come without a credential that is valid: each costs a look into the database, or a question to
- * an identity provider. Who was let in a while ago is not held up by that, since behind a proxy everybody has one address.
+ * Limits requests without valid credentials per address, because each costs a database or identity provider lookup. Recently
+ * valid credentials are exempt, since clients behind a proxy share an address.
  */
 @Injectable()
 export class AnonymousRates {
@@ -47,7 +47,7 @@ export class AnonymousRates {
     const key = keyOf(credential);
     const isTrusted = this.trusted.get(key) !== undefined;
     if (!isTrusted) {
-      // Before it is looked up: thousands may come at once, and all would be.
+      // Count before the lookup, or a burst would all reach the database.
       refuseFlood(this.countFailure(source));
     }
     try {
@@ -72,7 +72,7 @@ export class AnonymousRates {
     return verdict;
   }
 
-  /** It was none. */
+  /** Refunds a request that was counted as a failure. */
   private takeBack(source: string, isTrusted: boolean): void {
     const bucket = this.failures.get(source);
     if (bucket !== undefined && !isTrusted) {

@@ -8,7 +8,7 @@ import type { BrowserCredential, Credential } from './credential';
 import { TokenLookupRepository, type StoredToken } from './token-lookup.repository';
 
 const TOUCH_EVERY_MS = 60_000;
-/** No page was open: an open one has a watch, which asks at least this often. */
+/** Idle timeout. An open page keeps its session alive through its watch. */
 const IDLE_MS = 3_600_000;
 
 export interface BrowserEntry {
@@ -21,7 +21,7 @@ export interface BrowserEntry {
 export class Authenticator {
   constructor(private readonly tokens: TokenLookupRepository) {}
 
-  /** The same refusal for a wrong, an expired and a revoked token: nobody learns which. */
+  /** Wrong, expired and revoked tokens get the same error. */
   async authenticate(token: Credential | undefined): Promise<Principal> {
     if (token === undefined) {
       throw new DomainError('unauthenticated', 'TOKEN_MISSING', '');
@@ -34,7 +34,7 @@ export class Authenticator {
     return this.admit(stored !== undefined && timingSafeEqual(stored.hash, hash) ? stored : undefined);
   }
 
-  /** A browser may what the token may that it was signed in with, as long as that lives. */
+  /** A browser session has its token's permissions, and ends with it. */
   async enter({ secret, support }: BrowserCredential): Promise<BrowserEntry> {
     const now = Date.now();
     const session = await this.tokens.findBrowser(hashToken(secret), new Date(now - IDLE_MS));
@@ -56,7 +56,7 @@ export class Authenticator {
     return { sessionId, principal: await this.admit(visited), expiresAt };
   }
 
-  /** Whom a sign-in link signs in. It is used up by whoever opens the session. */
+  /** Resolves a sign-in link's user. Opening the session consumes the link. */
   async followLink(hash: Uint8Array<ArrayBuffer>): Promise<Principal> {
     const stored = await this.tokens.findLink(hash);
     if (stored === undefined) {
@@ -65,7 +65,7 @@ export class Authenticator {
     return this.admit(stored);
   }
 
-  /** Who made a link to a backup: it is worth what their token is. */
+  /** Resolves a download link to its creator, whose token must still be valid. */
   async followDownload(hash: Uint8Array<ArrayBuffer>): Promise<Principal> {
     const stored = await this.tokens.findDownload(hash);
     if (stored === undefined || !isUsable(stored)) {
@@ -74,7 +74,7 @@ export class Authenticator {
     return stored.principal;
   }
 
-  /** Whoever holds a certificate that was issued to a token is that token, as long as it lives. */
+  /** A certificate acts as the token that it was issued to, while that is valid. */
   async confirm(tokenId: string): Promise<Principal> {
     return this.admit(await this.tokens.findById(tokenId));
   }
@@ -82,12 +82,12 @@ export class Authenticator {
   private async admit(stored: StoredToken | undefined): Promise<Principal> {
     const now = Date.now();
     if (stored === undefined || !isUsable(stored)) {
-      // Staff may know that their session is over: its tenant, or the time, ended it.
+      // Operators may learn that their support session has ended.
       const isSupport = stored?.principal.support !== undefined;
       throw new DomainError('unauthenticated', isSupport ? 'SUPPORT_SESSION_ENDED' : 'TOKEN_INVALID', '');
     }
     if (stored.principal.support !== undefined) {
-      return stored.principal; // the audit trail tells of each use
+      return stored.principal; // the audit log records each use
     }
     if (stored.lastUsedAt === null || now - stored.lastUsedAt.getTime() > TOUCH_EVERY_MS) {
       await this.tokens.touch(stored.principal.tokenId, new Date(now));

@@ -6,7 +6,7 @@ import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { withinReach } from '../tenancy/cluster-reach';
 
-/** Holds every transaction of a request to the clusters that its caller is for. */
+/** Limits every transaction of a request to the caller's clusters. */
 @Injectable()
 export class ClusterReachInterceptor implements NestInterceptor {
   intercept(context: ExecutionContext, next: CallHandler): Observable<unknown> {

@@ -1,4 +1,4 @@
-/** What a request shows of who sends it: a token in its header, or the cookie of a browser that is signed in. */
+/** A request's credential: a bearer token or a session cookie. */
 import { Injectable } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { DomainError } from '../../domain/shared/errors';
@@ -8,7 +8,7 @@ import { SessionCookie } from './session-cookie';
 
 export interface BrowserCredential {
   readonly secret: string;
-  /** The support session in which the request is made; absent = as oneself. */
+  /** The support session to act in, if any. */
   readonly support: string | undefined;
 }
 
@@ -43,16 +43,13 @@ export class RequestCredentials {
     return { secret, support: typeof support === 'string' && support !== '' ? support : undefined };
   }
 
-  /** What a page proves with that it may read our answers: another site's may not. */
+  /** The CSRF token, which other sites cannot read. */
   csrfToken(secret: string): string {
     return this.keys.mac(CSRF, secret);
   }
 }
 
-/**
- * Browsers say who makes them ask. To SameSite another port of this machine is the same site; to us it is not. `none` is a
- * person who typed the address.
- */
+/** Checks the request's origin. SameSite is not enough, because it ignores ports. `none` means a typed URL. */
 export function isFromOurPages({ headers }: FastifyRequest): boolean {
   const from = headers['sec-fetch-site'];
   return from === undefined || from === 'same-origin' || from === 'none';

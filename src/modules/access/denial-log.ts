@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { CountedAudit } from '../audit/counted-audit';
 
 export interface Denial {
-  /** Of the caller: nobody else's trail tells of it. */
+  /** The caller's tenant, the only one whose audit log gets the entry. */
   readonly tenantId: string;
   readonly actor: string;
   /** `cluster.delete`. */
@@ -12,7 +12,7 @@ export interface Denial {
   readonly requestId: string;
 }
 
-/** Refused attempts. What the caller called the object is not kept. */
+/** Records denied requests, without caller-supplied object names. */
 @Injectable()
 export class DenialLog extends CountedAudit {
   note({ code, ...denial }: Denial): void {

@@ -6,7 +6,7 @@ import { actorOf, requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { DenialLog } from './denial-log';
 
-/** Notes what is refused behind the door: objects that are not there for the caller, or not its to touch. */
+/** Records denials from handlers: objects that are hidden from the caller, or forbidden. */
 @Injectable()
 export class DenialInterceptor implements NestInterceptor {
   constructor(private readonly denials: DenialLog) {}

@@ -4,14 +4,14 @@ import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { Config } from '../../platform/config/config';
 
-/** A bucket is full again long before. */
+/** Much longer than a bucket takes to refill. */
 const REMEMBERED_MS = 60_000;
 const BUCKETS = 20_000;
 
 /** `RateLimit-*`: how many requests are left at once, and seconds until there is one more. */
 export type RateHeaders = Readonly<Record<string, string>>;
 
-/** What each tenant has asked of this process lately; with more replicas each counts for itself. */
+/** Per-tenant rate limits. Each replica counts separately. */
 @Injectable()
 export class RequestRates {
   private readonly buckets = new BoundedCache<Bucket>({

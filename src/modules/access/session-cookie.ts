@@ -1,4 +1,4 @@
-/** The cookie of a browser that is signed in. */
+/** The browser session cookie. */
 export class SessionCookie {
   readonly name: string;
   private readonly attributes: string;
@@ -16,7 +16,7 @@ export class SessionCookie {
     return pairs.find(([name]) => name === this.name)?.[1];
   }
 
-  /** Without an age: it goes when the browser is closed. */
+  /** A session cookie, deleted when the browser closes. */
   write(secret: string): string {
     return `${this.name}=${secret}; ${this.attributes}`;
   }

@@ -14,8 +14,8 @@ export interface SupportAct {
 }
 
 /**
- * Every request of a support session, reads and refusals too, in the tenant's trail and in the platform's. The request
- * waits for both: what cannot be recorded is not done.
+ * Audits every request of a support session, in the tenant's log and the platform's. The request runs only after both are
+ * written.
  */
 @Injectable()
 export class SupportTrail {

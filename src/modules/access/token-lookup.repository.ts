@@ -11,7 +11,7 @@ export interface StoredToken {
 
 export interface StoredBrowserSession {
   readonly id: string;
-  /** Of the session or of its token, whichever ends first. */
+  /** The expiry of the session or its token, whichever is first. */
   readonly expiresAt: Date;
   readonly seenAt: Date;
   readonly token: StoredToken;
@@ -21,18 +21,18 @@ export interface StoredBrowserSession {
 export abstract class TokenLookupRepository {
   abstract find(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined>;
   abstract findById(tokenId: string): Promise<StoredToken | undefined>;
-  /** The token of a support session. It is over when it was ended, and with the token of whoever opened it. */
+  /** Finds a support session's token. It ends with the session, or with the operator's token. */
   abstract findSupport(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined>;
-  /** The same of one that this token opened. */
+  /** The same, for a session that this token opened. */
   abstract findSupportOf(staffTokenId: string, sessionId: string): Promise<StoredToken | undefined>;
-  /** A browser that is signed in; `seenSince`: not one that has been away for longer. */
+  /** Finds a browser session that was active since `seenSince`. */
   abstract findBrowser(
     hash: Uint8Array<ArrayBuffer>,
     seenSince: Date,
   ): Promise<StoredBrowserSession | undefined>;
-  /** Whom a link signs in that nobody has followed yet. */
+  /** Finds the user of an unused sign-in link. */
   abstract findLink(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined>;
-  /** Who made a link to a backup that nobody has followed yet. */
+  /** Finds the creator of an unused download link. */
   abstract findDownload(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined>;
   abstract touchBrowser(sessionId: string, at: Date): Promise<void>;
   abstract touch(tokenId: string, at: Date): Promise<void>;

@@ -45,7 +45,7 @@ export function chainHash(previous: Uint8Array, row: AuditFacts): Uint8Array<Arr
 
 export const sameHash = (a: Uint8Array, b: Uint8Array): boolean => Buffer.from(a).equals(b);
 
-/** Whether `row` is the next of the chain that ends in `before`, and says what was hashed when it was written. */
+/** Whether `row` follows `before` in the chain, with a valid hash. */
 export function follows(before: AuditHead, row: AuditRow): boolean {
   return (
     row.seq === before.seq + 1n &&

@@ -18,6 +18,6 @@ export abstract class AuditTrail {
   abstract list(tx: TenantTx, filter: AuditFilter, page: PageRequest): Promise<Page<AuditRow>>;
   /** Oldest first: at most `limit` rows that come after `seq`. */
   abstract after(tx: TenantTx, seq: bigint, limit: number): Promise<readonly AuditRow[]>;
-  /** As it was noted beside the chain when its last row was written. */
+  /** The separately stored chain head. */
   abstract head(tx: TenantTx): Promise<AuditHead>;
 }

@@ -35,7 +35,7 @@ export class AuditController {
     return this.pages.write(scope, { ...page, items: page.items.map(presentAudit) });
   }
 
-  /** Sends while it reads: a trail does not fit into memory. */
+  /** Streams the log, which may not fit in memory. */
   @Route(exportAudit)
   async export(
     @Checked() call: Call<typeof exportAudit>,
@@ -44,7 +44,7 @@ export class AuditController {
   ): Promise<void> {
     void reply.header('content-type', exportAudit.contentType);
     if (request.method === 'HEAD') {
-      // Nobody takes an export, so none is in the trail, and none of it is read.
+      // A HEAD request exports and audits nothing.
       await reply.send();
       return;
     }

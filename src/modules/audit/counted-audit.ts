@@ -4,7 +4,7 @@ import { AuditLog, type AuditEntry } from '../tenancy/audit-log';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 
 const WRITE_EVERY_MS = 10_000;
-/** Of one tenant and outcome in that time, so that reads hide no refusals; the rest becomes one row. */
+/** Rows per tenant and outcome in each flush, so that reads cannot hide denials. The rest are merged into one row. */
 const ROWS_AT_ONCE = 10;
 const GROUPS_AT_ONCE = 1000;
 
@@ -15,10 +15,7 @@ export interface CountedEntry extends AuditEntry {
 
 type Counted = CountedEntry & { readonly count: number };
 
-/**
- * Entries that come in floods, counted before they are written: they cost a tenant a bounded number of rows, and nobody
- * waits for one.
- */
+/** Aggregates high-volume audit entries and writes them asynchronously, with a bounded number of rows per tenant. */
 @Injectable()
 export class CountedAudit {
   private readonly logger = new Logger('audit');
@@ -58,7 +55,7 @@ export class CountedAudit {
     rows.set(at, { ...kept, count: (rows.get(at)?.count ?? 0) + times });
   }
 
-  /** Never throws: what cannot be written is told in the log. */
+  /** Never throws; failures are logged. */
   async write(): Promise<void> {
     const all = [...this.counted.values()].map((rows) => [...rows.values()]);
     this.counted.clear();
@@ -76,7 +73,7 @@ export class CountedAudit {
         })
         .catch((error: unknown) => {
           if (error instanceof DomainError && error.kind === 'unavailable' && !this.isStopped) {
-            rows.forEach(({ count, ...entry }) => this.count(entry, count)); // for the next time
+            rows.forEach(({ count, ...entry }) => this.count(entry, count)); // retried at the next flush
             return;
           }
           this.logger.error('cannot write aggregated audit entries', { tenantId, entries }, error);

@@ -6,11 +6,11 @@ export interface BackupBucketRow extends BucketPlace {
   readonly since: Date;
 }
 
-/** Where a tenant has the backups of its own control planes. Those that it had are read until their last backup goes. */
+/** A tenant's backup buckets. Former ones are read until their last backup expires. */
 export abstract class BackupBucketRepository {
   /** The one that new backups go to. */
   abstract find(tx: TenantTx): Promise<BackupBucketRow | undefined>;
-  /** From now on new backups go there, and to no other. */
+  /** Makes this the bucket for new backups. */
   abstract set(tx: TenantTx, bucket: BackupBucketRow): Promise<void>;
   /** false = there was none. */
   abstract leave(tx: TenantTx, at: Date): Promise<boolean>;

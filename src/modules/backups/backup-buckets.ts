@@ -1,4 +1,4 @@
-/** Buckets of tenants, as they are dialed; who has which is in their repository. */
+/** Connections to tenant buckets. */
 export interface BucketPlace {
   readonly endpoint: string;
   readonly region: string;
@@ -10,6 +10,6 @@ export abstract class BackupBuckets {
   /** Writes, reads and removes a small object. @throws BUCKET_REFUSED */
   abstract probe(place: BucketPlace, secretAccessKey: string): Promise<void>;
   abstract keepSecret(bucketId: string, secretAccessKey: string): Promise<void>;
-  /** Of those that were left, and hold no backup any more. */
+  /** Deletes former buckets that hold no backups, with their secrets. */
   abstract forgetLeft(): Promise<void>;
 }

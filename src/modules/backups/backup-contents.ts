@@ -1,12 +1,9 @@
 import type { BackupRow } from './backup.repository';
 
-/** What is in the store of the backups, opened. */
+/** Reads decrypted backups from the store. */
 export abstract class BackupContents {
   /** Whether this process reaches the store at all. */
   abstract readonly isReachable: boolean;
-  /**
-   * The snapshot as etcd gave it. It comes to its end only when nothing of it was changed: whoever has all of its bytes has
-   * what was backed up.
-   */
+  /** Streams the raw snapshot. The stream completes only if the backup is intact. */
   abstract open(backup: BackupRow): Promise<AsyncIterable<Uint8Array>>;
 }

@@ -1,12 +1,12 @@
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
-/** Of a cluster that may be gone. */
+/** A backup, whose cluster may be deleted. */
 export interface BackupRow {
   readonly id: string;
   readonly clusterId: string;
   readonly clusterName: string;
-  /** Its control plane was the platform's. */
+  /** Taken from a managed control plane. */
   readonly managed: boolean;
   readonly takenAt: Date;
   readonly reason: string;
@@ -29,14 +29,14 @@ export interface BackupDay {
   readonly good: number;
   readonly broken: number;
   readonly missing: number;
-  /** Names of some that are broken or missing. */
+  /** Names of some clusters with broken or missing backups. */
   readonly without: readonly string[];
 }
 
 export interface BackupSummary {
   /** Oldest first, none left out. */
   readonly days: readonly BackupDay[];
-  /** An etcd was started from it. */
+  /** The latest test-restored backup. */
   readonly lastDrilled: BackupRow | undefined;
 }
 
@@ -56,17 +56,17 @@ export abstract class BackupRepository {
     page: PageRequest,
   ): Promise<Page<BackupRow>>;
   abstract find(tx: TenantTx, id: string): Promise<BackupRow | undefined>;
-  /** Of the clusters that there are now. */
+  /** Covers only existing clusters. */
   abstract summarize(tx: TenantTx, cluster: string | undefined, now: Date): Promise<BackupSummary>;
-  /** The cluster's turn comes at once. */
+  /** Makes a backup due now. */
   abstract ask(
     tx: TenantTx,
     cluster: { readonly id: string; readonly name: string },
     at: Date,
   ): Promise<void>;
-  /** Forgets links of the tenant that are too old. */
+  /** Also deletes the tenant's expired links. */
   abstract addDownload(tx: TenantTx, download: NewDownload, at: Date): Promise<void>;
-  /** The backup that a link leads to; undefined = followed before, or too late. */
+  /** Returns a link's backup; undefined if the link is used or expired. */
   abstract followDownload(
     tx: TenantTx,
     hash: Uint8Array<ArrayBuffer>,

@@ -55,11 +55,11 @@ export class BackupsController {
     return presentDownload(await this.commands.execute(command), this.config.values.PUBLIC_URL);
   }
 
-  /** Sends while it reads: when the backup turns out to be damaged, the connection ends before its last bytes. */
+  /** Streams the backup. If it is damaged, the connection closes before the last bytes. */
   @Route(followBackupDownload)
   async follow(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     if (request.method === 'HEAD') {
-      // Programs that show links look at them first: that uses up nothing, and tells nothing.
+      // Link previews must not consume the link or reveal anything.
       await reply.header('content-type', followBackupDownload.contentType).send();
       return;
     }

@@ -19,7 +19,7 @@ export class FollowBackupDownloadHandler implements ICommandHandler<FollowBackup
     private readonly audit: AuditLog,
   ) {}
 
-  /** The link is used up before the first byte: who saw half of it makes another. */
+  /** The link is consumed before the download starts, so a retry needs a new one. */
   async execute({ code, requestId }: FollowBackupDownload): Promise<OpenedBackup> {
     const hash = hashToken(code);
     const principal = await this.authenticator.followDownload(hash);

@@ -4,17 +4,17 @@ export interface NewBrowserSession {
   readonly id: string;
   readonly tokenId: string;
   readonly hash: Uint8Array<ArrayBuffer>;
-  /** null = a link that signs a browser in, once. */
+  /** null for an unused sign-in link. */
   readonly openedAt: Date | null;
   readonly seenAt: Date;
   readonly expiresAt: Date;
 }
 
-/** Browsers of a tenant that are signed in, and links that sign one in. */
+/** A tenant's browser sessions and sign-in links. */
 export abstract class BrowserSessionRepository {
-  /** Forgets those of the tenant that are over. */
+  /** Also deletes the tenant's expired sessions. */
   abstract create(tx: TenantTx, session: NewBrowserSession): Promise<void>;
-  /** false = followed before, or too late. */
+  /** False if the link is used or expired. */
   abstract followLink(tx: TenantTx, hash: Uint8Array<ArrayBuffer>, at: Date): Promise<boolean>;
   abstract end(tx: TenantTx, id: string): Promise<void>;
 }

@@ -43,7 +43,7 @@ export class BrowserSessionsController {
   @Route(openBrowserSession)
   async open(@Req() request: FastifyRequest): Promise<Answer<View>> {
     const shown = parsePart('body', openBrowserSession.body, request.body ?? {}) as Shown;
-    // Another site must not sign people in as somebody of its own.
+    // Prevents login CSRF.
     if (!isFromOurPages(request)) {
       throw new DomainError('forbidden', 'CSRF_TOKEN_INVALID', 'the request came from another site');
     }
@@ -64,7 +64,7 @@ export class BrowserSessionsController {
   @Route(endBrowserSession)
   async end(@Req() request: FastifyRequest): Promise<Answer<undefined>> {
     const credential = this.credentials.read(request);
-    // Whoever signs out inside a support session leaves as themselves.
+    // Signing out inside a support session uses the operator's own identity.
     const entry = await this.entryOf(
       typeof credential === 'object' ? { ...credential, support: undefined } : undefined,
     );
@@ -86,7 +86,7 @@ export class BrowserSessionsController {
     }
     const command = new CreateSignInLink(invocationOf(call), call.principal.tokenId);
     const { code, expiresAt } = await this.commands.execute(command);
-    // Behind the #: it is in no log of a server, and in no Referer.
+    // A URL fragment stays out of server logs and Referer headers.
     return { url: new URL(`/#sign-in=${code}`, url).href, expiresAt: expiresAt.toISOString() };
   }
 
@@ -118,7 +118,7 @@ export class BrowserSessionsController {
     throw new DomainError('invalid', 'REQUEST_INVALID', 'send a token, a code, or a code with its verifier');
   }
 
-  /** undefined = nobody is signed in, or no longer. */
+  /** Undefined if signed out. */
   private async entryOf(credential: Credential | undefined): Promise<BrowserEntry | undefined> {
     if (typeof credential !== 'object') {
       return undefined;

@@ -25,7 +25,7 @@ export class EndBrowserSessionHandler implements ICommandHandler<EndBrowserSessi
       if (token !== undefined) {
         await this.tokens.revoke(tx, token.name, new Date());
       }
-      // Wakes the watches, and those of this session find out that it is over.
+      // Wakes the watches, so that those of this session close.
       await this.outbox.append(tx, { kind: 'Token', objectId: tokenId, change: 'updated' });
       const object = `browser-session/${sessionId}`;
       const entry = { actor: actorOf(principal), action: 'browser-session.end', object, requestId };

@@ -11,9 +11,9 @@ export class OpenBrowserSession extends Command<OpenedBrowserSession> {
     readonly principal: Principal,
     readonly requestId: string,
     readonly by: {
-      /** Of a link that is used up with it. */
+      /** The sign-in link to consume. */
       readonly link?: Uint8Array<ArrayBuffer>;
-      /** Of the token that the login made: it ends with the session. */
+      /** The login's token, which ends with the session. */
       readonly id?: string;
     },
   ) {

@@ -19,7 +19,7 @@ export class OpenBrowserSessionHandler implements ICommandHandler<OpenBrowserSes
     private readonly audit: AuditLog,
   ) {}
 
-  /** Always a new secret: one that somebody else left in the browser is worth nothing afterwards. */
+  /** Always a new secret, to prevent session fixation. */
   async execute({ principal, requestId, by }: OpenBrowserSession): Promise<OpenedBrowserSession> {
     const secret = newApiToken('browser');
     const { tokenId, tenantId } = principal;

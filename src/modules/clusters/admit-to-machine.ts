@@ -1,4 +1,4 @@
-/** What the route guard could not know: whose machine it is. The platform's own are its staff's, all others their tenant's. */
+/** Checks access by machine owner, which the route guard cannot know: operators for platform machines, the tenant for others. */
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
 import type { AccessRole } from '../../domain/access/roles';

@@ -1,4 +1,4 @@
-/** Whether one machine of a cluster can be ended by hand now; asked by the command, and by its dry run. */
+/** Preconditions for force-removing or replacing a machine, shared with the dry run. */
 import { DomainError } from '../../domain/shared/errors';
 import type { OperationRow } from '../operations/operation.repository';
 import type { ClusterMachineRow, ClusterRow } from './cluster.repository';

@@ -4,7 +4,7 @@ import { ClusterParams, ClusterView } from './clusters.schemas';
 import { OperationView } from '../operations/operations.schemas';
 import { DryRun, ForeseenView } from './dry-run.schemas';
 
-/** People read it in one line, and the audit trail keeps it. */
+/** A single line, recorded in the audit log. */
 export const Reason = z
   .string()
   .trim()

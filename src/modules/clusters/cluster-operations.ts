@@ -9,7 +9,7 @@ import { Outbox } from '../tenancy/outbox';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { ClusterRow } from './cluster.repository';
 
-/** What replaces a machine or the certificate authorities goes on beside anything else. */
+/** Remediations and CA rotations run alongside other operations. */
 const BESIDE: readonly OperationKind[] = ['remediate', 'rotate-ca'];
 
 /** A deletion ends all others; a newer template ends older ones. */
@@ -25,7 +25,7 @@ const SUPERSEDING: Partial<Record<OperationKind, string>> = {
   restore: 'the restore of a backup',
 };
 
-/** The operation of a change to a cluster, with what wakes the reconciler and tells the watches. */
+/** Starts cluster operations, triggers a reconcile and notifies watches. */
 @Injectable()
 export class ClusterOperations {
   constructor(
@@ -42,7 +42,7 @@ export class ClusterOperations {
     return this.startInTurn(tx, cluster, [kind], requestedBy);
   }
 
-  /** Each waits for the one before it; answers the last. Older ones are told `what` ends them. */
+  /** Starts sequential operations and returns the last. `what` is the message for superseded ones. */
   async startInTurn(
     tx: TenantTx,
     cluster: ClusterRow,
@@ -76,17 +76,17 @@ export class ClusterOperations {
     return operation;
   }
 
-  /** A change of it, or of one of its machines, that is no operation: wakes the reconciler and tells the watches. */
+  /** Triggers a reconcile and notifies watches, for a change without an operation. */
   async tell(tx: TenantTx, clusterId: string, machineId?: string): Promise<void> {
     const hintKey = `cluster:${clusterId}`;
     const of = machineId === undefined ? 'Cluster' : 'ClusterMachine';
     await this.outbox.append(tx, { kind: of, objectId: machineId ?? clusterId, change: 'updated', hintKey });
   }
 
-  /** Nothing is begun where nothing changes: the operation that last made the cluster what it is, running or over. */
+  /** For a sync without changes: the latest operation that applied the spec, running or finished. */
   async latest(tx: TenantTx, cluster: ClusterRow, requestedBy: string): Promise<OperationRow> {
     const newest = await this.operations.findNewest(tx, cluster.id);
-    // None is left when an operator cleared them away: a new one then says whether the cluster is what it should be.
+    // If old operations were deleted, a new one tracks whether the cluster has converged.
     return newest ?? this.start(tx, cluster, 'update', requestedBy);
   }
 }

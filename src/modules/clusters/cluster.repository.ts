@@ -34,7 +34,7 @@ export interface ClusterOverview {
   readonly kubernetesSpan: VersionSpan | null;
   readonly bootstrappedAt: Date | null;
   readonly restore: StoredRestore | null;
-  /** It gets new certificate authorities. */
+  /** The CA rotation in progress. */
   readonly caRotation: StoredCaRotation | null;
   readonly createdAt: Date;
   readonly updatedAt: Date;
@@ -90,7 +90,7 @@ export interface ClusterMachineRow {
   readonly updatedAt: Date;
 }
 
-/** A machine that was given up as unhealthy, and what became of the one in its place. */
+/** The replacement of an unhealthy machine, and its outcome. */
 export interface ReplacementRow {
   readonly hostname: string;
   readonly reason: string;
@@ -116,7 +116,7 @@ export type NewCluster = SpecWrite & {
   readonly endpointHost: string;
   readonly hiddenNodes: boolean;
   readonly konnectivityDefault: boolean;
-  /** Its etcd begins from a backup. */
+  /** The backup that etcd starts from. */
   readonly restore?: StoredRestore;
 };
 
@@ -127,17 +127,17 @@ export type SpecUpdate = SpecWrite & {
 
 export const CLUSTER_ORDERS = ['name', '-name', 'createdAt', '-createdAt'] as const;
 
-/** Which clusters, in which order; all of them by name when nothing is said. */
+/** List filters and order. The default is all clusters by name. */
 export interface ClusterWish {
   readonly order?: (typeof CLUSTER_ORDERS)[number];
-  /** In their names. */
+  /** A substring of the name. */
   readonly search?: string | undefined;
   readonly states?: readonly string[] | undefined;
   readonly talosVersion?: string | undefined;
   readonly kubernetesVersion?: string | undefined;
 }
 
-/** Clusters that are alike in what a list is filtered by. */
+/** Clusters with the same filter values. */
 export interface ClusterGroup {
   readonly state: string;
   readonly talosVersion: string;
@@ -155,12 +155,12 @@ export abstract class ClusterRepository {
   ): Promise<ClusterOverview | undefined>;
   abstract list(tx: TenantTx, page: PageRequest, wish?: ClusterWish): Promise<Page<ClusterOverview>>;
   abstract count(tx: TenantTx): Promise<readonly ClusterGroup[]>;
-  /** Those with something stuck, by name. */
+  /** Clusters with stuck objects, by name. */
   abstract listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>>;
   abstract create(tx: TenantTx, cluster: NewCluster): Promise<ClusterRow>;
   /** Replaces spec, sets and the tenant's patches, and raises the generation. */
   abstract update(tx: TenantTx, id: string, write: SpecUpdate): Promise<ClusterRow>;
-  /** The text alone: comments and order, nothing that the reconciler acts on. */
+  /** Updates only the template text, which needs no reconcile. */
   abstract updateText(tx: TenantTx, id: string, templateText: string): Promise<void>;
   abstract requestDelete(tx: TenantTx, id: string, at: Date): Promise<ClusterRow>;
   abstract listMachines(tx: TenantTx, clusterId: string, page: PageRequest): Promise<Page<ClusterMachineRow>>;
@@ -172,31 +172,31 @@ export abstract class ClusterRepository {
     clusterId: string,
     name: string,
   ): Promise<ClusterMachineRow | undefined>;
-  /** In place of an earlier mark of that kind; null: it goes. */
+  /** Replaces the mark of that kind; null removes it. */
   abstract mark(
     tx: TenantTx,
     machine: ClusterMachineRow,
     kind: MarkKind,
     mark: Hold | null,
   ): Promise<ClusterMachineRow>;
-  /** Those of the names that are machine classes of the tenant. */
+  /** Returns the names that are machine classes of the tenant. */
   abstract knownClasses(
     tx: TenantTx,
     names: readonly string[],
   ): Promise<ReadonlyMap<string, 'provider' | 'selector'>>;
-  /** Of machines that a template names, those that were seen: whether the cluster could have them, or has them. */
+  /** Returns the named machines that are registered, with their availability to the cluster. */
   abstract seenMachines(
     tx: TenantTx,
     ids: readonly string[],
     clusterId: string | undefined,
   ): Promise<ReadonlyMap<string, { readonly isFree: boolean }>>;
-  /** Talos versions that the machines of the cluster told last, without v. */
+  /** The Talos versions that the cluster's machines last reported, without v. */
   abstract observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]>;
   abstract restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow>;
   abstract rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow>;
   abstract setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow>;
   abstract setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow>;
-  /** Failed upgrades from before count no more, and nothing is aborted. */
+  /** Clears earlier upgrade failures and any abort. */
   abstract retryUpgrade(tx: TenantTx, clusterId: string, at: Date): Promise<void>;
   /** Names of the machine sets that hold machines now. */
   abstract occupiedSets(tx: TenantTx, clusterId: string): Promise<readonly string[]>;

@@ -134,7 +134,7 @@ export const ClusterMachineView = z
   })
   .meta({ id: 'ClusterMachine' });
 
-/** Machines of a managed control plane are seen to exist; where they run is the platform's. */
+/** Shows managed machines without their location. */
 export function presentClusterMachine(
   row: ClusterMachineRow,
   viewer: Viewer,

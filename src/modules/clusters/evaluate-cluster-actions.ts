@@ -1,4 +1,4 @@
-/** What a caller may do with a cluster now, and why not the rest: the rules that refuse a request are the ones asked here. */
+/** Lists the actions available to a caller, and why others are not, by the same rules that reject requests. */
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
 import { explainRefusal } from '../../domain/access/explain-refusal';
@@ -13,7 +13,7 @@ export interface Refusal {
   readonly retryAfterMs?: number;
 }
 
-/** Whose eyes an object is shown to. */
+/** The caller that an object is shown to. */
 export interface Viewer {
   readonly principal: Principal;
   readonly tenant: TenantRef;
@@ -24,7 +24,7 @@ export interface EvaluatedActions<A extends string> {
   readonly refusedActions: { action: A; code: string; reason: string }[];
 }
 
-/** @throws what was found, if anything */
+/** @throws the refusal, if there is one */
 export function refuse(refusal: Refusal | undefined): void {
   if (refusal !== undefined) {
     const { code, reason, retryAfterMs } = refusal;
@@ -89,7 +89,7 @@ function refuseScale({ name, deleteRequestedAt }: ClusterOverview): Refusal | un
     : { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
 }
 
-/** Not while machines are away for something else: each turn of it waits for all of them. */
+/** Refused during other disruptions, because each rotation phase waits for all machines. */
 export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined {
   const { name, restore, caRotation } = cluster;
   if (restore !== null) {

@@ -1,4 +1,4 @@
-/** What `explain` answers: the last plan in words, and the machines that were replaced by themselves. */
+/** The `explain` response: the latest plan and recent automatic replacements. */
 import { z } from 'zod';
 import { Count, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';

@@ -1,4 +1,4 @@
-/** The backup that a cluster is to begin from, judged for it. */
+/** Validates the backup that a cluster is to be restored from. */
 import {
   CHOOSE_BACKUP,
   refuseRestore,
@@ -24,7 +24,7 @@ const CODES: Readonly<Record<RestoreRefusal['reason'], string>> = {
   BackupOfAnotherKubernetes: 'BACKUP_OF_ANOTHER_KUBERNETES',
 };
 
-/** @param backup undefined when the tenant has no such one. */
+/** @param backup undefined if not found. */
 export function checkSource(
   backup: BackupRow | undefined,
   terms: Pick<RestoreQuestion, 'target' | 'foreignNamed'>,

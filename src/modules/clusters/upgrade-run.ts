@@ -1,4 +1,4 @@
-/** Where the run of upgrades and reboots of a cluster stands, from what its row says. */
+/** Derives the status of a cluster's upgrades and reboots from its row. */
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
@@ -6,9 +6,9 @@ import { upgradeHoldOf as holdOf } from '../../domain/planner/upgrades/hold-upgr
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster.repository';
 
-/** Conditions that tell how far a run is. */
+/** Conditions that show rollout progress. */
 const RUN = ['TalosUpToDate', 'ConfigUpToDate', 'KubernetesUpToDate'];
-/** Reasons at which a run halts until it is asked for again. */
+/** Reasons that halt a rollout until a retry. */
 const HALTED = [
   'RolledBack',
   'UpgradeTimedOut',
@@ -35,19 +35,19 @@ export function upgradeHoldOf({
 export const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
   conditions.filter(({ type }) => RUN.includes(type));
 
-/** Something is behind, or nobody has looked since the last change. */
+/** A machine is outdated, or the latest change is not reconciled yet. */
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>
   cluster.observedGeneration < cluster.generation || runConditions(cluster).some((c) => c.status !== 'True');
 
 type UpgradeKind = 'upgrade' | 'upgrade-kubernetes';
 
-/** Of a change of versions, one after the other: Talos first, and Kubernetes when that has succeeded. */
+/** The operations of a version change: Talos first, then Kubernetes. */
 export const upgradeKinds = (before: ClusterSpec, after: ClusterSpec): readonly UpgradeKind[] => [
   ...(before.talosVersion === after.talosVersion ? [] : (['upgrade'] as const)),
   ...(before.kubernetesVersion === after.kubernetesVersion ? [] : (['upgrade-kubernetes'] as const)),
 ];
 
-/** What is still to be done, in the order in which it is. */
+/** The remaining upgrades, in order. */
 export function openUpgrades(cluster: ClusterOverview): readonly [UpgradeKind, ...UpgradeKind[]] {
   const isOpen = (type: string): boolean =>
     runConditions(cluster).some((c) => c.type === type && c.status !== 'True');

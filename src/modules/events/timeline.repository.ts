@@ -6,7 +6,7 @@ export const TIMELINE_KINDS = ['event', 'operation'] as const;
 /** Something that happened to a cluster: an event, or the beginning or the end of an operation. */
 export interface TimelineRow {
   readonly kind: (typeof TIMELINE_KINDS)[number];
-  /** Of the event or the operation. */
+  /** The ID of the event or operation. */
   readonly id: string;
   readonly at: Date;
   readonly type: string;
@@ -18,7 +18,7 @@ export interface TimelineRow {
 }
 
 export abstract class TimelineRepository {
-  /** The cluster of that name, or the last one that had it: what happened outlives it. */
+  /** Finds a cluster by name, including the last deleted one. */
   abstract findCluster(tx: TenantTx, name: string): Promise<string | undefined>;
   /** Newest first. */
   abstract list(tx: TenantTx, clusterId: string, page: PageRequest): Promise<Page<TimelineRow>>;

@@ -6,12 +6,12 @@ import { PlanUpgrade } from '../upgrades/queries/plan-upgrade.query';
 import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
 import type { FleetUpgradeWish } from './fleet-upgrade.repository';
 
-/** The platform accepts nothing for a tenant. */
+/** The platform never accepts risks on a tenant's behalf. */
 export const NO_TERMS = { allowDowngrade: false, allowUnprotected: false } as const;
 
-/** Each tenant has its own version policy; a version that nobody may have is refused to so many. */
+/** Policies differ by tenant, so a version is rejected only after this many clusters refuse it. */
 const TRIED = 3;
-/** Of a version this says nothing: others may have it. */
+/** This refusal is about the cluster, not the version. */
 const OF_CLUSTER = 'BACKUP_REQUIRED';
 const MOST_TRIED = 50;
 

@@ -17,16 +17,16 @@ export interface ClaimedFleetUpgrade extends FleetUpgradeView {
   readonly reason: string;
 }
 
-/** What a run looks at and writes, across tenants: it is theirs whose clusters are upgraded. */
+/** Reads and writes of a fleet upgrade, across tenants. */
 export abstract class FleetUpgradeRunRepository {
-  /** Living clusters whose control plane is the platform's, in an order that has nothing to do with whose they are. */
+  /** Running managed clusters, in an order independent of their tenant. */
   abstract candidates(tenants: readonly string[]): Promise<Candidate[]>;
-  /** Of replicas that look at the same time one gets it, until then. */
+  /** One of several concurrent replicas gets the claim, until `until`. */
   abstract claim(now: Date, until: Date): Promise<ClaimedFleetUpgrade | undefined>;
-  /** Whose clusters these are. */
+  /** Finds the tenants of these clusters. */
   abstract locate(
     clusterIds: readonly string[],
   ): Promise<Pick<Candidate, 'clusterId' | 'tenantId' | 'cluster'>[]>;
-  /** Gives the claim back. Whoever paused the run meanwhile has the last word. */
+  /** Releases the claim. A concurrent pause wins. */
   abstract record(run: ClaimedFleetUpgrade, plan: FleetUpgradePlan, now: Date): Promise<void>;
 }

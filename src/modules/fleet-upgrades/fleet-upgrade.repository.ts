@@ -3,10 +3,10 @@ import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface FleetUpgradeWish {
-  /** Without v; null: as it is. */
+  /** Without v; null: unchanged. */
   readonly talosVersion: string | null;
   readonly kubernetesVersion: string | null;
-  /** By name; none: all. */
+  /** Names; empty: all. */
   readonly tenants: readonly string[];
   readonly stages: readonly string[];
   readonly soakSeconds: number;
@@ -58,8 +58,8 @@ export abstract class FleetUpgradeRepository {
     members: readonly NewMember[],
   ): Promise<string>;
   /**
-   * Failures until now are forgiven to one that runs from here on.
-   * @throws FLEET_UPGRADE_OVER when it is in none of the states `from`.
+   * Changes the state. Resuming clears earlier failures.
+   * @throws FLEET_UPGRADE_OVER unless the state is in `from`.
    */
   abstract turn(
     tx: TenantTx,

@@ -9,16 +9,16 @@ import { NO_TERMS, whyRefused } from './choose-clusters';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
 
 const EVERY_MS = 5_000;
-/** Whoever claimed and died is followed by another. */
+/** After this, another replica takes over a dead one's claim. */
 const CLAIM_MS = 60_000;
 
-/** What waiting may mend: the cluster is asked again. */
+/** Transient errors, which are retried. */
 const PASSING: readonly string[] = ['stale', 'limited', 'unavailable'];
 const FAULT = 'could not start the upgrade; see the worker log';
 
 /**
- * Asks clusters for their new versions, one replica at a time, as if their tenants had: by the same command, and the same
- * rules. Killed in between it goes on from how the clusters are.
+ * Starts cluster upgrades, from one replica at a time, with the same command and rules as a tenant. After a crash it resumes
+ * from the clusters' state.
  */
 @Injectable()
 export class FleetUpgradeRunner implements OnModuleInit {
@@ -77,7 +77,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
       if (this.isStopped) {
         break;
       }
-      // Its tenant reads in the audit trail who it was.
+      // The tenant's audit log shows the operator.
       const invocation = { tenantId, actor: `platform:${run.by.replace(/^token:/, '')}`, requestId: run.id };
       try {
         await this.commands.execute(new StartUpgrade(invocation, cluster, run, NO_TERMS));
@@ -87,7 +87,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
           const state = PASSING.includes(error.kind) ? 'Waiting' : 'Skipped';
           changes.push({ clusterId, state, message: whyRefused(error) });
         } else {
-          // Thrown, it would end this look and each one after it, and no other cluster would have its turn.
+          // Throwing would block all other clusters on every run.
           this.logger.error(`cannot upgrade cluster ${cluster} (${clusterId}): ${String(error)}`);
           changes.push({ clusterId, state: 'Skipped', message: FAULT });
         }

@@ -1,6 +1,6 @@
 /**
- * The installation in figures, for alerts and dashboards (monitoring/): read when a worker is scraped. All workers say the
- * same, so rules take the largest.
+ * Fleet metrics for alerts and dashboards (monitoring/), read on each scrape. All workers report the same values, so rules
+ * take the maximum.
  */
 import type { Metrics, Reading } from '../../platform/metrics/metrics';
 import { FLEET_SIGNALS, type FleetRepository, type FleetFigures } from './fleet.repository';

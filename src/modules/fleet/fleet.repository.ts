@@ -1,7 +1,7 @@
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { ClusterGroup } from '../clusters/cluster.repository';
 
-/** What a cluster can call attention by; the reconcile runtime's own words for it come last. */
+/** Reasons why a cluster needs attention. The reconcile runtime's signals come last. */
 export const FLEET_SIGNALS = [
   'inquorate',
   'not-backed-up',
@@ -16,27 +16,27 @@ export type FleetSignal = (typeof FLEET_SIGNALS)[number];
 export interface FleetCount<T extends string = string> {
   readonly value: T;
   readonly count: number;
-  /** Of the one that has been so for longest. ISO 8601. */
+  /** For the longest-affected cluster. ISO 8601. */
   readonly since: string;
 }
 
 export interface SyncTimes {
-  /** Of the operations. */
+  /** The operation kind. */
   readonly kind: string;
   readonly succeeded: number;
   readonly failed: number;
-  /** Of those that succeeded; null: none did. */
+  /** Median of successful operations; null if there were none. */
   readonly p50Seconds: number | null;
   readonly p95Seconds: number | null;
 }
 
 export interface FleetFigures {
-  /** When they were counted, all at once. */
+  /** When the counts were computed. */
   readonly at: Date;
   readonly groups: readonly ClusterGroup[];
   readonly waits: readonly FleetCount[];
   readonly signals: readonly FleetCount<FleetSignal>[];
-  /** Of the last day. */
+  /** For the last 24 hours. */
   readonly syncs: readonly SyncTimes[];
 }
 
@@ -48,11 +48,11 @@ export interface FleetCluster {
   readonly state: string;
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
-  /** null: for nothing. */
+  /** null if not waiting. */
   readonly waitsFor: string | null;
   readonly waitsSince: Date | null;
   readonly message: string;
-  /** When the last pass ended; null: none has. */
+  /** When the last reconcile ended, if any. */
   readonly passedAt: Date | null;
   /** Since when, by signal. */
   readonly signals: Readonly<Partial<Record<FleetSignal, string>>>;
@@ -60,12 +60,12 @@ export interface FleetCluster {
 }
 
 const ORDERS = ['name', 'waitsSince', 'passedAt', 'createdAt'] as const;
-/** With a minus before it: the other way round. */
+/** A leading minus reverses the order. */
 export const FLEET_ORDERS = [...ORDERS, ...ORDERS.map((order) => `-${order}` as const)] as const;
 
 export interface FleetWish {
   readonly order: (typeof FLEET_ORDERS)[number];
-  /** In the names of clusters and tenants. */
+  /** A substring of the tenant or cluster name. */
   readonly search?: string | undefined;
   readonly states?: readonly string[] | undefined;
   readonly waitsFor?: string | undefined;
@@ -85,7 +85,7 @@ export interface FleetOperation {
   readonly finishedAt: Date;
 }
 
-/** An agent of a provider of the platform's. */
+/** An agent of a platform provider. */
 export interface FleetAgent {
   readonly id: string;
   readonly provider: string;
@@ -96,20 +96,20 @@ export interface FleetAgent {
   readonly leases: number;
 }
 
-/** A provider of the platform's that an agent has spoken for. */
+/** A platform provider that has had a heartbeat. */
 export interface ProviderSilence {
   readonly provider: string;
-  /** Since any of its agents was heard. */
+  /** Time since the last heartbeat. */
   readonly seconds: number;
 }
 
-/** How the installation is, over all tenants: a cross-tenant path, for the staff of the platform. */
+/** Fleet health across tenants, for platform operators. */
 export abstract class FleetRepository {
   abstract count(): Promise<FleetFigures>;
   abstract clusters(page: PageRequest, wish: FleetWish): Promise<Page<FleetCluster>>;
   /** Those that ended within the last day, slowest first. */
   abstract operations(page: PageRequest, kind: string | undefined): Promise<Page<FleetOperation>>;
-  /** Of the platform's own providers, whoever was silent for longest first. */
+  /** Agents of platform providers, oldest heartbeat first. */
   abstract agents(page: PageRequest): Promise<Page<FleetAgent>>;
   abstract silences(): Promise<readonly ProviderSilence[]>;
 }

@@ -9,7 +9,7 @@ import { FreezeRepository } from './freeze.repository';
 
 const ASK_AGAIN_MS = 60_000;
 
-/** After the access check, and for every route: the one place where a freeze holds writes back. */
+/** Blocks writes during a freeze. Runs on every route, after the access check. */
 @Injectable()
 export class FreezeGuard implements CanActivate {
   constructor(private readonly repository: FreezeRepository) {}

@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { FreezeController } from './freeze.controller';
 import { FreezePlatformHandler, ReadFreezeHandler, UnfreezePlatformHandler } from './freeze.handler';
 
-/** Its guard stands behind the access check, in AccessModule: guards are asked in that order. */
+/** AccessModule registers the freeze guard, because it must run after the access check. */
 @Module({
   controllers: [FreezeController],
   providers: [ReadFreezeHandler, FreezePlatformHandler, UnfreezePlatformHandler],

@@ -12,7 +12,7 @@ import { IdempotencyRepository, type IdempotencyScope } from './idempotency.repo
 const HEADERS = ['location', 'operation-id'] as const;
 const PURPOSE = 'idempotent-answer';
 
-/** What is kept of an answer; sealed as a whole, since some answers hold secrets. */
+/** A stored response. It is encrypted, because some contain secrets. */
 interface Kept {
   readonly body: unknown;
   readonly headers: Readonly<Record<string, string>>;
@@ -44,7 +44,7 @@ export class IdempotencyInterceptor implements NestInterceptor {
     return next.handle().pipe(
       catchError((error: unknown) => from(this.release(tenant.id, scope, error))),
       concatMap((body: unknown) =>
-        // It is done all the same: an error here would have it done again.
+        // The request succeeded; an error here would make the client repeat it.
         from(this.complete(tenant.id, scope, reply, body).catch(() => body)),
       ),
     );

@@ -23,6 +23,6 @@ export abstract class IdempotencyRepository {
     now: Date,
   ): Promise<IdempotencyClaim>;
   abstract complete(tx: TenantTx, scope: IdempotencyScope, status: number, response: unknown): Promise<void>;
-  /** The request failed: the next one with this key is a first one again. */
+  /** Frees the key after a failed request. */
   abstract release(tx: TenantTx, scope: IdempotencyScope): Promise<void>;
 }

@@ -1,7 +1,7 @@
-/** Codes go to programs on the machine of whoever logs in (RFC 8252), and to pages of this installation. */
+/** Login codes may go only to loopback (RFC 8252) or to this installation's pages. */
 import { DomainError } from '../../domain/shared/errors';
 
-/** URL under which people reach the API. */
+/** The API's external URL. */
 export class PublicUrl {
   constructor(readonly href: string) {}
 }

@@ -9,7 +9,7 @@ import { TokenRepository, type TokenRow } from '../tenancy/token.repository';
 import { CreateLogin } from './create-login.command';
 import { RoleBindingRepository } from './role-binding.repository';
 
-/** A working day: then the issuer is asked again, and groups that somebody left end. */
+/** After this the user logs in again, which refreshes group memberships. */
 const LOGIN_MS = 12 * 3_600_000;
 
 @CommandHandler(CreateLogin)

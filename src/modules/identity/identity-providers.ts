@@ -1,6 +1,6 @@
 import type { Identity } from '../../domain/access/choose-binding';
 
-/** People of the platform and of tenants come from different issuers: no group of one realm has a role in the other. */
+/** Operators and tenant users have separate issuers. A group of one realm has no role in the other. */
 export type Realm = 'platform' | 'tenants';
 
 export interface Issuer {
@@ -8,20 +8,20 @@ export interface Issuer {
   readonly realm: Realm;
 }
 
-/** What only we know of a login until it comes back. */
+/** The secrets that verify a login's callback. */
 export interface LoginChecks {
   readonly state: string;
   readonly nonce: string;
-  /** Of PKCE, towards the issuer. */
+  /** The PKCE verifier for the issuer. */
   readonly verifier: string;
 }
 
 export interface Person extends Identity {
-  /** An address that the issuer vouches for, or the issuer's own id of them. */
+  /** A verified email address, or the issuer's user ID. */
   readonly subject: string;
 }
 
-/** What a machine without a browser shows to its user, and what it asks with meanwhile (RFC 8628). */
+/** The user code and device code of a device login (RFC 8628). */
 export interface DeviceLogin {
   readonly deviceCode: string;
   readonly userCode: string;
@@ -37,7 +37,7 @@ export type Unconfirmed = 'pending' | 'slow-down';
 /** The OpenID Connect issuers of the installation. */
 export abstract class IdentityProviders {
   abstract readonly issuers: readonly Issuer[];
-  /** Where the browser goes. Throws ISSUER_UNAVAILABLE. */
+  /** Returns the authorization URL. Throws ISSUER_UNAVAILABLE. */
   abstract begin(issuer: Issuer, checks: LoginChecks): Promise<URL>;
   /** `query` is what the issuer sent the browser back with. Throws LOGIN_FAILED | ISSUER_UNAVAILABLE. */
   abstract finish(issuer: Issuer, query: URLSearchParams, checks: LoginChecks): Promise<Person>;

@@ -4,10 +4,10 @@ import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names'
 import { declareRoute } from '../../platform/http/route';
 import type { RoleBindingRow } from './role-binding.repository';
 
-/** 32 bytes in base64url, as RFC 7636 makes them of a verifier. */
+/** A PKCE challenge (RFC 7636): 32 bytes in base64url. */
 const Challenge = z.string().regex(/^[\w-]{43}$/);
 
-/** Of a login: it names each group on which the login rests, which are hundreds where every cluster has one. */
+/** A login code lists every group behind the login, possibly hundreds. */
 export const LoginCode = z.string().min(1).max(12_000);
 
 const wished = {

@@ -16,10 +16,10 @@ export abstract class RoleBindingRepository {
   /** All of them: at most a few hundred. */
   abstract list(tx: TenantTx): Promise<readonly RoleBindingRow[]>;
   abstract find(tx: TenantTx, id: string): Promise<RoleBindingRow | undefined>;
-  /** Those of these that there are, with the clusters that are still there; none is removed before the transaction ends. */
+  /** Returns the bindings that still exist, with their existing clusters, and locks them against removal. */
   abstract inForce(tx: TenantTx, ids: readonly string[]): Promise<readonly BindingInForce[]>;
   /** Throws ROLE_BINDING_EXISTS. */
   abstract create(tx: TenantTx, binding: Omit<RoleBindingRow, 'id'>): Promise<RoleBindingRow>;
-  /** Ends the logins that rest on it; answers the ids of their tokens. */
+  /** Ends the logins that depend on the binding, and returns their token IDs. */
   abstract remove(tx: TenantTx, id: string, at: Date): Promise<readonly string[]>;
 }

@@ -7,7 +7,7 @@ export interface OfferedRole extends BindingInForce {
   readonly tenantName: string;
 }
 
-/** What the groups of a person were given, in all tenants of one realm: asked before it is known which one they enter. */
+/** Finds a user's role bindings in all tenants of a realm, before a tenant is chosen. */
 export abstract class SignInRepository {
   abstract offered(identity: Identity, realm: Realm): Promise<readonly OfferedRole[]>;
 }

@@ -14,20 +14,20 @@ import {
 } from './identity-providers';
 import { SignInRepository, type OfferedRole } from './sign-in.repository';
 
-/** Which login somebody wants. */
+/** A login request. */
 export interface LoginWish {
   readonly issuer?: string | undefined;
   readonly tenant?: string | undefined;
-  /** For this one alone, with what is given on it by name. */
+  /** Limits the login to this cluster and the roles granted on it. */
   readonly cluster?: string | undefined;
 }
 
 export interface LoginRequest extends LoginWish {
-  /** Where the browser ends up: the program on this machine that asked, or a page of ours. */
+  /** The final redirect: a local program, or a page of this installation. */
   readonly redirect: string;
-  /** Of that program; comes back to it. */
+  /** The client's state, which is returned to it. */
   readonly state: string;
-  /** SHA-256 of a secret that never leaves that program: without it the code is worth nothing. */
+  /** SHA-256 of the client's secret, which is needed to redeem the code. */
   readonly challenge: string;
 }
 
@@ -44,17 +44,17 @@ interface Pending extends LoginRequest, Expiring {
 
 interface PendingDevice extends LoginWish, Expiring {
   readonly issuer: string;
-  /** Of the token that comes of it. */
+  /** The ID of the resulting token. */
   readonly id: string;
   readonly deviceCode: string;
 }
 
-/** What a machine shows, and the secret that it asks with. */
+/** The code to show to the user, and the secret for polling. */
 export interface StartedDeviceLogin extends Omit<DeviceLogin, 'deviceCode'> {
   readonly code: string;
 }
 
-/** What a code stands for. Its id becomes that of the token, so that it is good for one. */
+/** The content of a login code. Its ID becomes the token's ID, so it works only once. */
 export interface Granted extends Expiring {
   readonly id: string;
   readonly tenantId: string;
@@ -72,9 +72,8 @@ const CODE_MS = 60_000;
 const secret = (): string => randomBytes(32).toString('base64url');
 
 /**
- * Login by OpenID Connect, without a session of the browser: what has to survive the way to the issuer and back is sealed
- * into `state`, and what comes out is a code for the program that began, which proves that it did (PKCE on both legs).
- * No cookie means nothing that another site could ride on.
+ * Stateless OpenID Connect login. The flow's state is encrypted into `state`, and the client redeems the resulting code with
+ * PKCE, which both legs use. There is no cookie, so there is no CSRF.
  */
 @Injectable()
 export class SignIn {
@@ -100,7 +99,7 @@ export class SignIn {
     return this.providers.begin(issuer, { state, nonce, verifier });
   }
 
-  /** Where the browser goes next: back to whoever began, with a code or with the reason why there is none. */
+  /** Returns the redirect to the client, with a code or an error. */
   async finish(query: URLSearchParams): Promise<URL> {
     const state = query.get('state') ?? '';
     const pending = this.open('login', state) as Pending;
@@ -182,7 +181,7 @@ export class SignIn {
     try {
       opened = JSON.parse(this.keys.open(purpose, sealed)) as Expiring;
     } catch {
-      // not ours, or changed on the way
+      // forged or modified
     }
     if (opened === undefined || opened.expiresAt < Date.now()) {
       throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
@@ -191,7 +190,7 @@ export class SignIn {
   }
 }
 
-/** Only tenants that gave the person a role are told of. */
+/** Reveals only tenants in which the user has a role. */
 function choose(
   offered: readonly OfferedRole[],
   person: Person,

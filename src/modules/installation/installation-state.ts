@@ -1,7 +1,7 @@
-/** How the secrets of the installation are encrypted. Across tenants: they all are under the same key. */
+/** The encryption status of the installation's secrets, which share one key. */
 export interface KeyUse {
   readonly keyId: string;
-  /** When the oldest secret that it encrypts was encrypted; null: it has none yet. */
+  /** When the oldest secret under this key was encrypted; null if there is none. */
   readonly since: Date | null;
   readonly secrets: number;
   /** Still encrypted with another key. */
@@ -12,7 +12,7 @@ export abstract class SecretKeyUse {
   abstract count(): Promise<KeyUse>;
 }
 
-/** Backups of the platform's own database; each was read back to its end before it got its name. */
+/** Platform database backups. Each was verified before it was listed. */
 export abstract class PlatformBackups {
   /** Newest first; undefined: this installation has no store for them. */
   abstract times(): Promise<readonly Date[] | undefined>;

@@ -8,7 +8,7 @@ import { DescribeInstallation, type Installation } from './installation.query';
 
 @QueryHandler(DescribeInstallation)
 export class DescribeInstallationHandler implements IQueryHandler<DescribeInstallation> {
-  /** Of a new installation the first backup can be expected one turn from here. */
+  /** A new installation's first backup is expected one interval after this. */
   private readonly startedAt = new Date();
 
   constructor(

@@ -23,15 +23,15 @@ export interface MachineRow {
   readonly conflictAt: Date | null;
 }
 
-/** As the machines say themselves, when their cluster asks them. */
+/** The result of the latest probe. */
 export const CONTACTS = ['configured', 'maintenance', 'unreachable', 'foreign'] as const;
 
 export interface MachineWish {
-  /** Part of the name of its host, or its id. */
+  /** A hostname substring or machine ID. */
   readonly search?: string | undefined;
   readonly provider?: string | undefined;
   readonly contact?: (typeof CONTACTS)[number] | undefined;
-  /** Of no cluster, or of any. */
+  /** Filters by whether the machine is unassigned. */
   readonly free?: boolean | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export const OPERATION_STATES = ['Pending', 'Running', 'Succeeded', 'Failed', 'Superseded'] as const;
 export type OperationState = (typeof OPERATION_STATES)[number];
-/** upgrade: of Talos. */
+/** `upgrade` is a Talos upgrade. */
 export const OPERATION_KINDS = [
   'create',
   'update',
@@ -57,7 +57,7 @@ export abstract class OperationRepository {
   abstract find(tx: TenantTx, id: string): Promise<OperationRow | undefined>;
   /** Pending. */
   abstract create(tx: TenantTx, operation: NewOperation, now: Date): Promise<OperationRow>;
-  /** The newest that made the cluster what its template says: replacements of a machine are none. */
+  /** The newest operation that applied the template, excluding remediations. */
   abstract findNewest(tx: TenantTx, clusterId: string): Promise<OperationRow | undefined>;
   /** The newest Pending or Running operation of that kind. */
   abstract findUnfinished(

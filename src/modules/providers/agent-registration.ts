@@ -17,7 +17,7 @@ export interface Registration {
   readonly certificateRequestPem: string;
   readonly agentName: string;
   readonly softwareVersion: string;
-  /** None: the agent does not say. */
+  /** Empty if the agent reports none. */
   readonly contractVersions: readonly string[];
   readonly callId: string;
 }
@@ -27,7 +27,7 @@ export interface RegisteredAgent extends AgentCertificate {
   readonly agentId: string;
 }
 
-/** How an agent becomes known, stays known, and says that it lives. */
+/** Agent registration, certificate renewal and heartbeats. */
 @Injectable()
 export class AgentRegistration {
   constructor(
@@ -84,7 +84,7 @@ export class AgentRegistration {
     return this.ca.signAgentCertificate(certificateRequestPem, agent.providerId, agent.agentId);
   }
 
-  /** A provider that comes back is news for those who watch; one that is simply alive is not. */
+  /** Notifies watches only when a provider comes back online. */
   heartbeat({ agent, supportsPower = false }: AgentCall, softwareVersion: string): Promise<void> {
     return this.work.run(agent.tenantId, async (tx) => {
       const before = await this.agents.recordHeartbeat(

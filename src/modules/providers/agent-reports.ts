@@ -31,7 +31,7 @@ import { MachineNetworks } from './machine-networks';
 import type { AgentCall } from './provider-agent';
 import { ProviderMachineRepository } from './provider-machine.repository';
 
-/** Inventories that cross each other within this do not count twice. */
+/** Overlapping inventories within this time count once. */
 const INVENTORY_SETTLE_MS = 30_000;
 
 export interface Held {
@@ -46,7 +46,7 @@ export interface FailureReport {
   readonly retryAfterSeconds: number;
 }
 
-/** What agents tell. Each report is one transaction, counts only with the current lease, and is safe to repeat. */
+/** Handles agent reports. Each is one idempotent transaction, and needs the current lease. */
 @Injectable()
 export class AgentReports {
   constructor(
@@ -177,10 +177,7 @@ export class AgentReports {
     });
   }
 
-  /**
-   * `write` answers false when the lease was lost meanwhile, or the refusal that is to be kept and then told. `isSame`:
-   * whether what is told again is what was told.
-   */
+  /** `write` returns false if the lease was lost, or a refusal to commit and then throw. `isSame` detects a repeated report. */
   private async report(
     { agent }: AgentCall,
     held: Held,
@@ -234,7 +231,7 @@ export class AgentReports {
     }
   }
 
-  /** A reference that is kept is what will be destroyed in the end, so it must be free as the machine itself. */
+  /** A stored reference is destroyed later, so it must not belong to another request. */
   private async checkRef(tx: TenantTx, holder: HeldRequest, ref: string): Promise<ClaimRefusal | undefined> {
     const { requestId, providerId } = holder;
     const claims = await this.machines.findClaims(tx, holder, ref);
@@ -242,7 +239,7 @@ export class AgentReports {
     return checkMachineClaim({ requestId, providerId, machine, ...claims });
   }
 
-  /** A provider that claims what belongs to another request is broken or worse: it is written down. */
+  /** Records a provider's claim to another request's machine. */
   private async disputed(
     tx: TenantTx,
     { agent, callId }: AgentCall,

@@ -10,7 +10,7 @@ import {
 import type { AgentCall } from './provider-agent';
 import { ProviderWorkSignal } from './provider-work-signal';
 
-/** Long enough for a machine's API to be slow, short enough that a dead agent is not missed for long. */
+/** Long enough for a slow infrastructure API, short enough to replace a dead agent quickly. */
 export const LEASE_MS = 60_000;
 
 export interface LeaseSettings {
@@ -21,7 +21,7 @@ export class AgentLeaseSettings implements LeaseSettings {
   readonly leaseMs: number = LEASE_MS;
 }
 
-/** What an agent may do: it asks, it takes a lease, it keeps it. */
+/** Polling, claiming and lease renewal for agents. */
 @Injectable()
 export class AgentWork {
   constructor(
@@ -31,7 +31,7 @@ export class AgentWork {
     private readonly settings: AgentLeaseSettings,
   ) {}
 
-  /** The same on every clock: how long a lease is from its claim or renewal on. */
+  /** The lease duration, which needs no synchronized clocks. */
   get leaseSeconds(): number {
     return Math.floor(this.settings.leaseMs / 1000);
   }
@@ -95,6 +95,6 @@ export const leaseStale = (): DomainError =>
     'the lease expired or its fencing token is stale; stop all work for this request',
   );
 
-/** The same words for a request of another provider and for one that never was. */
+/** The same error for another provider's request and a nonexistent one. */
 export const requestNotFound = (): DomainError =>
   new DomainError('not-found', 'MACHINE_REQUEST_NOT_FOUND', 'there is no such machine request');

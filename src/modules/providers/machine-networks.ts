@@ -4,7 +4,7 @@ import { OpenNetworks } from '../../platform/network/open-networks';
 
 const ENDPOINT = /^(?:\[(.+)\]|([^:]+)):\d+$/;
 
-/** Where machines of tenants may be. Their agents name the addresses, and this installation dials them. */
+/** The networks allowed for tenant machines, whose addresses come from untrusted agents. */
 export class MachineNetworks {
   private readonly networks: OpenNetworks;
 

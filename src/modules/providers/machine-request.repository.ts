@@ -19,9 +19,9 @@ export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
   readonly schematicId: string;
   readonly machineRef: string | null;
   readonly attempt: number;
-  /** Of the other machines of its set; one entry for each that is in one. */
+  /** The failure domain of each other machine in the set that has one. */
   readonly peerFailureDomains: readonly string[];
-  /** Its place among the requests of its set. */
+  /** The request's index in its set. */
   readonly ordinal: number;
   readonly fencingToken: bigint;
   readonly leaseExpiresAt: Date;
@@ -45,7 +45,7 @@ export interface RequestRow extends HeldView {
   readonly machineId: string | null;
 }
 
-/** A report is written only while the lease is the one that it names, in the same statement. */
+/** The lease that a report's write checks in the same statement. */
 export interface HeldRequest extends Holder {
   readonly providerId: string;
   readonly requestId: string;
@@ -63,7 +63,7 @@ export interface RequestFailure {
   readonly message: string;
 }
 
-/** What agents do to the requests of their provider; `false` and `undefined` mean that the lease was not theirs. */
+/** Agent operations on machine requests. `false` and `undefined` mean that the caller does not hold the lease. */
 export abstract class MachineRequestRepository {
   /** What an agent of this provider may claim now, oldest first. */
   abstract listClaimable(tx: TenantTx, claimant: Claimant, limit: number): Promise<readonly PendingWork[]>;
@@ -74,11 +74,11 @@ export abstract class MachineRequestRepository {
     requestId: string,
     leaseMs: number,
   ): Promise<ClaimedRequest | undefined>;
-  /** The new end of a lease that has not run out yet. */
+  /** Extends an unexpired lease, and returns its new expiry. */
   abstract renewLease(tx: TenantTx, held: HeldRequest, leaseMs: number): Promise<Date | undefined>;
   /** Requests of other providers are not found. */
   abstract find(tx: TenantTx, providerId: string, requestId: string): Promise<RequestRow | undefined>;
-  /** As `find`; reports about one request go one after another, until the end of the transaction. */
+  /** Like `find`, but locks the request until the transaction ends. */
   abstract findForReport(
     tx: TenantTx,
     providerId: string,

@@ -8,7 +8,7 @@ export interface NewAgent {
 
 /** The running agents of a provider, as they report themselves. */
 export abstract class ProviderAgentRepository {
-  /** The new agent's id. One of the same name gives up its place: its id, and so its certificate, is known no more. */
+  /** Returns the new agent's ID. It replaces any agent of the same name, whose certificate stops working. */
   abstract register(tx: TenantTx, agent: NewAgent): Promise<string>;
   /** The provider's last heartbeat before this one. */
   abstract recordHeartbeat(

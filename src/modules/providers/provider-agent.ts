@@ -1,4 +1,4 @@
-/** Who calls: an agent whose client certificate was checked, in the tenant that owns its provider. */
+/** An authenticated agent, in the tenant that owns its provider. */
 export interface ProviderAgent {
   readonly agentId: string;
   readonly agentName: string;

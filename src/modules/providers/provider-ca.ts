@@ -8,15 +8,15 @@ export interface AgentCertificate {
   readonly expiresAt: Date;
 }
 
-/** The authority of the provider gateway: made at the first use, the same for all replicas, and never leaves the server. */
+/** The provider gateway's CA: created on first use and shared by all replicas. Its key never leaves the server. */
 export abstract class ProviderCa {
   /** Root of the server's and the agents' certificates, PEM; public. */
   abstract caPem(): Promise<string>;
   /** `names`: DNS names and IP addresses. */
   abstract issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey>;
   /**
-   * The URI name alone says who it is; nothing of the request but its key is used.
-   * @throws DomainError `invalid` when the request does not parse or is not signed by its own key.
+   * The URI SAN identifies the agent. Only the request's key is used.
+   * @throws DomainError `invalid` if the request is malformed or not signed by its own key.
    */
   abstract signAgentCertificate(
     certificateRequestPem: string,

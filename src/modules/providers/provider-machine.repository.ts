@@ -10,7 +10,7 @@ import type { PatchTarget } from '../../domain/patch/reserved-fields';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { HeldRequest } from './machine-request.repository';
 
-/** Where a machine that was made for a request belongs. */
+/** The owner of a requested machine. */
 export interface MachineOwner {
   readonly providerId: string;
   readonly requestId: string;
@@ -21,21 +21,21 @@ export interface MachineOwner {
 
 /** Machines and their patches, as the agents of a provider report them. */
 export abstract class ProviderMachineRepository {
-  /** Inventories of one provider one after another, until the end of the transaction. */
+  /** Serializes a provider's inventories until the transaction ends. */
   abstract lockInventory(tx: TenantTx, providerId: string): Promise<void>;
-  /** Those that are there, and those of the gone ones that the items name. Locks all that are not busy. */
+  /** Existing machines, plus gone ones that the items list. Locks all that are not busy. */
   abstract listForInventory(
     tx: TenantTx,
     providerId: string,
     items: readonly ListedMachine[],
   ): Promise<readonly InventoryRow[]>;
-  /** Which of these ids machines of the owner's other providers have. */
+  /** Returns the IDs that exist at the owner's other providers. */
   abstract findIdsElsewhere(
     tx: TenantTx,
     providerId: string,
     ids: readonly string[],
   ): Promise<ReadonlySet<string>>;
-  /** The clusters whose machines came, went or moved. */
+  /** Returns the clusters whose machines appeared, disappeared or changed address. */
   abstract recordInventory(
     tx: TenantTx,
     providerId: string,
@@ -43,8 +43,8 @@ export abstract class ProviderMachineRepository {
     now: Date,
   ): Promise<readonly string[]>;
   /**
-   * Who has this reference at this provider, or this id anywhere at this owner. Others that ask about the same machine wait
-   * until the end of the transaction.
+   * Finds machines with this reference at the provider, or this ID at the owner. Serializes claims on the machine until the
+   * transaction ends.
    */
   abstract findClaims(
     tx: TenantTx,
@@ -52,13 +52,13 @@ export abstract class ProviderMachineRepository {
     ref: string,
     machineId?: string,
   ): Promise<Pick<MachineClaim, 'known' | 'otherRequestWithRef'>>;
-  /** The reference of a machine that nobody has names another one from now on. */
+  /** Frees the reference of an unowned machine for a new one. */
   abstract supersede(tx: TenantTx, providerId: string, machineId: string, by: string): Promise<void>;
   abstract putForRequest(tx: TenantTx, owner: MachineOwner, machine: InventoryItem, now: Date): Promise<void>;
   abstract markGone(tx: TenantTx, requestId: string, now: Date): Promise<void>;
   /** What the patches of this machine may touch. */
   abstract patchTarget(tx: TenantTx, owner: MachineOwner): Promise<PatchTarget>;
-  /** The machine has these patches of its provider afterwards, and no others. */
+  /** Replaces the machine's provider patches. */
   abstract replacePatches(
     tx: TenantTx,
     clusterId: string,

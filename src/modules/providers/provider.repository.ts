@@ -5,7 +5,7 @@ export interface ProviderOwner {
   readonly tenantId: string;
 }
 
-/** From what an agent shows to the tenant that its calls run in: the one look-up across tenants at this gateway. */
+/** Resolves an agent's credential to its tenant. This is the gateway's only cross-tenant lookup. */
 export abstract class ProviderRepository {
   /** Undefined: no such token, or it is expired or revoked. */
   abstract findByJoinToken(hash: Uint8Array<ArrayBuffer>, now: Date): Promise<ProviderOwner | undefined>;

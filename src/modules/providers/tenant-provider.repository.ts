@@ -33,7 +33,7 @@ export interface NewProvider {
   readonly hidden: boolean;
 }
 
-/** Providers as their owner manages them; what agents do with them is elsewhere. */
+/** Provider management for the owning tenant. */
 export abstract class TenantProviderRepository {
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<ProviderRow>>;
   abstract find(tx: TenantTx, name: string): Promise<ProviderRow | undefined>;
@@ -42,7 +42,7 @@ export abstract class TenantProviderRepository {
   abstract create(tx: TenantTx, provider: NewProvider): Promise<ProviderRow>;
   /** All of them, by name: a provider has a handful. */
   abstract listAgents(tx: TenantTx, providerId: string): Promise<readonly AgentRow[]>;
-  /** Whether there was one of that name that had access. */
+  /** Returns whether an active agent had that name. */
   abstract revokeAgent(tx: TenantTx, providerId: string, name: string, at: Date): Promise<boolean>;
   abstract addJoinToken(
     tx: TenantTx,

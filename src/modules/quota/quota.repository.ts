@@ -6,11 +6,8 @@ export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>
 export abstract class QuotaRepository {
   abstract limits(tx: TenantTx): Promise<Amounts>;
   abstract used(tx: TenantTx): Promise<Amounts>;
-  /** What is left out goes back to its default. */
+  /** Omitted limits are reset to their defaults. */
   abstract write(tx: TenantTx, limits: QuotaLimits): Promise<void>;
-  /**
-   * Counts the rows of this transaction too, and `more` that are not written yet. Others of this tenant wait until it ends.
-   * Throws QUOTA_EXCEEDED.
-   */
+  /** Checks the quota, counting this transaction's rows plus `more`. Serializes the tenant's checks. Throws QUOTA_EXCEEDED. */
   abstract admit(tx: TenantTx, kind: QuotaKind, more?: number): Promise<void>;
 }

@@ -5,7 +5,7 @@ import type { ImageFactory } from './ports/image-factory';
 import type { ReleaseFeed } from './ports/release-feed';
 
 export interface RefreshReleasesOptions {
-  /** Names the feed: replicas with the same one take turns. */
+  /** Identifies the feed. Replicas with the same URL share it. */
   readonly url: string;
   readonly factory: ImageFactory;
   readonly feed: ReleaseFeed;
@@ -16,12 +16,12 @@ export interface RefreshReleasesOptions {
 
 const MINUTE_MS = 60_000;
 const INTERVAL_MS = 60 * MINUTE_MS;
-/** Longer than the factory may take; whoever claimed and died is followed by another. */
+/** Longer than the factory's timeout. Then another replica takes over. */
 const CLAIM_MS = 5 * MINUTE_MS;
 /** A failing factory is asked again after 5, 10, 20, 40 and then every 60 minutes. */
 const FIRST_RETRY_MS = 5 * MINUTE_MS;
 
-/** Learns of new releases from an Image Factory: every hour, by one replica. Without it the catalogue is as it was. */
+/** Refreshes releases from an Image Factory every hour, from one replica. */
 export class RefreshReleases {
   private readonly logger = new Logger(RefreshReleases.name);
   private readonly ending = new AbortController();
@@ -64,7 +64,7 @@ export class RefreshReleases {
     const { signal } = this.ending;
     const versions = await factory.listVersions(signal).catch(async (error: unknown) => {
       if (signal.aborted) {
-        return; // Nobody's failure: the claim runs out, and another replica asks.
+        return; // The claim expires, and another replica retries.
       }
       this.logger.warn(`failed to list Image Factory releases: ${wordsOf(error)}`);
       const retryMs = Math.min(INTERVAL_MS, FIRST_RETRY_MS * 2 ** failures);

@@ -1,16 +1,13 @@
 import type { CatalogueNews } from '../../domain/releases/extend-catalogue';
 import type { WrittenPolicies } from '../../domain/version/version-policy';
 
-/** For whom a policy is asked: tenants by their id. */
+/** The tier and tenant ID that a policy applies to. */
 export interface PolicySubject {
   readonly tenantId?: string;
   readonly tier?: string;
 }
 
-/**
- * What the installation knows of releases and wrote of policies. Across tenants: the rows are the platform's, and each
- * tenant's templates are judged by them.
- */
+/** The installation's releases and version policies. The platform owns the rows, and they apply to all tenants. */
 export abstract class ReleaseCatalogRepository {
   abstract news(): Promise<CatalogueNews>;
   /** When an Image Factory last answered. */

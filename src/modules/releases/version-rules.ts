@@ -16,7 +16,7 @@ export interface RulesFor extends PolicySubject {
   readonly managed: boolean;
 }
 
-/** The catalogue and the policy that hold now, read again for each judgement: a withdrawal counts from its commit on. */
+/** The current catalog and policy, read for each check so that a withdrawal applies at once. */
 @Injectable()
 export class VersionRules {
   constructor(

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { canonicalVersion, readVersion } from '../../domain/version/parse-version';
 
-/** A whole version in a request, with or without v; kept without. */
+/** A full version in a request. The v prefix is optional and is stripped. */
 export const VersionText = z
   .string()
   .max(64)

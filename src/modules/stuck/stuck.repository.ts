@@ -17,17 +17,17 @@ export interface StuckCluster {
   readonly stuck: readonly StuckRow[];
 }
 
-/** A machine that a hidden provider has and nobody asked for: one whose end was forced, for instance. */
+/** A machine at a hidden provider without a request, such as after a forced removal. */
 export interface UnownedMachine {
   readonly providerName: string;
   readonly providerMachineRef: string;
   readonly firstSeenAt: Date;
 }
 
-/** What is stuck in all tenants: a cross-tenant path, for the staff of the platform. */
+/** Stuck objects across tenants, for platform operators. */
 export abstract class StuckRepository {
-  /** A page is of clusters: those with something stuck. */
+  /** Paginated by cluster. */
   abstract list(page: PageRequest): Promise<Page<StuckCluster>>;
-  /** Of the platform's own providers, oldest first, at most a hundred. */
+  /** Unowned machines of platform providers, oldest first, at most 100. */
   abstract unowned(): Promise<readonly UnownedMachine[]>;
 }

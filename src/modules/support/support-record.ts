@@ -7,7 +7,7 @@ import type { SupportSessionRow } from './support-session.repository';
 
 type Change = 'open' | 'elevate' | 'end';
 
-/** What becomes of a session stands in both trails: the tenant's, with the change itself, and that of the platform. */
+/** Audits session changes in the tenant's log, in the same transaction, and in the platform's. */
 @Injectable()
 export class SupportRecord {
   constructor(
@@ -16,7 +16,7 @@ export class SupportRecord {
     private readonly audit: AuditLog,
   ) {}
 
-  /** Wakes the watches too: the tenant's learn of it, the session's own end with it. */
+  /** Also wakes watches, so that those of an ended session close. */
   async inTenant(
     tx: TenantTx,
     invocation: Invocation,

@@ -45,14 +45,14 @@ export abstract class SupportSessionRepository {
   abstract find(tx: TenantTx, id: string): Promise<SupportSessionRow | undefined>;
   abstract open(tx: TenantTx, session: NewSupportSession): Promise<SupportSessionRow>;
   abstract elevate(tx: TenantTx, id: string, elevation: Elevation): Promise<SupportSessionRow>;
-  /** Those of `ids` that were open; of all when left out. */
+  /** Ends the open sessions among `ids`, or all if omitted. */
   abstract end(
     tx: TenantTx,
     end: { readonly by: string; readonly at: Date },
     id?: string,
   ): Promise<readonly SupportSessionRow[]>;
   abstract consent(tx: TenantTx): Promise<ConsentRow | undefined>;
-  /** As `consent`; it is not taken back before the transaction ends, so that whoever does sees what was opened on it. */
+  /** Like `consent`, but locks it, so that a concurrent revocation sees the new session. */
   abstract holdConsent(tx: TenantTx): Promise<ConsentRow | undefined>;
   abstract writeConsent(tx: TenantTx, consent: ConsentRow | undefined): Promise<void>;
 }

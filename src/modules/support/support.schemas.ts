@@ -6,7 +6,7 @@ import { declareRoute, type ResponseOf } from '../../platform/http/route';
 import { Reason } from '../clusters/cluster-control.schemas';
 import type { ConsentRow, SupportSessionRow } from './support-session.repository';
 
-/** A word is no reason to look into what is somebody else's. */
+/** Access to a tenant needs more than a one-word reason. */
 const SupportReason = Reason.min(10);
 const Clusters = z.array(Name).min(1).max(20);
 

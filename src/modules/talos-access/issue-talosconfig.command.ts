@@ -10,7 +10,7 @@ export interface IssuedTalosconfig {
 export class IssueTalosconfig extends Command<IssuedTalosconfig> {
   constructor(
     readonly invocation: Invocation,
-    /** The certificate is this token's, and dies with it. */
+    /** The certificate is bound to this token, and ends with it. */
     readonly tokenId: string,
     readonly cluster: string,
     readonly ttlSeconds: number,

@@ -12,7 +12,7 @@ import { TalosCallers, type TalosCaller, type TalosCredential } from './talos-ca
 import type { TalosMachine } from './talos-cluster.repository';
 
 export interface AskedCall {
-  /** The cluster that the client believes to speak with, if it says so. */
+  /** The cluster that the client names, if any. */
   readonly cluster: string | undefined;
   readonly method: string;
   readonly node: readonly string[];
@@ -24,13 +24,10 @@ export interface AdmittedCall {
   readonly route: TalosRoute<TalosMachine>;
 }
 
-/** Paths come from the caller: what is no method name is not written down. */
+/** Paths are untrusted, so only valid method names are recorded. */
 const METHOD = /^\/[\w.]{1,80}\/(\w{1,60})$/;
 
-/**
- * The access check of the Talos API. Refusals and reads are counted in the audit trail; what may change a machine is in it
- * before it is sent, or is not sent.
- */
+/** Authorizes Talos API calls. Denials and reads are aggregated in the audit log; writes are audited before they are sent. */
 @Injectable()
 export class TalosAdmission extends CountedAudit {
   constructor(
@@ -70,7 +67,7 @@ export class TalosAdmission extends CountedAudit {
     return { caller, route };
   }
 
-  /** Throws as soon as the caller would not be let in any more. */
+  /** Throws once the caller has lost access. */
   async confirm(credential: TalosCredential): Promise<void> {
     await this.callers.find(credential);
   }

@@ -16,7 +16,7 @@ import type { ClusterRef, SupportGrant } from '../../domain/support/support-gran
 import { existing } from '../clusters/existing-cluster';
 import { type ControlPlane, ControlPlaneRepository } from '../monitoring/control-planes';
 
-/** How a caller says who it is and which cluster it means. */
+/** The caller's credential and target cluster. */
 export type TalosCredential =
   | { readonly kind: 'certificate'; readonly id: TalosCallerId }
   | { readonly kind: 'token'; readonly token: string; readonly cluster: string | undefined };
@@ -28,11 +28,11 @@ export interface TalosCaller {
   readonly plane?: ControlPlane;
 }
 
-/** So long may a revoked token still call, or a new machine be unknown. */
+/** Cache lifetime, which delays revocations and new machines. */
 const REMEMBERED_MS = 2_000;
 const REMEMBERED = 2_000;
 
-/** Who calls the Talos API, and what of it is theirs. */
+/** Resolves a Talos API caller and its machines. */
 @Injectable()
 export class TalosCallers {
   private readonly known = new BoundedCache<Promise<TalosCaller>>({
@@ -66,7 +66,7 @@ export class TalosCallers {
     if (credential.kind === 'certificate') {
       const { tokenId, tenantId, clusterId } = credential.id;
       const principal = await this.authenticator.confirm(tokenId);
-      // A certificate names the tenant that its token had; were they ever to differ, neither is believed.
+      // Reject a certificate whose tenant differs from its token's.
       return this.enter(principal, principal.tenantId === tenantId ? { id: clusterId } : { id: '' });
     }
     const principal = await this.authenticator.authenticate(credential.token);

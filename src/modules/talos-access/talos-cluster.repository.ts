@@ -24,8 +24,8 @@ export abstract class TalosClusterRepository {
 }
 
 /**
- * What the machines of the platform in one cluster are called, so that whoever names one is told why it is closed: a
- * look-up across tenants, for a cluster that the caller was found to own.
+ * Looks up the names of a cluster's platform machines, to explain why they are refused. Cross-tenant: check cluster
+ * ownership first.
  */
 export abstract class ManagedMachineNames {
   abstract of(clusterId: string, tenantId: string): Promise<readonly TalosMachine[]>;

@@ -1,6 +1,6 @@
 import type { CertificateWithKey } from '../providers/provider-ca';
 
-/** Whose certificate it is: a token's, for one cluster of its tenant. What the token may do is asked at each call. */
+/** A certificate's identity: one token and one cluster. Permissions are checked on each call. */
 export interface TalosCallerId {
   readonly tenantId: string;
   readonly clusterId: string;
@@ -8,8 +8,8 @@ export interface TalosCallerId {
 }
 
 /**
- * The authority of the Talos proxy: for its own certificate and those of its callers. No machine knows it, so
- * what a tenant holds is valid at this proxy and nowhere else.
+ * The Talos proxy's CA, for its server and client certificates. No machine trusts it, so tenant certificates work only at
+ * the proxy.
  */
 export abstract class TalosProxyCa {
   /** PEM; public. */

@@ -2,9 +2,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { ClusterScope } from '../../domain/access/principal';
 
 /**
- * How far the current work reaches inside its tenant: that of a support session, or of a token for single clusters, to the
- * clusters that it names. The unit of work holds every transaction to it, so that no query has to know. Without one the
- * whole tenant is reached.
+ * Limits the current work to the clusters of a support session or cluster-scoped token. The unit of work enforces it on
+ * every transaction. Without one, the whole tenant is accessible.
  */
 export interface ClusterReach extends ClusterScope {
   readonly tenantId: string;

@@ -1,4 +1,4 @@
-/** Every command carries it: in which tenant, who asks, and under which request id it is audited. */
+/** The context of every command: tenant, actor and request ID. */
 export interface Invocation {
   readonly tenantId: string;
   /** `token:<name>`. */

@@ -1,6 +1,6 @@
 import type { TenantTx } from './tenant-unit-of-work';
 
-/** Kinds that a watch can tell of. */
+/** Kinds that can be watched. */
 export const OUTBOX_KINDS = [
   'Cluster',
   'ClusterMachine',

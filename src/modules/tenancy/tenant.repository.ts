@@ -8,7 +8,7 @@ export interface TenantRow {
   readonly createdAt: Date;
 }
 
-/** All tenants: a cross-tenant path, for the platform's staff and for the access check. */
+/** Accesses all tenants, for platform operators and the access check. */
 export abstract class TenantRepository {
   abstract find(name: string): Promise<TenantRow | undefined>;
   abstract list(page: PageRequest): Promise<Page<TenantRow>>;

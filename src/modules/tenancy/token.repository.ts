@@ -11,7 +11,7 @@ export interface TokenRow {
   readonly expiresAt: Date | null;
   readonly revokedAt: Date | null;
   readonly lastUsedAt: Date | null;
-  /** Of a person who logged in. */
+  /** Set for a user login. */
   readonly subject: string | null;
   /** null = all of its tenant. */
   readonly clusters: readonly NamedCluster[] | null;
@@ -23,7 +23,7 @@ export interface NewToken {
   readonly role: TokenRole;
   readonly hash: Uint8Array<ArrayBuffer>;
   readonly expiresAt: Date | null;
-  /** Of a login: made before, so that one code makes one token. */
+  /** Preassigned for a login, so that one code creates one token. */
   readonly id?: string;
   readonly subject?: string;
   readonly bindingIds?: string[];
@@ -33,18 +33,18 @@ export interface NewToken {
 
 export interface NewSecret {
   readonly hash: Uint8Array<ArrayBuffer>;
-  /** So long the secret before it opens, too; null = no longer. */
+  /** When the previous secret expires; null for immediately. */
   readonly formerUntil: Date | null;
 }
 
 export abstract class TokenRepository {
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<TokenRow>>;
   abstract findById(tx: TenantTx, id: string): Promise<TokenRow | undefined>;
-  /** Somebody holds a token with the role admin that works, or gets one by logging in. */
+  /** Whether a valid admin token or an admin role binding exists. */
   abstract hasAdmin(tx: TenantTx): Promise<boolean>;
   /** Throws TOKEN_NAME_TAKEN | LOGIN_FAILED. */
   abstract create(tx: TenantTx, token: NewToken): Promise<TokenRow>;
-  /** undefined = no token of that name that works; logins are renewed by another login. */
+  /** Undefined if no valid API token has that name. Logins cannot be rotated. */
   abstract rotate(tx: TenantTx, name: string, secret: NewSecret, at: Date): Promise<TokenRow | undefined>;
   /** The id of the token, revoked now or before; undefined = no token of that name. */
   abstract revoke(

@@ -23,11 +23,11 @@ export abstract class ChangeFeed {
   abstract after(tx: TenantTx, seq: bigint, kinds: readonly OutboxKind[], limit: number): Promise<ChangePage>;
 }
 
-/** Tells that something was published, somewhere. One connection per process, however many watches. */
+/** Signals published changes. One connection per process serves all watches. */
 export abstract class ChangeSignal {
   /**
-   * Calls back after each publication with changes of the tenant, and after a reconnect; answers how to stop. Those of
-   * others wake nobody: each look costs statements, and a tenant may have thousands of watches.
+   * Calls back after the tenant's changes are published, and after a reconnect. Returns an unsubscribe function. Other
+   * tenants' changes wake nothing, because each wake-up costs queries.
    */
   abstract subscribe(tenantId: string, listener: () => void): () => void;
 }

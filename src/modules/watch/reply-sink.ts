@@ -1,10 +1,10 @@
 import type { Writable } from 'node:stream';
 import type { FrameSink } from './watch-session';
 
-/** Far longer than a bad line is away for. */
+/** Much longer than a brief network outage. */
 const STALLED_MS = 60_000;
 
-/** Server-sent events over one response. A reader that stops reading for too long is let go. */
+/** Server-sent events over one response. A stalled reader is disconnected. */
 export class ReplySink implements FrameSink {
   private closed: boolean;
   private signalled = false;
@@ -16,7 +16,7 @@ export class ReplySink implements FrameSink {
     private readonly response: Writable,
     private readonly stalledMs = STALLED_MS,
   ) {
-    // Who left while they were being admitted has closed already, and nothing would ever say so again.
+    // A client that left during authorization has already emitted its close event.
     this.closed = response.destroyed;
     response.on('drain', () => this.goOn());
     response.on('close', () => this.end());
@@ -29,7 +29,7 @@ export class ReplySink implements FrameSink {
 
   async write(text: string | Buffer): Promise<void> {
     if (!this.closed && !this.response.write(text)) {
-      // An end would wait for the reader as well.
+      // A graceful end would also wait for the reader.
       const letGo = setTimeout(() => this.response.destroy(), this.stalledMs);
       await new Promise<void>((resolve) => (this.goOn = resolve));
       clearTimeout(letGo);
@@ -41,7 +41,7 @@ export class ReplySink implements FrameSink {
     this.wake(false);
   }
 
-  /** Ends the pause too, and the wait for room. */
+  /** Also ends any pause or wait for buffer space. */
   end(): void {
     this.closed = true;
     this.goOn();

@@ -3,10 +3,7 @@ import { DerivedKeys } from '../../platform/http/derived-keys';
 
 const PURPOSE = 'watch-resume';
 
-/**
- * The `id` of a frame. Sealed and bound to the tenant: the number behind it counts the changes of all tenants, and how
- * busy the others are is none of a tenant's business.
- */
+/** A frame's `id`. Encrypted and bound to the tenant, because the sequence number would reveal other tenants' activity. */
 export function writeResumeToken(keys: DerivedKeys, tenantId: string, seq: bigint): string {
   return keys.seal(PURPOSE, `${tenantId}:${seq.toString()}`);
 }

@@ -17,12 +17,12 @@ import { ACCESS_OF_KIND, WATCHED_KINDS, WatchedObjects, type WatchedKind } from 
 import { SharedReads } from '../../platform/batching';
 
 const MAX_PER_TOKEN = 20;
-/** A tenth of what the door holds; a tenant may have a thousand tokens. */
+/** A tenth of the server's connection limit. */
 const MAX_PER_TENANT = 2_000;
 const MIN_LIFE_MS = 5 * 60_000;
 const JITTER_MS = 5 * 60_000;
 const HEARTBEAT_MS = 15_000;
-/** Whoever ends a support session does not wait for the next change. */
+/** Short, so that ending a support session closes its watches promptly. */
 const SUPPORT_TRUST_MS = 1000;
 
 export interface WatchAsked extends RequestContext {
@@ -50,11 +50,11 @@ export class WatchHub implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    // With the HTTP door: a watch would hold its closing up until the drain is over.
+    // Stop with the HTTP listener, or open watches would delay its drain.
     this.lifecycle.register({ name: 'watches', stage: 'http', stop: () => this.endAll() });
   }
 
-  /** Refuses as any request is refused; then answers how to serve the watch. */
+  /** Throws normal request errors, or returns the function that serves the watch. */
   async admit(asked: WatchAsked): Promise<(response: ServerResponse) => Promise<void>> {
     const { principal, tenant, requestId, credential, begin, sinceSeconds } = asked;
     const kinds = kindsOf(asked);
@@ -91,7 +91,7 @@ export class WatchHub implements OnModuleInit {
     const unsubscribe = this.signal.subscribe(request.tenant.id, () => sink.signal());
     const { work, feed, objects, authenticator, keys, batches } = this;
     try {
-      // Jittered, so that a restart does not bring all of them back at one time for ever.
+      // Jittered, so that watches do not keep reconnecting together after a restart.
       const endAt = Date.now() + MIN_LIFE_MS + Math.random() * JITTER_MS;
       await new WatchSession({ work, feed, objects, authenticator, keys, batches }, request, sink).run(endAt);
     } finally {

@@ -28,16 +28,16 @@ export interface WatchParts {
 export interface WatchRequest {
   readonly principal: Principal;
   readonly tenant: TenantRef;
-  /** Asked again before each batch: a revoked token ends the watch, and so does whoever signs out. */
+  /** Checked before each batch, so that a revocation or sign-out ends the watch. */
   readonly credential: Credential | undefined;
   readonly kinds: readonly WatchedKind[];
-  /** Without `resume`: with all that is there, or with the next change. */
+  /** Without `resume`: start with all objects, or with the next change. */
   readonly begin: 'all' | 'now';
-  /** Without `resume`: and with the changes of so many seconds before. */
+  /** Without `resume`: also replay this many seconds of changes. */
   readonly sinceSeconds: number;
   readonly resume: bigint | undefined;
   readonly requestId: string;
-  /** How long a quiet watch goes without asking again whether it may go on. */
+  /** How often an idle watch reauthenticates. */
   readonly trustMs: number;
 }
 
@@ -60,7 +60,7 @@ export interface Batch {
 }
 
 export class WatchSession {
-  /** As it was when it was last asked for: what is shown depends on it. */
+  /** The latest authentication result, which decides what is shown. */
   private principal: Principal;
 
   constructor(
@@ -104,7 +104,7 @@ export class WatchSession {
   private async begin(): Promise<bigint> {
     const { tenant, kinds, begin, sinceSeconds } = this.request;
     const { seq, objects } = await this.parts.work.run(tenant.id, async (tx) => {
-      // Before the objects: what changes in between is told again rather than missed.
+      // Read before the objects, so that concurrent changes are repeated, not missed.
       const from = await this.parts.feed.newest(tx, sinceSeconds);
       const objects = begin === 'now' ? [] : await this.parts.objects.initial(tx, this.viewer, kinds);
       return { seq: from, objects };
@@ -144,7 +144,7 @@ export class WatchSession {
       return { type: 'DELETED', kind, id };
     }
     const object = await this.parts.objects.present(tx, this.viewer, kind, id);
-    // Gone since: its own DELETED follows.
+    // Deleted since; a DELETED frame follows.
     return object === undefined ? undefined : { type: TYPES[change.change], kind, id, object };
   }
 
@@ -171,13 +171,13 @@ export class WatchSession {
   }
 }
 
-/** Objects are shown as they are now: a cluster that was rolled out changed a hundred times, and is told once. */
+/** Keeps only the last change of each object, because frames show the current state. */
 function lastOfEach(changes: readonly PublishedChange[]): readonly PublishedChange[] {
   const told = new Map<string, PublishedChange>();
   for (const change of changes) {
     const key = `${change.kind} ${change.objectId}`;
     const isNew = change.change === 'updated' && told.get(key)?.change === 'created';
-    told.delete(key); // The last one has its place: whoever resumes after a frame hears of nothing twice.
+    told.delete(key); // Use the last change's position, so that a resumed watch gets no duplicates.
     told.set(key, isNew ? { ...change, change: 'created' } : change);
   }
   return [...told.values()];

@@ -20,7 +20,7 @@ export class WatchController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     if (request.method === 'HEAD') {
-      // An answer without a body sends nothing before its end, and a watch has none for minutes.
+      // A response without a body would send no headers until the watch ends.
       await reply.header('content-type', watchChanges.contentType).send();
       return;
     }

@@ -19,7 +19,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import { TokenRepository } from '../tenancy/token.repository';
 import { presentToken } from '../tenancy/tokens.schemas';
 
-/** What a tenant can watch. Machine requests are not here: of managed clusters they are the platform's. */
+/** The kinds that a tenant can watch. Machine requests are excluded, because managed ones belong to the platform. */
 export const WATCHED_KINDS = [
   'Cluster',
   'ClusterMachine',
@@ -53,7 +53,7 @@ export interface InitialObject {
 
 const PAGE = 200;
 
-/** The object as the API shows it now: a watch tells nothing that a GET would not. */
+/** Presents objects for a watch exactly as a GET would. */
 @Injectable()
 export class WatchedObjects {
   constructor(
@@ -95,7 +95,7 @@ export class WatchedObjects {
     }
   }
 
-  /** What is there when a watch begins: all clusters and the newest operations; other kinds begin with their next change. */
+  /** A watch's initial objects: all clusters and the newest operations. Other kinds start with their next change. */
   async initial(
     tx: TenantTx,
     viewer: Viewer,

@@ -1,4 +1,4 @@
-/** Who may say who somebody is: OIDC_ISSUERS, a list in JSON. */
+/** Parses OIDC_ISSUERS, the JSON list of identity providers. */
 import { z } from 'zod';
 import { isSafeUrl } from './safe-url';
 
@@ -8,13 +8,13 @@ const OidcIssuer = z.strictObject({
   url: z.string().refine(isSafeUrl, 'must be https://, or http:// on loopback, without credentials'),
   clientId: z.string().min(1),
   clientSecret: z.string().min(1).optional(),
-  /** How the secret is sent. Google needs `post`. */
+  /** How the client secret is sent. Google needs `post`. */
   clientAuthentication: z.enum(['basic', 'post']).optional(),
   /** Accepts an address without `email_verified`, which Entra ID never sends. */
   trustEmail: z.boolean().optional(),
   /** Also reads claims from the userinfo endpoint. */
   userinfo: z.boolean().optional(),
-  /** Its people are staff of the platform, or of tenants; never both. */
+  /** An issuer serves platform operators or tenant users, never both. */
   realm: z.enum(['platform', 'tenants']).default('tenants'),
   scopes: z.string().default('openid email profile'),
   /** With `email` each person is a group of one. */

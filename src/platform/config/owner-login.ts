@@ -1,4 +1,4 @@
-/** The login that owns the schema, as migrations have it: no server is given it. */
+/** The schema owner's login, used for migrations and never by a server. */
 import { ConfigError } from './config';
 
 export function loadOwnerUrl({ DATABASE_OWNER_URL: url }: NodeJS.ProcessEnv): string {

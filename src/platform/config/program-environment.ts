@@ -1,4 +1,4 @@
-/** What a program that we start sees of our environment: where programs are, and none of our secrets. */
+/** The environment for child processes: the search path, without secrets. */
 export const programEnvironment = (more: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv => ({
   PATH: process.env['PATH'],
   ...more,

@@ -1,4 +1,4 @@
-/** What is read over plain HTTP could be anybody's, unless it comes from this machine. */
+/** Plain HTTP can be tampered with, so it is allowed only on loopback. */
 export function isSafeUrl(text: string): boolean {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url?.hostname ?? '');

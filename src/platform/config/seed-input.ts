@@ -1,4 +1,4 @@
-/** What the seed command is told by its environment. */
+/** Reads the seed command's environment. */
 import { z } from 'zod';
 import { withFiles } from './config';
 

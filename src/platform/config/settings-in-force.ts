@@ -1,7 +1,4 @@
-/**
- * What may be read of the configuration of a running server. A key that is not listed is only said to be set: one that is new
- * is shown to nobody until somebody writes down here what of it.
- */
+/** The settings that a running server may show. Values of unlisted keys are hidden, so new settings are private by default. */
 import type { Config, ConfigValues, SettingSource } from './config';
 
 export interface Setting {
@@ -16,7 +13,7 @@ type Shown = { readonly [K in keyof ConfigValues]?: (value: NonNullable<ConfigVa
 
 const plain = (value: string | number | boolean): string => String(value);
 const list = (values: readonly string[]): string => values.join(', ');
-/** Where it leads, without who signs in there. */
+/** The URL without its credentials. */
 function address(url: string): string {
   const { protocol, host, pathname } = new URL(url);
   return `${protocol}//${host}${pathname}`;

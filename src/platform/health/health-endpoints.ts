@@ -14,11 +14,11 @@ export interface HealthSources {
   readonly health: HealthRegistry;
   /** The process's metrics in Prometheus's text form. */
   readonly metrics: () => Promise<string>;
-  /** By the Authorization header of who asks. */
+  /** Checks the Authorization header. */
   readonly mayReadMetrics: (authorization: string | undefined) => boolean;
 }
 
-/** They count what all tenants have: where tenants come, that takes a token. */
+/** Metrics cover all tenants, so a tenant-facing listener requires a token. */
 export function readersOfMetrics(config: Config): HealthSources['mayReadMetrics'] {
   const { METRICS_TOKEN: token } = config.values;
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();

@@ -1,4 +1,4 @@
-/** What must work for this process to be of use; each role registers its own checks. */
+/** Readiness checks. Each role registers its own. */
 import { Injectable } from '@nestjs/common';
 import { within } from '../within';
 
@@ -20,7 +20,7 @@ export class HealthRegistry {
   private readonly tolerated = new Set<string>();
   private serving = false;
 
-  /** `check` resolves when all is well; past two seconds it counts as failed. */
+  /** `check` resolves when healthy. It fails after two seconds. */
   register(name: string, check: HealthCheck): void {
     this.checks.set(name, check);
   }

@@ -1,17 +1,17 @@
-/** Long answers go out compressed: a page of fifty clusters is 180 KB of much the same words. */
+/** Compresses large responses. A page of fifty clusters is 180 KB of repetitive JSON. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Not where an answer holds a secret: what others make a browser ask for could be told from its length. */
+    /** Off for responses with secrets, which the compressed length could leak. */
     readonly compress?: boolean;
   }
 }
 
 const compressed = promisify(gzip);
-/** With a weight of zero it is refused. */
+/** `q=0` refuses gzip. */
 const ACCEPTS = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 /** A shorter one gains nothing. */
 const LONG_CHARACTERS = 4096;

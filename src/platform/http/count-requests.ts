@@ -1,11 +1,11 @@
-/** What the API answers, and how soon: what its error budget is counted by (monitoring/alerts.yaml). */
+/** Request metrics for the API's error budget (monitoring/alerts.yaml). */
 import type { FastifyInstance } from 'fastify';
 import type { Metrics } from '../metrics/metrics';
 
-/** It lasts for as long as somebody looks. */
+/** A watch's duration depends on its client. */
 const WATCH = /\/watch$/;
 
-/** Before any route is there: a hook is only of those that follow. */
+/** Call before registering routes: a hook applies only to later ones. */
 export function countRequests(fastify: FastifyInstance, metrics: Metrics): void {
   const answered = metrics.counter('http_requests_total', 'Completed HTTP requests.', [
     'method',
@@ -17,7 +17,7 @@ export function countRequests(fastify: FastifyInstance, metrics: Metrics): void 
   ]);
   fastify.addHook('onResponse', (request, reply, done) => {
     const { method } = request;
-    // The pattern, never the path: that has names of tenants and clusters. The router writes a colon as two.
+    // Use the route pattern, because paths contain tenant and cluster names. The router doubles colons.
     const route = request.routeOptions.url?.replaceAll('::', ':') ?? 'none';
     answered.inc({ method, route, status: String(reply.statusCode) });
     if (!WATCH.test(route)) {

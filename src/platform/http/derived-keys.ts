@@ -7,7 +7,7 @@ import {
   timingSafeEqual,
 } from 'node:crypto';
 
-/** Keys of the HTTP door, each derived from SECRETS_KEY for one purpose. All replicas derive the same ones. */
+/** HTTP keys, each derived from SECRETS_KEY for one purpose. All replicas derive the same ones. */
 export class DerivedKeys {
   private readonly secret: Buffer;
   private readonly derived = new Map<string, Buffer>();

@@ -9,7 +9,7 @@ import { toProblem } from './problem';
 import { BODY_LIMIT_BYTES, checkJsonBody, isTemplateRoute, TEMPLATE_BODY_LIMIT_BYTES } from './body-limits';
 import { serializeInSlices } from './serialize-in-slices';
 
-/** For a whole request, and for who stops to read in the midst of an answer. Watches are never silent for so long. */
+/** Timeout for receiving a request, and for a stalled reader. Watches send keepalives more often. */
 const SILENCE_MS = 2 * 60_000;
 /** What a caller may choose as its own request id. */
 const REQUEST_ID = /^[A-Za-z0-9._-]{8,64}$/;
@@ -29,7 +29,7 @@ export function createFastifyAdapter({
 }: HttpOptions = {}): FastifyAdapter {
   const adapter = new FastifyAdapter({
     trustProxy: [...trustedProxies],
-    // What breaks before there is a route never comes to Nest.
+    // Errors before routing never reach Nest.
     frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply) => {
       const problem = toProblem(fromFramework(error), request.id);
       void reply
@@ -39,7 +39,7 @@ export function createFastifyAdapter({
         .send(JSON.stringify(problem));
     },
     bodyLimit: BODY_LIMIT_BYTES,
-    // Fastify's own are none.
+    // Fastify has no timeouts by default.
     requestTimeout: silenceMs,
     connectionTimeout: silenceMs,
     // Some clients encode the colon of `templates:sync`; no name of ours holds one.
@@ -71,7 +71,7 @@ export function createFastifyAdapter({
   return adapter;
 }
 
-/** Clients send `Content-Type: application/json` with a DELETE too: nothing is no body, not broken JSON. */
+/** Treats an empty body as absent: clients send `Content-Type: application/json` with DELETE too. */
 function parseBodies(adapter: FastifyAdapter): void {
   const parseJson = adapter.getInstance().getDefaultJsonParser('error', 'error');
   adapter.useBodyParser('application/json', false, { bodyLimit: BODY_LIMIT_BYTES }, (request, body, done) => {

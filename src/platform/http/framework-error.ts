@@ -1,4 +1,4 @@
-/** Turns what Fastify and Nest throw before a controller runs into the one taxonomy. */
+/** Converts Fastify and Nest errors to domain errors. */
 import { HttpException } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
 

@@ -13,7 +13,7 @@ export const PageQuery = {
   pageToken: z.string().max(2000).optional(),
 };
 
-/** Where a list goes on: the sort key of the last row that was sent. */
+/** The sort key of the last returned row. */
 export type Cursor = readonly string[];
 
 export interface PageRequest {
@@ -36,7 +36,7 @@ export function pageOf<T extends z.ZodType>(
   });
 }
 
-/** Cuts the one row too many that a repository reads to know whether the list goes on. */
+/** Drops the extra row that a repository reads to detect a next page. */
 export function cutPage<T>(rows: readonly T[], size: number, cursor: (row: T) => Cursor): Page<T> {
   const items = rows.slice(0, size);
   const last = items.at(-1);

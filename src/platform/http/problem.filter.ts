@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
 
-/** The last word on every refusal of the HTTP API. */
+/** Converts every HTTP API error to a problem response. */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
   private readonly logger = new Logger('http');

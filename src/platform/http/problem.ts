@@ -1,4 +1,4 @@
-/** RFC 9457 problem details: the one shape of every refusal. */
+/** RFC 9457 problem details, the format of every API error. */
 import { z } from 'zod';
 import { DomainError } from '../../domain/shared/errors';
 import type { ProblemCode } from './codes/problem-code';
@@ -41,7 +41,7 @@ const INTERNAL: ProblemCode = {
   help: '',
 };
 
-/** Anything but a listed refusal becomes INTERNAL without a detail: its text may name what nobody may see. */
+/** Unlisted errors become INTERNAL without a detail, because their text may be sensitive. */
 export function toProblem(error: unknown, requestId: string): Problem {
   const listed = error instanceof DomainError ? PROBLEM_CODES[error.code] : undefined;
   if (!(error instanceof DomainError) || listed === undefined) {

@@ -1,4 +1,4 @@
-/** What the guard found out about a request, kept beside it for the time it lives. */
+/** The access guard's results, attached to the request. */
 import type { FastifyRequest } from 'fastify';
 import type { Principal, TenantRef } from '../../domain/access/principal';
 

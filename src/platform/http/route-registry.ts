@@ -4,7 +4,7 @@ import { ModulesContainer } from '@nestjs/core';
 import { findAccessRow } from '../../domain/access/access-matrix';
 import { API_PREFIX, routeOf, type RouteDeclaration } from './route';
 
-/** All declared routes of the running application. It does not start with one that the access matrix does not know. */
+/** All declared routes. Startup fails if one is missing from the access matrix. */
 @Injectable()
 export class RouteRegistry implements OnModuleInit {
   private found: readonly RouteDeclaration[] = [];
@@ -33,7 +33,7 @@ export class RouteRegistry implements OnModuleInit {
   }
 }
 
-/** What every method declares that Nest serves for these controllers. */
+/** The route declarations of these controllers' methods. */
 export function routesOf(controllers: readonly object[]): readonly RouteDeclaration[] {
   const handlers = controllers.flatMap((controller) => {
     const { prototype } = controller as { readonly prototype?: Record<string, unknown> };

@@ -57,7 +57,7 @@ type Output<T> = T extends z.ZodType ? z.output<T> : Record<string, never>;
 type Part<D, K extends 'params' | 'query' | 'body'> =
   D extends Readonly<Record<K, infer S>> ? Output<S> : Record<string, never>;
 
-/** What a controller method gets: everything checked, and who asks. */
+/** A controller method's input: the validated request and its caller. */
 export interface Call<D> extends RequestContext {
   readonly params: Part<D, 'params'>;
   readonly query: Part<D, 'query'>;
@@ -71,10 +71,7 @@ export function declareRoute<const D extends RouteDeclaration>(declaration: D): 
   return declaration;
 }
 
-/**
- * Fastify writes parameters as `:name` and a colon of the path itself as `::`. Before one, as in `{name}:verb`, it has to
- * be told where the parameter ends.
- */
+/** Fastify writes parameters as `:name` and a literal colon as `::`. In `{name}:verb`, the parameter needs an explicit end. */
 export function nestPath(path: string): string {
   const escaped = path.replaceAll(':', '::');
   return `${API_PREFIX}/${escaped.replaceAll(/\{(\w+)\}(?=::)/g, ':$1(^[^:/]+)').replaceAll(/\{(\w+)\}/g, ':$1')}`;

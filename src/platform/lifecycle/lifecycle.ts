@@ -1,7 +1,7 @@
 /** Starts the parts of a process in order and stops them in the opposite one. */
 import { Injectable, Logger } from '@nestjs/common';
 
-/** In starting order. Stopping: no new requests, then no new work, then no callers, then no relay, then no database. */
+/** In start order. Stopping runs in reverse, so requests end first and the database last. */
 export const STAGES = ['database', 'relay', 'gateways', 'workers', 'http'] as const;
 export type Stage = (typeof STAGES)[number];
 

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-/** Who and what the current work is for; every log line written inside carries it. */
+/** Fields added to every log line of the current work. */
 export interface LogContext {
   readonly requestId?: string;
   /** Tenant id, never its name. */

@@ -3,7 +3,7 @@ import type { JsonLogger } from './json-logger';
 
 type Method = 'info' | 'error' | 'warn' | 'debug' | 'trace' | 'fatal';
 
-/** Nest tells each module and each route at every start. */
+/** Nest logs every module and route at startup. */
 const INVENTORY: readonly unknown[] = ['InstanceLoader', 'RoutesResolver', 'RouterExplorer'];
 
 /**

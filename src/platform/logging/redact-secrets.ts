@@ -1,4 +1,4 @@
-/** Keeps secrets out of logs by the name of their field: the last net, not a license to log them. */
+/** Redacts log fields by name. This is a last defense: do not log secrets. */
 
 const CENSORED = '[redacted]';
 const MAX_DEPTH = 6;

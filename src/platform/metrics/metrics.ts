@@ -47,7 +47,7 @@ export class Metrics {
     if (result === 'fenced-out') {
       this.fencedOut.inc({ kind });
     }
-    // A pass that did not get the lease did nothing, and would hide how long real ones take.
+    // Skip reconciles without a lease, which would distort the durations.
     if (result !== 'busy' && result !== 'not-due' && result !== 'missing') {
       this.passSeconds.observe({ kind }, seconds);
     }

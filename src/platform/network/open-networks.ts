@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 import { LINK_NETWORK } from '../../domain/link/link-addresses';
 
-/** Where this installation, its neighbors and its cloud's own services are at home (Azure's at a public address); and what maps into there. */
+/** Private and cloud-internal ranges (Azure's has a public address), and ranges that map into them. */
 const INSIDE =
   '168.63.129.16/32 ' +
   '0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.168.0.0/16 198.18.0.0/15 ' +
@@ -11,7 +11,7 @@ const INSIDE =
 const TUNNEL = listOf([LINK_NETWORK]);
 const NOT_PUBLIC = listOf(INSIDE.split(' '));
 
-/** Addresses that tenants may make this installation dial: those that the operator opened, or all public ones. */
+/** The addresses that tenants may make Quorate dial: the configured networks, or all public ones. */
 export class OpenNetworks {
   private readonly listed: BlockList;
   private readonly allowsPublic: boolean;
@@ -22,7 +22,7 @@ export class OpenNetworks {
     this.listed = listOf(networks.filter((network) => network !== 'public'));
   }
 
-  /** A name is never one: it could lead elsewhere at each look. */
+  /** False for hostnames, whose addresses can change. */
   holds(address: string): boolean {
     const family = isIP(address);
     if (family === 6 && TUNNEL.check(address, 'ipv6')) {

@@ -1,4 +1,4 @@
-/** One backup, to and from its store: hash checked, compressed, encrypted, stored; in constant memory, whatever its size. */
+/** Streams a backup to and from its store in constant memory, with hash check, compression and encryption. */
 import { pipeline } from 'node:stream/promises';
 import { constants, createGunzip, createGzip } from 'node:zlib';
 import type { BackupStore } from '../ports/backup-store';
@@ -23,7 +23,7 @@ type Bytes = AsyncIterable<Uint8Array>;
 const pathOf = ({ clusterId, id }: BackupName): string => `${clusterId}/${id}`;
 const contextOf = (name: BackupName): string => `quorate/backup/1/${pathOf(name)}`;
 
-/** Each part is handed to another thread to be packed and comes back: machines send small ones. */
+/** Machines send small chunks. They are merged, because each costs a trip to the compression thread. */
 const PART_BYTES = 256 * 1024;
 
 async function* gather(source: Bytes): Bytes {
@@ -43,7 +43,7 @@ async function* gather(source: Bytes): Bytes {
 export class BackupArchive {
   constructor(private readonly store: BackupStore) {}
 
-  /** All of it, or nothing: a snapshot that is broken, or breaks off, is not stored. */
+  /** Atomic: a corrupt or truncated snapshot is not stored. */
   async write(
     name: BackupName,
     key: Uint8Array,
@@ -62,20 +62,20 @@ export class BackupArchive {
     await pipeline(
       snapshot,
       (source: Bytes) => gather(checkSnapshot(source, seen)),
-      // Most of it is JSON and protobuf: the first level takes two thirds of what the best does, at a fifth of the time.
+      // The fastest level achieves two thirds of the best level's compression, in a fifth of the time.
       createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PART_BYTES }),
       (source: Bytes) => seal(source, key, contextOf(name)),
       counted,
       (source: Bytes) => (stored = this.store.put(pathOf(name), source)),
       { signal },
-      // The store still tidies up when the first part of the chain has failed.
+      // Wait for the store's cleanup even if the source failed.
     ).finally(() => stored.catch(() => undefined));
     return { snapshotBytes: seen.bytes, storedBytes, sha256: seen.sha256 };
   }
 
   /**
-   * The snapshot as etcd gave it. It may be used when the stream has come to its end, and not before.
-   * @throws DomainError `refused` when anything was changed.
+   * Streams the raw snapshot. Trust it only after the stream ends.
+   * @throws DomainError `refused` if it was modified.
    */
   async *read(
     name: BackupName,
@@ -83,7 +83,7 @@ export class BackupArchive {
     seen: SeenSnapshot = { bytes: 0, sha256: '' },
   ): AsyncGenerator<Uint8Array> {
     const gunzip = createGunzip({ chunkSize: PART_BYTES });
-    // Its failure ends the stream that is read here, with the same error.
+    // A pipeline error surfaces in the stream read below.
     pipeline(unseal(this.store.get(pathOf(name)), key, contextOf(name)), gunzip).catch(() => undefined);
     try {
       yield* checkSnapshot(gunzip, seen);
@@ -96,7 +96,7 @@ export class BackupArchive {
   async verify(name: BackupName, key: Uint8Array, signal?: AbortSignal): Promise<string> {
     const seen: SeenSnapshot = { bytes: 0, sha256: '' };
     for await (const _ of requireKubernetesData(this.read(name, key, seen))) {
-      // Only that it can be read to its end counts.
+      // Only check that it can be read.
       signal?.throwIfAborted();
     }
     return seen.sha256;
@@ -107,6 +107,6 @@ export class BackupArchive {
   }
 }
 
-/** What was changed may fail to unpack before its tag is looked at. */
+/** Corrupt data may fail to decompress before its tag is checked. */
 const isZlibError = (error: unknown): boolean =>
   String((error as { readonly code?: unknown } | undefined)?.code).startsWith('Z_');

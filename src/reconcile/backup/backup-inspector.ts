@@ -1,4 +1,4 @@
-/** Looks at what is stored again: reads it back, and starts an etcd from a sample. One at a time, beside the backups. */
+/** Verifies stored backups and test-restores a sample, one at a time. */
 import { damageOf } from '../../domain/backup/evaluate-damage';
 import { AGAIN_MS, DRILL_EVERY_MS, READ_EVERY_MS } from '../../domain/backup/schedule-inspection';
 import type { RestoreDrill } from '../ports/restore-drill';
@@ -41,7 +41,7 @@ export class BackupInspector {
     await this.looking;
   }
 
-  /** All that is due. */
+  /** Runs all due checks. */
   async look(): Promise<void> {
     const { signal } = this.ending;
     while (!signal.aborted && (await this.readOne())) {
@@ -75,14 +75,14 @@ export class BackupInspector {
       if (broken === undefined) {
         return this.unread(backup, error);
       }
-      // Soon again: a store that was mounted elsewhere has lost nothing.
+      // Recheck soon, in case the store was only unmounted.
       await repository.endReading(backup, now(), this.later(AGAIN_MS), broken);
       ended('broken');
     }
     return true;
   }
 
-  /** What fails is told, and not held against the backup: its bytes are whole, and a restore may be all that is left. */
+  /** A failed drill is reported but does not mark the backup broken: it is intact, and may be the only copy. */
   private async drillOne(drill: RestoreDrill): Promise<boolean> {
     const { repository, now, ended, log } = this.parts;
     const backup = await repository.claimDrill(now(), this.later(AGAIN_MS));
@@ -109,7 +109,7 @@ export class BackupInspector {
     return true;
   }
 
-  /** `away` hears when the store, or the key, cannot be had: that says nothing of the backup. */
+  /** `away` is called if the store or key is unavailable, which is not the backup's fault. */
   private async *read({ id, clusterId }: StoredBackup, away: () => void): AsyncGenerator<Uint8Array> {
     const { archive, keys } = this.parts;
     try {
@@ -122,7 +122,7 @@ export class BackupInspector {
     }
   }
 
-  /** Its claim runs out by itself. @returns that nothing else is asked of the store for now. */
+  /** Lets the claim expire. The result stops further reads for now. */
   private unread(backup: StoredBackup, error: unknown): false {
     const { log, ended } = this.parts;
     log.warn({ backup: backup.id, error: reasonOf(error) }, 'a stored backup could not be read');

@@ -1,6 +1,6 @@
 /**
- * The key of a cluster's backups, and what else a restore needs of its secrets: Kubernetes reads its stored secrets and the
- * tokens of its service accounts with them. Apart from the cluster's own secrets, since it outlives them.
+ * A cluster's backup key, plus the encryption and service-account keys that a restore needs. Stored separately, because they
+ * outlive the cluster.
  */
 import { randomBytes } from 'node:crypto';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
@@ -33,7 +33,7 @@ export class BackupKeys {
     return { secretboxEncryptionSecret, k8sServiceAccountKey };
   }
 
-  /** Nothing encrypted with it can be read any more. */
+  /** Makes the cluster's backups unreadable. */
   destroy(clusterId: string): Promise<void> {
     return this.secrets.delete(nameOf(clusterId));
   }

@@ -1,4 +1,4 @@
-/** What is written down about backups: whose turn it is, who is at it, what is in the store. Across tenants: one worker serves all. */
+/** Backup schedules, claims and stored backups, across tenants. */
 import type { DueBackup } from '../../domain/backup/choose-backups';
 import type { BackupSource } from '../../domain/backup/order-sources';
 import type { KeptBackup } from '../../domain/backup/retain-backups';
@@ -9,22 +9,22 @@ export const BACKUP_REASONS = ['schedule', 'request', 'upgrade', 'deletion'] as 
 export type BackupReason = (typeof BACKUP_REASONS)[number];
 
 export interface DueTurn extends DueBackup {
-  /** It goes to the bucket of its tenant, which may be slow, or never answer. */
+  /** It goes to a tenant's bucket, which may be slow or hang. */
   readonly away: boolean;
 }
 
-/** A turn that this process has taken, until its claim runs out. */
+/** A backup claimed by this process. */
 export interface BackupTask {
   readonly clusterId: string;
   readonly tenantId: string;
   readonly clusterName: string;
-  /** Its control plane is the platform's. */
+  /** The control plane is managed. */
   readonly managed: boolean;
-  /** Another one after each claim: whoever lost it writes nothing. */
+  /** Changes with each claim, which fences out the previous holder. */
   readonly claim: string;
   readonly reason: BackupReason;
   readonly failures: number;
-  /** 0: only when somebody asks. */
+  /** 0: only on request. */
   readonly intervalMs: number;
   /** Without v. */
   readonly talosVersion: string;
@@ -37,7 +37,7 @@ export interface BackupTask {
 
 export interface TakenBackup extends StoredSnapshot {
   readonly id: string;
-  /** Everything that was written until then is in it. */
+  /** The backup contains all writes before this time. */
   readonly takenAt: Date;
   readonly verifiedAt: Date;
 }
@@ -45,12 +45,12 @@ export interface TakenBackup extends StoredSnapshot {
 export interface FailedBackup {
   /** For operators: may name addresses. */
   readonly error: string;
-  /** In a row, with this one; an interrupted one does not count. */
+  /** Consecutive failures, including this one. Interruptions do not count. */
   readonly failures: number;
   readonly dueAt: Date;
 }
 
-/** One that is in the store, to be looked at again. */
+/** A stored backup to verify. */
 export interface StoredBackup extends BackupName {
   readonly tenantId: string;
   readonly takenAt: Date;
@@ -59,39 +59,42 @@ export interface StoredBackup extends BackupName {
 }
 
 export abstract class BackupScheduleRepository {
-  /** Gives every cluster that has an etcd its turns, and notes which clusters are gone. */
+  /** Creates schedules for bootstrapped clusters, and marks deleted ones. */
   abstract keepSchedules(now: Date): Promise<void>;
-  /** Longest due first; of one tenant only so many that others are seen too. */
+  /** Most overdue first, with a limit per tenant. */
   abstract listDue(now: Date): Promise<DueTurn[]>;
   /** Undefined: another process was faster. */
   abstract claim(clusterId: string, now: Date, until: Date): Promise<BackupTask | undefined>;
-  /** @returns false when the claim went to somebody else. */
+  /** @returns false if the claim was lost. */
   abstract extend(task: BackupTask, until: Date): Promise<boolean>;
   /** Before the first byte is written. Retires what an earlier attempt may have left in the store. */
   abstract begin(task: BackupTask, backupId: string): Promise<void>;
-  /** From now on it is listed. @returns false when the claim went to somebody else, and nothing was written. */
+  /**
+   * Lists the backup.
+   * @returns false, without writing, if the claim was lost.
+   */
   abstract succeed(task: BackupTask, backup: TakenBackup, dueAt: Date | undefined): Promise<boolean>;
   abstract fail(task: BackupTask, failure: FailedBackup): Promise<void>;
 
   /**
-   * The one that was not read for the longest time, if that is long enough; until `again` it is this process's. Not those
-   * in buckets of tenants: they pay for what is read, and one that hangs would hold up the others.
+   * Claims the backup most overdue for verification, until `again`. Skips tenant buckets: reads cost the tenant money, and
+   * may hang.
    */
   abstract claimReading(now: Date, again: Date): Promise<StoredBackup | undefined>;
-  /** `broken`: why it cannot be restored; one that was called broken, and is whole, counts again. */
+  /** `broken` says why it cannot be restored. A successful read clears an earlier mark. */
   abstract endReading(backup: StoredBackup, at: Date, next: Date, broken?: string): Promise<void>;
   /** The newest good one of the cluster that has waited longest for its drill. */
   abstract claimDrill(now: Date, again: Date): Promise<StoredBackup | undefined>;
-  /** `found`: in the etcd that started from it; undefined when none did. */
+  /** `found` is the restored etcd's content; undefined if the drill failed. */
   abstract endDrill(backup: StoredBackup, at: Date, next: Date, found?: DrilledContent): Promise<void>;
 
   abstract listKept(clusterId: string): Promise<KeptBackup[]>;
-  /** Not listed any more; what is in the store goes from then on. */
+  /** Unlists the backups and schedules their deletion. */
   abstract retire(ids: readonly string[], at: Date): Promise<void>;
-  /** Whose time has come, and that no restore waits for. */
+  /** Backups due for deletion that no restore needs. */
   abstract listRetired(now: Date): Promise<BackupName[]>;
   abstract forget(backupId: string): Promise<void>;
-  /** Deleted clusters whose last backups have been kept long enough, and that no restore waits for. */
+  /** Deleted clusters whose retention has ended and that no restore needs. */
   abstract listForgotten(goneBefore: Date): Promise<string[]>;
   abstract forgetCluster(clusterId: string): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Looks for clusters whose turn it is, takes their backups side by side, and removes what nobody keeps any more. */
+/** Takes due backups concurrently, and deletes expired ones. */
 import { chooseBackups, type BackupLimits } from '../../domain/backup/choose-backups';
 import {
   DEFAULT_RETENTION,
@@ -12,17 +12,17 @@ import { INTERRUPTED, takeBackup, type BackupOutcome, type BackupTools } from '.
 
 export interface BackupWorkerOptions {
   readonly limits: BackupLimits;
-  /** Of those that go to buckets of tenants: places of their own, since any of these may hang. */
+  /** Separate slots for tenant buckets, which may hang. */
   readonly awayLimits: BackupLimits;
-  /** Between two looks. */
+  /** The poll interval. */
   readonly everyMs: number;
-  /** After this a dead worker's turn is another one's; extended three times in it. */
+  /** The claim duration, after which another worker takes over. Renewed three times per period. */
   readonly claimMs: number;
   /** A backup that takes longer is given up. */
   readonly limitMs: number;
 }
 
-/** One that cannot be deleted goes behind the others, which it would keep from going. */
+/** Retry delay after a failed delete, so that it does not block the others. */
 const DELETED_AGAIN_MS = 3_600_000;
 
 export const BACKUP_WORKER_DEFAULTS: BackupWorkerOptions = {
@@ -40,7 +40,7 @@ export interface BackupWorkerParts extends BackupTools {
 
 export class BackupWorker {
   private readonly ending = new AbortController();
-  /** By cluster: the tenant, and its end. */
+  /** Running backups by cluster. */
   private readonly running = new Map<string, { tenantId: string; away: boolean; done: Promise<void> }>();
   private timer: NodeJS.Timeout | undefined;
   private looking: Promise<void> = Promise.resolve();
@@ -72,7 +72,7 @@ export class BackupWorker {
     await Promise.all([...this.running.values()].map(({ done }) => done));
   }
 
-  /** Begins what is due, and waits for none of it. */
+  /** Starts due backups without waiting for them. */
   async look(): Promise<void> {
     const { repository, now } = this.parts;
     await repository.keepSchedules(now());
@@ -148,7 +148,7 @@ export class BackupWorker {
     }
   }
 
-  /** The row goes after what it stands for: what is in the store has a row as long as it is there. */
+  /** Deletes each stored object before its row, so that none is untracked. */
   private async sweep(): Promise<void> {
     const { repository, archive, keys, now, log } = this.parts;
     const goneBefore = new Date(now().getTime() - KEPT_AFTER_DELETION_MS);

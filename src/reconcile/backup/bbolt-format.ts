@@ -10,7 +10,7 @@ const MAGIC = 0xed0cdaed;
 const VERSION = 2;
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
 
-/** Byte offsets. */
+/** Byte offsets in the page header. */
 const PAGE = { id: 0, flags: 8, count: 10, overflow: 12 } as const;
 const META = {
   magic: 16,

@@ -1,14 +1,14 @@
-/** A snapshot carries the SHA-256 of its content as its last 32 bytes: passed on as it comes, and refused at its end. */
+/** Verifies a snapshot while streaming it. Its last 32 bytes are the SHA-256 of the rest. */
 import { createHash } from 'node:crypto';
 import { DomainError } from '../../domain/shared/errors';
 
 const HASH_BYTES = 32;
-/** etcd's file is made of whole blocks; the hash comes behind them. */
+/** etcd's file consists of whole blocks, followed by the hash. */
 const BLOCK = 512;
 
 export interface SeenSnapshot {
   bytes: number;
-  /** Of all of it, hex; empty until the end was seen. */
+  /** Hex hash of the whole snapshot; empty until the end. */
   sha256: string;
 }
 
@@ -36,7 +36,7 @@ export async function* checkSnapshot(
   if (seen.bytes <= HASH_BYTES || seen.bytes % BLOCK !== HASH_BYTES) {
     throw broken(`truncated after ${seen.bytes} bytes`);
   }
-  // The hash of all of it goes on from that of its content: nothing is hashed twice.
+  // Continue from the content's hash state, to avoid hashing twice.
   const whole = content.copy().update(tail);
   if (!content.digest().equals(tail)) {
     throw broken('its hash does not match its content');

@@ -1,6 +1,6 @@
 /**
- * Backups of the platform's own database, in the store of the others: compressed, and encrypted under a key of their own,
- * which SECRETS_KEY wraps. That key is named in them and never in them: who loses it has lost every secret anyway.
+ * Platform database backups, in the backup store. Each is compressed and encrypted with its own key, wrapped by SECRETS_KEY.
+ * They name that key but never contain it.
  */
 import { randomBytes } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
@@ -42,7 +42,7 @@ const timeOf = (id: string): Date => new Date(parseInt(id.replace('-', '').slice
 export class PlatformArchive {
   constructor(
     private readonly store: BackupStore,
-    /** The first one encrypts, each opens what it has encrypted. */
+    /** The first key encrypts; all can decrypt. */
     private readonly keys: readonly [WrapKey, ...WrapKey[]],
   ) {}
 
@@ -68,8 +68,8 @@ export class PlatformArchive {
   }
 
   /**
-   * It may be used when the stream has come to its end, and not before.
-   * @throws DomainError `refused` when anything was changed, or it was encrypted with a key that is not here.
+   * Trust the data only after the stream ends.
+   * @throws DomainError `refused` if it was modified or its key is unknown.
    */
   async *read(id: string): AsyncGenerator<Uint8Array> {
     const source = this.store.get(`${FOLDER}/${id}`)[Symbol.asyncIterator]();
@@ -81,7 +81,7 @@ export class PlatformArchive {
       yield* { [Symbol.asyncIterator]: () => source };
     };
     const gunzip = createGunzip();
-    // Its failure ends the stream that is read here, with the same error.
+    // A pipeline error surfaces in the stream read below.
     pipeline(unseal(sealed(), key, contextOf(id)), gunzip).catch(() => undefined);
     try {
       yield* gunzip as Bytes;

@@ -1,4 +1,4 @@
-/** Backs up the platform's own database each hour, by whichever worker looks first, and keeps as many as of a cluster. */
+/** Backs up the platform database hourly from any one worker, with the same retention as cluster backups. */
 import { DEFAULT_RETENTION, expiredBackups } from '../../domain/backup/retain-backups';
 import { PLATFORM_BACKUP_INTERVAL_MS } from '../../domain/backup/schedule-backup';
 import type { PlatformRecords } from '../ports/platform-records';
@@ -15,7 +15,10 @@ export interface PlatformBackupParts {
   readonly newId: () => string;
 }
 
-/** Read back to its end before it is named. @returns its id. */
+/**
+ * Verifies the backup before listing it.
+ * @returns its ID.
+ */
 export async function backUpPlatform(
   { records, archive, newId }: PlatformBackupParts,
   signal: AbortSignal = new AbortController().signal,
@@ -33,9 +36,9 @@ export async function backUpPlatform(
 
 export interface PlatformBackupWorkerParts extends PlatformBackupParts {
   readonly log: ReconcileLog;
-  /** When the newest one was taken, whoever took it. */
+  /** Receives the time of the newest backup from any worker. */
   readonly seen: (newest: Date) => void;
-  /** 0 to 1: two workers that start together do not look together. */
+  /** 0 to 1, to spread the polls of workers that start together. */
   readonly jitter: () => number;
 }
 
@@ -56,11 +59,11 @@ export class PlatformBackupWorker {
     await this.looking;
   }
 
-  /** The store says whose turn it is: two workers at once make two backups, and one of them is soon not kept. */
+  /** The store's contents decide if a backup is due. A duplicate from two workers soon expires. */
   async look(): Promise<void> {
     const { archive, now, seen } = this.parts;
     const known = await archive.list();
-    // One from the future was dated by a clock that was wrong: it says nothing of the last hour.
+    // Ignore future timestamps, which come from a wrong clock.
     const newest = known.find(({ takenAt }) => takenAt <= now());
     if (newest !== undefined && now().getTime() - newest.takenAt.getTime() < PLATFORM_BACKUP_INTERVAL_MS) {
       seen(newest.takenAt);

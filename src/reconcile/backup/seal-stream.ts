@@ -1,6 +1,6 @@
 /**
- * Encrypts a stream of any length: a mark, a nonce, AES-256-GCM, its tag. Bound to the one backup that it is: what is copied
- * to another name does not open. Opening passes on what cannot be trusted before its end: use nothing of it until then.
+ * Encrypts a stream: a marker, a nonce, AES-256-GCM ciphertext and its tag, bound to the backup's name. Decrypted data is
+ * unauthenticated until the stream ends.
  */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { DomainError } from '../../domain/shared/errors';

@@ -1,4 +1,4 @@
-/** One backup of one cluster, from its machine to the index. Killed at any point, it leaves nothing that is listed. */
+/** Takes one backup of a cluster. An interrupted backup is never listed. */
 import { orderSources } from '../../domain/backup/order-sources';
 import { nextBackupAt } from '../../domain/backup/schedule-backup';
 import { DomainError } from '../../domain/shared/errors';
@@ -24,7 +24,7 @@ export const INTERRUPTED = new Error('the worker is stopping');
 
 export type BackupOutcome = 'taken' | 'failed' | 'lost';
 
-/** Never throws for what went wrong with one cluster: that is in its schedule. */
+/** Records a cluster's failure in its schedule instead of throwing. */
 export async function takeBackup(
   tools: BackupTools,
   task: BackupTask,
@@ -47,10 +47,10 @@ export async function takeBackup(
     }
     return 'taken';
   } catch (error) {
-    // Whoever stops a worker has not broken a backup: the next worker takes it.
+    // A shutdown is not a failure: the next worker takes the backup.
     const isInterrupted = signal.reason === INTERRUPTED;
     const failures = task.failures + (isInterrupted ? 0 : 1);
-    // One that somebody asked for is tried again even where there are none by themselves.
+    // A requested backup is retried even if scheduled backups are off.
     const intervalMs = task.intervalMs === 0 ? ASKED_AGAIN_MS : task.intervalMs;
     const next = isInterrupted ? undefined : nextBackupAt({ ...turn, intervalMs, now: now(), failures });
     if (!mayBeListed) {
@@ -64,7 +64,7 @@ export async function takeBackup(
 
 const ASKED_AGAIN_MS = 3_600_000;
 
-/** From the first member that gives all of it, and read back from the store before anybody counts on it. */
+/** Tries members in order until one delivers a full snapshot, then verifies the stored copy. */
 async function store(
   { archive, keys, secrets, snapshots }: BackupTools,
   { clusterId, machines }: BackupTask,

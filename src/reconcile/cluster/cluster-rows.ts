@@ -63,7 +63,7 @@ export interface ClusterRow {
   readonly endpointHost: string;
   readonly gatewayPort?: number;
   readonly gatewayPortTriedAt?: Date;
-  /** Of its service-account tokens. */
+  /** The issuer of its service-account tokens. */
   readonly issuer?: string;
   readonly hasSecrets: boolean;
   /** How many times the secrets bundle was replaced. */

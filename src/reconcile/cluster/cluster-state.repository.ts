@@ -269,6 +269,6 @@ export abstract class ClusterStateRepository {
   abstract forgetMachineSet(lease: Lease, setId: string): Promise<void>;
   /** Deletes the cluster's rows, completes its delete operation and frees its name. */
   abstract deleteCluster(lease: Lease, cluster: ClusterRow): Promise<void>;
-  /** An event that tells of no effect in the database; others go with theirs, see `withEvent`. */
+  /** Records an event without a database change. Otherwise use `withEvent`. */
   abstract recordEvent(lease: Lease, event: ClusterEvent): Promise<void>;
 }

@@ -5,24 +5,24 @@ import type { ConfiguredTarget } from './talos-machines';
  * @throws DomainError `unavailable` when that API server does not answer, or refuses.
  */
 export abstract class ClusterNodes {
-  /** Whether Kubernetes hears of its kubelet; undefined: there is no such Node. */
+  /** Whether the Node is Ready; undefined if it does not exist. */
   abstract isReady(via: ConfiguredTarget, name: string): Promise<boolean | undefined>;
 
-  /** Names of those that registered before then. */
+  /** Names of Nodes registered before that time. */
   abstract listOlder(via: ConfiguredTarget, than: Date): Promise<readonly string[]>;
 
   /**
-   * Lets no new pods come and asks those that are there to go, each by its disruption budget. Answers those that are still
-   * there, as `namespace/name`; what belongs to the Node itself (DaemonSets, static pods) stays and is not among them.
+   * Cordons the Node and evicts its pods, within disruption budgets. Returns the remaining pods as `namespace/name`,
+   * excluding DaemonSet and static pods.
    */
   abstract drain(via: ConfiguredTarget, name: string): Promise<readonly string[]>;
 
-  /** Lets pods come again, unless it was somebody else who kept them away. */
+  /** Uncordons the Node, unless someone else cordoned it. */
   abstract uncordon(via: ConfiguredTarget, name: string): Promise<void>;
 
-  /** One that is not there is as good as deleted. */
+  /** Ignores a missing Node. */
   abstract delete(via: ConfiguredTarget, name: string): Promise<void>;
 
-  /** What its API server counts by that name, in the text format of Prometheus; nothing where it does not tell. */
+  /** The API server's metric of that name, in Prometheus text format; empty if unavailable. */
   abstract readMetrics(via: ConfiguredTarget, name: string): Promise<string>;
 }

@@ -3,13 +3,13 @@ import type { ConfiguredTarget } from './talos-machines';
 /** Whole etcd databases, streamed from and to machines. A stream is read no faster than it is used. */
 export abstract class EtcdSnapshots {
   /**
-   * What the member on that machine holds; the last 32 bytes are the SHA-256 of the others.
-   * @throws DomainError `unavailable` when the machine does not answer, or falls silent on the way.
+   * Streams the member's snapshot. The last 32 bytes are the SHA-256 of the rest.
+   * @throws DomainError `unavailable` if the machine is unreachable or stalls.
    */
   abstract take(target: ConfiguredTarget, signal: AbortSignal): AsyncIterable<Uint8Array>;
   /**
-   * Lays a snapshot beside an etcd that waits to be bootstrapped. A later one takes its place.
-   * @throws DomainError `unavailable` when the machine does not answer or its etcd does not wait; what `snapshot` throws.
+   * Uploads a snapshot to an etcd that awaits bootstrap, replacing any earlier one.
+   * @throws DomainError `unavailable` if the machine is unreachable or its etcd is not waiting; or the error of `snapshot`.
    */
   abstract upload(target: ConfiguredTarget, snapshot: AsyncIterable<Uint8Array>): Promise<void>;
 }

@@ -1,11 +1,11 @@
 import type { KubernetesObject, ObjectRef } from '../../domain/manifest/read-manifest';
 import type { ConfiguredTarget } from './talos-machines';
 
-/** What became of objects that Talos once made; all is told by kind and name. */
+/** The result of updating Talos's bootstrap objects, by kind and name. */
 export interface Renewal {
-  /** Fields that stay as others want them. */
+  /** Fields kept for other managers. */
   readonly kept: readonly string[];
-  /** In the words of the API. */
+  /** The API server's error messages. */
   readonly failures: readonly string[];
 }
 
@@ -14,9 +14,8 @@ export type JobState = 'running' | 'passed' | 'failed';
 /** Objects in the Kubernetes of a cluster, through the API of one of its control-plane machines. */
 export abstract class KubernetesObjects {
   /**
-   * `full` makes each object as it is written, whoever set its fields before; `one-time` makes those that are not there.
-   * @throws DomainError `unavailable` when the API does not answer or does not know a kind yet; `refused` when it will
-   * not have an object.
+   * `full` force-applies each object; `one-time` creates only missing ones.
+   * @throws DomainError `unavailable` if the API is unreachable or a kind is unknown; `refused` if it rejects an object.
    */
   abstract apply(
     via: ConfiguredTarget,
@@ -25,8 +24,8 @@ export abstract class KubernetesObjects {
   ): Promise<void>;
 
   /**
-   * Brings objects that Talos once made to what it makes by now. What others have set since stays, and what is not there is
-   * not made: Talos does that itself. A failure of one holds up none of the others.
+   * Updates objects that Talos created to what it renders now. Keeps other managers' fields, skips missing objects, and
+   * continues after a failure.
    */
   abstract renew(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<Renewal>;
 
@@ -41,7 +40,7 @@ export abstract class KubernetesObjects {
   abstract restartSystemWorkloads(via: ConfiguredTarget, stamp: Date): Promise<readonly string[]>;
 
   /**
-   * One that is not there is no failure, and one that is among `kept`, however it is written there, stays.
+   * Ignores missing objects, and skips those in `kept`.
    * @throws as `apply`.
    */
   abstract delete(

@@ -2,11 +2,11 @@ import type { ObjectWatch } from '../runtime/idle-watch';
 import type { ConfiguredTarget } from './talos-machines';
 
 export interface WatchTerms {
-  /** Also whether any member of its etcd raises an alarm: each member knows those of all. */
+  /** Also check for etcd alarms. Any member reports those of all. */
   readonly etcdAlarms: boolean;
 }
 
-/** Looks at machines that were well a moment ago, over a connection that is kept: no facts but yes or no. */
+/** Cheap yes-or-no health checks of recently healthy machines, over kept connections. */
 export abstract class MachineWatches {
   abstract watch(target: ConfiguredTarget, terms: WatchTerms): Promise<ObjectWatch>;
 }

@@ -1,8 +1,8 @@
-/** Everything that the platform's database holds, as one stream of lines. */
+/** Exports the platform database as a stream of lines. */
 export abstract class PlatformRecords {
   /**
-   * As they were at one moment, while everything goes on.
-   * @throws DomainError `refused` when there is a table that this login may not read.
+   * A consistent online snapshot.
+   * @throws DomainError `refused` if this login cannot read a table.
    */
   abstract export(): AsyncIterable<Uint8Array>;
 }

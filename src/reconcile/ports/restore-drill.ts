@@ -1,12 +1,12 @@
-/** What a started etcd says of itself. Its own tools say the same of the snapshot. */
+/** Tests that etcd can start from a snapshot. */
 export interface DrilledContent {
   readonly keys: number;
-  /** Of the last write. */
+  /** The revision of the last write. */
   readonly revision: number;
 }
 
-/** Starts an etcd of its own from a snapshot, and ends it: whether one comes back from a backup, and not only its bytes. */
+/** Starts a temporary etcd from a snapshot, to prove that the backup is restorable. */
 export abstract class RestoreDrill {
-  /** @throws when no etcd starts from it; also when something else goes wrong on the way. */
+  /** @throws if etcd does not start, or on any other failure. */
   abstract run(snapshot: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<DrilledContent>;
 }

@@ -9,7 +9,7 @@ export interface TalosTarget {
   /** host:port */
   readonly kubernetesEndpoint: string;
   readonly role: 'control-plane' | 'worker';
-  /** Its own UUID: whoever answers at the address without a certificate has to have it, or gets no config. */
+  /** The UUID that a machine in maintenance mode must report to get a config. */
   readonly machineId?: string;
   /** Absent: the cluster has none yet, so the machine can only be waiting in maintenance mode. */
   readonly secrets?: SecretsBundle;
@@ -23,9 +23,9 @@ export interface TalosTarget {
 export type ConfiguredTarget = TalosTarget & { readonly secrets: SecretsBundle };
 
 export interface ConfigVerdict {
-  /** needs-reboot: the running machine would take it with a reboot, and has not. */
+  /** needs-reboot: the config was not applied, because it needs a reboot. */
   readonly outcome: 'applied' | 'rejected' | 'needs-reboot';
-  /** Talos's own words: its warnings, what it did, or why it refused. */
+  /** Talos's message: warnings, result or rejection reason. */
   readonly message: string;
 }
 
@@ -48,8 +48,8 @@ export interface TalosUpgrade {
   /** Installer image of the target. */
   readonly image: string;
   /**
-   * The last word, asked where Talos itself looks at nothing before it goes down: minutes after the call, when the new
-   * system is written. What it throws comes back, and the machine stays up.
+   * A final check between installation and reboot, for Talos versions that do not check etcd. If it throws, the machine
+   * stays up.
    */
   readonly beforeReboot: () => Promise<void>;
 }
@@ -72,7 +72,7 @@ export interface LogSource {
 
 /** The Talos API of machines. Each call ends within its own deadline. */
 export abstract class TalosMachines {
-  /** Never throws for a machine that does not answer: that is a fact too. */
+  /** Reports an unreachable machine as a fact instead of throwing. */
   abstract probe(target: TalosTarget): Promise<MachineFacts>;
 
   /**
@@ -110,17 +110,16 @@ export abstract class TalosMachines {
   ): Promise<'started' | 'already-bootstrapped' | 'not-yet'>;
 
   /**
-   * Installs another Talos and reboots into it. Returns when the machine has taken the call, which it does after it
-   * pulled the image.
-   * @throws DomainError `refused` when the step is illegal or Talos refuses it, `INSTALLER_FAILED` when nothing but the
-   * installer does; `unavailable` when the machine does not answer or is busy.
+   * Installs Talos and reboots. Returns once the machine has pulled the image and accepted the call.
+   * @throws DomainError `refused` if the upgrade is invalid or rejected, with `INSTALLER_FAILED` if the installer fails;
+   * `unavailable` if the machine is unreachable or busy.
    */
   abstract upgrade(target: ConfiguredTarget, upgrade: TalosUpgrade): Promise<void>;
 
   /**
-   * Has the machine pull images, so that nothing waits for them later.
-   * @param talosVersion what it runs, without v: newer ones have another service for it.
-   * @throws DomainError `refused` when one cannot be had; `unavailable` when the machine does not answer.
+   * Pre-pulls images.
+   * @param talosVersion the running version, without v, which selects the API.
+   * @throws DomainError `refused` if a pull fails; `unavailable` when the machine does not answer.
    */
   abstract pullImages(
     target: ConfiguredTarget,
@@ -129,13 +128,13 @@ export abstract class TalosMachines {
   ): Promise<void>;
 
   /**
-   * What this control-plane machine makes in the Kubernetes of a new cluster by now: CoreDNS, flannel, kube-proxy, roles.
+   * The bootstrap manifests as this control-plane machine renders them now: CoreDNS, flannel, kube-proxy, roles.
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract bootstrapManifests(target: ConfiguredTarget): Promise<readonly KubernetesObject[]>;
 
   /**
-   * Starts its kubelet anew, which registers its Node; what runs on the machine goes on.
+   * Restarts the kubelet, which registers its Node. Pods keep running.
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract restartKubelet(target: ConfiguredTarget): Promise<void>;

@@ -1,8 +1,8 @@
-/** What an installer of Talos checks before it writes: where it comes from, the host that runs it, and its config. */
+/** The Talos installer's checks of its image, the host version and the config. */
 import { ConfigRefused } from './parse-config';
 import { checkConfig } from './validate-config';
 
-/** `[registry/]installer[-secureboot]`, with the platform before it and the schematic behind it where a factory makes it. */
+/** `[registry/]installer[-secureboot]`. Factory images add a platform prefix and a schematic suffix. */
 const INSTALLER =
   /^(?:[\w.-]+(?::\d+)?\/)?(?:[a-z0-9._-]+\/)*(?:[a-z0-9]+-)?installer(?:-secureboot)?(?:\/[0-9a-f]{64})?:v(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)(?:@sha256:[0-9a-f]{64})?$/;
 
@@ -11,7 +11,7 @@ export function versionOfInstaller(image: string): string | undefined {
   return INSTALLER.exec(image)?.[1];
 }
 
-/** Minor of the installer -> the lowest minor of a host that it upgrades, and the first that is too new to come down. */
+/** Installer minor -> the oldest host minor it can upgrade, and the first that is too new to downgrade. */
 const HOSTS: Readonly<Record<number, readonly [number, number]>> = {
   8: [5, 10],
   9: [8, 11],
@@ -30,7 +30,7 @@ export interface Installation {
   readonly config: string;
 }
 
-/** Why the installed system would not come to run; undefined when it would. */
+/** Why the installed system would not boot; undefined if it would. */
 export function findInstallerFault({ host, target, config }: Installation): string | undefined {
   const [hostMinor, targetMinor] = [host, target].map((version) => Number(version.split('.')[1]));
   const range = HOSTS[targetMinor ?? 0];

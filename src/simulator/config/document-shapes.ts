@@ -1,4 +1,4 @@
-/** The other kinds of documents: from which Talos minor on each exists, and its fields where they are known here. */
+/** Other document kinds, with their first Talos minor and known fields. */
 import { anyMap, strings, struct, type Fields, type Shape } from './shape';
 
 export interface Kind {
@@ -66,7 +66,7 @@ const DETAILED: Readonly<Record<string, Omit<Kind, 'named'> & { named?: boolean 
   Layer2VIPConfig: { since: 12, named: true, fields: { link } },
 };
 
-/** Kinds whose fields are not in this catalogue: known or unknown is all that is judged. */
+/** Kinds whose fields are not validated. */
 const UNCHECKED: Readonly<Record<number, readonly string[]>> = {
   8: ['VolumeConfig'],
   10: ['EthernetConfig', 'PCIDriverRebindConfig', 'UserVolumeConfig'],

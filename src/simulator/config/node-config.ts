@@ -47,7 +47,7 @@ export interface ComponentSection {
 
 export const PUBLIC_DISCOVERY = 'https://discovery.talos.dev/';
 
-/** Go takes any scalar for a text, and null for an empty one. */
+/** Go decodes any scalar as a string, and null as an empty one. */
 export type Scalar = string | number | boolean | null;
 
 /** The part of the v1alpha1 document that is read here; everything else is only validated. */

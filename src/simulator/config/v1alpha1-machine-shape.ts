@@ -3,7 +3,7 @@ import { anyMap, since, stringMap, strings, struct, type Shape } from './shape';
 
 export const certificateAndKey = struct({ crt: 'string', key: 'string' });
 export const certificates: Shape = { list: struct({ crt: 'string' }) };
-/** A list repeats the flag; Talos decodes that from 1.13 on, which is judged elsewhere. */
+/** A list repeats the flag. Talos supports that from 1.13, which is checked elsewhere. */
 export const extraArgs: Shape = { map: 'any' };
 
 const deviceSelector = struct({

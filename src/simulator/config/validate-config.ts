@@ -1,4 +1,4 @@
-/** Judges a whole config as the node does before it accepts it, and reads from it what the machine needs. */
+/** Validates a config as Talos does, and extracts what the machine needs. */
 import { ConfigRefused, parseConfig } from './parse-config';
 import {
   asText,
@@ -102,7 +102,7 @@ function readNodeConfig(text: string, { machine, cluster }: V1Alpha1, parsed: Pa
   };
 }
 
-/** Talos has a version of its own for what is left out; here it is that of the kubelet. */
+/** Omitted versions default to the kubelet's here; Talos has its own defaults. */
 function readComponents(machine: V1Alpha1['machine'], cluster: V1Alpha1['cluster']): ComponentVersions {
   const kubelet = versionOfImage(machine?.kubelet?.image) ?? '0.0.0';
   return {

@@ -56,7 +56,7 @@ export interface MachineView {
   readonly requestId: string;
   readonly site: string;
   readonly state: MachineState;
-  /** Talos's word for what the machine does. */
+  /** The Talos machine stage. */
   readonly stage: string;
   readonly hostname: string;
   readonly cpus: number;

@@ -1,4 +1,4 @@
-/** How members of a cluster describe themselves to each other so that the discovery service cannot read it. */
+/** Encrypts discovery records, so that the service cannot read them. */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
@@ -21,7 +21,7 @@ export function seal(affiliate: Affiliate, clusterSecret: string): Buffer {
   return Buffer.concat([nonce, cipher.update(encode(affiliate)), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** Undefined when another secret sealed it, or nobody did. */
+/** Undefined if it cannot be decrypted. */
 export function unseal(data: Buffer, clusterSecret: string): Affiliate | undefined {
   if (data.length < 28) {
     return undefined;

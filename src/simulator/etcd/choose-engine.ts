@@ -13,7 +13,7 @@ export type EtcdChoice = (typeof ETCD_CHOICES)[number];
 const BBOLT_MAGIC = 'edda0ced';
 
 export class EngineChooser implements EtcdEngine {
-  /** Of new clusters. */
+  /** The engine for new clusters. */
   readonly kind: EtcdEngine['kind'];
   private readonly modelled: ModelledEtcd;
   private real: RealEtcd | undefined;

@@ -1,4 +1,4 @@
-/** One etcd member as the machine that runs it sees it; behind it a real process or the model. */
+/** A machine's etcd member: a real process or the in-memory model. */
 import type { EtcdStore } from './etcd-store';
 
 export interface EtcdMemberInfo {
@@ -28,7 +28,7 @@ export interface EtcdAlarmInfo {
   readonly alarm: 'NOSPACE' | 'CORRUPT';
 }
 
-/** Where a member lives; the same for its whole life. */
+/** A member's fixed location. */
 export interface EtcdSeat {
   readonly name: string;
   readonly dataDir: string;
@@ -41,7 +41,7 @@ export interface EtcdSeat {
 export interface RunningEtcdMember {
   readonly kind: EtcdEngine['kind'];
   readonly memberId: bigint;
-  /** Identity of the etcd cluster, hex: two bootstraps make two of them. */
+  /** The etcd cluster ID, in hex. Each bootstrap creates a new one. */
   readonly etcdClusterId: string;
   readonly store: EtcdStore;
   listMembers(): Promise<EtcdMemberInfo[]>;
@@ -101,7 +101,7 @@ export function clientUrl(seat: EtcdSeat): string {
   return `http://127.0.0.1:${seat.clientPort}`;
 }
 
-/** As real Talos does before it joins: whoever holds my name or my address is an earlier life of mine. */
+/** Like Talos before a join, removes any old member with the same name or address. */
 export async function removeEarlierLife(seat: EtcdSeat, via: RunningEtcdMember): Promise<void> {
   for (const member of await via.listMembers()) {
     if (member.name === seat.name || member.peerUrls.includes(peerUrl(seat))) {

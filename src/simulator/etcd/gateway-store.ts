@@ -95,7 +95,7 @@ export class GatewayStore implements EtcdStore {
           await open(() => undefined);
           return;
         } catch {
-          // the member is between two lives; the next round tells
+          // the member is restarting; retry
         }
       }
     };

@@ -29,7 +29,7 @@ export class ModelledCluster {
   leader = 0n;
   private members: Member[] = [];
   term = 1;
-  /** Running members and what ends them. */
+  /** Running members and their stop callbacks. */
   private readonly running = new Map<string, (why: 'removed') => void>();
 
   constructor(
@@ -101,7 +101,7 @@ export class ModelledCluster {
     }
   }
 
-  /** As etcd with strict reconfiguration checks: not while any voter is away. */
+  /** Like etcd with strict reconfiguration checks, refuses while a voter is down. */
   addLearner(peerUrl: string): bigint {
     this.requireQuorum();
     if (!this.voters().every((voter) => this.running.has(voter.id))) {

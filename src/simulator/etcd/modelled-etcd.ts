@@ -1,4 +1,4 @@
-/** etcd without etcd: one model per cluster, shared by the machines of this process. Needs nothing installed. */
+/** An in-memory etcd model for each cluster, shared by this process's machines. */
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

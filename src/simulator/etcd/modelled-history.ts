@@ -101,7 +101,7 @@ export class ModelledHistory {
       this.rewrite();
     }
     this.journal ??= openSync(this.file, 'a', 0o600);
-    // Synchronous: what a caller was told is written is in the kernel, whatever happens to this process.
+    // Synchronous, so that acknowledged writes survive a process crash.
     writeSync(this.journal, `${JSON.stringify(line)}\n`);
     this.lines += 1;
     this.apply(line);

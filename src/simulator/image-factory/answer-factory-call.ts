@@ -1,4 +1,4 @@
-/** The HTTP interface of the Image Factory, as far as an orchestrator uses it. It asks for no token, as the public one. */
+/** The subset of the Image Factory API that Quorate uses. Like the public one, it needs no token. */
 import type { ImageFactory } from './image-factory';
 
 export interface FactoryAnswer {
@@ -15,7 +15,7 @@ export async function answerFactoryCall(
   if (method === 'POST' && path === 'schematics') {
     return { code: 201, body: { id: factory.register(await readText()) } };
   }
-  // No release is news here: those that Quorate ships are the ones that simulated machines know.
+  // Simulated machines know only the releases that Quorate ships.
   if (method === 'GET' && path === 'versions') {
     return { code: 200, body: [] };
   }

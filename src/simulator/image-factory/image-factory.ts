@@ -1,4 +1,4 @@
-/** The Image Factory of the simulated data centre: it names schematics as the real one does, and makes no images. */
+/** A simulated Image Factory. It computes real schematic IDs, but builds no images. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
@@ -28,7 +28,7 @@ export class ImageFactory {
     }
   }
 
-  /** @throws ZodError for what is no schematic. */
+  /** @throws ZodError for an invalid schematic. */
   register(text: string): string {
     const { customization } = Schematic.parse(parse(text) ?? {});
     const { extraKernelArgs, systemExtensions } = customization;
@@ -50,7 +50,7 @@ export class ImageFactory {
     return id;
   }
 
-  /** Undefined: nobody showed it such a schematic, and there is no image of it. */
+  /** Undefined if the schematic is not registered. */
   extensionsOf(id: string): readonly string[] | undefined {
     return this.schematics.get(id);
   }
@@ -60,7 +60,7 @@ export class ImageFactory {
   }
 }
 
-/** Of an installer that a factory made; undefined for any other image. */
+/** The schematic of a factory installer; undefined for other images. */
 export function schematicOfImage(image: string | undefined): string | undefined {
   return /installer(?:-secureboot)?\/([0-9a-f]{64}):/.exec(image ?? '')?.[1];
 }

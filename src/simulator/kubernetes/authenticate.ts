@@ -1,4 +1,4 @@
-/** Who a request comes from: the subject of a client certificate that the cluster's CA signed, or nobody. */
+/** Authenticates a request by a client certificate from the cluster's CA. */
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { StatusError } from './status-error';

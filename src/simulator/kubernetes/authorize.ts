@@ -1,4 +1,4 @@
-/** What a user may do: masters everything, viewers read all but secrets, everybody ask about themselves. */
+/** Masters may do everything, viewers read all but Secrets, and any user may run self-reviews. */
 import { MASTERS, type KubeUser } from './authenticate';
 import type { ResourceRequest } from './parse-request-path';
 import { StatusError } from './status-error';

@@ -1,4 +1,4 @@
-/** What Talos makes in the Kubernetes of a new cluster: CoreDNS and flannel by its own version, kube-proxy by its config. */
+/** Talos's bootstrap manifests: CoreDNS and flannel by Talos version, kube-proxy by config. */
 import type { KubeObject } from './kube-object';
 import { kubeProxyDaemonSet } from './kube-proxy';
 import { CONTROL_PLANE_ROLE } from './node-objects';
@@ -71,7 +71,7 @@ const coreDns = (talosMinor: number): KubeObject => ({
   status: {},
 });
 
-/** By the names that Talos has for them. */
+/** Keyed by their Talos names. */
 export const bootstrapManifests = (
   talosMinor: number,
   proxyVersion: string,

@@ -25,7 +25,7 @@ async function removeAll(
 ): Promise<void> {
   const { items } = await registry.list(kind, namespace);
   for (const { metadata } of items.filter(selected)) {
-    // Somebody else may have deleted it meanwhile, which is as good.
+    // Ignore a concurrent deletion.
     await registry.remove(kind, metadata.namespace, metadata.name ?? '').catch(ignoreNotFound);
   }
 }

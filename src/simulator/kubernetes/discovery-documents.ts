@@ -78,7 +78,7 @@ export function discoveryDocument(pathname: string): JsonObject | undefined {
     : { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(named) };
 }
 
-/** `v1.36.0` and what hangs on it, as `kubectl version` shows it. */
+/** The version document that `kubectl version` shows. */
 export function versionDocument(kubernetesVersion: string): JsonObject {
   const [major, minor] = kubernetesVersion.split('.');
   return {

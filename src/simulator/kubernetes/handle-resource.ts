@@ -1,4 +1,4 @@
-/** From an HTTP request about objects to the verb of Kubernetes that it means, and its answer. */
+/** Dispatches an HTTP request to its Kubernetes verb. */
 import { authorize, isAllowed, type Verb } from './authorize';
 import { evictPod } from './evict-pod';
 import { deleteCollection, deleteObject } from './delete-objects';

@@ -1,4 +1,4 @@
-/** The shape that every Kubernetes object shares; what lies below is carried, not understood. */
+/** The fields common to all Kubernetes objects. Others are opaque. */
 
 export interface ObjectMeta {
   name?: string;

@@ -1,4 +1,4 @@
-/** The DaemonSet that Talos makes once, when a cluster is new: whoever wants another kube-proxy changes it there. */
+/** The kube-proxy DaemonSet, which Talos creates once and never updates. */
 import { isJsonObject, type KubeObject } from './kube-object';
 import type { Registry } from './registry';
 import { resourceKind } from './resource-kinds';
@@ -31,7 +31,7 @@ export function kubeProxyDaemonSet(version: string): KubeObject {
   };
 }
 
-/** What its pods run; as the node itself where nobody has made it yet. */
+/** The DaemonSet's image, or the node's version if it does not exist yet. */
 export async function kubeProxyImage(registry: Registry, version: string): Promise<string> {
   const found = await registry.get(resourceKind('daemonsets'), NAMESPACE, NAME).catch(() => undefined);
   const template = isJsonObject(found?.['spec']) ? found['spec']['template'] : undefined;

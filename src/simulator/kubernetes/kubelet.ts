@@ -1,4 +1,4 @@
-/** The kubelet of one simulated machine: registers its Node and pods, and says by its lease that it lives. */
+/** A simulated kubelet: registers its Node and pods, and renews its lease. */
 import type { EtcdStore } from '../etcd/etcd-store';
 import type { KubeObject } from './kube-object';
 import { isJsonObject } from './kube-object';
@@ -41,7 +41,7 @@ class SimulatedKubelet implements Kubelet {
 
   start(): void {
     this.running = this.beat().catch(() => {
-      // No quorum: whoever looks sees the lease grow old, and the next beat tries again.
+      // No quorum: the lease ages until the next renewal succeeds.
     });
     void this.running.then(() => {
       if (!this.stopped) {
@@ -128,13 +128,13 @@ class SimulatedKubelet implements Kubelet {
   }
 }
 
-/** Taken over from before: what people did to the Node (labels, cordon). Refreshed: what the kubelet knows. */
+/** Keeps user changes to the Node (labels, cordon), and refreshes the kubelet's fields. */
 function rejoined(current: KubeObject, fresh: KubeObject): KubeObject {
   const labels = { ...current.metadata.labels, ...fresh.metadata.labels };
   return { ...current, metadata: { ...current.metadata, labels }, status: fresh['status'] };
 }
 
-/** Pods of other nodes keep what they have; that is the case of those which run once per cluster. */
+/** Leaves pods on other nodes unchanged, such as cluster-wide add-ons. */
 function restarted(current: KubeObject, fresh: KubeObject): KubeObject {
   const [old, spec] = [current['spec'], fresh['spec']];
   const elsewhere = isJsonObject(old) && isJsonObject(spec) && old['nodeName'] !== spec['nodeName'];

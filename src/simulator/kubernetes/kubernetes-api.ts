@@ -29,7 +29,7 @@ export interface KubernetesApiOptions {
   readonly caKeyPem: string;
   /** Other CAs whose clients it serves, PEM. */
   readonly acceptedCas?: readonly string[];
-  /** What Talos makes in its cluster where it is not there. */
+  /** The bootstrap manifests, created if missing. */
   readonly manifests: readonly KubeObject[];
   /** Besides the names that every API server carries. */
   readonly certSans: readonly string[];

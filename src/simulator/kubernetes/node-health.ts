@@ -27,7 +27,7 @@ function judged(condition: JsonObject, verdict: Judgement, silentSince: string):
   return { ...condition, ...verdict, lastTransitionTime };
 }
 
-/** A Node without a lease is left as it is: nobody has promised to renew one. */
+/** A Node without a lease is left unchanged. */
 export function withLeaseHealth(node: KubeObject, lease: KubeObject | undefined, now: number): KubeObject {
   const renewed = Date.parse(textAt(lease, 'spec.renewTime') ?? '');
   const status = node['status'];

@@ -13,7 +13,7 @@ export interface SimulatedNode {
   readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
   /** Without a leading v, like the next one. */
   readonly kubernetesVersion: string;
-  /** Of the static pods, by name; absent: as the kubelet. */
+  /** Static pod versions by name; the kubelet's by default. */
   readonly podVersions?: Readonly<Record<string, string>>;
   readonly talosVersion: string;
   readonly cpus: number;

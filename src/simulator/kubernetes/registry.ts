@@ -55,7 +55,7 @@ export class Registry {
     }
   }
 
-  /** For what must exist, whoever comes first: true when this call made it. */
+  /** Returns true if this call created the object. */
   async createIfAbsent(kind: ResourceKind, object: KubeObject): Promise<boolean> {
     const { namespace, name = '' } = object.metadata;
     if ((await this.stored(kind, namespace, name)) !== undefined) {
@@ -72,10 +72,7 @@ export class Registry {
     }
   }
 
-  /**
-   * Reads, changes and writes, again when somebody was faster. A change that carries the resourceVersion which its
-   * author saw is refused when that is no longer the current one.
-   */
+  /** Read-modify-write, retried on conflict. A change with a stale resourceVersion is rejected. */
   async modify(
     kind: ResourceKind,
     namespace: string | undefined,

@@ -57,7 +57,7 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   kind('rbac.authorization.k8s.io/v1', 'RoleBinding', 'rolebindings'),
 ];
 
-/** Questions about oneself: answered, never stored. */
+/** Self-review kinds, which are never stored. */
 export const REVIEW_KINDS: readonly ResourceKind[] = [
   kind('authentication.k8s.io/v1', 'SelfSubjectReview', 'selfsubjectreviews', { cluster: true }),
   kind('authorization.k8s.io/v1', 'SelfSubjectAccessReview', 'selfsubjectaccessreviews', { cluster: true }),

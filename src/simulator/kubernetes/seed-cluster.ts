@@ -1,4 +1,4 @@
-/** What a fresh cluster contains before anybody asks: namespaces, the service of its API, and what Talos makes in it. */
+/** A new cluster's initial objects: namespaces, the API's Service and the bootstrap manifests. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { SYSTEM_NAMESPACES } from './delete-objects';
 import type { KubeObject } from './kube-object';
@@ -33,7 +33,7 @@ const KUBERNETES_SERVICE: KubeObject = {
   status: { loadBalancer: {} },
 };
 
-/** As the machines of Talos do at each start: what is there already stays as it is, however old. */
+/** Like Talos at each boot, creates only missing objects. */
 async function seedOnce(registry: Registry, manifests: readonly KubeObject[]): Promise<void> {
   for (const name of SYSTEM_NAMESPACES) {
     await registry.createIfAbsent(resourceKind('namespaces'), namespace(name));

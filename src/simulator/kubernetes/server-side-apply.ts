@@ -104,7 +104,7 @@ export function applyConfiguration(
   return { ...merged, metadata: { ...merged.metadata, managedFields: [...others, mine] } };
 }
 
-/** Any other write than an apply: what it changes is its author's from then on. */
+/** For writes other than apply: the writer owns the fields that it changes. */
 export function keepAccount(
   before: KubeObject | undefined,
   after: KubeObject,

@@ -1,4 +1,4 @@
-/** Refusals of the Kubernetes API in its own words: `kind: Status`, with the reasons that clients match on. */
+/** Kubernetes API errors: `kind: Status`, with the reasons that clients match on. */
 import type { JsonObject } from './kube-object';
 
 const CODES = {

@@ -14,7 +14,7 @@ import { StatusError } from './status-error';
 type EventType = 'ADDED' | 'MODIFIED' | 'DELETED';
 
 const DEFAULT_TIMEOUT_S = 1800;
-/** A node's readiness also changes by mere silence, which is no event in etcd. */
+/** A lease can expire without an etcd event. */
 const NODE_CHECK_MS = 1000;
 
 export function selectorOf(call: KubeCall): Matcher {
@@ -23,7 +23,7 @@ export function selectorOf(call: KubeCall): Matcher {
   return (object) => byLabel(object) && byField(object);
 }
 
-/** What a client has been told; turns changes in etcd into what they mean for its selection. */
+/** Tracks what a client has seen, and converts etcd changes to events for its selector. */
 class WatchStream {
   private readonly known = new Map<string, KubeObject>();
   private readonly selected: Matcher;

@@ -15,7 +15,7 @@ const PATH_SEGMENT = /^[^/%]{1,253}$/;
 
 const isDryRun = (call: KubeCall): boolean => call.url.searchParams.has('dryRun');
 
-/** Who does not say a name goes by that of the program: `kubectl/v1.36.0 (linux/amd64)`. */
+/** The field manager defaults to the user agent: `kubectl/v1.36.0 (linux/amd64)`. */
 function writeOf({ url, request }: KubeCall, registry: Registry): Write {
   const program = (request.headers['user-agent'] ?? '').split('/')[0];
   const manager = url.searchParams.get('fieldManager') || program || 'unknown';
@@ -94,7 +94,7 @@ export async function postObject(
   return createObject(call, target, keepAccount(undefined, object, writeOf(call, registry)), registry);
 }
 
-/** Nobody changes who an object is, and `/status` touches nothing but the status (nor the object the status). */
+/** Keeps the identity immutable. `/status` changes only the status, and other writes never do. */
 function guarded(current: KubeObject, next: KubeObject, target: ResourceRequest): KubeObject {
   const { name, namespace, uid, creationTimestamp } = current.metadata;
   if (next.metadata.name !== undefined && next.metadata.name !== name) {

@@ -1,6 +1,6 @@
 /**
- * The listener of a machine: TLS on its port, then gRPC. TLS is terminated here and the connection handed to grpc-js,
- * because only so can the certificate change without a new server, and a wrong client fail in the handshake.
+ * A machine's gRPC listener. TLS is terminated before grpc-js, so that certificates can change without a restart and invalid
+ * clients fail in the handshake.
  */
 import { ServerCredentials, type Server } from '@grpc/grpc-js';
 import { createServer, type PeerCertificate, type Server as TlsServer, type TLSSocket } from 'node:tls';
@@ -16,7 +16,7 @@ export interface ProxyKeys extends KeyPairPem {
 
 interface Listener {
   readonly tls: TlsServer;
-  /** One for each opening: what it drains, it ends after a while, and with it whatever came in since. */
+  /** A new one for each start, because draining closes all its connections after a delay. */
   readonly injector: ReturnType<Server['createConnectionInjector']>;
 }
 
@@ -75,7 +75,7 @@ export class Apid {
     const { tls, injector } = listener;
     const closed = new Promise<void>((resolve) => tls.close(() => resolve()));
     if (how === 'graceful') {
-      // Answers are written by turns of the event loop: those of the call that takes the machine down come first.
+      // Yield, so that the response to the shutdown call is written first.
       await new Promise((resolve) => setImmediate(resolve));
       injector.drain(DRAIN_MS);
       await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, DRAIN_MS).unref())]);
@@ -88,7 +88,7 @@ export class Apid {
     injector.destroy();
   }
 
-  /** For good. */
+  /** Closes permanently. */
   async dispose(): Promise<void> {
     await this.close('kill');
     this.server.forceShutdown();

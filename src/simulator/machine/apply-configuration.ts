@@ -1,4 +1,4 @@
-/** ApplyConfiguration: judged first, then installed, taken over live, or taken over by a reboot. */
+/** ApplyConfiguration: validates a config, then installs it, applies it live, or reboots. */
 import { createPatch } from 'diff';
 import { ConfigRefused } from '../config/parse-config';
 import { checkConfig, type Judgement } from '../config/validate-config';

@@ -1,4 +1,4 @@
-/** The resources that a machine shows, computed when somebody looks; YAML as Talos writes it, protobuf where it is easy. */
+/** A machine's COSI resources, computed on request: Talos's YAML, plus protobuf for simple ones. */
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { discoveredVolumes, diskViews, systemDiskOf } from './disks';
 import { unmetConditions } from './machine-health';
@@ -95,13 +95,13 @@ async function staticPods({ kube, hostname }: Machine): Promise<ResourceView[]> 
   }));
 }
 
-/** Of a control plane alone; each is shown as the list of its objects. */
+/** Control planes only. Each manifest is a list of objects. */
 async function manifests({ config, kube }: Machine): Promise<ResourceView[]> {
   const made = config?.role === 'controlplane' ? kube?.manifests() : undefined;
   return Object.entries(made ?? {}).map(([id, objects]) => ({ id, spec: objects }));
 }
 
-/** A factory writes the id of the schematic down as one more extension, the last. */
+/** The Image Factory records the schematic ID as the last extension. */
 async function extensionStatuses({ schematicId, world }: Machine): Promise<ResourceView[]> {
   const extensions = (world.imageFactory.extensionsOf(schematicId) ?? []).map((name) => ({
     name: name.slice(name.lastIndexOf('/') + 1),

@@ -63,7 +63,7 @@ export class EtcdService {
     this.world.notifier.notify(clusterTopic(this.config));
   }
 
-  /** The snapshot lies beside the data until a bootstrap asks for it; another one takes its place. */
+  /** Stores the snapshot until bootstrap, replacing any earlier one. */
   async upload(parts: AsyncIterable<{ readonly bytes: Buffer }>): Promise<void> {
     if (this.state !== 'Preparing') {
       throw failedPrecondition('etcd service is not ready for recovery yet');
@@ -117,7 +117,7 @@ export class EtcdService {
     await member?.stop(how);
   }
 
-  /** etcd wants all members to have been connected for a while: real Talos, too, tries for some minutes. */
+  /** etcd requires all members to have been connected for a while, so Talos retries for minutes too. */
   private async removeItself(member: RunningEtcdMember): Promise<void> {
     for (const end = Date.now() + LEAVE_DEADLINE_MS; ; ) {
       try {
@@ -168,7 +168,7 @@ export class EtcdService {
     }
   }
 
-  /** One learner at a time: who is refused waits until the other one is promoted. */
+  /** etcd allows one learner at a time, so others wait until it is promoted. */
   private async tryJoin(signal: AbortSignal): Promise<RunningEtcdMember | undefined> {
     for (const peer of this.world.controlPlanes(this.config, this.machine)) {
       const via = peer.etcd?.member;
@@ -211,7 +211,7 @@ export class EtcdService {
         this.world.log(this.machine.record.ref, `etcd: service stopped (${why})`);
         this.machine.etcdLost();
         this.crashes += 1;
-        // A member that was removed cannot come back; real Talos tries again and again, to the same end.
+        // A removed member cannot return; real Talos retries without success.
         if (why === 'removed' || this.crashes > MAX_CRASHES) {
           return;
         }

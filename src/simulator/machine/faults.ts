@@ -1,4 +1,4 @@
-/** What can be made to go wrong with one machine. Small on purpose: each is one thing that happens in real life. */
+/** Faults that can be injected into a machine. */
 
 export const FAULT_KINDS = [
   'unreachable',
@@ -18,7 +18,7 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
  */
 export interface Fault {
   readonly kind: FaultKind;
-  /** Of `slow`. */
+  /** The delay of `slow`. */
   readonly delayMs?: number;
 }
 

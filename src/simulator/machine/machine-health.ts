@@ -1,4 +1,4 @@
-/** Which services a machine runs, how they are, and what keeps it from being ready. */
+/** A machine's services, their health, and its unmet readiness conditions. */
 import type { Machine } from './machine-world';
 
 export interface ServiceReport {
@@ -67,7 +67,7 @@ async function reportEtcd({ etcd }: Machine): Promise<ServiceReport> {
   }
 }
 
-/** Judged in the stages booting and running only; elsewhere Talos calls itself ready. */
+/** Evaluated only while booting or running. In other stages Talos reports ready. */
 export async function unmetConditions(machine: Machine): Promise<UnmetCondition[]> {
   if (machine.stage !== 'booting' && machine.stage !== 'running') {
     return [];

@@ -1,4 +1,4 @@
-/** What is known of a machine between two lives of the simulator; its config and etcd data lie beside it. */
+/** A machine's state across simulator restarts. Its config and etcd data are stored next to it. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { MachineDisk } from '../control-api/control-api-types';
@@ -25,19 +25,19 @@ export interface MachineRecord {
   readonly disks?: readonly MachineDisk[];
   /** The disk that Talos was installed to. */
   systemDisk?: string;
-  /** Of the image it was made from, without v. */
+  /** The boot image's version, without v. */
   readonly talosVersion: string;
   readonly schematicId: string;
   readonly kernelArgs?: readonly string[];
-  /** Of its encrypted volumes, in place of LUKS headers. */
+  /** Stands in for the LUKS headers of encrypted volumes. */
   keySlots?: readonly Readonly<Record<'volume' | 'endpoint' | 'sealed' | 'digest', string>>[];
   readonly ports: MachinePorts;
   readonly createdAt: string;
   /** What the installer wrote to the disk; absent before. */
   installedVersion?: string;
-  /** Of the image that it was installed from; '' when no factory made it. */
+  /** The installed image's schematic; '' if not from a factory. */
   installedSchematic?: string;
-  /** Another system that the disk boots from the next time. */
+  /** The system that the next boot will start. */
   written?: { readonly version: string; readonly schematic: string };
   power: 'on' | 'off';
   /** No operating system left on the disk: it does not come back. */

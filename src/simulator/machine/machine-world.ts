@@ -1,4 +1,4 @@
-/** What a machine finds around it: the rest of the simulated data centre. */
+/** The simulator's services that a machine uses. */
 import type { DiscoveryClients } from '../discovery/discovery-clients';
 import type { EtcdEngine } from '../etcd/etcd-engine';
 import type { NodeConfig } from '../config/node-config';
@@ -40,7 +40,7 @@ export interface MachineWorld {
   log(machine: string, text: string): void;
 }
 
-/** Everything in the same cluster waits and wakes on this. */
+/** The notification topic shared by a cluster's machines. */
 export function clusterTopic(config: NodeConfig): string {
   return config.clusterId === '' ? config.endpoint.href : config.clusterId;
 }

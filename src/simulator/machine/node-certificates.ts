@@ -1,4 +1,4 @@
-/** The keys of a node's listener: a control plane signs for itself, a worker asks the trustd of one, with its token. */
+/** A node's server certificate: a control plane signs its own, and a worker asks trustd. */
 import type { NodeConfig } from '../config/node-config';
 import { apidCertificate, type Issuer } from '../pki/certificates';
 import type { ProxyKeys } from './apid';

@@ -1,4 +1,4 @@
-/** Who a node is: the identity that lives on STATE, and the hostname that follows from it when the config names none. */
+/** A node's identity on STATE, and the default hostname derived from it. */
 import { createHash, randomBytes } from 'node:crypto';
 
 const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';

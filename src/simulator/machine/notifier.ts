@@ -13,7 +13,7 @@ export class Notifier {
     this.emitter.emit(topic);
   }
 
-  /** Take it before looking; what changes after that ends the wait at once. */
+  /** Read before checking a condition, so that later changes end the wait at once. */
   version(topic: string): number {
     return this.versions.get(topic) ?? 0;
   }

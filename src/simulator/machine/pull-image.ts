@@ -1,4 +1,4 @@
-/** Images as a registry has them: what looks like no release of anything is not found there. */
+/** Simulates image pulls. An implausible version is not found. */
 import { status } from '@grpc/grpc-js';
 import { versionOfInstaller } from '../config/check-installer';
 import { versionOfImage } from '../config/node-config';
@@ -12,7 +12,7 @@ import {
   type ContainerdInstance,
 } from '../../generated/proto/talos/common/common';
 
-/** No minor of Kubernetes or Talos ever had as many. */
+/** More patch releases than any Kubernetes or Talos minor has had. */
 const TOO_MANY_PATCHES = 30;
 
 /** Talos runs two containerd instances, each with namespaces, and an image is present only where it was pulled. */

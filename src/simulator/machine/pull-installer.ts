@@ -1,4 +1,4 @@
-/** An image can be pulled when somebody made it: a factory has none of a schematic that it was never shown. */
+/** Pulls an installer. A factory image needs a registered schematic. */
 import { EMPTY_SCHEMATIC, schematicOfImage } from '../image-factory/image-factory';
 import type { MachineWorld } from './machine-world';
 import { TalosError } from './talos-error';

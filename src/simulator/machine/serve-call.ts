@@ -16,7 +16,7 @@ const DEFAULT_DELAY_MS = 3_000;
 
 type Call = Pick<ServerUnaryCall<unknown, unknown>, 'metadata' | 'getPeer'>;
 
-/** Resolves with who calls; never when the machine hangs. */
+/** Resolves with the caller, or never if the machine hangs. */
 async function admit(machine: Machine, method: string, call: Call): Promise<Caller> {
   const { fault } = machine;
   if (fault.kind === 'hang') {
@@ -67,7 +67,7 @@ export function serverStream<Request, Response>(
   };
 }
 
-/** No faster than the caller reads; whoever hangs up ends it. */
+/** Writes with backpressure until the caller disconnects. */
 async function writeAll<Response>(
   call: ServerWritableStream<unknown, Response>,
   responses: Iterable<Response> | AsyncIterable<Response>,

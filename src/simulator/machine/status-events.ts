@@ -1,4 +1,4 @@
-/** Of the events of a machine the one kind that `talosctl reboot` waits for: its stage, and whether it is ready. */
+/** Machine status events, which `talosctl reboot` waits for. */
 import type { Event } from '../../generated/proto/talos/machine/machine';
 import { machineStatus } from './cosi-specs';
 import { pause } from './notifier';

@@ -64,7 +64,7 @@ export async function apidCertificate(
     publicKey: keys.publicKey as never,
     signingKey: key as never,
     signingAlgorithm: algorithm,
-    // Two authorities of one name can be told apart by it alone, while one replaces the other.
+    // The key identifier distinguishes two CAs with the same name during a rotation.
     extensions: [...serverExtensions(names), await x509.AuthorityKeyIdentifierExtension.create(issuer)],
   });
   return { certPem: certificate.toString('pem'), keyPem: await exportKey(keys.privateKey) };

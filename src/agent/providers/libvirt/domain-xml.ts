@@ -1,9 +1,9 @@
-/** A virtual machine as libvirt defines it: it boots the image of Talos until its own disk has a system. */
+/** The libvirt domain of a machine. It boots the Talos image until its disk has a system. */
 import type { MachineShape } from '../../sdk/infra-provider';
 
 export interface DomainFields {
   readonly name: string;
-  /** The machine tells it as its own (SMBIOS). */
+  /** The machine's SMBIOS UUID. */
   readonly id: string;
   readonly shape: MachineShape;
   readonly network: string;
@@ -11,7 +11,7 @@ export interface DomainFields {
   readonly imageFile: string;
 }
 
-/** Locally administered, and the same for a machine whenever it is asked for. */
+/** A stable, locally administered MAC address. */
 export const macOf = (id: string): string => ['52', ...(id.slice(-10).match(/../g) ?? [])].join(':');
 
 export function domainXml({ name, id, shape, network, diskFile, imageFile }: DomainFields): string {

@@ -1,19 +1,19 @@
-/** Whether a host has room for one more machine. What was promised counts, used or not: too much of it kills machines later. */
+/** Checks host capacity. Counts allocated resources, used or not, because overcommit kills machines later. */
 import { ProviderError, type MachineShape } from '../../sdk/infra-provider';
 
 export interface HostRoom {
   readonly cpus: number;
   readonly memoryBytes: number;
-  /** To all its machines, also to those that are off. */
+  /** Allocated to all machines, including stopped ones. */
   readonly promisedMemoryBytes: number;
-  /** Promised to no machine. */
+  /** Not allocated to any machine. */
   readonly freeDiskBytes: number;
 }
 
-/** The rest is the host's own, and what QEMU needs beside the memory of its machines. */
+/** The remaining memory is for the host and QEMU overhead. */
 const SHARE_FOR_MACHINES = 0.9;
 
-/** @throws ProviderError CAPACITY_DEPLETED until machines go away; INVALID_CONFIG where the host is too small for good. */
+/** @throws ProviderError CAPACITY_DEPLETED if the host is full; INVALID_CONFIG if the machine can never fit. */
 export function requireRoom({ cpus, memoryBytes, diskBytes }: MachineShape, host: HostRoom): void {
   const room = host.memoryBytes * SHARE_FOR_MACHINES;
   if (cpus > host.cpus || memoryBytes > room) {

@@ -1,14 +1,14 @@
-/** What a host with libvirt has, in the words of virsh; and the reservations of its network. */
+/** Reads a libvirt host's domains, DHCP leases and reservations through virsh. */
 import type { HostRoom } from './host-room';
 import type { Virsh } from './virsh';
 
-/** Machines by MAC address, to their IPv4 addresses. */
+/** IPv4 addresses by MAC address. */
 export type Addresses = ReadonlyMap<string, string>;
 
 export class LibvirtHost {
   constructor(
     private readonly virsh: Virsh,
-    /** Of libvirt, with DHCP. */
+    /** A libvirt network with DHCP. */
     readonly network: string,
   ) {}
 
@@ -16,7 +16,7 @@ export class LibvirtHost {
     return this.virsh.run(command, signal);
   }
 
-  /** Names by UUID, also of machines that are off and of those that are not ours. */
+  /** Domain names by UUID, including stopped and foreign domains. */
   async domains(signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
     const text = await this.run(signal, 'list', '--all', '--uuid', '--name');
     return new Map(
@@ -40,7 +40,7 @@ export class LibvirtHost {
     };
   }
 
-  /** What DHCP gave out, the newest lease of each machine. */
+  /** The newest DHCP lease of each machine. */
   async leases(signal: AbortSignal): Promise<Addresses> {
     const lines = (await this.run(signal, 'net-dhcp-leases', this.network)).split('\n').sort();
     return new Map(

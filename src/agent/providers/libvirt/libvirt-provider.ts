@@ -1,7 +1,6 @@
 /**
- * Virtual machines of one Linux host with KVM and libvirt. The agent runs on that host and works with `virsh` and the files of
- * the machines. A machine has the id of its request as its UUID, and its files and its MAC address follow from that: by it a
- * half-made one is found again, and nothing is written down elsewhere.
+ * KVM machines on the agent's own host, managed with `virsh`. A machine's UUID is its request ID, and its file names and MAC
+ * address derive from it. So a partly created machine is found again without stored state.
  */
 import { connect } from 'node:net';
 import {
@@ -35,7 +34,7 @@ export interface LibvirtProviderOptions {
   readonly images: Pick<TalosImages, 'take'>;
   /** A DNS label: separates the fleets of several providers on one host. */
   readonly site: string;
-  /** Of libvirt, with DHCP. */
+  /** A libvirt network with DHCP. */
   readonly network: string;
   /** For the disks. */
   readonly directory: string;
@@ -50,7 +49,7 @@ export class LibvirtProvider implements InfraProvider {
   readonly powerControl: LibvirtPower;
   private readonly host: LibvirtHost;
   private readonly files: MachineFiles;
-  /** What is free is counted and taken by one at a time. */
+  /** Serializes capacity checks and allocation. */
   private making: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: LibvirtProviderOptions) {
@@ -98,7 +97,7 @@ export class LibvirtProvider implements InfraProvider {
     if (keepDiskSeconds !== undefined) {
       await this.files.keepDisk(id, keepDiskSeconds);
     }
-    // Also what an attempt left that ended half-way.
+    // Also removes the files of an interrupted attempt.
     await this.files.remove(id);
     const address = (await this.host.reservations(signal)).get(macOf(id));
     if (address !== undefined) {
@@ -146,7 +145,7 @@ export class LibvirtProvider implements InfraProvider {
       await this.host.run(signal, 'destroy', id);
     }
     if (!(await this.host.isOn(id, signal))) {
-      // After a restart of the host as well.
+      // Start the machine after a host reboot too.
       await this.host.run(signal, 'autostart', id);
       await this.host.run(signal, 'start', id);
     }
@@ -167,19 +166,19 @@ export class LibvirtProvider implements InfraProvider {
     throw new ProviderError('DEPENDENCY', message);
   }
 
-  /** Members of etcd know one another by address: what a machine was given first it keeps. */
+  /** Reserves the machine's first address, because etcd peers depend on it. */
   private async keepAddress(id: string, address: string, signal: AbortSignal): Promise<void> {
     if (!(await this.host.reservations(signal)).has(macOf(id))) {
       await this.host.reserve('add', macOf(id), address, signal);
     }
   }
 
-  /** By MAC address; what is reserved counts more than what was leased once. */
+  /** Addresses by MAC. Reservations override leases. */
   private async addresses(signal: AbortSignal): Promise<Addresses> {
     return new Map([...(await this.host.leases(signal)), ...(await this.host.reservations(signal))]);
   }
 
-  /** Not here is not gone: the agent of another host may have made it. */
+  /** A machine that is missing here may exist on another agent's host. */
   private async refuseElsewhere({ id, machineRef }: WorkRequest, signal: AbortSignal): Promise<void> {
     const isOurs = machineRef === undefined || machineRef.startsWith(`${this.options.site}.`);
     if (!isOurs && !(await this.host.domains(signal)).has(id)) {

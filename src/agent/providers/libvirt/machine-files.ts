@@ -1,4 +1,4 @@
-/** The files of machines, all in one directory. Disks are sparse: they take what was written to them. */
+/** Machine files, all in one directory. Disks are sparse. */
 import { open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ProviderError } from '../../sdk/infra-provider';
@@ -13,7 +13,7 @@ export class MachineFiles {
     return path.join(this.directory, `quorate-${encodeURIComponent(id)}.raw`);
   }
 
-  /** Free in the file system, less what the disks of other machines may still grow by. */
+  /** Free space, minus the possible growth of other machines' disks. */
   async freeBytes(id: string): Promise<number> {
     return this.told(async () => {
       const { bavail, bsize } = await statfs(this.directory);
@@ -26,7 +26,7 @@ export class MachineFiles {
     });
   }
 
-  /** A disk that is there keeps what is on it. */
+  /** Leaves an existing disk unchanged. */
   async makeDisk(id: string, bytes: number): Promise<void> {
     await this.told(async () => {
       const disk = await open(this.diskOf(id), 'a', 0o600);
@@ -34,7 +34,7 @@ export class MachineFiles {
     });
   }
 
-  /** For virsh, which cannot read the standard input that Node gives it. Resolves to the file. */
+  /** Returns the file's path. virsh cannot read the standard input that Node provides. */
   async writeDefinition(id: string, xml: string): Promise<string> {
     const file = this.definitionOf(id);
     await this.told(() => writeFile(file, xml));

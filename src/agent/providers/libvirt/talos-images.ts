@@ -1,4 +1,4 @@
-/** Boot images of Talos, fetched from an Image Factory once and kept beside the disks of the machines. */
+/** Downloads Talos boot images from an Image Factory, and caches them next to the disks. */
 import { createWriteStream } from 'node:fs';
 import { access, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { ProviderError } from '../../sdk/infra-provider';
 import { wordsOf } from '../../sdk/provider-connection';
 
-/** For some hundred megabytes over a slow line. */
+/** Enough for a few hundred megabytes on a slow link. */
 const LIMIT_MS = 20 * 60_000;
 
 export class TalosImages {
@@ -15,8 +15,8 @@ export class TalosImages {
   private readonly fetching = new Map<string, Promise<string>>();
 
   /**
-   * @param factory for instance `https://factory.talos.dev`
-   * @param site of the agent: others on the host may fetch the same image into the same directory
+   * @param factory such as `https://factory.talos.dev`
+   * @param site separates this agent's downloads from those of other agents on the host
    */
   constructor(
     factory: string,
@@ -26,7 +26,7 @@ export class TalosImages {
     this.factory = factory.replace(/\/+$/, '');
   }
 
-  /** Resolves to the file, which is whole whenever it exists. */
+  /** Returns the image's path. The file exists only when complete. */
   async take(schematicId: string, talosVersion: string): Promise<string> {
     const [schematic, version] = [schematicId, talosVersion].map(encodeURIComponent);
     const file = path.join(this.directory, `talos-${version}-${schematic}.iso`);
@@ -37,7 +37,7 @@ export class TalosImages {
     if (isThere) {
       return file;
     }
-    // Several machines ask at once. The download outlives the lease of the first: the next attempt wants it too.
+    // Machines share the download. It continues after a lost lease, because the next attempt needs it.
     const url = `${this.factory}/image/${schematic}/v${version}/metal-amd64.iso`;
     const running = this.fetching.get(file) ?? this.fetch(url, file);
     this.fetching.set(file, running);
@@ -45,7 +45,7 @@ export class TalosImages {
   }
 
   private async fetch(url: string, file: string): Promise<string> {
-    // What an agent left that was killed is written over by the next one.
+    // Overwrites any partial download from a killed agent.
     const part = `${file}.${this.site}.part`;
     try {
       const response = await fetch(url, { signal: AbortSignal.timeout(LIMIT_MS) });

@@ -1,4 +1,4 @@
-/** libvirt's own command line, on the host that the machines run on. Its failures are failures of a dependency. */
+/** Runs virsh on the machines' host. Failures are dependency errors. */
 import { execFile } from 'node:child_process';
 import { ProviderError } from '../../sdk/infra-provider';
 import { reasonOf, throwIfAborted } from '../../sdk/wait';
@@ -12,8 +12,8 @@ export interface Virsh {
 
 export class VirshCommand implements Virsh {
   /**
-   * @param uri for instance `qemu:///system`
-   * @param searchPath PATH, and all that it is to know of our environment
+   * @param uri such as `qemu:///system`
+   * @param searchPath PATH, the only variable that virsh inherits
    */
   constructor(
     private readonly uri: string,
@@ -22,7 +22,7 @@ export class VirshCommand implements Virsh {
 
   async run(args: readonly string[], signal: AbortSignal): Promise<string> {
     throwIfAborted(signal);
-    // Its words are read, and told on: in one language.
+    // Fix the locale, because the output is parsed and reported.
     const options = { env: { PATH: this.searchPath, LC_ALL: 'C' }, signal, timeout: TIMEOUT_MS };
     return new Promise((resolve, reject) => {
       execFile('virsh', ['--connect', this.uri, ...args], options, (error, printed, complaint) => {

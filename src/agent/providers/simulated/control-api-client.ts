@@ -1,4 +1,4 @@
-/** HTTP client of the simulated cloud's control API. Its failures are failures of a dependency. */
+/** HTTP client of the simulator's control API. Failures are dependency errors. */
 import type { ControlApiProblem } from '../../../simulator/control-api/control-api-types';
 import { ProviderError } from '../../sdk/infra-provider';
 import { throwIfAborted } from '../../sdk/wait';
@@ -15,7 +15,7 @@ export class ControlApiClient {
     this.base = url.replace(/\/+$/, '');
   }
 
-  /** Undefined: there is no such thing. */
+  /** Undefined if the resource is not found. */
   async call<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T | undefined> {
     let response: Response;
     let text: string;
@@ -40,7 +40,7 @@ export class ControlApiClient {
     return text === '' ? undefined : (parse(text) as T);
   }
 
-  /** For what always has an answer. */
+  /** Like `call`, for resources that must exist. */
   async expect<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T> {
     const answer = await this.call<T>(method, path, signal, body);
     if (answer === undefined) {

@@ -47,7 +47,7 @@ export class SimulatedProvider implements InfraProvider {
   }
 
   async provision({ request, signal, progress }: Work): Promise<ProvisionedMachine> {
-    // The name alone decides: a second attempt, of whatever agent, meets the machine of the first.
+    // The reference is deterministic, so any retry finds the same machine.
     const ref = refOf(request);
     await progress('create-machine', 1, STEPS, 'Creating the machine', ref);
     throwIfAborted(signal);
@@ -61,7 +61,7 @@ export class SimulatedProvider implements InfraProvider {
     const ref = refOf(request);
     const machine = await this.api.call<MachineView>('GET', path(ref), signal);
     if (machine === undefined || !this.isOurs(machine, request)) {
-      return; // what has the name is another's: ours was never made
+      return; // the name belongs to another machine; ours was never created
     }
     throwIfAborted(signal);
     const { onlyIfStopped = false, keepDiskSeconds = 0 } = request;
@@ -122,7 +122,7 @@ export class SimulatedProvider implements InfraProvider {
     }
   }
 
-  /** Two providers may have given the same name. */
+  /** Two providers may use the same name. */
   private isOurs(machine: MachineView, request: Pick<WorkRequest, 'id'>): boolean {
     return (
       machine.site === this.options.site && (machine.requestId === '' || machine.requestId === request.id)

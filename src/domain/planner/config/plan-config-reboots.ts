@@ -1,6 +1,6 @@
 /**
- * Configs that need a reboot, by the rules of an upgrade: followers first, the etcd leader
- * last, then the worker sets by name, each drained before. What was sent is followed up where upgrades are (`planTalosUpgrade`).
+ * Rolls out configs that need a reboot, like an upgrade: followers, the etcd leader, then worker sets by name, each drained
+ * first. `planTalosUpgrade` tracks the outcome.
  */
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {

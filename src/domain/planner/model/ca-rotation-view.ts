@@ -1,7 +1,7 @@
 import type { Hold } from '../../shared/hold';
 
 export interface CaRotationView extends Hold {
-  /** Of `ROTATION_PHASES`; absent: it has not begun. */
+  /** Phases left of `ROTATION_PHASES`; absent before the start. */
   readonly turnsLeft?: number;
   /** End of the grace period, in which users can fetch kubeconfigs that trust both CAs. */
   readonly issueAfter?: Date;

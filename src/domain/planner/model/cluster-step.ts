@@ -55,7 +55,7 @@ export type ClusterStep =
   | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>
   /** Records how many phases the rotation has. */
   | Of<'BeginCaRotation'>
-  /** The next of `rotateCas`. */
+  /** Runs the next phase of `rotateCas`. */
   | Of<'TurnAuthorities'>
   /** Rolls the workloads of kube-system, so that their pods load the new CA. */
   | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>

@@ -26,7 +26,7 @@ interface Terms {
 
 /** Returns the maximum age in milliseconds. */
 export function limitFactsAge(machine: Known, { role, isSettled }: Terms): number {
-  // Its provider's word is checked against the machine at once.
+  // Verify the provider's report against the machine at once.
   if (machine.unlisted === true && machine.history.silentSince === undefined) {
     return 0;
   }

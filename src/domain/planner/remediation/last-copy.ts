@@ -22,7 +22,7 @@ export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): st
       : 'its Talos API still responds';
   }
   const ageOf = (at: Date): number => snapshot.now.getTime() - at.getTime();
-  // Without power operations the inventory is the provider's only word. It counts after a long silence, like a person's.
+  // Without power operations the inventory is the only evidence. It counts after a long outage, like a user's request.
   const isAttested = replacementAsked !== undefined || (power === undefined && unlisted === true);
   if (isAttested && ageOf(history.silentSince) >= LOST_AFTER_MS) {
     return undefined;

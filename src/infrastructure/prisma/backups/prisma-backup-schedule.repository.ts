@@ -25,7 +25,7 @@ type Tx = Prisma.TransactionClient;
 /** Limits the due backups listed per tenant, so that one tenant cannot fill a batch. */
 const SEEN_PER_TENANT = 8;
 const BATCH = 100;
-/** Failures in a row until it is worth withEvent people: one passes. */
+/** Consecutive failures before a warning event. */
 const TOLD_FAILURES = 2;
 
 const STORED = Prisma.sql`id::text, cluster_id::text AS "clusterId", tenant_id::text AS "tenantId", taken_at AS "takenAt", sha256`;

@@ -103,7 +103,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
     return (await this.readRoutes(endpointHost)).get(endpointHost) ?? { ready: [], others: [] };
   }
 
-  /** Of one cluster, or of all. Only the few facts that routing needs leave the database. */
+  /** Reads the routes of one cluster, or of all. Selects only the fields that routing needs. */
   private async readRoutes(endpointHost?: string): Promise<Map<string, Endpoints>> {
     const machines = await this.prisma.$queryRaw<RoutedMachine[]>`
       SELECT c.endpoint_host AS host, m.kubernetes_endpoint AS endpoint, m.gone_at AS "goneAt", m.history,

@@ -3,12 +3,12 @@ import type { Invocation } from '../../tenancy/invocation';
 import type { AuditHead, AuditRow } from '../audit-chain';
 
 export interface AuditExport {
-  /** The last row of the export: the one that says that it was made. */
+  /** The last exported row, which records the export itself. */
   readonly head: AuditHead;
   readonly rows: AsyncIterable<AuditRow>;
 }
 
-/** The whole trail of a tenant, oldest row first. Who takes it is written into it. */
+/** Exports a tenant's audit log, oldest first. The export is audited. */
 export class ExportAudit extends Command<AuditExport> {
   constructor(readonly invocation: Invocation) {
     super();

@@ -35,7 +35,7 @@ export class ExportAuditHandler implements ICommandHandler<ExportAudit> {
       const from = seq;
       const rows = await this.work.run(tenantId, (tx) => this.trail.after(tx, from, ROWS_AT_ONCE));
       if (rows.length === 0) {
-        return; // the end was cut off: the trailer tells
+        return; // the log is truncated, which the trailer shows
       }
       for (const row of rows) {
         if (row.seq <= last) {

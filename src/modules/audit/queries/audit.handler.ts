@@ -27,7 +27,7 @@ export class VerifyAuditHandler implements IQueryHandler<VerifyAudit> {
   ) {}
 
   async execute({ tenantId, anchor }: VerifyAudit): Promise<AuditVerdict> {
-    // First the head: rows that are written meanwhile come after it, and are walked too.
+    // Read the head first. Rows written meanwhile follow it, and are verified too.
     const head = await this.work.run(tenantId, (tx) => this.trail.head(tx));
     const marks = [
       { ...head, reason: 'EndCutOff' as const },
@@ -36,7 +36,7 @@ export class VerifyAuditHandler implements IQueryHandler<VerifyAudit> {
     let at: AuditHead = NO_ROWS;
     for (;;) {
       const from = at.seq;
-      // A transaction per page: a long trail must not hold one open.
+      // One transaction per page, to keep transactions short.
       const rows = await this.work.run(tenantId, (tx) => this.trail.after(tx, from, ROWS_AT_ONCE));
       for (const row of rows) {
         const mark = marks.find(({ seq, hash }) => seq === row.seq && !sameHash(hash, row.hash));

@@ -14,7 +14,7 @@ export class ListAudit extends Query<Page<AuditRow>> {
 }
 
 export interface AuditVerdict {
-  /** Rows that fit, from the first on. */
+  /** The number of valid rows from the start. */
   readonly rows: bigint;
   readonly head: AuditHead;
   readonly fault?: { readonly seq: bigint; readonly reason: AuditFault };

@@ -1,7 +1,7 @@
 import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** Answers when it was asked: the backup that follows is younger. */
+/** Returns the request time. The resulting backup is newer. */
 export class BackUpCluster extends Command<Date> {
   constructor(
     readonly invocation: Invocation,

@@ -4,8 +4,8 @@ import type { Caller } from '../admit-to-machine';
 import type { ClusterMachineRow } from '../cluster.repository';
 
 /**
- * Waits no longer for an offline provider to destroy a machine: its record goes, and the provider may still have the
- * machine. Only what is listed as forceable; asked again, changes nothing.
+ * Deletes a machine's record without waiting for its offline provider; the machine may still exist. Only for forceable
+ * machines. Idempotent.
  */
 export class ForceEnd extends Command<ClusterMachineRow> {
   constructor(

@@ -3,7 +3,7 @@ import type { Invocation } from '../../tenancy/invocation';
 import type { Caller } from '../admit-to-machine';
 import type { ClusterMachineRow } from '../cluster.repository';
 
-/** Locks a machine, or keeps it from being replaced by itself; or takes that back. Asked again, changes nothing. */
+/** Sets or removes a lock, or an exclusion from automatic replacement. Idempotent. */
 export class MarkMachine extends Command<ClusterMachineRow> {
   constructor(
     readonly invocation: Invocation,
@@ -11,7 +11,7 @@ export class MarkMachine extends Command<ClusterMachineRow> {
     readonly cluster: string,
     readonly machine: string,
     readonly kind: 'lock' | 'keep',
-    /** undefined = the mark goes. */
+    /** Undefined removes the mark. */
     readonly reason: string | undefined,
   ) {
     super();

@@ -4,8 +4,8 @@ import type { Invocation } from '../../tenancy/invocation';
 import type { Caller } from '../admit-to-machine';
 
 /**
- * Asks for another machine in the place of one. The planner tests all that it tests when it replaces one by itself, but
- * for how long it has been unhealthy; what it refuses fails the operation. Asked again, answers the same operation.
+ * Requests a machine's replacement. All checks of automatic remediation apply except the unhealthy timeout; a refusal fails
+ * the operation. Repeating it returns the same operation.
  */
 export class ReplaceMachine extends Command<OperationRow> {
   constructor(

@@ -2,7 +2,7 @@ import { Command } from '@nestjs/cqrs';
 import type { OperationRow } from '../../operations/operation.repository';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** New certificate authorities, so that whatever the old ones signed is worth nothing. */
+/** Rotates the cluster CAs, invalidating certificates signed by the old ones. */
 export class RotateCa extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,

@@ -2,12 +2,12 @@ import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 import type { ClusterRow } from '../cluster.repository';
 
-/** Holds everything that would be done to a cluster, or lets it go on; asked again, changes nothing. */
+/** Pauses or resumes a cluster. Idempotent. */
 export class SetClusterPause extends Command<ClusterRow> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    /** Why it is paused; undefined = it goes on. */
+    /** The pause reason; undefined resumes. */
     readonly reason: string | undefined,
   ) {
     super();

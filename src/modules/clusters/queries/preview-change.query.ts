@@ -2,7 +2,7 @@ import { Query } from '@nestjs/cqrs';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { Caller } from '../admit-to-machine';
 
-/** What the end of a pause would let begin; changes nothing. */
+/** Previews the steps that resuming would start. */
 export class PreviewResume extends Query<readonly Consequence[]> {
   constructor(
     readonly tenantId: string,
@@ -12,7 +12,7 @@ export class PreviewResume extends Query<readonly Consequence[]> {
   }
 }
 
-/** What the end of a machine by hand would do. Refused as the change itself would be; changes nothing. */
+/** Previews a forced removal or replacement, with the same checks. */
 export class PreviewMachineEnd extends Query<readonly Consequence[]> {
   constructor(
     readonly tenantId: string,

@@ -16,7 +16,7 @@ export class ListFleetClusters extends Query<Page<FleetCluster>> {
 export class ListFleetOperations extends Query<Page<FleetOperation>> {
   constructor(
     readonly page: PageRequest,
-    /** Of this one alone. */
+    /** Filters by operation kind. */
     readonly kind: string | undefined,
   ) {
     super();

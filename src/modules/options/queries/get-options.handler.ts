@@ -45,7 +45,7 @@ export class GetOptionsHandler implements IQueryHandler<GetOptions> {
   }
 }
 
-/** What either kind of cluster may be created with. */
+/** The versions available for new managed and self-hosted clusters. */
 function versionsOf(own: readonly Offer[], managed: readonly Offer[]): Options['talosVersions'] {
   const versions = new Set([...own, ...managed].map(({ version }) => version));
   const find = (offers: readonly Offer[], version: string) =>

@@ -14,7 +14,7 @@ export class CreateProvider extends Command<ProviderRow> {
   }
 }
 
-/** The plain token leaves with the answer and is nowhere else. */
+/** The plaintext token is returned once and never stored. */
 export class CreateJoinToken extends Command<{
   readonly id: string;
   readonly token: string;

@@ -1,7 +1,7 @@
 import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** Its certificate opens nothing any more; what it holds goes to another agent when its leases run out. */
+/** Invalidates the agent's certificate. Other agents take over its work when its leases expire. */
 export class RevokeAgent extends Command<void> {
   constructor(
     readonly invocation: Invocation,

@@ -29,7 +29,7 @@ export class WriteVersionPolicyHandler implements ICommandHandler<WriteVersionPo
       await this.audit.append(tx, entry);
     });
     if (key.scope === 'tenant') {
-      // The tenant reads in its own trail why its choice became smaller.
+      // The tenant's own audit log records the policy change.
       await this.work.run(key.subject, (tx) => this.audit.append(tx, entry));
     }
   }

@@ -1,8 +1,8 @@
-/** An Image Factory: who makes installers, and so knows which releases there are. */
+/** An Image Factory, as a source of Talos releases. */
 export abstract class ImageFactory {
   /**
-   * As the factory writes them, such as `v1.13.9`; anything may be among them.
-   * @throws DomainError `unavailable` when it does not answer, or not with a list.
+   * Unvalidated versions, such as `v1.13.9`.
+   * @throws DomainError `unavailable` if no list is returned.
    */
   abstract listVersions(signal: AbortSignal): Promise<readonly string[]>;
 }

@@ -5,14 +5,11 @@ export interface FeedResult {
   readonly dueAt: Date;
 }
 
-/** Whose turn it is to ask the Image Factory, and what came of it. Across tenants: it is asked for the installation. */
+/** Coordinates the installation's Image Factory refreshes, and stores their results. */
 export abstract class ReleaseFeed {
-  /**
-   * For one caller when the feed is due, with the number of failures in a row until now; due again at `until`, should
-   * that caller die.
-   */
+  /** If a refresh is due, one caller gets the claim and the count of consecutive failures. The claim expires at `until`. */
   abstract claim(url: string, now: Date, until: Date): Promise<{ readonly failures: number } | undefined>;
-  /** Keeps what is new of these, and forgets nothing. */
+  /** Adds new releases, and removes none. */
   abstract succeeded(url: string, result: FeedResult): Promise<void>;
   abstract failed(url: string, failure: { readonly error: string; readonly dueAt: Date }): Promise<void>;
 }

@@ -37,7 +37,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
   }
 }
 
-/** Legal is not enough: what a sync would refuse because nothing carries it out is no way to go. */
+/** Also refuses valid targets that this release cannot perform. */
 function asCarriedOut(
   target: UpgradeTarget,
   { spec: before, backup }: ClusterRow,

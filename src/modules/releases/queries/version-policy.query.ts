@@ -2,14 +2,14 @@ import { Query } from '@nestjs/cqrs';
 import type { VersionPolicy } from '../../../domain/version/version-policy';
 import type { PolicyKey, PolicyRow } from '../version-policy.repository';
 
-/** Whose policy it is, and what people call them. */
+/** A policy with its owner's display name. */
 export interface NamedPolicy {
   readonly key: PolicyKey;
   readonly name: string;
 }
 
 export interface PolicyFound extends NamedPolicy {
-  /** Absent: nobody wrote one. */
+  /** Absent if never set. */
   readonly row: PolicyRow | undefined;
   readonly effective: VersionPolicy;
 }

@@ -6,7 +6,7 @@ import type { StuckCluster, UnownedMachine } from '../stuck.repository';
 export class ListStuck extends Query<Page<ClusterRow>> {
   constructor(
     readonly tenantId: string,
-    /** Of this one alone. */
+    /** Filters by cluster. */
     readonly cluster: string | undefined,
     readonly page: PageRequest,
   ) {
@@ -15,7 +15,7 @@ export class ListStuck extends Query<Page<ClusterRow>> {
 }
 
 export interface StuckAnywhere extends Page<StuckCluster> {
-  /** On the first page alone. */
+  /** Only on the first page. */
   readonly unowned: readonly UnownedMachine[];
 }
 

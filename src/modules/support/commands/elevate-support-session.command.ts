@@ -6,7 +6,7 @@ export class ElevateSupportSession extends Command<SupportSessionRow> {
   constructor(
     readonly invocation: Invocation,
     readonly session: string,
-    /** Names of clusters; none takes it back. */
+    /** Cluster names; an empty list revokes the elevation. */
     readonly clusters: readonly string[],
     readonly reason: string,
   ) {

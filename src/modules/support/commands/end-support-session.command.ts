@@ -1,7 +1,7 @@
 import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** Ended again, or after it expired, nothing changes. */
+/** Does nothing if the session has ended or expired. */
 export class EndSupportSession extends Command<void> {
   constructor(
     readonly invocation: Invocation,

@@ -9,7 +9,7 @@ export interface SupportRequest {
   readonly ttlSeconds: number;
 }
 
-/** The plain token leaves with the answer and is nowhere else. */
+/** The plaintext token is returned once and never stored. */
 export class OpenSupportSession extends Command<{ readonly row: SupportSessionRow; readonly token: string }> {
   constructor(
     /** tenantId is the visited tenant's. */

@@ -5,7 +5,7 @@ import { SupportRecord } from '../support-record';
 import { SupportSessionRepository } from '../support-session.repository';
 import { SetSupportConsent } from './set-support-consent.command';
 
-/** Whoever takes the consent back wants nobody inside: what is open ends with it, managed clusters or not. */
+/** Revoking consent ends all open sessions, including those on managed clusters. */
 @CommandHandler(SetSupportConsent)
 export class SetSupportConsentHandler implements ICommandHandler<SetSupportConsent> {
   constructor(

@@ -14,7 +14,7 @@ export class CreateTenantHandler implements ICommandHandler<CreateTenant> {
 
   async execute({ invocation, name, displayName }: CreateTenant): Promise<{ readonly id: string }> {
     const { id } = await this.tenants.create({ name, displayName });
-    // Two trails: the platform's, who created it; and the first row of the tenant's own.
+    // Audit the creation in both the platform's log and the new tenant's.
     for (const tenantId of [invocation.tenantId, id]) {
       await this.work.run(tenantId, (tx) =>
         this.audit.append(tx, {

@@ -10,16 +10,16 @@ export interface TokenRequest {
   readonly ttlSeconds?: number | undefined;
   /** Names; absent = all of the tenant. */
   readonly clusters?: readonly string[] | undefined;
-  /** Why the platform makes an admin for a tenant that has one. */
+  /** The reason for creating an admin token although the tenant has one. */
   readonly recovery?: string | undefined;
 }
 
-/** The plain token leaves with the answer and is nowhere else. */
+/** The plaintext token is returned once and never stored. */
 export class CreateToken extends Command<{ readonly row: TokenRow; readonly token: string }> {
   constructor(
     readonly invocation: Invocation,
     readonly maker: TokenMaker,
-    /** Of the maker: what staff do elsewhere stands in its trail, too. */
+    /** The creator's tenant, whose audit log also records the action. */
     readonly home: string,
     readonly request: TokenRequest,
   ) {

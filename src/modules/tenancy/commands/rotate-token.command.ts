@@ -2,12 +2,12 @@ import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../invocation';
 import type { TokenRow } from '../token.repository';
 
-/** Another secret for the same token: its name, role and end stay. */
+/** Replaces a token's secret. Its name, role and expiry stay. */
 export class RotateToken extends Command<{ readonly row: TokenRow; readonly token: string }> {
   constructor(
     readonly invocation: Invocation,
     readonly name: string,
-    /** So long the secret before it works, too. */
+    /** How long the previous secret stays valid. */
     readonly keepFormerSeconds: number,
   ) {
     super();

@@ -29,7 +29,7 @@ export class RotateTokenHandler implements ICommandHandler<RotateToken> {
       if (rotated === undefined) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);
       }
-      // Watches that were opened with the former secret ask again whether they may go on.
+      // Makes watches that use the previous secret reauthenticate.
       await this.outbox.append(tx, { kind: 'Token', objectId: rotated.id, change: 'updated' });
       await this.audit.append(tx, {
         ...invocation,

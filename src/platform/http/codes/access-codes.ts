@@ -1,8 +1,8 @@
-/** Refusals for who somebody is, and where they may be: part of problem-codes.ts. */
+/** Authentication and authorization errors. */
 import { gone, type ProblemCode } from './problem-code';
 
 export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
-  // who asks
+  // authentication
   TOKEN_MISSING: {
     status: 401,
     title: 'No token was sent',
@@ -70,7 +70,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     help: 'The platform can create only the first admin token without a delay. To view the clusters, open a support session: quorate support open. If the tenant has lost its admin tokens: quorate token create NAME --role admin --recovery WHY; the token becomes valid after 24 hours.',
   },
 
-  // people
+  // user logins
   ISSUER_NOT_FOUND: {
     status: 404,
     title: 'Identity provider not found',

@@ -7,5 +7,5 @@ export interface ProblemCode {
   readonly help: string;
 }
 
-/** Of what is not found. */
+/** Help text for not-found errors. */
 export const gone = 'Check the name, and that the token belongs to this tenant.';

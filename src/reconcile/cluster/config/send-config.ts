@@ -1,4 +1,4 @@
-/** Sends a config to a machine. Talos quotes config values in its errors, so its words leave here only redacted. */
+/** Sends a config to a machine. Talos quotes config values in its errors, so they are redacted. */
 import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
 import { DomainError } from '../../../domain/shared/errors';
 import type { ConfigMode, ConfigVerdict, TalosMachines } from '../../ports/talos-machines';
@@ -16,7 +16,7 @@ export async function sendConfig(
         : await talos.applyConfig(target, text, mode);
     return { outcome, message: outcome === 'applied' ? '' : redactMessage(message, text) };
   } catch (error) {
-    // The cause is dropped, because it holds the same words and would be logged.
+    // Drop the cause, which has the unredacted message and would be logged.
     throw error instanceof DomainError
       ? new DomainError(error.kind, error.code, redactMessage(error.message, text))
       : error;
