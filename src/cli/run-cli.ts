@@ -6,7 +6,7 @@ import { buildProgram } from './program/build-program';
 import type { ProgramContext } from './program/declare-leaf';
 
 /** Prints an error to stderr, as one JSON line for machine-readable formats. */
-function tell({ terminal }: ProgramContext, error: CliError, command: Command): ExitCode {
+function report({ terminal }: ProgramContext, error: CliError, command: Command): ExitCode {
   const { output } = command.opts<{ readonly output?: string }>();
   const isForProgram = output === 'json' || output === 'yaml';
   terminal.err(`${isForProgram ? JSON.stringify(error.document()) : error.lines().join('\n')}\n`);
@@ -43,7 +43,7 @@ function asOption({ code }: CommanderError, command: Command): string | undefine
 }
 
 /** Handles help requests and usage errors, such as an unknown command. */
-function tellUsage(
+function reportUsage(
   context: ProgramContext,
   error: CommanderError,
   { command, args }: { readonly command: Command; readonly args: readonly string[] },
@@ -60,7 +60,7 @@ function tellUsage(
   );
   if (missing !== undefined) {
     const next = `rerun the command with ${missing.flags}`;
-    return tell(
+    return report(
       context,
       new CliError(what, { exitCode: EXIT.usage, why: [missing.description], next }),
       command,
@@ -68,7 +68,7 @@ function tellUsage(
   }
   const next = turnedRound(command, args) ?? asOption(error, command) ?? `${pathOf(command)} --help`;
   const usage = new CliError(what, { exitCode: EXIT.usage, why, next });
-  return tell(context, usage, command);
+  return report(context, usage, command);
 }
 
 export async function runCli(args: readonly string[], context: ProgramContext): Promise<ExitCode> {
@@ -79,19 +79,19 @@ export async function runCli(args: readonly string[], context: ProgramContext): 
   } catch (error) {
     const command = commandOf(program, args);
     if (error instanceof CommanderError) {
-      return tellUsage(context, error, { command, args });
+      return reportUsage(context, error, { command, args });
     }
     if (error instanceof CliAnswer) {
       return error.exitCode;
     }
     if (error instanceof CliError) {
-      return tell(context, error, command);
+      return report(context, error, command);
     }
     const why =
       context.terminal.env['QUORATE_DEBUG'] === undefined
         ? [String(error)]
         : String((error as Error).stack).split('\n');
     const next = 'rerun with QUORATE_DEBUG=1 and report the output';
-    return tell(context, new CliError('internal CLI error', { why, next }), command);
+    return report(context, new CliError('internal CLI error', { why, next }), command);
   }
 }

@@ -211,7 +211,7 @@ describe('polls', () => {
       const member = await own.join(await own.provider(await own.tenant('tenant')));
       const polled = member.offered(30);
       await member.call('heartbeat', { softwareVersion: '1', inFlight: 0 });
-      await own.closeDoor();
+      await own.stopGateway();
       expect(await polled).toEqual([]);
       expect(own.faults).toEqual([]);
     } finally {

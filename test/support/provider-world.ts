@@ -300,7 +300,7 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
     },
 
     /** The first step of a server shutdown. */
-    closeDoor: () => gateway.stop(),
+    stopGateway: () => gateway.stop(),
 
     /** As if the lease's time had passed. */
     async lapse(requestId: string): Promise<void> {

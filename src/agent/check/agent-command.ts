@@ -23,7 +23,7 @@ export interface AgentCommand {
 
 export class AgentProcess implements RunningAgent {
   ended: string | undefined;
-  private isTold = false;
+  private isStopping = false;
   private readonly child: ChildProcess;
   private readonly exited: Promise<void>;
 
@@ -33,7 +33,7 @@ export class AgentProcess implements RunningAgent {
     closeSync(log);
     this.exited = new Promise((resolve) => {
       const end = (how: string) => (): void => {
-        this.ended ??= this.isTold ? undefined : how;
+        this.ended ??= this.isStopping ? undefined : how;
         resolve();
       };
       this.child.once('error', (error) => end(`the command could not be started: ${error.message}`)());
@@ -44,20 +44,20 @@ export class AgentProcess implements RunningAgent {
   }
 
   kill(): Promise<void> {
-    this.tell('SIGKILL');
+    this.sendSignal('SIGKILL');
     return this.exited;
   }
 
   async stop(): Promise<void> {
-    this.tell('SIGTERM');
-    const late = setTimeout(() => this.tell('SIGKILL'), STOP_MS);
+    this.sendSignal('SIGTERM');
+    const late = setTimeout(() => this.sendSignal('SIGKILL'), STOP_MS);
     await this.exited;
     clearTimeout(late);
-    this.tell('SIGKILL'); // leftover children of its shell
+    this.sendSignal('SIGKILL'); // leftover children of its shell
   }
 
-  private tell(signal: NodeJS.Signals): void {
-    this.isTold = true;
+  private sendSignal(signal: NodeJS.Signals): void {
+    this.isStopping = true;
     try {
       if (this.child.pid !== undefined) {
         process.kill(-this.child.pid, signal);

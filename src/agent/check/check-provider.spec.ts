@@ -16,7 +16,7 @@ const LIMITS: CheckLimits = {
   certificateMs: 10_000,
   leaseSeconds: 10,
   // For longer than any agent is silent.
-  awayMs: 2_000,
+  outageMs: 2_000,
   retryMs: 50,
 };
 /** For the call that a flawed agent never makes. */
@@ -69,7 +69,7 @@ const leaseSecondsFor = (flaw?: Flaw): number =>
 async function check(site: string, flaw?: Flaw): Promise<Verdict[]> {
   const service = await LocalProviderService.create();
   await service.arrive();
-  const provider = new SimulatedProvider({ url: cloud.url, token: 'token', site, lookEveryMs: 10 });
+  const provider = new SimulatedProvider({ url: cloud.url, token: 'token', site, pollMs: 10 });
   const memories: Record<string, Memory> = {};
   const start = (state: string): SmallAgent => {
     memories[state] ??= { begun: new Set(), made: new Map() };

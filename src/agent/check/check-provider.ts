@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import * as machines from './check-machines';
 import * as power from './check-power';
-import { goAwayMeanwhile, removeAbsent, removeAll } from './check-removal';
+import { simulateOutage, removeAbsent, removeAll } from './check-removal';
 import type { CheckStage } from './check-stage';
 import { beatTwice, join, listAgain, renewCertificate, speakNewer } from './check-standing';
 import { BrokenPromise, PROMISE_NAMES, type PromiseName, type Verdict } from './promises';
@@ -33,56 +33,56 @@ export class ProviderCheck {
 
   private async walk(): Promise<void> {
     const { stage } = this;
-    if (!(await this.judge('join', () => join(stage)))) {
+    if (!(await this.runCheck('join', () => join(stage)))) {
       return;
     }
-    await this.judge('heartbeat', () => beatTwice(stage));
-    if (!(await this.judge('certificate', () => renewCertificate(stage)))) {
+    await this.runCheck('heartbeat', () => beatTwice(stage));
+    if (!(await this.runCheck('certificate', () => renewCertificate(stage)))) {
       await stage.restartWithoutState();
     }
     await stage.rememberForeign();
     const first = randomUUID();
-    if (await this.judge('provision', () => machines.provision(stage, first))) {
+    if (await this.runCheck('provision', () => machines.provision(stage, first))) {
       await this.checkMachines(first);
     }
-    await this.judge('failure', () => machines.askForTheImpossible(stage, randomUUID()));
-    await this.judge('newer', () => speakNewer(stage, randomUUID()));
-    await this.judge('inventory-again', () => listAgain(stage));
+    await this.runCheck('failure', () => machines.askForTheImpossible(stage, randomUUID()));
+    await this.runCheck('newer', () => speakNewer(stage, randomUUID()));
+    await this.runCheck('inventory-again', () => listAgain(stage));
   }
 
   private async checkMachines(first: string): Promise<void> {
     const { stage } = this;
     const machine = stage.machineFor(first);
-    await this.judge('description', async () => machines.describe(machine));
-    await this.judge('ready', () => machines.findReady(machine));
-    await this.judge('progress', async () => machines.compareProgress(stage, first, machine));
-    await this.judge('lease', async () => machines.countRenewals(stage));
-    await this.judge('fencing', () => machines.loseLease(stage, first));
+    await this.runCheck('description', async () => machines.describe(machine));
+    await this.runCheck('ready', () => machines.findReady(machine));
+    await this.runCheck('progress', async () => machines.compareProgress(stage, first, machine));
+    await this.runCheck('lease', async () => machines.countRenewals(stage));
+    await this.runCheck('fencing', () => machines.loseLease(stage, first));
     const { registrations } = stage.service;
-    await this.judge('restart', () => machines.killHalfWay(stage, randomUUID()));
-    await this.judge('identity', async () => machines.countRegistrations(stage, registrations));
-    await this.judge('inventory', () => machines.findMissing(stage));
-    await this.judge('one-machine', async () => machines.findSurplus(stage, first, machine));
+    await this.runCheck('restart', () => machines.killHalfWay(stage, randomUUID()));
+    await this.runCheck('identity', async () => machines.countRegistrations(stage, registrations));
+    await this.runCheck('inventory', () => machines.findMissing(stage));
+    await this.runCheck('one-machine', async () => machines.findSurplus(stage, first, machine));
     await this.evaluatePower('power-state', () => power.reportsRunning(stage, first));
     await this.evaluatePower('power-cycle', () => power.survivesCycle(stage, first));
     await this.evaluatePower('only-if-stopped', () => power.keepsRunningMachine(stage, first));
-    await this.judge('outage', () => goAwayMeanwhile(stage));
-    await this.judge('deprovision', () => removeAll(stage));
-    await this.judge('absent', () => removeAbsent(stage, [first, randomUUID()]));
+    await this.runCheck('outage', () => simulateOutage(stage));
+    await this.runCheck('deprovision', () => removeAll(stage));
+    await this.runCheck('absent', () => removeAbsent(stage, [first, randomUUID()]));
     await this.evaluatePower('power-absent', () => power.reportsAbsent(stage, first));
   }
 
-  private async evaluatePower(promise: PromiseName, look: () => Promise<string>): Promise<boolean> {
+  private async evaluatePower(promise: PromiseName, probe: () => Promise<string>): Promise<boolean> {
     return this.stage.service.power.isSupported
-      ? this.judge(promise, look)
+      ? this.runCheck(promise, probe)
       : this.record({ promise, is: 'skipped', seen: 'its heartbeat does not set supports_power' });
   }
 
-  private async judge(promise: PromiseName, look: () => Promise<string>): Promise<boolean> {
+  private async runCheck(promise: PromiseName, probe: () => Promise<string>): Promise<boolean> {
     this.stage.ensureRunning();
     let verdict: Verdict;
     try {
-      verdict = { promise, is: 'kept', seen: await look() };
+      verdict = { promise, is: 'kept', seen: await probe() };
     } catch (error) {
       if (!(error instanceof BrokenPromise)) {
         throw error;

@@ -9,7 +9,7 @@ import { isSameMachine, uuidAt } from './talos-probe';
 const KNOCK_MS = 3_000;
 
 /** Stops the server once the agent has started to remove the machines. */
-export async function goAwayMeanwhile(stage: CheckStage): Promise<string> {
+export async function simulateOutage(stage: CheckStage): Promise<string> {
   const { service, limits } = stage;
   const requests = stage.ordered;
   // Short leases, so that abandoned work is offered again soon.
@@ -18,11 +18,11 @@ export async function goAwayMeanwhile(stage: CheckStage): Promise<string> {
   const isBegun = (): boolean => requests.some((requestId) => service.attemptsOf(requestId) > 0);
   await stage.until('a claim', isBegun, limits.callMs);
   service.goAway();
-  await pause(limits.awayMs);
+  await pause(limits.outageMs);
   await service.arrive();
   const { polls } = service;
   await stage.until('PollMachineRequests after a server outage', () => service.polls > polls, limits.callMs);
-  return `after ${limits.awayMs / 1000} s`;
+  return `after ${limits.outageMs / 1000} s`;
 }
 
 /** Removes all reported machines. */

@@ -9,7 +9,7 @@ import type { RunningAgent } from './agent-command';
 import type { LocalProviderService, Outcome } from './local-provider-service';
 import { BrokenPromise } from './promises';
 
-const LOOK_EVERY_MS = 10;
+const POLL_MS = 10;
 
 export interface CheckLimits {
   /** Timeout for an expected call. An inventory can take a minute. */
@@ -21,7 +21,7 @@ export interface CheckLimits {
   /** A lease duration shorter than the work. */
   readonly leaseSeconds: number;
   /** Duration of the simulated server outage. */
-  readonly awayMs: number;
+  readonly outageMs: number;
   /** Delay before a failed request is offered again. */
   readonly retryMs: number;
 }
@@ -95,7 +95,7 @@ export class CheckStage {
       if (performance.now() > end) {
         throw new BrokenPromise(`${what}: timed out after ${Math.ceil(ms / 1000)} s`);
       }
-      await pause(LOOK_EVERY_MS);
+      await pause(POLL_MS);
     }
   }
 

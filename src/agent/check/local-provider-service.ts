@@ -31,7 +31,7 @@ const TALOS_VERSION = '1.13.9';
 const SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 /** Field 1000 with four bytes, which no version of the contract has. */
 const UNKNOWN_FIELD = Buffer.from([0xc2, 0x3e, 4, 0x6e, 0x65, 0x77, 0x21]);
-const LOOK_EVERY_MS = 50;
+const POLL_MS = 50;
 
 export type Outcome = 'provisioned' | 'failed' | 'deprovisioned';
 
@@ -291,7 +291,7 @@ export class LocalProviderService {
           this.waiting.delete(wake);
           resolve();
         };
-        const timer = setTimeout(wake, Math.min(LOOK_EVERY_MS, until - Date.now()));
+        const timer = setTimeout(wake, Math.min(POLL_MS, until - Date.now()));
         this.waiting.add(wake);
       });
     }

@@ -9,7 +9,7 @@ import { LocalProviderService } from './local-provider-service';
 import { HEADER, printVerdict } from './print-verdict';
 import { readCheckOptions, USAGE, UsageError, type CheckOptions } from './read-check-options';
 
-const AWAY_MS = 2_000;
+const OUTAGE_MS = 2_000;
 /** The server's first retry delay. */
 const RETRY_MS = 5_000;
 
@@ -51,7 +51,7 @@ const limitsOf = (options: CheckOptions): CheckStage['limits'] => ({
   machineMs: options.machineSeconds * 1000,
   certificateMs: options.certificateSeconds * 1000,
   leaseSeconds: options.leaseSeconds,
-  awayMs: AWAY_MS,
+  outageMs: OUTAGE_MS,
   retryMs: RETRY_MS,
 });
 

@@ -14,11 +14,11 @@ const REQUEST = {
 const OPTIONS = { 'grpc.ssl_target_name_override': 'talos', 'grpc.enable_http_proxy': 0 };
 
 /** Shared, because loading the system CAs is slow and they are not used. */
-const ofNobody = createSecureContext({ minVersion: 'TLSv1.2' });
+const unverifiedContext = createSecureContext({ minVersion: 'TLSv1.2' });
 
 /** The UUID of the machine at host:port. Rejects with a ServiceError on timeout. */
 export async function uuidAt(endpoint: string, timeoutMs: number): Promise<string> {
-  const credentials = ChannelCredentials.createFromSecureContext(ofNobody, {
+  const credentials = ChannelCredentials.createFromSecureContext(unverifiedContext, {
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });

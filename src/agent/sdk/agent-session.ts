@@ -6,15 +6,15 @@ import { createCertificateRequest, identityProblem, renewalTime, type AgentIdent
 import type { AgentLog } from './agent-log';
 import { BackOff } from './back-off';
 import type { IdentityStore } from './identity-store';
-import { ProviderConnection, statusOf, wordsOf, type CallLimits, type Method } from './provider-connection';
+import { ProviderConnection, statusOf, messageOf, type CallLimits, type Method } from './provider-connection';
 import { isAborted, pause, throwIfAborted, unlessAborted } from './wait';
 
 const CALL_MS = 10_000;
 const CONTRACT_VERSIONS = ['v1'];
 /** How long a certificate check stays valid, because calls come in bursts. */
-const SOUND_MS = 1_000;
+const VERIFIED_MS = 1_000;
 /** One long timer would miss a change of the wall clock. */
-const LONGEST_NAP_MS = 30_000;
+const MAX_SLEEP_MS = 30_000;
 
 export interface SessionOptions {
   readonly endpoint: string;
@@ -43,7 +43,7 @@ export class AgentSession {
   private readonly refusal = new BackOff({ firstMs: 2_000, maxMs: 60_000 });
   private mustWaitMs = 0;
   private refused: string | undefined;
-  private isAway = false;
+  private isUnreachable = false;
 
   constructor(private readonly options: SessionOptions) {}
 
@@ -55,7 +55,7 @@ export class AgentSession {
       this.heard();
       return response;
     } catch (error) {
-      this.judge(error, identity);
+      this.handleError(error, identity);
       throw error;
     }
   }
@@ -72,7 +72,7 @@ export class AgentSession {
         backOff.reset();
       } catch (error) {
         if (!isAborted(signal)) {
-          log.warn('certificate renewal failed, will retry', { reason: wordsOf(error) });
+          log.warn('certificate renewal failed, will retry', { reason: messageOf(error) });
           await pause(backOff.nextMs(), signal);
         }
       }
@@ -91,7 +91,7 @@ export class AgentSession {
       if (left <= 0 || signal.aborted || this.live !== standing) {
         return;
       }
-      await pause(Math.min(left, LONGEST_NAP_MS), signal);
+      await pause(Math.min(left, MAX_SLEEP_MS), signal);
     }
   }
 
@@ -133,7 +133,7 @@ export class AgentSession {
         this.drop(standing.identity, problem);
         return await this.stand();
       }
-      this.sound = { standing, until: performance.now() + SOUND_MS };
+      this.sound = { standing, until: performance.now() + VERIFIED_MS };
       return standing;
     } catch (error) {
       if (this.standing === current) {
@@ -166,7 +166,7 @@ export class AgentSession {
         const identity = await this.registerOnce();
         await store.save(identity);
         this.registration.reset();
-        this.isAway = false;
+        this.isUnreachable = false;
         // Until a call succeeds, a further registration waits.
         this.mustWaitMs = this.refusal.nextMs();
         log.info('registered', { agentId: identity.agentId, providerId: identity.providerId });
@@ -208,10 +208,10 @@ export class AgentSession {
       case status.FAILED_PRECONDITION:
       case status.NOT_FOUND:
       case status.UNIMPLEMENTED:
-        log.error('the server rejected the registration', { reason: wordsOf(error) });
+        log.error('the server rejected the registration', { reason: messageOf(error) });
         return this.refusal.nextMs();
       case undefined: // a local error: the CA file or the state directory
-        log.error('cannot register', { reason: wordsOf(error) });
+        log.error('cannot register', { reason: messageOf(error) });
         return this.refusal.nextMs();
       default:
         this.missed(error);
@@ -229,10 +229,10 @@ export class AgentSession {
     return `${await readFile(this.options.caFile, 'utf8')}\n${caPem}`;
   }
 
-  private judge(error: unknown, identity: AgentIdentity): void {
+  private handleError(error: unknown, identity: AgentIdentity): void {
     switch (statusOf(error)) {
       case status.UNAUTHENTICATED:
-        this.drop(identity, wordsOf(error));
+        this.drop(identity, messageOf(error));
         break;
       case status.UNAVAILABLE:
         this.missed(error);
@@ -261,17 +261,17 @@ export class AgentSession {
   private heard(): void {
     this.refusal.reset();
     this.mustWaitMs = 0;
-    if (this.isAway) {
-      this.isAway = false;
+    if (this.isUnreachable) {
+      this.isUnreachable = false;
       this.options.log.info('reconnected to the server');
     }
   }
 
   /** Logs once per outage. */
   private missed(error: unknown): void {
-    if (!this.isAway) {
-      this.isAway = true;
-      this.options.log.warn('the server is unreachable, retrying', { reason: wordsOf(error) });
+    if (!this.isUnreachable) {
+      this.isUnreachable = true;
+      this.options.log.warn('the server is unreachable, retrying', { reason: messageOf(error) });
     }
   }
 

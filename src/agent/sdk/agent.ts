@@ -12,7 +12,7 @@ import { HeldLease } from './held-lease';
 import { IdentityStore } from './identity-store';
 import type { InfraProvider } from './infra-provider';
 import { PowerOperations } from './power-operations';
-import { isPassing, statusOf, wordsOf, type CallLimits } from './provider-connection';
+import { isTransient, statusOf, messageOf, type CallLimits } from './provider-connection';
 import { reportInventory } from './report-inventory';
 import { runWork, toMachine } from './run-work';
 import { isAborted, limitTime, pause, unlessAborted } from './wait';
@@ -28,7 +28,7 @@ const DRAIN_MS = 10_000;
 const WORK_LIMIT_MS = 2 * 3_600_000;
 const LIST_LIMIT_MS = 10 * 60_000;
 /** Grace period for aborted work. */
-const LAST_BREATH_MS = 1_000;
+const ABORT_GRACE_MS = 1_000;
 
 export interface AgentOptions {
   readonly provider: InfraProvider;
@@ -112,7 +112,7 @@ export class Agent {
     this.stopping.abort(new Error('the agent is shutting down'));
     await this.settleWithin(this.options.drainMs ?? DRAIN_MS);
     this.ending.abort(new Error('the agent is shutting down'));
-    await this.settleWithin(LAST_BREATH_MS);
+    await this.settleWithin(ABORT_GRACE_MS);
     await Promise.all(this.loops);
     await this.session.close();
   }
@@ -140,8 +140,8 @@ export class Agent {
       try {
         waitMs = await task();
       } catch (error) {
-        if (!isAborted(signal) && !isPassing(error)) {
-          this.log.error('a call to the server failed', { reason: wordsOf(error) });
+        if (!isAborted(signal) && !isTransient(error)) {
+          this.log.error('a call to the server failed', { reason: messageOf(error) });
         }
       }
       if (waitMs === 'back-off') {
@@ -188,8 +188,8 @@ export class Agent {
       return true;
     } catch (error) {
       const code = statusOf(error);
-      if (code !== status.FAILED_PRECONDITION && code !== status.NOT_FOUND && !isPassing(error)) {
-        this.log.warn('a request could not be claimed', { requestId, reason: wordsOf(error) });
+      if (code !== status.FAILED_PRECONDITION && code !== status.NOT_FOUND && !isTransient(error)) {
+        this.log.warn('a request could not be claimed', { requestId, reason: messageOf(error) });
       }
       return false;
     }
@@ -227,7 +227,7 @@ export class Agent {
       machines = (await unlessAborted(provider.list(limit.signal), limit.signal)).map(toMachine);
     } catch (error) {
       if (!signal.aborted) {
-        this.log.warn('the provider cannot list its machines', { reason: wordsOf(error) });
+        this.log.warn('the provider cannot list its machines', { reason: messageOf(error) });
       }
       return 'back-off';
     } finally {
@@ -246,7 +246,7 @@ export class Agent {
       await unlessAborted(Promise.resolve(this.options.provider.removeExpiredDisks?.(signal)), signal);
     } catch (error) {
       if (!this.stopping.signal.aborted) {
-        this.log.warn('cannot remove expired disks', { reason: wordsOf(error) });
+        this.log.warn('cannot remove expired disks', { reason: messageOf(error) });
       }
     } finally {
       end();

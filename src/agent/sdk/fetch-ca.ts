@@ -7,7 +7,7 @@ import path from 'node:path';
 import { certificatesOf } from './agent-identity';
 import type { AgentLog } from './agent-log';
 import { BackOff } from './back-off';
-import { wordsOf } from './provider-connection';
+import { messageOf } from './provider-connection';
 import { isAborted, pause } from './wait';
 
 const CALL_MS = 10_000;
@@ -37,7 +37,7 @@ export async function fetchCa({
       const fingerprint = certificatesOf(pem)[0]?.fingerprint256;
       log.info('trusting the fetched server CA', { url: caUrl, file: caFile, fingerprint });
     } catch (error) {
-      const reason = wordsOf(error);
+      const reason = messageOf(error);
       if (reason !== said && !isAborted(signal)) {
         log.warn('cannot fetch the server CA, retrying', { url: caUrl, reason });
       }

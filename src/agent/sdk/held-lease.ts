@@ -2,7 +2,7 @@
 import { ProviderServiceService, type Lease } from '../../generated/proto/quorate/provider/v1/provider';
 import type { AgentSession } from './agent-session';
 import { BackOff } from './back-off';
-import { isPassing } from './provider-connection';
+import { isTransient } from './provider-connection';
 import { isAborted, pause, unlessAborted } from './wait';
 
 const RENEW_CALL_MS = 5_000;
@@ -70,7 +70,7 @@ export class HeldLease {
       try {
         return await unlessAborted(send(this.signal), this.signal);
       } catch (error) {
-        if (!isPassing(error)) {
+        if (!isTransient(error)) {
           throw error;
         }
         await pause(backOff.nextMs(), this.signal);
@@ -96,7 +96,7 @@ export class HeldLease {
         backOff.reset();
         await pause(this.durationMs / 3, over);
       } catch (error) {
-        if (!isAborted(over) && !isPassing(error)) {
+        if (!isAborted(over) && !isTransient(error)) {
           this.lose('the server reassigned the request');
         }
         await pause(backOff.nextMs(), over);

@@ -4,7 +4,7 @@ import * as wire from '../../generated/proto/quorate/provider/v1/provider';
 import type { AgentLog } from './agent-log';
 import type { AgentSession } from './agent-session';
 import type { PowerControl, PowerState } from './infra-provider';
-import { statusOf, wordsOf } from './provider-connection';
+import { statusOf, messageOf } from './provider-connection';
 import { limitTime, throwIfAborted, unlessAborted } from './wait';
 
 const CALL_MS = 10_000;
@@ -74,14 +74,14 @@ export class PowerOperations {
       state = await unlessAborted(this.perform(operation, limit.signal), limit.signal);
       log.info('power operation done', { state });
     } catch (error) {
-      log.warn('power operation failed', { reason: wordsOf(error) });
+      log.warn('power operation failed', { reason: messageOf(error) });
     } finally {
       limit.end();
     }
     const report = { requestId, askedAt, state: STATES[state] };
     await this.session
       .call(wire.ProviderServiceService.reportPowerState, report, { timeoutMs: CALL_MS, signal: this.ending })
-      .catch((error: unknown) => log.warn('cannot report the power state', { reason: wordsOf(error) }));
+      .catch((error: unknown) => log.warn('cannot report the power state', { reason: messageOf(error) }));
   }
 
   private async perform(

@@ -109,7 +109,7 @@ export function statusOf(error: unknown): number | undefined {
 }
 
 /** The error message without its status prefix. For a failed `fetch`, its cause. */
-export function wordsOf(error: unknown): string {
+export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) {
     return String(error);
   }
@@ -121,7 +121,7 @@ export function wordsOf(error: unknown): string {
 }
 
 /** Whether the error is transient. */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   switch (statusOf(error)) {
     case status.UNAVAILABLE:
     case status.DEADLINE_EXCEEDED:

@@ -18,7 +18,7 @@ import {
   type Work,
   type WorkRequest,
 } from './infra-provider';
-import { statusOf, wordsOf, type Method } from './provider-connection';
+import { statusOf, messageOf, type Method } from './provider-connection';
 import { requireStopped } from './require-stopped';
 import { limitTime, throwIfAborted, unlessAborted } from './wait';
 
@@ -130,7 +130,7 @@ function workOf(context: WorkContext, request: MachineRequest, signal: AbortSign
           throw error;
         }
         // A rejected progress message must not fail the provisioning.
-        log.warn('the server rejected the progress report', { step, reason: wordsOf(error) });
+        log.warn('the server rejected the progress report', { step, reason: messageOf(error) });
       }
     },
   };
@@ -148,7 +148,7 @@ async function send<Req, Res>(
       lease.lose('a report was refused');
     }
     const code = statusOf(error);
-    throw code === undefined ? error : new ReportRefusedError(code === INVALID, wordsOf(error));
+    throw code === undefined ? error : new ReportRefusedError(code === INVALID, messageOf(error));
   }
 }
 
@@ -171,7 +171,7 @@ async function fail(context: WorkContext, error: unknown): Promise<void> {
     await send(context, ProviderServiceService.reportFailure, report);
   } catch (refusal) {
     if (lease.isHeld) {
-      log.warn('the failure could not be reported', { reason: wordsOf(refusal) });
+      log.warn('the failure could not be reported', { reason: messageOf(refusal) });
     }
   }
 }

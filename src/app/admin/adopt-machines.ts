@@ -2,7 +2,7 @@
  * Adopts machines created since the platform backup. A machine that accepts a cluster's certificates belongs to that
  * cluster.
  */
-import { adoptMachine, type StrangeMachine } from '../../infrastructure/prisma/providers/adopt-machine';
+import { adoptMachine, type UnknownMachine } from '../../infrastructure/prisma/providers/adopt-machine';
 import type { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
 import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
@@ -17,7 +17,7 @@ export interface AdoptionTools {
 /** @returns the machine's cluster, or undefined if none matches. */
 export async function findItsCluster(
   { system, secrets, talos }: AdoptionTools,
-  machine: StrangeMachine,
+  machine: UnknownMachine,
   clusters: readonly RecoveredCluster[],
 ): Promise<string | undefined> {
   const { talosEndpoint, kubernetesEndpoint } = machine;

@@ -6,7 +6,7 @@ import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import type { Terminal } from '../terminal/terminal';
 
 /** Timeout for interactive completion. */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 
 /** Paths are relative to the tenant, or to the API root with a leading slash. */
 type Read = (path: string) => Promise<unknown>;
@@ -98,7 +98,7 @@ async function known(terminal: Terminal, noun: string, owner: string, flags: Tar
   }
   const client = new ApiClient(await resolveTarget(terminal, flags));
   const read: Read = (path) =>
-    client.get(path.startsWith('/') ? path.slice(1) : client.inTenant(path), { timeoutMs: PATIENCE_MS });
+    client.get(path.startsWith('/') ? path.slice(1) : client.inTenant(path), { timeoutMs: TIMEOUT_MS });
   return source(read, encodeURIComponent(owner));
 }
 

@@ -10,7 +10,7 @@ export interface TargetFlags {
   readonly tenant?: string;
   readonly context?: string;
   /** An operator command: a local installation uses its operator token. */
-  readonly asStaff?: true | undefined;
+  readonly asOperator?: true | undefined;
 }
 
 export interface Target {
@@ -53,7 +53,7 @@ async function chosenContext(terminal: Terminal, name: string | undefined): Prom
 /** A token is sent only to the server that it was given for, unless the environment says so. */
 function tokenFor(
   terminal: Terminal,
-  { endpoint, tenant, asStaff }: Pick<Target, 'endpoint' | 'tenant'> & Pick<TargetFlags, 'asStaff'>,
+  { endpoint, tenant, asOperator }: Pick<Target, 'endpoint' | 'tenant'> & Pick<TargetFlags, 'asOperator'>,
   context: Context | undefined,
   envToken: string | undefined,
 ): string {
@@ -65,7 +65,7 @@ function tokenFor(
   }
   const quickstart = readQuickstart(terminal);
   if (quickstart !== undefined && endpointOf(quickstart.url) === endpoint) {
-    return quickstartToken(quickstart, tenant, asStaff).token;
+    return quickstartToken(quickstart, tenant, asOperator).token;
   }
   throw new CliError(`no token for ${endpoint}`, {
     exitCode: EXIT.denied,
@@ -77,16 +77,16 @@ function tokenFor(
 function quickstartToken(
   { tenant: demo, token, operatorToken }: Quickstart,
   tenant: string,
-  asStaff: true | undefined,
+  asOperator: true | undefined,
 ): { readonly token: string; readonly isOperator: boolean } {
-  const isOperator = (asStaff === true || tenant !== demo) && operatorToken !== undefined;
+  const isOperator = (asOperator === true || tenant !== demo) && operatorToken !== undefined;
   return { token: isOperator ? operatorToken : token, isOperator };
 }
 
 function fromQuickstart(
   terminal: Terminal,
   tenantWanted: string | undefined,
-  asStaff: true | undefined,
+  asOperator: true | undefined,
 ): Target {
   const quickstart = readQuickstart(terminal);
   if (quickstart === undefined) {
@@ -97,7 +97,7 @@ function fromQuickstart(
     });
   }
   const tenant = tenantWanted ?? quickstart.tenant;
-  const { token, isOperator } = quickstartToken(quickstart, tenant, asStaff);
+  const { token, isOperator } = quickstartToken(quickstart, tenant, asOperator);
   // Report only a surprising identity: the operator acting in a tenant, or an ignored QUORATE_TOKEN.
   if ((isOperator && tenant !== 'platform') || filled(terminal.env['QUORATE_TOKEN']) !== undefined) {
     const who = isOperator ? 'operator' : tenant;
@@ -115,13 +115,13 @@ export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Pro
   const named = flags.endpoint ?? read('QUORATE_ENDPOINT') ?? context?.endpoint;
   const tenantWanted = flags.tenant ?? read('QUORATE_TENANT');
   if (named === undefined) {
-    return fromQuickstart(terminal, tenantWanted, flags.asStaff);
+    return fromQuickstart(terminal, tenantWanted, flags.asOperator);
   }
   const endpoint = endpointOf(named);
   const tenant = tenantWanted ?? context?.tenant ?? '';
   const token = tokenFor(
     terminal,
-    { endpoint, tenant, asStaff: flags.asStaff },
+    { endpoint, tenant, asOperator: flags.asOperator },
     context,
     read('QUORATE_TOKEN'),
   );

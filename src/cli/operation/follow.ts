@@ -25,7 +25,7 @@ export interface FollowOptions {
   readonly timeoutMs: number;
 }
 
-async function look<T>(
+async function poll<T>(
   terminal: Terminal,
   followed: Followed<T>,
   deadline: number,
@@ -70,7 +70,7 @@ export async function follow<T>(
   const interrupted = new AbortController();
   const stopListening = terminal.onInterrupt(() => interrupted.abort());
   try {
-    const seen = await look(terminal, followed, terminal.now() + timeoutMs, interrupted.signal);
+    const seen = await poll(terminal, followed, terminal.now() + timeoutMs, interrupted.signal);
     if (followed.isOver(seen)) {
       return seen;
     }

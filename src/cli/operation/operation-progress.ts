@@ -31,7 +31,7 @@ export function headline(operation: Operation): string {
 export class OperationProgress {
   private readonly colors: Colors;
   private readonly screen: LiveText;
-  private readonly told = new Map<string, string>();
+  private readonly logged = new Map<string, string>();
 
   constructor(private readonly terminal: Terminal) {
     this.colors = createColors(wantsColor(terminal, terminal.stderrIsTty));
@@ -42,7 +42,7 @@ export class OperationProgress {
     if (canDraw(this.terminal, this.terminal.stderrIsTty)) {
       this.draw(operation);
     } else {
-      this.tell(operation);
+      this.logChanges(operation);
     }
   }
 
@@ -58,12 +58,12 @@ export class OperationProgress {
     const width = Math.max(0, ...names);
     this.screen.draw([
       this.colors.bold(this.cut(headline(operation))),
-      ...operation.steps.map((step) => this.rung(step, width, now)),
+      ...operation.steps.map((step) => this.stepLine(step, width, now)),
       ...(operation.message === '' ? [] : [this.colors.dim(this.cut(`  ${plain(operation.message)}`))]),
     ]);
   }
 
-  private rung(step: OperationStep, width: number, now: number): string {
+  private stepLine(step: OperationStep, width: number, now: number): string {
     const mark = MARKS[step.state]?.(this.colors) ?? this.colors.dim('○');
     const text = this.cut(
       `${plain(step.name).padEnd(width)}  ${took(step, now).padStart(4)}  ${plain(step.message)}`,
@@ -72,11 +72,11 @@ export class OperationProgress {
     return `  ${mark} ${isBegun(step) ? text : this.colors.dim(text)}`;
   }
 
-  private tell(operation: Operation): void {
+  private logChanges(operation: Operation): void {
     const now = this.terminal.now();
     const news = (key: string, text: string): void => {
-      if (this.told.get(key) !== text) {
-        this.told.set(key, text);
+      if (this.logged.get(key) !== text) {
+        this.logged.set(key, text);
         this.terminal.err(`${text}\n`);
       }
     };

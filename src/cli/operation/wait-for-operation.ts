@@ -10,7 +10,7 @@ import { OperationProgress } from './operation-progress';
 
 const resume = (operation: Pick<Operation, 'id'>): string => `quorate operation watch ${operation.id}`;
 
-function judged(operation: Operation): Operation {
+function requireSuccess(operation: Operation): Operation {
   if (operation.state === 'Succeeded') {
     return operation;
   }
@@ -40,19 +40,19 @@ export async function waitForOperation(
   first: Operation,
   options: FollowOptions,
 ): Promise<Operation> {
-  const ladder = new OperationProgress(terminal);
+  const display = new OperationProgress(terminal);
   const path = api.inTenant(`operations/${encodeURIComponent(first.id)}`);
   const followed = {
     first,
     read: (call: Parameters<typeof api.get>[1]) => api.get<Operation>(path, call),
     isOver: isFinal,
-    show: (operation: Operation) => ladder.show(operation),
-    note: (text: string) => ladder.note(text),
+    show: (operation: Operation) => display.show(operation),
+    note: (text: string) => display.note(text),
     late: ({ state, message }: Operation) => ({
       message: `the operation did not finish within ${duration(options.timeoutMs)}`,
       why: `it is still ${state.toLowerCase()}${message === '' ? '' : `: ${message}`}`,
     }),
     resume: resume(first),
   };
-  return judged(await follow(terminal, followed, options));
+  return requireSuccess(await follow(terminal, followed, options));
 }

@@ -21,10 +21,10 @@ export async function waitForReady(
   options: FollowOptions,
 ): Promise<Cluster> {
   const path = api.inTenant(`clusters/${encodeURIComponent(first.name)}`);
-  let told = '';
-  const tell = (text: string): void => {
-    if (text !== told) {
-      told = text;
+  let reported = '';
+  const report = (text: string): void => {
+    if (text !== reported) {
+      reported = text;
       terminal.err(`${text}\n`);
     }
   };
@@ -32,8 +32,8 @@ export async function waitForReady(
     first,
     read: (call: Parameters<typeof api.get>[1]) => api.get<Cluster>(path, call),
     isOver: isReady,
-    show: (cluster: Cluster) => (isReady(cluster) ? undefined : tell(stateLine(cluster))),
-    note: tell,
+    show: (cluster: Cluster) => (isReady(cluster) ? undefined : report(stateLine(cluster))),
+    note: report,
     late: (cluster: Cluster) => ({
       message: `${first.name} is not ready after ${duration(options.timeoutMs)}`,
       why: stateLine(cluster),

@@ -36,11 +36,11 @@ export function declareSupportCommands(program: Command, { terminal }: ProgramCo
     examples: ['quorate support disallow'],
     run: (_, flags: SessionFlags) => load().disallow(terminal, flags),
   });
-  declareStaffCommands(support, terminal, load);
+  declareOperatorCommands(support, terminal, load);
   declareSupportCredentialCommands(support, terminal);
 }
 
-function declareStaffCommands(
+function declareOperatorCommands(
   support: Command,
   terminal: ProgramContext['terminal'],
   load: () => typeof actions,

@@ -5,7 +5,7 @@ import type { View } from './view';
 
 export class ChangeLines<T> {
   /** Each item and its last printed text, by name. */
-  private told = new Map<string, { readonly item: T; readonly text: string }>();
+  private reported = new Map<string, { readonly item: T; readonly text: string }>();
   private noted: string | undefined;
   private hasHeader = false;
 
@@ -23,12 +23,12 @@ export class ChangeLines<T> {
     for (const [at, item] of ordered.entries()) {
       const name = shape.name(item);
       const text = this.textOf(item);
-      if (this.told.get(name)?.text !== text) {
-        this.told.set(name, { item, text });
+      if (this.reported.get(name)?.text !== text) {
+        this.reported.set(name, { item, text });
         await this.print(item, [header, rows[at] ?? '']);
       }
     }
-    await this.tellGone(new Set(items.map((item) => shape.name(item))), shape.noun);
+    await this.reportDeleted(new Set(items.map((item) => shape.name(item))), shape.noun);
   }
 
   /** The table cells without ages, which always change. */
@@ -49,10 +49,10 @@ export class ChangeLines<T> {
   }
 
   /** Reports deleted items, except in a history, which lists only the newest. */
-  private async tellGone(names: ReadonlySet<string>, noun: string): Promise<void> {
+  private async reportDeleted(names: ReadonlySet<string>, noun: string): Promise<void> {
     const { terminal, format } = this.session;
-    for (const [name, { item }] of [...this.told].filter(([name]) => !names.has(name))) {
-      this.told.delete(name);
+    for (const [name, { item }] of [...this.reported].filter(([name]) => !names.has(name))) {
+      this.reported.delete(name);
       if (this.view.isHistory === true) {
         continue;
       }

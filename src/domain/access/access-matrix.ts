@@ -28,10 +28,10 @@ const support = { 'support-viewer': 'own', 'support-operator': 'own' } as const;
 const admins = { admin: 'own' } as const;
 const staff = { 'platform-support': 'any', 'platform-admin': 'any' } as const;
 /** Operators may act on platform-owned objects in a tenant's cluster. */
-const caretakers = { 'platform-admin': 'any' } as const;
+const managedAdmins = { 'platform-admin': 'any' } as const;
 /** Read-only access to all audit logs. */
 const auditors = { 'platform-admin': 'any', 'platform-auditor': 'any' } as const;
-const staffAtHome = { 'platform-support': 'own', 'platform-admin': 'own' } as const;
+const operatorsOwn = { 'platform-support': 'own', 'platform-admin': 'own' } as const;
 
 export const ACCESS_MATRIX = [
   { resource: 'tenant', verb: 'list', reach: { ...readers, ...staff, ...auditors } },
@@ -55,7 +55,7 @@ export const ACCESS_MATRIX = [
       ...everyone,
       'cluster-viewer': 'own',
       'cluster-operator': 'own',
-      ...staffAtHome,
+      ...operatorsOwn,
       'platform-auditor': 'own',
     },
   },
@@ -104,10 +104,10 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster-machine', verb: 'list', reach: readers },
   { resource: 'cluster-machine', verb: 'lock', reach: handlers, managed: {} },
   { resource: 'cluster-machine', verb: 'unlock', reach: handlers, managed: {} },
-  { resource: 'cluster-machine', verb: 'keep', reach: handlers, managed: caretakers },
-  { resource: 'cluster-machine', verb: 'unkeep', reach: handlers, managed: caretakers },
-  { resource: 'cluster-machine', verb: 'force-end', reach: handlers, managed: caretakers },
-  { resource: 'cluster-machine', verb: 'remediate', reach: handlers, managed: caretakers },
+  { resource: 'cluster-machine', verb: 'keep', reach: handlers, managed: managedAdmins },
+  { resource: 'cluster-machine', verb: 'unkeep', reach: handlers, managed: managedAdmins },
+  { resource: 'cluster-machine', verb: 'force-end', reach: handlers, managed: managedAdmins },
+  { resource: 'cluster-machine', verb: 'remediate', reach: handlers, managed: managedAdmins },
   { resource: 'kubeconfig', verb: 'create', reach: clusterOperators },
   { resource: 'talosconfig', verb: 'create', reach: clusterReaders },
   { resource: 'support-talosconfig', verb: 'create', reach: support },
@@ -144,40 +144,40 @@ export const ACCESS_MATRIX = [
   { resource: 'machine-class', verb: 'create', reach: operators },
   { resource: 'machine-class', verb: 'delete', reach: operators },
 
-  { resource: 'provider', verb: 'list', reach: { ...everyone, ...staffAtHome } },
+  { resource: 'provider', verb: 'list', reach: { ...everyone, ...operatorsOwn } },
   { resource: 'provider', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
-  { resource: 'provider-agent', verb: 'list', reach: { ...admins, ...staffAtHome } },
+  { resource: 'provider-agent', verb: 'list', reach: { ...admins, ...operatorsOwn } },
   { resource: 'provider-agent', verb: 'revoke', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'join-token', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'join-token', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'join-token', verb: 'revoke', reach: { ...admins, 'platform-admin': 'own' } },
 
   { resource: 'stuck-object', verb: 'list', reach: readers },
-  { resource: 'stuck-object', verb: 'list-all', reach: staffAtHome },
+  { resource: 'stuck-object', verb: 'list-all', reach: operatorsOwn },
   // Names, states and reasons of all tenants' clusters, without their contents.
-  { resource: 'fleet', verb: 'get', reach: staffAtHome },
+  { resource: 'fleet', verb: 'get', reach: operatorsOwn },
   // Affects all tenants' clusters, under each tenant's rules.
   { resource: 'fleet-upgrade', verb: 'start', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'pause', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'resume', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'abort', reach: { 'platform-admin': 'own' } },
   { resource: 'remediation-breaker', verb: 'release', reach: { 'platform-admin': 'own' } },
-  { resource: 'installation', verb: 'get', reach: staffAtHome },
+  { resource: 'installation', verb: 'get', reach: operatorsOwn },
   // Blocked users can read the reason.
-  { resource: 'freeze', verb: 'get', reach: { ...readers, ...staffAtHome, 'platform-auditor': 'own' } },
+  { resource: 'freeze', verb: 'get', reach: { ...readers, ...operatorsOwn, 'platform-auditor': 'own' } },
   { resource: 'freeze', verb: 'set', reach: { 'platform-admin': 'own' } },
   { resource: 'freeze', verb: 'end', reach: { 'platform-admin': 'own' } },
   { resource: 'operation', verb: 'list', reach: readers },
   // Platform admins read only remediations: see operations.handler.ts.
-  { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...caretakers } },
+  { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...managedAdmins } },
   { resource: 'event', verb: 'list', reach: readers },
   // Only the tenant's admins and the platform can read the audit log.
   { resource: 'audit', verb: 'list', reach: { ...admins, ...auditors } },
   { resource: 'audit', verb: 'export', reach: { ...admins, ...auditors } },
   { resource: 'audit', verb: 'verify', reach: { ...admins, ...auditors } },
   { resource: 'change', verb: 'watch', reach: readers },
-  { resource: 'options', verb: 'get', reach: { ...readers, ...staffAtHome } },
-  { resource: 'release', verb: 'list', reach: { ...readers, ...staffAtHome } },
+  { resource: 'options', verb: 'get', reach: { ...readers, ...operatorsOwn } },
+  { resource: 'release', verb: 'list', reach: { ...readers, ...operatorsOwn } },
   { resource: 'release', verb: 'withdraw', reach: { 'platform-admin': 'own' } },
   { resource: 'release', verb: 'restore', reach: { 'platform-admin': 'own' } },
   { resource: 'version-policy', verb: 'get', reach: staff },

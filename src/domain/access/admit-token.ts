@@ -5,7 +5,7 @@ import { isPlatformRole, type TokenRole } from './roles';
 /** `visitor`: an operator in another tenant, who may create only its admin token. */
 export type TokenMaker = 'tenant' | 'platform' | 'visitor';
 
-export interface TokenWish {
+export interface TokenRequest {
   readonly maker: TokenMaker;
   readonly role: TokenRole;
   readonly forClusters: boolean;
@@ -17,7 +17,7 @@ export interface TokenWish {
 export const OBJECTION_MS = 24 * 60 * 60_000;
 
 /** @throws TOKEN_ROLE_INVALID */
-export function admitTokenRole({ maker, role, forClusters }: Omit<TokenWish, 'recovery'>): void {
+export function admitTokenRole({ maker, role, forClusters }: Omit<TokenRequest, 'recovery'>): void {
   if (isPlatformRole(role) !== (maker === 'platform')) {
     throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', `the role ${role} does not exist in this tenant`);
   }
@@ -32,7 +32,7 @@ export function admitTokenRole({ maker, role, forClusters }: Omit<TokenWish, 're
  * @throws TENANT_HAS_ADMIN
  */
 export function admitTokenMaker(
-  { maker, role, forClusters, recovery }: TokenWish,
+  { maker, role, forClusters, recovery }: TokenRequest,
   { hasAdmin, now }: { readonly hasAdmin: boolean; readonly now: Date },
 ): Date | undefined {
   if (maker !== 'visitor' || (role === 'admin' && !forClusters && !hasAdmin)) {

@@ -10,4 +10,4 @@ export const DRILL_EVERY_MS = 7 * DAY_MS;
 /** Retry delay after a killed worker or a transient failure. */
 export const AGAIN_MS = 3_600_000;
 /** Consecutive failed drills before a warning. */
-export const TOLD_DRILLS = 2;
+export const WARN_AFTER_DRILLS = 2;

@@ -66,24 +66,24 @@ const providerChange = (provider: string): Violation => ({
 
 /** `was`: the set's previous source; undefined if it has no machines. */
 function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec): Violation[] {
-  if (was === undefined || wordsFor(was) === wordsFor(set.source)) {
+  if (was === undefined || describeSource(was) === describeSource(set.source)) {
     return [];
   }
   return [
     {
       path: setPath(set),
       code: 'SOURCE_IMMUTABLE',
-      reason: `Machine set ${set.name} has machines and cannot change from ${wordsFor(was)} to ${wordsFor(set.source)}.`,
+      reason: `Machine set ${set.name} has machines and cannot change from ${describeSource(was)} to ${describeSource(set.source)}.`,
       remedy:
         set.role === 'control-plane'
-          ? `Set it back to ${wordsFor(was)}, or create a new cluster with another name.`
+          ? `Set it back to ${describeSource(was)}, or create a new cluster with another name.`
           : 'Add a second set with the new source, then remove this one.',
     },
   ];
 }
 
 /** Includes the class, because two classes may use different providers. */
-function wordsFor(source: MachineSource): string {
+function describeSource(source: MachineSource): string {
   switch (source.kind) {
     case 'managed':
       return 'managed machines';

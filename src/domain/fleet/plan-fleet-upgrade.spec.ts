@@ -2,7 +2,7 @@ import type { Condition } from '../shared/condition';
 import {
   isBehind,
   planFleetUpgrade,
-  SICK_MS,
+  DEGRADED_LIMIT_MS,
   type FleetMember,
   type FleetUpgradeState,
   type FleetUpgradeView,
@@ -129,8 +129,13 @@ describe('how a cluster comes out', () => {
     { name: 'a machine went back', before: 'Upgrading', cluster: lacking('RolledBack'), after: 'Failed' },
     { name: 'its tenant called it off', before: 'Upgrading', cluster: lacking('Aborted'), after: 'Skipped' },
     { name: 'its tenant wants another version', before: 'Upgrading', cluster: old, after: 'Skipped' },
-    { name: 'a reboot is no illness', before: 'Done', cluster: degraded(SICK_MS - 1), after: 'Done' },
-    { name: 'it is ill since', before: 'Done', cluster: degraded(SICK_MS), after: 'Failed' },
+    {
+      name: 'a reboot is no illness',
+      before: 'Done',
+      cluster: degraded(DEGRADED_LIMIT_MS - 1),
+      after: 'Done',
+    },
+    { name: 'it is ill since', before: 'Done', cluster: degraded(DEGRADED_LIMIT_MS), after: 'Failed' },
     { name: 'it was asked, and the process died', before: 'Waiting', cluster: asked, after: 'Done' },
     { name: 'the cluster was deleted', before: 'Waiting', after: 'Skipped' },
     { name: 'it was deleted later', before: 'Done', after: 'Done' },
@@ -187,9 +192,12 @@ describe('how the run comes out', () => {
     },
     {
       name: 'of several the newest is, also when it had been well at first',
-      given: run([member('a', 'Done', { cluster: degraded(SICK_MS), endedAt: ago(2 * HOUR) }), failed], {
-        forgiven: 1,
-      }),
+      given: run(
+        [member('a', 'Done', { cluster: degraded(DEGRADED_LIMIT_MS), endedAt: ago(2 * HOUR) }), failed],
+        {
+          forgiven: 1,
+        },
+      ),
       ...{
         state: 'Halted',
         isOver: false,

@@ -11,11 +11,11 @@ import { compareVersions } from '../version/parse-version';
 export const FLEET_UPGRADE_STATES = ['Running', 'Paused', 'Halted', 'Aborted', 'Succeeded'] as const;
 export type FleetUpgradeState = (typeof FLEET_UPGRADE_STATES)[number];
 
-export type FleetUpgradeTurn = 'pause' | 'resume' | 'abort';
+export type FleetUpgradeAction = 'pause' | 'resume' | 'abort';
 
 /** Operator actions: the states that allow each, and the resulting state. */
-export const TURNS: Readonly<
-  Record<FleetUpgradeTurn, { readonly from: readonly FleetUpgradeState[]; readonly to: FleetUpgradeState }>
+export const TRANSITIONS: Readonly<
+  Record<FleetUpgradeAction, { readonly from: readonly FleetUpgradeState[]; readonly to: FleetUpgradeState }>
 > = {
   pause: { from: ['Running', 'Paused'], to: 'Paused' },
   resume: { from: ['Running', 'Paused', 'Halted'], to: 'Running' },
@@ -77,7 +77,7 @@ export interface MemberChange {
   readonly message: string;
 }
 
-type Judged = Omit<MemberChange, 'clusterId'>;
+type Outcome = Omit<MemberChange, 'clusterId'>;
 
 export interface FleetUpgradePlan {
   readonly state: FleetUpgradeState;
@@ -91,13 +91,13 @@ export interface FleetUpgradePlan {
 }
 
 /** An upgraded cluster that is degraded this long has failed. A reboot takes less. */
-export const SICK_MS = 5 * 60_000;
+export const DEGRADED_LIMIT_MS = 5 * 60_000;
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const members = run.members.map((member): FleetMember => {
-    const judged = evaluateMember(run, member, now);
+    const outcome = evaluateMember(run, member, now);
     // Record the end time when the state changes.
-    return { ...member, ...judged, ...(judged.state !== member.state && { endedAt: now }) };
+    return { ...member, ...outcome, ...(outcome.state !== member.state && { endedAt: now }) };
   });
   const changes = members
     .filter(({ state, message }, index) => {
@@ -174,7 +174,7 @@ export function limitOf(share: string, total: number): number {
   return Math.max(1, share.endsWith('%') ? Math.ceil((total * number) / 100) : number);
 }
 
-function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): Judged {
+function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): Outcome {
   const { state, message, cluster } = member;
   const isGone = cluster === undefined || cluster.isDeleting;
   const stays = { state, message };
@@ -183,7 +183,9 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
     case 'Skipped':
       return stays;
     case 'Done':
-      return !isGone && hasVersions(run, cluster) && isSick(cluster, now) ? sick(cluster) : stays;
+      return !isGone && hasVersions(run, cluster) && isLongDegraded(cluster, now)
+        ? unhealthy(cluster)
+        : stays;
     default:
   }
   if (isGone) {
@@ -191,7 +193,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
   }
   if (hasVersions(run, cluster)) {
     // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
-    return state === 'Waiting' && message === ILL
+    return state === 'Waiting' && message === DEGRADED
       ? { state: 'Skipped', message: 'the cluster was already degraded, and its tenant is upgrading it' }
       : checkUpgrade(cluster, now);
   }
@@ -204,7 +206,7 @@ function evaluateMember(run: FleetUpgradeView, member: FleetMember, now: Date): 
 }
 
 /** Evaluates a cluster whose spec has the target versions. */
-function checkUpgrade(cluster: MemberCluster, now: Date): Judged {
+function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
   const { isObserved, held, conditions } = cluster;
   const missing = conditions.filter(({ type, status }) => UPGRADED.includes(type) && status !== 'True');
   const failure = missing.find(({ reason }) => HALTS.includes(reason));
@@ -218,8 +220,8 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Judged {
   if (aborted !== undefined) {
     return { state: 'Skipped', message: aborted.message };
   }
-  if (isSick(cluster, now)) {
-    return sick(cluster);
+  if (isLongDegraded(cluster, now)) {
+    return unhealthy(cluster);
   }
   return missing.length === 0 && cluster.state === 'Ready'
     ? { state: 'Done', message: '' }
@@ -229,11 +231,11 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Judged {
 const readyOf = ({ conditions }: MemberCluster): Condition | undefined =>
   conditions.find(({ type }) => type === 'Ready');
 
-const isSick = (cluster: MemberCluster, now: Date): boolean =>
+const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
   cluster.state === 'Degraded' &&
-  now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '') >= SICK_MS;
+  now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '') >= DEGRADED_LIMIT_MS;
 
-const sick = (cluster: MemberCluster): Judged => ({
+const unhealthy = (cluster: MemberCluster): Outcome => ({
   state: 'Failed',
   message: `unhealthy since the upgrade: ${readyOf(cluster)?.message ?? ''}`,
 });
@@ -245,7 +247,7 @@ const hasVersions = ({ talosVersion, kubernetesVersion }: AskedVersions, cluster
   (kubernetesVersion ?? cluster.kubernetesVersion) === cluster.kubernetesVersion;
 
 const wordsFor = (state = 'gone'): string => `it is ${state}`;
-const ILL = wordsFor('Degraded'); // Compared with stored messages: do not reword.
+const DEGRADED = wordsFor('Degraded'); // Compared with stored messages: do not reword.
 
 /** Only Ready clusters without a hold are upgraded. */
 function whyNotNow(cluster: MemberCluster | undefined): string | undefined {

@@ -27,7 +27,7 @@ const NEEDED: Readonly<Record<MachineRole, readonly string[]>> = {
 interface Check {
   readonly type: ConditionType;
   readonly of: readonly MachineRole[];
-  readonly judge: (facts: MachineFacts, role: MachineRole) => HealthVerdict;
+  readonly evaluate: (facts: MachineFacts, role: MachineRole) => HealthVerdict;
 }
 
 const EVERY: readonly MachineRole[] = ['control-plane', 'worker'];
@@ -35,13 +35,13 @@ const CONTROL_PLANE: readonly MachineRole[] = ['control-plane'];
 
 /** Ordered by dependency: the first failing check gives the reason. */
 const CHECKS: readonly Check[] = [
-  { type: 'TalosAnswers', of: EVERY, judge: evaluateContact },
-  { type: 'Running', of: EVERY, judge: evaluateStage },
-  { type: 'ServicesHealthy', of: EVERY, judge: evaluateServices },
-  { type: 'EtcdMemberHealthy', of: CONTROL_PLANE, judge: evaluateMember },
-  { type: 'StaticPodsReady', of: CONTROL_PLANE, judge: evaluateStaticPods },
-  { type: 'NodeReady', of: EVERY, judge: evaluateNode },
-  { type: 'TalosReady', of: EVERY, judge: evaluateReadiness },
+  { type: 'TalosAnswers', of: EVERY, evaluate: evaluateContact },
+  { type: 'Running', of: EVERY, evaluate: evaluateStage },
+  { type: 'ServicesHealthy', of: EVERY, evaluate: evaluateServices },
+  { type: 'EtcdMemberHealthy', of: CONTROL_PLANE, evaluate: evaluateMember },
+  { type: 'StaticPodsReady', of: CONTROL_PLANE, evaluate: evaluateStaticPods },
+  { type: 'NodeReady', of: EVERY, evaluate: evaluateNode },
+  { type: 'TalosReady', of: EVERY, evaluate: evaluateReadiness },
 ];
 
 /** @param facts undefined if the machine was never probed. */
@@ -50,15 +50,17 @@ export function evaluateMachineConditions(
   role: MachineRole,
 ): readonly ConditionDraft[] {
   const unseen = verdict('Unknown', 'NotSeenYet', 'not probed yet');
-  return facts === undefined ? checksOf(role).map(({ type }) => ({ type, ...unseen })) : JUDGED[role](facts);
+  return facts === undefined
+    ? checksOf(role).map(({ type }) => ({ type, ...unseen }))
+    : CHECKS_BY_ROLE[role](facts);
 }
 
 const checksOf = (role: MachineRole): readonly Check[] => CHECKS.filter(({ of }) => of.includes(role));
 
 const checkAs = (role: MachineRole): ((facts: MachineFacts) => readonly ConditionDraft[]) =>
-  oncePer((facts) => checksOf(role).map(({ type, judge }) => ({ type, ...judge(facts, role) })));
+  oncePer((facts) => checksOf(role).map(({ type, evaluate }) => ({ type, ...evaluate(facts, role) })));
 
-const JUDGED = { worker: checkAs('worker'), 'control-plane': checkAs('control-plane') } as const;
+const CHECKS_BY_ROLE = { worker: checkAs('worker'), 'control-plane': checkAs('control-plane') } as const;
 
 /** The first condition that is False, else the first that is Unknown. */
 export function evaluateMachineHealth(facts: MachineFacts, role: MachineRole): HealthVerdict {
@@ -94,7 +96,7 @@ function evaluateStage({ stage }: MachineFacts): HealthVerdict {
 }
 
 /** Falls back on Talos's own readiness, which covers its services, its Node and the static pods that it knows of. */
-const untold = ({ contact, stage, ready }: MachineFacts, what: string): HealthVerdict =>
+const unreported = ({ contact, stage, ready }: MachineFacts, what: string): HealthVerdict =>
   contact === 'configured' && stage === 'running' && ready === true
     ? verdict('True', 'TalosReady', `Talos reports ready, which covers ${what}`)
     : verdict('Unknown', 'NotTold', `no status reported for ${what}`);
@@ -107,7 +109,7 @@ function evaluateServices(facts: MachineFacts, role: MachineRole): HealthVerdict
   }
   return NEEDED[role].every((id) => services[id]?.healthy === true)
     ? verdict('True', 'ServicesHealthy', 'all required services are healthy')
-    : untold(facts, 'the services');
+    : unreported(facts, 'the services');
 }
 
 function evaluateMember({ contact, stage, etcd }: MachineFacts): HealthVerdict {
@@ -136,13 +138,13 @@ function evaluateStaticPods(facts: MachineFacts): HealthVerdict {
   }
   return pods.length > 0
     ? verdict('True', 'StaticPodsReady', 'the control plane components are ready')
-    : untold(facts, 'the static pods');
+    : unreported(facts, 'the static pods');
 }
 
 /** A machine that does not register has no Node status. */
 function evaluateNode(facts: MachineFacts): HealthVerdict {
   if (facts.nodeReady === undefined) {
-    return untold(facts, 'the Kubernetes Node');
+    return unreported(facts, 'the Kubernetes Node');
   }
   return facts.nodeReady
     ? verdict('True', 'NodeReady', 'the Kubernetes Node is ready')

@@ -25,7 +25,7 @@ export interface MachineHistory {
 }
 
 /** Unhealthy machines are probed every minute. A longer gap is unobserved time, or a clock change. */
-const LONGEST_LOOK_MS = 90_000;
+const MAX_PROBE_GAP_MS = 90_000;
 
 /** The previous state and its time. */
 export interface Known {
@@ -86,6 +86,6 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
 
 /** Excludes platform downtime, during which the machine may have been healthy. */
 function leaveOutUnseen(since: Date, lookedAt: Date | undefined, at: Date): Date {
-  const unseenMs = Math.max(0, at.getTime() - (lookedAt?.getTime() ?? 0) - LONGEST_LOOK_MS);
+  const unseenMs = Math.max(0, at.getTime() - (lookedAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
   return new Date(Math.min(at.getTime(), since.getTime() + unseenMs));
 }

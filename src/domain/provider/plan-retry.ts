@@ -4,7 +4,7 @@ import type { RequestAction } from './choose-action';
 export const FIRST_RETRY_MS = 5_000;
 export const LAST_RETRY_MS = 600_000;
 /** The cap on a provider's requested delay. */
-export const LONGEST_WISH_MS = 3_600_000;
+export const MAX_RETRY_AFTER_MS = 3_600_000;
 
 export interface Failure {
   readonly action: RequestAction;
@@ -23,5 +23,5 @@ export function planRetry({ action, attempt, retryable, retryAfterSeconds }: Fai
   const backOff = retryable
     ? Math.min(FIRST_RETRY_MS * 2 ** Math.max(0, attempt - 1), LAST_RETRY_MS)
     : LAST_RETRY_MS;
-  return Math.max(backOff, Math.min(retryAfterSeconds * 1000, LONGEST_WISH_MS));
+  return Math.max(backOff, Math.min(retryAfterSeconds * 1000, MAX_RETRY_AFTER_MS));
 }

@@ -42,15 +42,15 @@ export function listUpgrades(current: LivingVersions, context: VersionContext): 
   const { talosVersion, kubernetesVersion } = current;
   const known = knownKubernetes(kubernetesVersion, context);
   const nextKubernetes = known.filter((v) => minorsUp(kubernetesVersion, v) === 1).at(-1);
-  const judge = (to: Partial<VersionPair>, version: string, next: string | undefined): UpgradeTarget =>
+  const evaluate = (to: Partial<VersionPair>, version: string, next: string | undefined): UpgradeTarget =>
     checkTarget(current, { talosVersion, kubernetesVersion, ...to }, version, next, context);
   const nextTalos = nextStop(talosVersion, kubernetesVersion, context);
   return {
     talos: worthNaming(talosVersion, knownTalos(context))
-      .map((version) => judge({ talosVersion: version }, version, nextTalos))
+      .map((version) => evaluate({ talosVersion: version }, version, nextTalos))
       .reverse(),
     kubernetes: worthNaming(kubernetesVersion, known)
-      .map((version) => judge({ kubernetesVersion: version }, version, nextKubernetes))
+      .map((version) => evaluate({ kubernetesVersion: version }, version, nextKubernetes))
       .reverse(),
   };
 }

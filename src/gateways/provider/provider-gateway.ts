@@ -101,7 +101,7 @@ class RenewedIdentity implements experimental.CertificateProvider {
 
   replace(next: CertificateWithKey): void {
     this.current = next;
-    this.listeners.forEach((listener) => this.tell(listener));
+    this.listeners.forEach((listener) => this.notify(listener));
   }
 
   addCaCertificateListener(listener: experimental.CaCertificateUpdateListener): void {
@@ -115,14 +115,14 @@ class RenewedIdentity implements experimental.CertificateProvider {
 
   addIdentityCertificateListener(listener: experimental.IdentityCertificateUpdateListener): void {
     this.listeners.add(listener);
-    setImmediate(() => this.tell(listener));
+    setImmediate(() => this.notify(listener));
   }
 
   removeIdentityCertificateListener(listener: experimental.IdentityCertificateUpdateListener): void {
     this.listeners.delete(listener);
   }
 
-  private tell(listener: experimental.IdentityCertificateUpdateListener): void {
+  private notify(listener: experimental.IdentityCertificateUpdateListener): void {
     const { certificatePem, keyPem } = this.current;
     listener({ certificate: Buffer.from(certificatePem), privateKey: Buffer.from(keyPem) });
   }

@@ -41,7 +41,7 @@ const MAX_WORK = 100;
 const POLLS_PER_AGENT = 8;
 const NEXT_HEARTBEAT_SECONDS = 10;
 const MAX_PEM = 16_384;
-const MAX_WORDS = 1_000;
+const MAX_MESSAGE = 1_000;
 const MAX_WARNINGS = 20;
 const MAX_VERSIONS = 20;
 
@@ -170,7 +170,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
         name: readText('step', q.step, 100),
         index: q.stepIndex,
         count: q.stepCount,
-        message: readWords(q.message, MAX_WORDS),
+        message: readWords(q.message, MAX_MESSAGE),
       };
       await reports.progress(
         agent,
@@ -194,7 +194,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       const { retryable, retryAfterSeconds } = q;
       await reports.failure(agent, heldOf(q), {
         code: code.replace('FAILURE_CODE_', ''),
-        message: readWords(q.message, MAX_WORDS),
+        message: readWords(q.message, MAX_MESSAGE),
         retryable,
         retryAfterSeconds,
       });

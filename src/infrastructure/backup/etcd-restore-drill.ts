@@ -12,7 +12,7 @@ import { removeAbandonedDrills, withDrillDirectory } from './drill-directory';
 
 const START_LIMIT_MS = 60_000;
 const RESTORE_LIMIT_MS = 10 * 60_000;
-const LOOK_MS = 200;
+const POLL_MS = 200;
 /** Unix sockets in a private directory keep the data from other users of this host. */
 const [CLIENTS, PEERS] = ['localhost:1', 'localhost:2'];
 
@@ -94,7 +94,7 @@ async function untilAnswered(
     if (content !== undefined) {
       return content;
     }
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
   throw new Error(`etcd did not respond within ${START_LIMIT_MS / 1000} s`);
 }

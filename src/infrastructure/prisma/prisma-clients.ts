@@ -15,7 +15,7 @@ interface Options {
 /** Prisma ignores time zone offsets when writing and reading, which is correct only in UTC. */
 const IN_UTC = '-c TimeZone=UTC';
 /** Stops a hung process from holding row locks forever. */
-const LET_GO = '-c idle_in_transaction_session_timeout=30s';
+const IDLE_TX_TIMEOUT = '-c idle_in_transaction_session_timeout=30s';
 const adapter = ({ url, poolSize, silenceMs, prepares }: Options) =>
   new PrismaPg(
     {
@@ -23,7 +23,7 @@ const adapter = ({ url, poolSize, silenceMs, prepares }: Options) =>
       max: poolSize,
       idleTimeoutMillis: POOL_IDLE_MS,
       application_name: 'quorate',
-      options: `${IN_UTC} ${LET_GO}`,
+      options: `${IN_UTC} ${IDLE_TX_TIMEOUT}`,
       onConnect: endSilentConnections(silenceMs),
     },
     prepares === true ? { statementNameGenerator: statementNames() } : {},

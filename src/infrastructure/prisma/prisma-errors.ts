@@ -12,7 +12,7 @@ export function violatedConstraint(error: unknown): string | undefined {
 
 /** Converts a transient database error to an `unavailable` error, and returns others unchanged. */
 export const refusalOf = (error: unknown): unknown =>
-  isPassing(error)
+  isTransient(error)
     ? new DomainError('unavailable', 'UNAVAILABLE', 'the database is busy or unavailable', {
         retryAfterMs: 1_000,
         cause: error,
@@ -20,21 +20,21 @@ export const refusalOf = (error: unknown): unknown =>
     : error;
 
 /** Whether the error is transient. */
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   const { kind, originalCode = '' } = causeOf(error) ?? {};
   return (
-    PASSING.includes(String(codeOf(error))) ||
+    TRANSIENT.includes(String(codeOf(error))) ||
     kind === 'DatabaseNotReachable' ||
-    PASSING_STATES.test(originalCode) ||
+    TRANSIENT_STATES.test(originalCode) ||
     // The pg driver's error when a connection closes during a statement.
     (error instanceof Error && error.message.startsWith('Connection terminated'))
   );
 }
 
 /** Pool timeout, transaction error, write conflict, too many connections, server unreachable. */
-const PASSING = ['P2024', 'P2028', 'P2034', 'P2037', 'P1001'];
+const TRANSIENT = ['P2024', 'P2028', 'P2034', 'P2037', 'P1001'];
 /** Lost connections, serialization failures, deadlocks, too many connections, a server that stops or starts. */
-const PASSING_STATES = /^(08...|40001|40P01|53300|57P0[123])$/;
+const TRANSIENT_STATES = /^(08...|40001|40P01|53300|57P0[123])$/;
 
 interface DriverCause {
   readonly kind?: string;

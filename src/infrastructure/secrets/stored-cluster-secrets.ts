@@ -1,7 +1,7 @@
 import { rotateCas } from '../../domain/machine-config/secrets/rotate-cas';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
-import { ClusterSecrets, type Heritage } from '../../reconcile/ports/cluster-secrets';
+import { ClusterSecrets, type InheritedSecrets } from '../../reconcile/ports/cluster-secrets';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { generateAuthorities, generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { BoundedCache } from '../../platform/bounded-cache';
@@ -19,7 +19,7 @@ export interface StoredClusterSecretsOptions {
 
 const inherit = (
   bundle: SecretsBundle,
-  { secretboxEncryptionSecret, k8sServiceAccountKey }: Heritage,
+  { secretboxEncryptionSecret, k8sServiceAccountKey }: InheritedSecrets,
 ): SecretsBundle => ({
   ...bundle,
   secretboxEncryptionSecret,
@@ -41,7 +41,7 @@ export class StoredClusterSecrets extends ClusterSecrets {
     this.cache = new BoundedCache({ maxEntries: CACHED_BUNDLES, maxAgeMs: CACHED_MS, now });
   }
 
-  ensure(clusterId: string, talosVersion: string, heritage?: Heritage): Promise<void> {
+  ensure(clusterId: string, talosVersion: string, heritage?: InheritedSecrets): Promise<void> {
     const running = this.making.get(clusterId);
     if (running !== undefined) {
       return running;
@@ -98,7 +98,7 @@ export class StoredClusterSecrets extends ClusterSecrets {
     return JSON.parse(Buffer.from(stored).toString('utf8')) as SecretsBundle;
   }
 
-  private async make(clusterId: string, talosVersion: string, heritage?: Heritage): Promise<void> {
+  private async make(clusterId: string, talosVersion: string, heritage?: InheritedSecrets): Promise<void> {
     const { store, serviceAccountKeys, now } = this.options;
     if (await this.has(clusterId)) {
       return;

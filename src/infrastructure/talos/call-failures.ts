@@ -14,7 +14,7 @@ export function isTransportFailure(error: unknown): boolean {
 }
 
 /** Talos's error message. Config errors may quote secrets. */
-export const wordsOf = (error: unknown): string => (isServiceError(error) ? error.details : String(error));
+export const messageOf = (error: unknown): string => (isServiceError(error) ? error.details : String(error));
 
 /** Converts a failed call to a DomainError. */
 export function commandFailure(error: unknown): DomainError {
@@ -25,12 +25,12 @@ export function commandFailure(error: unknown): DomainError {
     isServiceError(error) &&
     [status.FAILED_PRECONDITION, status.ABORTED, status.RESOURCE_EXHAUSTED].includes(error.code);
   if (busy || isTransportFailure(error)) {
-    const message = `the machine is ${busy ? 'busy' : 'unreachable'}: ${wordsOf(error)}`;
+    const message = `the machine is ${busy ? 'busy' : 'unreachable'}: ${messageOf(error)}`;
     return new DomainError('unavailable', busy ? 'MACHINE_BUSY' : 'MACHINE_UNREACHABLE', message, {
       cause: error,
     });
   }
-  return new DomainError('refused', 'MACHINE_REFUSED', `the machine rejected the call: ${wordsOf(error)}`, {
+  return new DomainError('refused', 'MACHINE_REFUSED', `the machine rejected the call: ${messageOf(error)}`, {
     cause: error,
   });
 }

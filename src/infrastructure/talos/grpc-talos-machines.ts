@@ -15,7 +15,7 @@ import {
   type TalosUpgrade,
   type TalosTarget,
 } from '../../reconcile/ports/talos-machines';
-import { commandFailure, isServiceError, wordsOf } from './call-failures';
+import { commandFailure, isServiceError, messageOf } from './call-failures';
 import type { ClientIdentities } from './client-identities';
 import { reboot, upgradeAtOnce, writeTalos } from './install-talos';
 import { listBootstrapManifests } from './list-bootstrap-manifests';
@@ -151,7 +151,7 @@ export class GrpcTalosMachines extends TalosMachines {
         unary(machine, MachineServiceService.etcdRemoveMemberById, request, this.commandDeadline()),
       );
     } catch (error) {
-      if (!/member not found/i.test(wordsOf(error))) {
+      if (!/member not found/i.test(messageOf(error))) {
         throw commandFailure(error);
       }
     }

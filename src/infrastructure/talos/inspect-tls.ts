@@ -4,7 +4,7 @@ import { dialMachine, splitEndpoint } from '../../platform/network/machine-diale
 
 export interface TlsInspection {
   /** silent: no TLS response. open: needs no client certificate, as in maintenance mode. closed: requires one. */
-  readonly door: 'silent' | 'open' | 'closed';
+  readonly access: 'silent' | 'open' | 'closed';
   /** The server's certificate comes from the CA given. */
   readonly isOurs: boolean;
   readonly error?: string;
@@ -22,7 +22,7 @@ export function inspectTls(
   const target = splitEndpoint(endpoint);
   return dialMachine(target, deadline - Date.now()).then(
     (tcp) => handshake(tcp, target.host, ca, deadline),
-    (error: unknown) => ({ door: 'silent', isOurs: false, error: (error as Error).message }),
+    (error: unknown) => ({ access: 'silent', isOurs: false, error: (error as Error).message }),
   );
 }
 
@@ -44,10 +44,10 @@ function handshake(
       checkServerIdentity: () => undefined,
     });
     const timer = setTimeout(() => finish('silent', 'timed out'), Math.max(0, deadline - Date.now()));
-    const finish = (door: TlsInspection['door'], error?: string): void => {
+    const finish = (access: TlsInspection['access'], error?: string): void => {
       clearTimeout(timer);
       resolve({
-        door,
+        access,
         isOurs: shaken && ca !== undefined && socket.authorized,
         ...(error === undefined ? {} : { error }),
       });

@@ -9,7 +9,7 @@ import {
   type ApplyConfiguration,
 } from '../../generated/proto/talos/machine/machine';
 import type { ConfigMode, ConfigVerdict } from '../../reconcile/ports/talos-machines';
-import { isServiceError, wordsOf } from './call-failures';
+import { isServiceError, messageOf } from './call-failures';
 import { talosVersion } from './gather-machine-facts';
 import { reboot } from './install-talos';
 import { readResourceYaml } from './read-resource';
@@ -55,7 +55,7 @@ export async function applyConfig(
     }
     // Up to 1.13 Talos answers "invalid" for a change that needs a reboot too. A dry run tells the two apart.
     const trial = mode === 'live' ? await send(Mode.AUTO, true).catch(unlessInvalid) : undefined;
-    return { outcome: trial?.mode === Mode.REBOOT ? 'needs-reboot' : 'rejected', message: wordsOf(error) };
+    return { outcome: trial?.mode === Mode.REBOOT ? 'needs-reboot' : 'rejected', message: messageOf(error) };
   }
 }
 

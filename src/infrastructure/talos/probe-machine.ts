@@ -3,7 +3,7 @@ import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { ConfiguredTarget, TalosTarget } from '../../reconcile/ports/talos-machines';
 import { doesKubernetesAnswer, isKubernetesReady } from '../kubernetes/kubernetes-readiness';
-import { isTransportFailure, wordsOf } from './call-failures';
+import { isTransportFailure, messageOf } from './call-failures';
 import {
   gatherMachineFacts,
   hardware,
@@ -39,7 +39,7 @@ export async function probeMachine(
   const look = (): Promise<MachineFacts> =>
     probe(target, timeoutMs, identities).catch((error: unknown) => ({
       contact: 'unreachable',
-      error: wordsOf(error),
+      error: messageOf(error),
     }));
   const rest = watchForRest();
   const facts = await look();
@@ -86,7 +86,7 @@ async function probe(
     return open.facts;
   }
   if (secrets === undefined) {
-    return lookFromOutside(target, Date.now() + timeoutMs);
+    return probeWithoutCredentials(target, Date.now() + timeoutMs);
   }
   const first = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
   if (first.facts !== undefined) {
@@ -94,7 +94,7 @@ async function probe(
   }
   const deadline = Date.now() + timeoutMs * (1 - CONTACT_SHARE);
   const [seen, kubernetes] = await Promise.all([
-    lookFromOutside(target, deadline),
+    probeWithoutCredentials(target, deadline),
     signOfLife({ ...target, secrets }, deadline, identities),
   ]);
   if (seen.contact !== 'unreachable' || !seen.isOurs) {
@@ -136,7 +136,7 @@ async function probeAsCluster(
       } catch (error) {
         if (isTransportFailure(error)) {
           discard();
-          return { error: wordsOf(error) };
+          return { error: messageOf(error) };
         }
       }
       const [facts, kubernetes] = await Promise.all([
@@ -183,16 +183,16 @@ async function kubernetesFacts(
 
 type OutsideView = MachineFacts & { readonly isOurs: boolean };
 
-async function lookFromOutside(
+async function probeWithoutCredentials(
   { talosEndpoint, secrets }: TalosTarget,
   deadline: number,
 ): Promise<OutsideView> {
-  const { door, isOurs, error } = await inspectTls(
+  const { access, isOurs, error } = await inspectTls(
     talosEndpoint,
     secrets && trustedBundle(secrets, 'os'),
     deadline,
   );
-  switch (door) {
+  switch (access) {
     case 'open':
       return { ...(await maintenanceFacts(talosEndpoint, deadline)).facts, isOurs };
     case 'closed':

@@ -5,7 +5,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { ContainerDriver, ContainerdNamespace } from '../../generated/proto/talos/common/common';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import type { MachineImage } from '../../reconcile/ports/talos-machines';
-import { isServiceError, wordsOf } from './call-failures';
+import { isServiceError, messageOf } from './call-failures';
 import { collect, unary, type TalosConnection } from './talos-connection';
 
 /** First Talos with services for images and installations; the older calls go in 1.18. */
@@ -44,7 +44,7 @@ export function pullFailure(error: unknown, image: string): DomainError | undefi
     isServiceError(error) &&
     [status.NOT_FOUND, status.UNKNOWN, status.INVALID_ARGUMENT, status.INTERNAL].includes(error.code);
   return isAnswer
-    ? new DomainError('refused', 'IMAGE_UNAVAILABLE', `${image} cannot be pulled: ${wordsOf(error)}`, {
+    ? new DomainError('refused', 'IMAGE_UNAVAILABLE', `${image} cannot be pulled: ${messageOf(error)}`, {
         cause: error,
       })
     : undefined;

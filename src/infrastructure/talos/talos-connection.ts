@@ -53,10 +53,10 @@ export function contextOf(identity: ClientIdentity): SecureContext {
 }
 
 /** Shared, because loading the system CAs is slow and they are not used. */
-const ofNobody = createSecureContext({ minVersion: 'TLSv1.2' });
+const unverifiedContext = createSecureContext({ minVersion: 'TLSv1.2' });
 
 const unverified = (): ChannelCredentials =>
-  ChannelCredentials.createFromSecureContext(ofNobody, {
+  ChannelCredentials.createFromSecureContext(unverifiedContext, {
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });

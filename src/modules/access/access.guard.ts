@@ -24,7 +24,7 @@ export class AccessGuard implements CanActivate {
     private readonly denials: DenialLog,
     private readonly supportTrail: SupportTrail,
     private readonly rates: RequestRates,
-    private readonly strangers: AnonymousRates,
+    private readonly anonymousRates: AnonymousRates,
   ) {}
 
   async canActivate(context: ExecutionContext): Promise<boolean> {
@@ -36,11 +36,11 @@ export class AccessGuard implements CanActivate {
     if (route.access === 'public') {
       // A sign-in request may carry an expired session cookie.
       const credential = route.method === 'POST' ? undefined : this.credentials.read(request);
-      this.strangers.countVisit(request.ip, credential);
+      this.anonymousRates.countVisit(request.ip, credential);
       return true;
     }
     const credential = this.credentials.read(request);
-    const caller = await this.strangers.admit(request.ip, credential, () =>
+    const caller = await this.anonymousRates.admit(request.ip, credential, () =>
       this.authenticator.authenticate(credential),
     );
     const reply = context.switchToHttp().getResponse<FastifyReply>();

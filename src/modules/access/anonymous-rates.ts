@@ -32,7 +32,7 @@ export class AnonymousRates {
     const isTrusted = this.trusted.get(keyOf(credential)) !== undefined;
     if (this.config.values.REQUESTS_PER_SECOND > 0 && !isTrusted) {
       const source = sourceOf(address);
-      const verdict = this.judge(this.visits.get(source));
+      const verdict = this.evaluate(this.visits.get(source));
       refuseFlood(verdict);
       this.visits.set(source, verdict.bucket);
     }
@@ -67,7 +67,7 @@ export class AnonymousRates {
   }
 
   private countFailure(source: string): RateVerdict {
-    const verdict = this.judge(this.failures.get(source));
+    const verdict = this.evaluate(this.failures.get(source));
     this.failures.set(source, verdict.bucket);
     return verdict;
   }
@@ -80,7 +80,7 @@ export class AnonymousRates {
     }
   }
 
-  private judge(before: RateVerdict['bucket'] | undefined): RateVerdict {
+  private evaluate(before: RateVerdict['bucket'] | undefined): RateVerdict {
     const perSecond = this.config.values.REQUESTS_PER_SECOND;
     return checkRate(before, { perSecond, routeClass: 'write', now: now() });
   }

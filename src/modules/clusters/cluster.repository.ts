@@ -128,7 +128,7 @@ export type SpecUpdate = SpecWrite & {
 export const CLUSTER_ORDERS = ['name', '-name', 'createdAt', '-createdAt'] as const;
 
 /** List filters and order. The default is all clusters by name. */
-export interface ClusterWish {
+export interface ClusterFilter {
   readonly order?: (typeof CLUSTER_ORDERS)[number];
   /** A substring of the name. */
   readonly search?: string | undefined;
@@ -153,7 +153,7 @@ export abstract class ClusterRepository {
     tx: TenantTx,
     by: { name: string } | { id: string },
   ): Promise<ClusterOverview | undefined>;
-  abstract list(tx: TenantTx, page: PageRequest, wish?: ClusterWish): Promise<Page<ClusterOverview>>;
+  abstract list(tx: TenantTx, page: PageRequest, wish?: ClusterFilter): Promise<Page<ClusterOverview>>;
   abstract count(tx: TenantTx): Promise<readonly ClusterGroup[]>;
   /** Clusters with stuck objects, by name. */
   abstract listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>>;

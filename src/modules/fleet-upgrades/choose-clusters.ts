@@ -4,7 +4,7 @@ import { isBehind } from '../../domain/fleet/plan-fleet-upgrade';
 import { DomainError } from '../../domain/shared/errors';
 import { PlanUpgrade } from '../upgrades/queries/plan-upgrade.query';
 import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
-import type { FleetUpgradeWish } from './fleet-upgrade.repository';
+import type { FleetUpgradeRequest } from './fleet-upgrade.repository';
 
 /** The platform never accepts risks on a tenant's behalf. */
 export const NO_TERMS = { allowDowngrade: false, allowUnprotected: false } as const;
@@ -18,7 +18,7 @@ const MOST_TRIED = 50;
 export const versionsOf = ({
   talosVersion,
   kubernetesVersion,
-}: Pick<FleetUpgradeWish, 'talosVersion' | 'kubernetesVersion'>): {
+}: Pick<FleetUpgradeRequest, 'talosVersion' | 'kubernetesVersion'>): {
   talosVersion?: string;
   kubernetesVersion?: string;
 } => ({
@@ -34,7 +34,7 @@ export class ClusterChoice {
   ) {}
 
   /** @throws FLEET_UPGRADE_EMPTY, or what the first clusters refuse. */
-  async choose(wish: FleetUpgradeWish): Promise<Candidate[]> {
+  async choose(wish: FleetUpgradeRequest): Promise<Candidate[]> {
     const versions = versionsOf(wish);
     const chosen = (await this.repository.candidates(wish.tenants)).filter((one) => isBehind(versions, one));
     if (chosen.length === 0) {

@@ -1,22 +1,26 @@
 import { Command, Query } from '@nestjs/cqrs';
-import type { FleetUpgradeTurn, MemberState } from '../../domain/fleet/plan-fleet-upgrade';
+import type { FleetUpgradeAction, MemberState } from '../../domain/fleet/plan-fleet-upgrade';
 import type { Consequence } from '../../domain/preview/list-consequences';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { Invocation } from '../tenancy/invocation';
-import type { FleetUpgradeClusterRow, FleetUpgradeRow, FleetUpgradeWish } from './fleet-upgrade.repository';
+import type {
+  FleetUpgradeClusterRow,
+  FleetUpgradeRow,
+  FleetUpgradeRequest,
+} from './fleet-upgrade.repository';
 
 /** tenantId is the platform's in all of them. */
 export class StartFleetUpgrade extends Command<FleetUpgradeRow> {
   constructor(
     readonly invocation: Invocation,
-    readonly wish: FleetUpgradeWish,
+    readonly wish: FleetUpgradeRequest,
   ) {
     super();
   }
 }
 
 export class PreviewFleetUpgrade extends Query<Consequence[]> {
-  constructor(readonly wish: FleetUpgradeWish) {
+  constructor(readonly wish: FleetUpgradeRequest) {
     super();
   }
 }
@@ -25,7 +29,7 @@ export class TurnFleetUpgrade extends Command<FleetUpgradeRow> {
   constructor(
     readonly invocation: Invocation,
     readonly id: string,
-    readonly turn: FleetUpgradeTurn,
+    readonly turn: FleetUpgradeAction,
   ) {
     super();
   }

@@ -1,5 +1,5 @@
 import { CommandHandler, QueryHandler, type ICommandHandler, type IQueryHandler } from '@nestjs/cqrs';
-import { limitOf, TURNS } from '../../domain/fleet/plan-fleet-upgrade';
+import { limitOf, TRANSITIONS } from '../../domain/fleet/plan-fleet-upgrade';
 import type { Consequence } from '../../domain/preview/list-consequences';
 import { counted } from '../../domain/shared/counted';
 import { firstFew } from '../../domain/shared/first-few';
@@ -76,7 +76,7 @@ export class TurnFleetUpgradeHandler implements ICommandHandler<TurnFleetUpgrade
   ) {}
 
   execute({ invocation, id, turn }: TurnFleetUpgrade): Promise<FleetUpgradeRow> {
-    const { from, to } = TURNS[turn];
+    const { from, to } = TRANSITIONS[turn];
     return this.work.run(invocation.tenantId, async (tx) => {
       const before = await this.upgrades.get(tx, id);
       if (before.state !== to) {

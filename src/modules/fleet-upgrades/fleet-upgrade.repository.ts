@@ -2,7 +2,7 @@ import type { FleetUpgradeState, MemberState } from '../../domain/fleet/plan-fle
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
-export interface FleetUpgradeWish {
+export interface FleetUpgradeRequest {
   /** Without v; null: unchanged. */
   readonly talosVersion: string | null;
   readonly kubernetesVersion: string | null;
@@ -15,7 +15,7 @@ export interface FleetUpgradeWish {
   readonly reason: string;
 }
 
-export interface FleetUpgradeRow extends FleetUpgradeWish {
+export interface FleetUpgradeRow extends FleetUpgradeRequest {
   readonly id: string;
   readonly by: string;
   readonly state: FleetUpgradeState;
@@ -54,7 +54,7 @@ export abstract class FleetUpgradeRepository {
   /** @throws FLEET_UPGRADE_OPEN while another one is under way. */
   abstract create(
     tx: TenantTx,
-    wish: FleetUpgradeWish & { readonly by: string; readonly startedAt: Date },
+    wish: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
     members: readonly NewMember[],
   ): Promise<string>;
   /**

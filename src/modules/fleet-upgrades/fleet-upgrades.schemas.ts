@@ -4,7 +4,11 @@ import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platf
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import { DryRun, ForeseenView } from '../clusters/dry-run.schemas';
-import type { FleetUpgradeClusterRow, FleetUpgradeRow, FleetUpgradeWish } from './fleet-upgrade.repository';
+import type {
+  FleetUpgradeClusterRow,
+  FleetUpgradeRow,
+  FleetUpgradeRequest,
+} from './fleet-upgrade.repository';
 import { VersionText } from '../releases/version-text';
 
 const tag = 'Platform';
@@ -47,7 +51,7 @@ const StartBody = z
     error: 'or kubernetesVersion must be given',
   });
 
-export const wishOf = (body: z.output<typeof StartBody>): FleetUpgradeWish => ({
+export const wishOf = (body: z.output<typeof StartBody>): FleetUpgradeRequest => ({
   ...body,
   talosVersion: body.talosVersion ?? null,
   kubernetesVersion: body.kubernetesVersion ?? null,

@@ -13,7 +13,7 @@ const EVERY_MS = 5_000;
 const CLAIM_MS = 60_000;
 
 /** Transient errors, which are retried. */
-const PASSING: readonly string[] = ['stale', 'limited', 'unavailable'];
+const TRANSIENT: readonly string[] = ['stale', 'limited', 'unavailable'];
 const FAULT = 'could not start the upgrade; see the worker log';
 
 /**
@@ -84,7 +84,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {
         if (error instanceof DomainError) {
-          const state = PASSING.includes(error.kind) ? 'Waiting' : 'Skipped';
+          const state = TRANSIENT.includes(error.kind) ? 'Waiting' : 'Skipped';
           changes.push({ clusterId, state, message: whyRefused(error) });
         } else {
           // Throwing would block all other clusters on every run.

@@ -63,7 +63,7 @@ const ORDERS = ['name', 'waitsSince', 'passedAt', 'createdAt'] as const;
 /** A leading minus reverses the order. */
 export const FLEET_ORDERS = [...ORDERS, ...ORDERS.map((order) => `-${order}` as const)] as const;
 
-export interface FleetWish {
+export interface FleetFilter {
   readonly order: (typeof FLEET_ORDERS)[number];
   /** A substring of the tenant or cluster name. */
   readonly search?: string | undefined;
@@ -106,7 +106,7 @@ export interface ProviderSilence {
 /** Fleet health across tenants, for platform operators. */
 export abstract class FleetRepository {
   abstract count(): Promise<FleetFigures>;
-  abstract clusters(page: PageRequest, wish: FleetWish): Promise<Page<FleetCluster>>;
+  abstract clusters(page: PageRequest, wish: FleetFilter): Promise<Page<FleetCluster>>;
   /** Those that ended within the last day, slowest first. */
   abstract operations(page: PageRequest, kind: string | undefined): Promise<Page<FleetOperation>>;
   /** Agents of platform providers, oldest heartbeat first. */

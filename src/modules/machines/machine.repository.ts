@@ -26,7 +26,7 @@ export interface MachineRow {
 /** The result of the latest probe. */
 export const CONTACTS = ['configured', 'maintenance', 'unreachable', 'foreign'] as const;
 
-export interface MachineWish {
+export interface MachineFilter {
   /** A hostname substring or machine ID. */
   readonly search?: string | undefined;
   readonly provider?: string | undefined;
@@ -50,7 +50,7 @@ export type ClassSource =
   | { readonly selector: Labels };
 
 export abstract class MachineRepository {
-  abstract list(tx: TenantTx, page: PageRequest, wish: MachineWish): Promise<Page<MachineRow>>;
+  abstract list(tx: TenantTx, page: PageRequest, wish: MachineFilter): Promise<Page<MachineRow>>;
   abstract findById(tx: TenantTx, id: string): Promise<MachineRow | undefined>;
   /** Locks the machine until the transaction ends. Throws MACHINE_NOT_FOUND. */
   abstract lock(tx: TenantTx, id: string): Promise<MachineRow>;

@@ -54,7 +54,7 @@ export class RefreshReleases {
       }
       return claim !== undefined;
     } catch (error) {
-      this.logger.warn(`failed to refresh the release catalog: ${wordsOf(error)}`);
+      this.logger.warn(`failed to refresh the release catalog: ${messageOf(error)}`);
       return false;
     }
   }
@@ -66,9 +66,9 @@ export class RefreshReleases {
       if (signal.aborted) {
         return; // The claim expires, and another replica retries.
       }
-      this.logger.warn(`failed to list Image Factory releases: ${wordsOf(error)}`);
+      this.logger.warn(`failed to list Image Factory releases: ${messageOf(error)}`);
       const retryMs = Math.min(INTERVAL_MS, FIRST_RETRY_MS * 2 ** failures);
-      await feed.failed(url, { error: wordsOf(error), dueAt: after(now(), retryMs) });
+      await feed.failed(url, { error: messageOf(error), dueAt: after(now(), retryMs) });
     });
     if (versions !== undefined) {
       // Ten percent around the hour, so that installations do not ask all at once.
@@ -79,5 +79,5 @@ export class RefreshReleases {
 }
 
 const after = (at: Date, ms: number): Date => new Date(at.getTime() + ms);
-const wordsOf = (error: unknown): string =>
+const messageOf = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error)).slice(0, 300);

@@ -32,7 +32,7 @@ export class SupportRecord {
     await this.audit.append(tx, entryOf(invocation, change, row));
   }
 
-  async atHome(invocation: Invocation, change: Change, row: SupportSessionRow): Promise<void> {
+  async inPlatform(invocation: Invocation, change: Change, row: SupportSessionRow): Promise<void> {
     await this.work.run(row.staffTenantId, (tx) => this.audit.append(tx, entryOf(invocation, change, row)));
   }
 }

@@ -55,7 +55,7 @@ export class TalosAdmission extends CountedAudit {
       object: `cluster/${cluster.name}`,
       requestId: newId(),
     };
-    const route = this.judge(caller, call, entry);
+    const route = this.evaluate(caller, call, entry);
     const targets = route.kind === 'one' ? [route.node] : route.targets.map(({ node }) => node);
     const detail = { machines: targets.map(({ hostname }) => hostname).join(',') };
     const allowed = { ...entry, outcome: 'allowed', detail } as const;
@@ -80,7 +80,7 @@ export class TalosAdmission extends CountedAudit {
     }
   }
 
-  private judge(
+  private evaluate(
     { principal, cluster }: TalosCaller,
     call: AskedCall,
     entry: Omit<CountedEntry, 'outcome' | 'detail'>,

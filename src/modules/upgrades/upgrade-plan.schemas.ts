@@ -7,7 +7,7 @@ import type { UpgradePlan } from './queries/plan-upgrade.query';
 import { SyncedView } from '../templates/templates.schemas';
 
 const Version = z.string().min(1).max(128).optional();
-const WishBody = z.strictObject({
+const UpgradeBody = z.strictObject({
   talosVersion: Version.describe('Omit to keep the current version.'),
   kubernetesVersion: Version.describe('Omit to keep the current version.'),
   allowDowngrade: z
@@ -74,7 +74,7 @@ export const planUpgrade = declareRoute({
   description: 'Changes nothing. With no version, describes the upgrade in progress.',
   access: { resource: 'cluster', verb: 'plan-upgrade' },
   params: ClusterParams,
-  body: WishBody,
+  body: UpgradeBody,
   status: 200,
   response: UpgradePlanView,
 });
@@ -89,7 +89,7 @@ export const startUpgrade = declareRoute({
     "Equivalent to syncing the cluster's template with these versions; update your copy too. Changing both creates two operations, Talos first, and returns the last. Requesting the current versions starts nothing and returns `unchanged`.",
   access: { resource: 'cluster', verb: 'start-upgrade' },
   params: ClusterParams,
-  body: WishBody,
+  body: UpgradeBody,
   status: 202,
   response: SyncedView,
 });

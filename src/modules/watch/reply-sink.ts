@@ -30,9 +30,9 @@ export class ReplySink implements FrameSink {
   async write(text: string | Buffer): Promise<void> {
     if (!this.closed && !this.response.write(text)) {
       // A graceful end would also wait for the reader.
-      const letGo = setTimeout(() => this.response.destroy(), this.stalledMs);
+      const stallTimer = setTimeout(() => this.response.destroy(), this.stalledMs);
       await new Promise<void>((resolve) => (this.goOn = resolve));
-      clearTimeout(letGo);
+      clearTimeout(stallTimer);
     }
   }
 

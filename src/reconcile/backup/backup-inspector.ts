@@ -7,7 +7,7 @@ import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { StoredBackup } from './backup-schedule.repository';
 import type { BackupTools } from './take-backup';
 
-const LOOK_MS = 60_000;
+const POLL_MS = 60_000;
 
 export type InspectionOutcome = 'whole' | 'broken' | 'unread' | 'restores' | 'does-not-restore';
 
@@ -32,7 +32,7 @@ export class BackupInspector {
           this.parts.log.warn({ error: reasonOf(error) }, 'cannot check stored backups'),
         )
         .finally(() => (this.ending.signal.aborted ? undefined : this.start()));
-    }, LOOK_MS);
+    }, POLL_MS);
   }
 
   async stop(): Promise<void> {

@@ -5,10 +5,10 @@
 import { randomBytes } from 'node:crypto';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
-import type { Heritage } from '../ports/cluster-secrets';
+import type { InheritedSecrets } from '../ports/cluster-secrets';
 import type { SecretRepository } from '../ports/secret.repository';
 
-interface Stored extends Heritage {
+interface Stored extends InheritedSecrets {
   /** 32 bytes, base64. */
   readonly dataKey: string;
 }
@@ -28,7 +28,7 @@ export class BackupKeys {
     return keyOf(await this.read(clusterId));
   }
 
-  async heritage(clusterId: string): Promise<Heritage> {
+  async heritage(clusterId: string): Promise<InheritedSecrets> {
     const { secretboxEncryptionSecret, k8sServiceAccountKey } = parse(await this.read(clusterId));
     return { secretboxEncryptionSecret, k8sServiceAccountKey };
   }

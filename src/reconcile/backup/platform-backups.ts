@@ -6,7 +6,7 @@ import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { PlatformArchive } from './platform-archive';
 
-const LOOK_MS = 5 * 60_000;
+const POLL_MS = 5 * 60_000;
 
 export interface PlatformBackupParts {
   readonly records: PlatformRecords;
@@ -50,7 +50,7 @@ export class PlatformBackupWorker {
   constructor(private readonly parts: PlatformBackupWorkerParts) {}
 
   start(): void {
-    this.lookIn(LOOK_MS * 0.1 * this.parts.jitter());
+    this.lookIn(POLL_MS * 0.1 * this.parts.jitter());
   }
 
   async stop(): Promise<void> {
@@ -83,7 +83,7 @@ export class PlatformBackupWorker {
       this.looking = this.look()
         .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'platform backup failed'))
         .finally(() =>
-          this.ending.signal.aborted ? undefined : this.lookIn(LOOK_MS * (0.9 + 0.2 * this.parts.jitter())),
+          this.ending.signal.aborted ? undefined : this.lookIn(POLL_MS * (0.9 + 0.2 * this.parts.jitter())),
         );
     }, ms);
   }

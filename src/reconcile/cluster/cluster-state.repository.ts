@@ -222,7 +222,7 @@ export abstract class ClusterStateRepository {
     outcome: RemediationOutcome,
     at: Date,
   ): Promise<void>;
-  abstract recordDiscoveryLook(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void>;
+  abstract recordDiscoveryCheck(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void>;
   /** Also deletes the outdated schematic records. */
   abstract recordSchematic(
     lease: Lease,

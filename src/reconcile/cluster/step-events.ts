@@ -7,12 +7,12 @@ export const normal = (reason: string, message: string): ClusterEvent => ({
   message,
 });
 
-const MAX_TOLD = 500;
+const MAX_MESSAGE = 500;
 
 /** Cleans a machine's error text for storage and display: one line, without NUL characters. */
 export function oneLine(text: string): string {
   return text
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim()
-    .slice(0, MAX_TOLD);
+    .slice(0, MAX_MESSAGE);
 }

@@ -1,7 +1,7 @@
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 
 /** The secrets that a cluster inherits from another cluster's backup. */
-export interface Heritage {
+export interface InheritedSecrets {
   readonly secretboxEncryptionSecret: string;
   readonly k8sServiceAccountKey: string;
 }
@@ -12,7 +12,7 @@ export abstract class ClusterSecrets {
    * Creates the bundle if missing; concurrent callers get the same one. A cluster restored from another's backup inherits
    * its encryption and signing keys.
    */
-  abstract ensure(clusterId: string, talosVersion: string, heritage?: Heritage): Promise<void>;
+  abstract ensure(clusterId: string, talosVersion: string, heritage?: InheritedSecrets): Promise<void>;
   abstract has(clusterId: string): Promise<boolean>;
   /**
    * @param revision the revision that the plan used; the newest if absent.

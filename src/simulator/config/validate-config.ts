@@ -17,13 +17,13 @@ import { validateDocuments } from './validate-documents';
 import { validateImages } from './validate-images';
 import { validateMachine } from './validate-machine';
 
-export interface Judgement {
+export interface Verdict {
   readonly config: NodeConfig;
   readonly warnings: string[];
 }
 
 /** Throws ConfigRefused with every problem that was found. */
-export function checkConfig(text: string, talosMinor: number): Judgement {
+export function checkConfig(text: string, talosMinor: number): Verdict {
   const parsed = parseConfig(text, talosMinor);
   const { v1alpha1 } = parsed;
   if (v1alpha1 === undefined) {

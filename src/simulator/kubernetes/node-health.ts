@@ -4,24 +4,24 @@ import { isJsonObject, listAt, textAt, type JsonObject, type KubeObject } from '
 export const NODE_LEASE_NAMESPACE = 'kube-node-lease';
 export const LEASE_STALE_AFTER_MS = 40_000;
 
-interface Judgement {
+interface Verdict {
   readonly status: 'True' | 'Unknown';
   readonly reason: string;
   readonly message: string;
 }
 
-const HEARD: Judgement = {
+const HEARD: Verdict = {
   status: 'True',
   reason: 'KubeletReady',
   message: 'kubelet is posting ready status',
 };
-const SILENT: Judgement = {
+const SILENT: Verdict = {
   status: 'Unknown',
   reason: 'NodeStatusUnknown',
   message: 'Kubelet stopped posting node status.',
 };
 
-function judged(condition: JsonObject, verdict: Judgement, silentSince: string): JsonObject {
+function withVerdict(condition: JsonObject, verdict: Verdict, silentSince: string): JsonObject {
   const lastTransitionTime =
     verdict.status === condition['status'] ? condition['lastTransitionTime'] : silentSince;
   return { ...condition, ...verdict, lastTransitionTime };
@@ -39,10 +39,10 @@ export function withLeaseHealth(node: KubeObject, lease: KubeObject | undefined,
   const turned = new Date(stale ? silentAt : renewed).toISOString().replace(/\.\d+Z$/, 'Z');
   const conditions = listAt(node, 'status.conditions').map((condition) => {
     if (stale) {
-      return judged(condition, SILENT, turned);
+      return withVerdict(condition, SILENT, turned);
     }
     const ready = condition['type'] === 'Ready' && condition['status'] === 'Unknown';
-    return ready ? judged(condition, HEARD, turned) : condition;
+    return ready ? withVerdict(condition, HEARD, turned) : condition;
   });
   return { ...node, status: { ...status, conditions } };
 }

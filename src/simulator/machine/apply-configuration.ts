@@ -1,7 +1,7 @@
 /** ApplyConfiguration: validates a config, then installs it, applies it live, or reboots. */
 import { createPatch } from 'diff';
 import { ConfigRefused } from '../config/parse-config';
-import { checkConfig, type Judgement } from '../config/validate-config';
+import { checkConfig, type Verdict } from '../config/validate-config';
 import {
   ApplyConfigurationRequest_Mode as Mode,
   type ApplyConfigurationRequest,
@@ -21,7 +21,7 @@ export async function applyConfiguration(
       'configuration validation failed: 1 error occurred:\n\t* rejected by an injected fault of the simulator\n',
     );
   }
-  const judgement = judge(machine, request);
+  const judgement = validate(machine, request);
   if (machine.leaving) {
     throw failedPrecondition('another apply configuration is already in progress');
   }
@@ -30,7 +30,7 @@ export async function applyConfiguration(
     : onNode(machine, request, judgement);
 }
 
-function judge(machine: Machine, { data }: ApplyConfigurationRequest): Judgement {
+function validate(machine: Machine, { data }: ApplyConfigurationRequest): Verdict {
   if (data.length > ONE_MIB) {
     throw invalidArgument('configuration is too large');
   }
@@ -47,7 +47,7 @@ function judge(machine: Machine, { data }: ApplyConfigurationRequest): Judgement
 function inMaintenance(
   machine: Machine,
   { mode, dryRun }: ApplyConfigurationRequest,
-  { config, warnings }: Judgement,
+  { config, warnings }: Verdict,
 ): ApplyConfigurationResponse {
   const old = machine.talosMinor <= 12;
   if (old ? ![Mode.REBOOT, Mode.AUTO, Mode.TRY].includes(mode) : mode === Mode.TRY) {
@@ -75,7 +75,7 @@ function inMaintenance(
 async function onNode(
   machine: Machine,
   { mode, dryRun }: ApplyConfigurationRequest,
-  { config, warnings }: Judgement,
+  { config, warnings }: Verdict,
 ): Promise<ApplyConfigurationResponse> {
   if (mode === Mode.TRY) {
     throw unimplemented('the simulator has no try mode');

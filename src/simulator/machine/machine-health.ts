@@ -76,11 +76,11 @@ export async function unmetConditions(machine: Machine): Promise<UnmetCondition[
   if (machine.bootBlocker?.cause === 'time') {
     unmet.push({ name: 'time', reason: 'time is not synced' });
   }
-  const ill = (await reportServices(machine))
+  const unhealthy = (await reportServices(machine))
     .filter((service) => !service.healthy)
     .map((service) => service.id);
-  if (ill.length > 0) {
-    unmet.push({ name: 'services', reason: `${ill.join(', ')} not healthy` });
+  if (unhealthy.length > 0) {
+    unmet.push({ name: 'services', reason: `${unhealthy.join(', ')} not healthy` });
   }
   const { config, kube } = machine;
   // Talos checks only the statuses that exist: with none, this condition is met.

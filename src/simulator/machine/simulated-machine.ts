@@ -270,7 +270,7 @@ export class SimulatedMachine implements Machine {
       await this.apid.close('kill');
       await this.kube?.stopApi();
     } else if (before.kind === 'unreachable' && this.record.power === 'on') {
-      await this.openDoor(this.life.signal);
+      await this.openListener(this.life.signal);
       await this.kube?.startApi();
     }
   }
@@ -300,7 +300,7 @@ export class SimulatedMachine implements Machine {
     if (text === undefined) {
       this.config = undefined;
       this.world.memory.release(this.record.ref);
-      await this.openDoor(signal);
+      await this.openListener(signal);
       this.stage = 'maintenance';
       return;
     }
@@ -327,7 +327,7 @@ export class SimulatedMachine implements Machine {
       });
     }
     announceNode(this);
-    await this.openDoor(signal);
+    await this.openListener(signal);
     world.notifier.notify(clusterTopic(config)); // workers wait for a control plane that signs their certificate
     this.every(CERTIFICATE_RENEWAL_MS, () => {
       void obtainProxyKeys(this, this.config ?? config, signal).then((keys) => this.apid.renew(keys));
@@ -341,7 +341,7 @@ export class SimulatedMachine implements Machine {
     }
   }
 
-  private async openDoor(signal: AbortSignal): Promise<void> {
+  private async openListener(signal: AbortSignal): Promise<void> {
     const keys =
       this.config === undefined
         ? await maintenanceCertificate(['127.0.0.1'])

@@ -46,7 +46,7 @@ const agent = (options: Partial<LibvirtProviderOptions> = {}): LibvirtProvider =
     network: 'default',
     directory: dir,
     talosPort,
-    lookEveryMs: 1,
+    pollMs: 1,
     ...options,
   });
 

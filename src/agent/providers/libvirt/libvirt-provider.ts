@@ -24,7 +24,7 @@ import { requireJoin } from '../../sdk/require-join';
 import { sendJoin } from './send-join';
 
 const STEPS = 3;
-const LOOK_EVERY_MS = 1_000;
+const POLL_MS = 1_000;
 const BOOT_LIMIT_MS = 5 * 60_000;
 const TALOS_PORT = 50_000;
 const KNOCK_MS = 2_000;
@@ -41,7 +41,7 @@ export interface LibvirtProviderOptions {
   /** New machines connect by SideroLink. */
   readonly link?: boolean;
   readonly talosPort?: number;
-  readonly lookEveryMs?: number;
+  readonly pollMs?: number;
   readonly bootLimitMs?: number;
 }
 
@@ -152,14 +152,14 @@ export class LibvirtProvider implements InfraProvider {
   }
 
   private async waitForBoot(ref: string, id: string, signal: AbortSignal): Promise<string> {
-    const { lookEveryMs = LOOK_EVERY_MS, bootLimitMs = BOOT_LIMIT_MS, talosPort = TALOS_PORT } = this.options;
+    const { pollMs = POLL_MS, bootLimitMs = BOOT_LIMIT_MS, talosPort = TALOS_PORT } = this.options;
     const until = performance.now() + bootLimitMs;
     while (performance.now() < until) {
       const address = (await this.addresses(signal)).get(macOf(id));
       if (address !== undefined && (await answers(address, talosPort))) {
         return address;
       }
-      await pause(lookEveryMs, signal);
+      await pause(pollMs, signal);
       throwIfAborted(signal);
     }
     const message = `${ref} did not boot in time; run \`virsh screenshot ${ref}\` on the host to see its console`;

@@ -2,7 +2,7 @@
 import { open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ProviderError } from '../../sdk/infra-provider';
-import { wordsOf } from '../../sdk/provider-connection';
+import { messageOf } from '../../sdk/provider-connection';
 
 const BLOCK_BYTES = 512;
 
@@ -15,7 +15,7 @@ export class MachineFiles {
 
   /** Free space, minus the possible growth of other machines' disks. */
   async freeBytes(id: string): Promise<number> {
-    return this.told(async () => {
+    return this.mapErrors(async () => {
       const { bavail, bsize } = await statfs(this.directory);
       const own = path.basename(this.diskOf(id));
       const disks = (await readdir(this.directory)).filter(
@@ -28,7 +28,7 @@ export class MachineFiles {
 
   /** Leaves an existing disk unchanged. */
   async makeDisk(id: string, bytes: number): Promise<void> {
-    await this.told(async () => {
+    await this.mapErrors(async () => {
       const disk = await open(this.diskOf(id), 'a', 0o600);
       await disk.truncate(bytes).finally(() => disk.close());
     });
@@ -37,23 +37,23 @@ export class MachineFiles {
   /** Returns the file's path. virsh cannot read the standard input that Node provides. */
   async writeDefinition(id: string, xml: string): Promise<string> {
     const file = this.definitionOf(id);
-    await this.told(() => writeFile(file, xml));
+    await this.mapErrors(() => writeFile(file, xml));
     return file;
   }
 
   async removeDefinition(id: string): Promise<void> {
-    await this.told(() => rm(this.definitionOf(id), { force: true }));
+    await this.mapErrors(() => rm(this.definitionOf(id), { force: true }));
   }
 
   async remove(id: string): Promise<void> {
     await this.removeDefinition(id);
-    await this.told(() => rm(this.diskOf(id), { force: true }));
+    await this.mapErrors(() => rm(this.diskOf(id), { force: true }));
   }
 
   /** The expiry, in Unix seconds, goes into the file's name, so it survives a restart of the agent. */
   async keepDisk(id: string, seconds: number): Promise<void> {
     const disk = this.diskOf(id);
-    await this.told(async () => {
+    await this.mapErrors(async () => {
       if ((await readdir(this.directory)).includes(path.basename(disk))) {
         await rename(disk, `${disk}.kept-until-${Math.ceil(Date.now() / 1000) + seconds}`);
       }
@@ -61,7 +61,7 @@ export class MachineFiles {
   }
 
   async removeExpired(): Promise<void> {
-    await this.told(async () => {
+    await this.mapErrors(async () => {
       for (const file of await readdir(this.directory)) {
         if (Number(/^quorate-.*\.raw\.kept-until-(\d+)$/.exec(file)?.[1]) * 1000 <= Date.now()) {
           await rm(path.join(this.directory, file), { force: true });
@@ -74,11 +74,11 @@ export class MachineFiles {
     return `${this.diskOf(id)}.xml`;
   }
 
-  private async told<T>(work: () => Promise<T>): Promise<T> {
+  private async mapErrors<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (error) {
-      const message = `${wordsOf(error)}; check LIBVIRT_IMAGES_DIR on the agent`;
+      const message = `${messageOf(error)}; check LIBVIRT_IMAGES_DIR on the agent`;
       throw new ProviderError('DEPENDENCY', message);
     }
   }

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { ProviderError } from '../../sdk/infra-provider';
-import { wordsOf } from '../../sdk/provider-connection';
+import { messageOf } from '../../sdk/provider-connection';
 
 /** Enough for a few hundred megabytes on a slow link. */
 const LIMIT_MS = 20 * 60_000;
@@ -59,7 +59,7 @@ export class TalosImages {
       await rm(part, { force: true });
       throw error instanceof ProviderError
         ? error
-        : new ProviderError('IMAGE_UNAVAILABLE', `cannot download ${url}: ${wordsOf(error)}`);
+        : new ProviderError('IMAGE_UNAVAILABLE', `cannot download ${url}: ${messageOf(error)}`);
     }
   }
 }

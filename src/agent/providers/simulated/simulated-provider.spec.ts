@@ -32,7 +32,7 @@ function workOf(changes: Partial<WorkRequest> = {}, signal = new AbortController
 }
 
 function at(site: string, token = 'token'): SimulatedProvider {
-  return new SimulatedProvider({ url: cloud.url, token, site, lookEveryMs: 10 });
+  return new SimulatedProvider({ url: cloud.url, token, site, pollMs: 10 });
 }
 
 beforeEach(async () => {

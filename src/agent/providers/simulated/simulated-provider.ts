@@ -20,7 +20,7 @@ import { ControlApiClient } from './control-api-client';
 import { requireJoin } from '../../sdk/require-join';
 
 const STEPS = 2;
-const LOOK_EVERY_MS = 250;
+const POLL_MS = 250;
 const BOOT_LIMIT_MS = 300_000;
 
 export interface SimulatedProviderOptions {
@@ -30,7 +30,7 @@ export interface SimulatedProviderOptions {
   readonly site: string;
   /** New machines connect by SideroLink. */
   readonly link?: boolean;
-  readonly lookEveryMs?: number;
+  readonly pollMs?: number;
   readonly bootLimitMs?: number;
 }
 
@@ -109,7 +109,7 @@ export class SimulatedProvider implements InfraProvider {
       if (machine.state === 'maintenance' || machine.state === 'configured') {
         return machine;
       }
-      await pause(this.options.lookEveryMs ?? LOOK_EVERY_MS, signal);
+      await pause(this.options.pollMs ?? POLL_MS, signal);
       throwIfAborted(signal);
     }
     throw new ProviderError('DEPENDENCY', 'the machine did not boot in time');

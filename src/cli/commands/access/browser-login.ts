@@ -10,7 +10,7 @@ export interface BrowserLogin {
   readonly cluster?: string | undefined;
 }
 
-const PATIENCE_MS = 10 * 60_000;
+const TIMEOUT_MS = 10 * 60_000;
 
 export async function logInByBrowser(
   terminal: Terminal,
@@ -63,7 +63,7 @@ async function openPort(): Promise<Port> {
     received: (state) =>
       new Promise((resolve, reject) => {
         const late = new CliError('login timed out after 10 minutes', { exitCode: EXIT.denied });
-        const timer = setTimeout(() => reject(late), PATIENCE_MS);
+        const timer = setTimeout(() => reject(late), TIMEOUT_MS);
         server.on('request', (request, response) => {
           const query = new URL(request.url ?? '/', 'http://127.0.0.1').searchParams;
           const isOurs = query.get('state') === state;

@@ -19,7 +19,7 @@ export async function open(
   flags: ReasonFlags & { readonly ttl?: string },
 ): Promise<void> {
   const ttlSeconds = flags.ttl === undefined ? undefined : secondsFlag('--ttl', flags.ttl, '8h');
-  const { api, format, now } = await openSession(terminal, { ...flags, asStaff: true });
+  const { api, format, now } = await openSession(terminal, { ...flags, asOperator: true });
   const body = {
     clusters: namesFlag(flags.cluster),
     reason: flags.reason,
@@ -50,7 +50,7 @@ export async function list(terminal: Terminal, flags: SessionFlags): Promise<voi
 }
 
 export async function elevate(terminal: Terminal, id: string, flags: ReasonFlags): Promise<void> {
-  const { api, format, now } = await openSession(terminal, { ...flags, asStaff: true });
+  const { api, format, now } = await openSession(terminal, { ...flags, asOperator: true });
   const body = { clusters: namesFlag(flags.cluster), reason: flags.reason };
   const session = await api.post<SupportSession>(api.inTenant(`${pathOf(id)}:elevate`), body);
   await printOne(terminal, format, session, supportSessionShape(now));

@@ -46,8 +46,8 @@ export async function quota(terminal: Terminal, flags: QuotaFlags): Promise<void
     }
     return [[what, Number(text)] as const];
   });
-  const asStaff = wanted.length > 0 ? true : undefined;
-  const { api, format } = await openSession(terminal, { ...flags, asStaff });
+  const asOperator = wanted.length > 0 ? true : undefined;
+  const { api, format } = await openSession(terminal, { ...flags, asOperator });
   const path = api.inTenant('quota');
   let found = await api.get<Quota>(path);
   if (wanted.length > 0) {

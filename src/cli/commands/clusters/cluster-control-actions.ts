@@ -5,7 +5,7 @@ import { clusterShape } from '../../output/shapes';
 import { confirmName, type Confirmation } from '../../terminal/confirm-name';
 import type { Terminal } from '../../terminal/terminal';
 import { clusterPath } from './cluster-path';
-import { holdWords, upgradeRunText } from './cluster-texts';
+import { holdText, upgradeRunText } from './cluster-texts';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { showDryRun, type DryRunFlags } from '../dry-run';
 import { durationFlag, openSession, secondsFlag, type SessionFlags } from '../session';
@@ -22,7 +22,7 @@ export async function pause(
   const session = await openSession(terminal, flags);
   const cluster = await session.api.post<Cluster>(clusterPath(session, name, ':pause'), { reason });
   await printOne(terminal, session.format, cluster, clusterShape(session.now), ({ pause: hold }) =>
-    hold === null ? '' : `${name}: paused ${holdWords(hold, session.now)}\n`,
+    hold === null ? '' : `${name}: paused ${holdText(hold, session.now)}\n`,
   );
   terminal.err(`Next: quorate cluster resume ${name}\n`);
 }

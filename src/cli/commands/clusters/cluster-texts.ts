@@ -50,13 +50,13 @@ function machineLines(machines: readonly ClusterMachine[]): string[] {
 }
 
 /** Example: `by token:ci 5m ago: sale`. */
-export const holdWords = ({ by, at, reason }: Hold, now: number): string =>
+export const holdText = ({ by, at, reason }: Hold, now: number): string =>
   plain(`by ${by} ${relativeAge(at, now)} ago: ${reason}`);
 
 export function upgradeRunText(run: UpgradeRun, now: number): string {
   const { cluster, state, talosVersion, kubernetesVersion, hold, conditions } = run;
   const lines = [
-    `${cluster}: ${state}${hold === null ? '' : ` ${holdWords(hold, now)}`}`,
+    `${cluster}: ${state}${hold === null ? '' : ` ${holdText(hold, now)}`}`,
     `Target: Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
     // After a resume, conditions still say Paused until the next reconcile.
     ...conditionLines(conditions.filter(({ reason }) => hold !== null || reason !== 'Paused')),
@@ -68,7 +68,7 @@ export function clusterStatusText(status: ClusterStatus, now: number): string {
   const { name, state, managed, size, talosVersion, kubernetesVersion, operation, pause } = status;
   const lines = [
     `${name}: ${state}  (${managed ? `managed ${size ?? ''}` : 'own machines'}, Talos ${talosVersion}, Kubernetes ${kubernetesVersion})`,
-    ...(pause === null ? [] : [`Paused ${holdWords(pause, now)}`]),
+    ...(pause === null ? [] : [`Paused ${holdText(pause, now)}`]),
     'Conditions',
     ...conditionLines(status.conditions.filter(({ type }) => type !== 'Paused')),
     'Machines',

@@ -5,7 +5,7 @@ import {
   type BackupAge,
   type BackupStanding,
 } from '../../backup/evaluate-backup-age';
-import { TOLD_DRILLS } from '../../backup/schedule-inspection';
+import { WARN_AFTER_DRILLS } from '../../backup/schedule-inspection';
 import type { ConditionDraft } from '../../shared/condition';
 import { saidAt } from '../../shared/said-at';
 import type { BackupView, ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
@@ -69,7 +69,7 @@ function drillConditions({ cluster: { backup } }: ClusterSnapshot): ConditionDra
     return [];
   }
   const type = 'BackupsRestore';
-  return drill.failures >= TOLD_DRILLS
+  return drill.failures >= WARN_AFTER_DRILLS
     ? [
         {
           type,

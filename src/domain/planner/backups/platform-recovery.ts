@@ -12,7 +12,7 @@ import { standingOf } from '../observe/observe-talos-versions';
 import type { RecoveryView } from '../model/recovery-view';
 
 export const RECOVERED = 'MatchesItsRecords';
-const LOOK_AGAIN_MS = 10_000;
+const RECHECK_MS = 10_000;
 
 /** Describes each difference between the machines and the records. Empty means safe to release. */
 export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryView): string[] {
@@ -107,6 +107,6 @@ export function withholdRecovered(
         })),
       ],
     },
-    requeueAfterMs: Math.max(plan.requeueAfterMs ?? 0, LOOK_AGAIN_MS),
+    requeueAfterMs: Math.max(plan.requeueAfterMs ?? 0, RECHECK_MS),
   };
 }

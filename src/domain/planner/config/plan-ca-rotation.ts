@@ -27,7 +27,7 @@ const PHASES = [
 const ISSUING = 2;
 const RESTART_RETRY_MS = 5_000;
 
-const graceWords = (until: Date): string =>
+const graceText = (until: Date): string =>
   `the new CAs start signing at ${saidAt(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
 
 /** Machines that have not finished the phase. Departing machines count, because they must trust us until wiped. */
@@ -64,7 +64,7 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
   }
   const { turnsLeft, issueAfter } = caRotation;
   if (turnsLeft === ISSUING && issueAfter !== undefined && snapshot.now < issueAfter) {
-    return { steps: [], waiting: [{ on: name, message: graceWords(issueAfter) }] };
+    return { steps: [], waiting: [{ on: name, message: graceText(issueAfter) }] };
   }
   const [type, because] =
     turnsLeft === undefined

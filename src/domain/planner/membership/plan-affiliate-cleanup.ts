@@ -23,14 +23,14 @@ export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {
     const because = 'a discovery record check is due';
     return { steps: [step('LookAtAffiliates', cluster.name, because, {})], waiting: [] };
   }
-  const ripe = discovery.stale.filter(
+  const overdue = discovery.stale.filter(
     ({ since }) => discovery.lookedAt.getTime() - since.getTime() >= DISCOVERY_CHECK_MS,
   );
-  if (ripe.length === 0) {
+  if (overdue.length === 0) {
     return NOTHING;
   }
-  const because = `${counted(ripe.length, 'discovery record belongs', 'discovery records belong')} to no machine in the cluster`;
-  const affiliateIds = ripe.map((s) => s.affiliateId);
+  const because = `${counted(overdue.length, 'discovery record belongs', 'discovery records belong')} to no machine in the cluster`;
+  const affiliateIds = overdue.map((s) => s.affiliateId);
   return { steps: [step('DeleteAffiliates', cluster.name, because, { affiliateIds })], waiting: [] };
 }
 

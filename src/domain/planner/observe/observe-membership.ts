@@ -14,37 +14,37 @@ const fingerprint = (etcd: EtcdFacts): string =>
     .sort()
     .join(',');
 
-type Told = Pick<MachineView, 'gone' | 'facts'>;
+type Reporter = Pick<MachineView, 'gone' | 'facts'>;
 
-const etcdOf = (machine: Told): EtcdFacts | undefined => (machine.gone ? undefined : machine.facts?.etcd);
+const etcdOf = (machine: Reporter): EtcdFacts | undefined => (machine.gone ? undefined : machine.facts?.etcd);
 
 /** Can be true briefly, when machines were probed at different moments of a membership change. */
-export const doMembersDisagree = (machines: readonly Told[]): boolean =>
-  new Set(voicesOf(machines).map((m) => (m.facts?.etcd ? fingerprint(m.facts.etcd) : ''))).size > 1;
+export const doMembersDisagree = (machines: readonly Reporter[]): boolean =>
+  new Set(reportersOf(machines).map((m) => (m.facts?.etcd ? fingerprint(m.facts.etcd) : ''))).size > 1;
 
 export const observeMembership = oncePer((snapshot: ClusterSnapshot): Membership => {
   const machines = snapshot.machines.filter((m) => m.role === 'control-plane');
-  const voices = voicesOf(machines);
-  const [first] = voices;
+  const reporters = reportersOf(machines);
+  const [first] = reporters;
   if (first?.facts?.etcd === undefined) {
     return { known: false, reason: 'no-answer' };
   }
   if (doMembersDisagree(machines)) {
     return { known: false, reason: 'members-disagree' };
   }
-  const times = voices.map((m) => m.factsAt?.getTime() ?? 0);
+  const times = reporters.map((m) => m.factsAt?.getTime() ?? 0);
   const { members } = first.facts.etcd;
   const unlisted = machines.filter((m) => !members.some(({ id }) => id === knownMemberId(m)));
   return {
     known: true,
     members: members.map((member) => joinMachine(member, machines, unlisted)),
     seenAt: new Date(Math.min(...times)),
-    alarms: [...new Set(voices.flatMap((m) => etcdOf(m)?.alarms ?? []))],
+    alarms: [...new Set(reporters.flatMap((m) => etcdOf(m)?.alarms ?? []))],
   };
 });
 
 /** Ignores members without a leader if others have one, because a partitioned member's list may be stale. */
-function voicesOf<M extends Told>(machines: readonly M[]): readonly M[] {
+function reportersOf<M extends Reporter>(machines: readonly M[]): readonly M[] {
   const reporting = machines.filter((m) => etcdOf(m) !== undefined);
   const led = reporting.filter((m) => etcdOf(m)?.leaderId !== undefined);
   return led.length > 0 ? led : reporting;

@@ -51,22 +51,22 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
       a.since.getTime() - b.since.getTime() ||
       (a.machine.id < b.machine.id ? -1 : 1),
   );
-  const ripe = problems.filter((a) => a.ripe);
-  const patient = problems
-    .filter((a) => !a.ripe && a.machine.history.healthyAt !== undefined)
+  const overdue = problems.filter((a) => a.overdue);
+  const notOverdue = problems
+    .filter((a) => !a.overdue && a.machine.history.healthyAt !== undefined)
     .map((a) => ({
       on: a.machine.hostname,
       message: `${a.message}; the machine will be replaced unless it recovers`,
     }));
   // A control-plane machine that is not a voter does not affect quorum.
-  const counted = set.role === 'worker' ? ripe : ripe.filter((a) => hasVote(membership, a));
-  const judged = ripe.map((a) => {
+  const counted = set.role === 'worker' ? overdue : overdue.filter((a) => hasVote(membership, a));
+  const checked = overdue.map((a) => {
     const no = refuseReplacement(snapshot, set, membership, a, counted.length);
     return { ...a, no, repair: planRepair(snapshot, a, no?.refusal.reason) };
   });
-  const repairs = judged.flatMap(({ repair }) => repair ?? []);
-  const next = judged.find((a) => a.no === undefined && a.repair === undefined);
-  const others = judged.filter((a) => a !== next && a.repair === undefined);
+  const repairs = checked.flatMap(({ repair }) => repair ?? []);
+  const next = checked.find((a) => a.no === undefined && a.repair === undefined);
+  const others = checked.filter((a) => a !== next && a.repair === undefined);
   const queue = others.map(({ machine, message, no }) => ({
     on: machine.hostname,
     message: `${message}; ${no === undefined ? 'one machine at a time' : `replacement is blocked: ${no.words}`}`,
@@ -77,7 +77,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
       next === undefined
         ? repairs.flatMap((r) => r.steps).slice(0, 1)
         : [remediate(snapshot, set, next, counted.length)],
-    waiting: [...repairs.flatMap((r) => r.waiting), ...queue, ...patient],
+    waiting: [...repairs.flatMap((r) => r.waiting), ...queue, ...notOverdue],
     refused: others.flatMap(({ no }) => (no === undefined ? [] : [no.refusal])),
   };
 }
@@ -94,9 +94,9 @@ function answerTo(
   }
   const { reason, arithmetic = {} } = no.refusal;
   // Unknown or stale membership usually resolves within moments.
-  const isPassing = reason.startsWith('Membership') && now.getTime() - asked.at.getTime() < ANSWER_LIMIT_MS;
+  const isTransient = reason.startsWith('Membership') && now.getTime() - asked.at.getTime() < ANSWER_LIMIT_MS;
   const markedId = machine.requestId ?? machine.id;
-  return isPassing
+  return isTransient
     ? []
     : [step('RefuseReplacement', machine.hostname, no.words, { markedId, reason, arithmetic })];
 }

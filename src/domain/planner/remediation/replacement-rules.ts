@@ -123,7 +123,7 @@ function unfinished(
   const others = open.filter((r) => r.replacementRequestId !== machine.requestId);
   const isReplacement = others.length < open.length;
   const skipsFailed = set.role === 'worker' && (isReplacement || isRequested(snapshot, machine));
-  const failed = skipsFailed ? healthProblems(snapshot, set).filter((p) => p.ripe) : [];
+  const failed = skipsFailed ? healthProblems(snapshot, set).filter((p) => p.overdue) : [];
   return others.find((r) => !failed.some((p) => p.machine.requestId === r.replacementRequestId));
 }
 

@@ -18,7 +18,7 @@ export interface HealthProblem {
   readonly machine: MachineView;
   readonly since: Date;
   /** The machine has been unhealthy for longer than its limit. */
-  readonly ripe: boolean;
+  readonly overdue: boolean;
   readonly reason: ConditionReason;
   readonly message: string;
 }
@@ -44,7 +44,7 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
  * for it to be healthy.
  */
 export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.ripe === true;
+  machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.overdue === true;
 
 /** A requested replacement skips the time limits, and applies to healthy machines too. */
 function askedFor(machine: MachineView, problem: HealthProblem | undefined): HealthProblem | undefined {
@@ -53,7 +53,7 @@ function askedFor(machine: MachineView, problem: HealthProblem | undefined): Hea
     return problem;
   }
   const message = `replacement requested: ${asked.reason}`;
-  return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, ripe: true };
+  return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, overdue: true };
 }
 
 function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthProblem | undefined {
@@ -63,11 +63,17 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   if (machine.gone) {
     // An inventory alone may be wrong about a machine that is rebooting.
     const { silentSince } = history;
-    const ripe =
+    const overdue =
       machine.power !== undefined ||
       silentSince === undefined ||
       now.getTime() - silentSince.getTime() >= BRIEF_SILENCE_MS;
-    return { machine, since, ripe, reason: 'MachineGone', message: 'the provider no longer has the machine' };
+    return {
+      machine,
+      since,
+      overdue,
+      reason: 'MachineGone',
+      message: 'the provider no longer has the machine',
+    };
   }
   if (
     facts === undefined ||
@@ -96,8 +102,8 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const served = role === 'worker' ? cluster.availableSince : restartedAt;
   const began = new Date(Math.max(...[from, served, history.linkOutageAt].map((at) => at?.getTime() ?? 0)));
   const limit = isNew ? STARTUP_LIMIT_MS : UNHEALTHY_LIMIT_MS;
-  const ripe = now.getTime() - began.getTime() >= limit;
-  return { machine, since: began, ripe, reason, message };
+  const overdue = now.getTime() - began.getTime() >= limit;
+  return { machine, since: began, overdue, reason, message };
 }
 
 /** The machine is waiting for its config, or rejected it. A replacement would not help. */

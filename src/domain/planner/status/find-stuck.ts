@@ -229,12 +229,12 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   if (snapshot.cluster.deleteRequestedAt !== undefined) {
     return [];
   }
-  const ripe = snapshot.sets.flatMap((set) => healthProblems(snapshot, set)).filter((a) => a.ripe);
-  if (ripe.length === 0) {
+  const overdue = snapshot.sets.flatMap((set) => healthProblems(snapshot, set)).filter((a) => a.overdue);
+  if (overdue.length === 0) {
     return [];
   }
   const { refused = [], waiting } = planRemediation(snapshot);
-  return ripe.flatMap(({ machine, since }) => {
+  return overdue.flatMap(({ machine, since }) => {
     const no = refused.find(({ target }) => target === machine.hostname);
     const words = waiting.find(({ on }) => on === machine.hostname)?.message ?? '';
     return no === undefined
@@ -269,20 +269,20 @@ const ACTIONS: Readonly<Record<string, string>> = {
 function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): StuckObject | undefined {
   const { now, cluster } = snapshot;
   const { name, gateOpenedAt, createdAt, phase, machineId } = request;
-  const isAway = isProviderOffline(request);
-  const isLong = (since: Date): boolean => isAway || now.getTime() - since.getTime() >= PROVIDER_LIMIT_MS;
+  const isOffline = isProviderOffline(request);
+  const isLong = (since: Date): boolean => isOffline || now.getTime() - since.getTime() >= PROVIDER_LIMIT_MS;
   const base = { kind: 'MachineRequest', name, waitsFor: 'WaitingForProvider' } as const;
-  const who = isAway ? 'the provider is offline' : 'the provider is slow';
+  const who = isOffline ? 'the provider is offline' : 'the provider is slow';
   if (gateOpenedAt !== undefined && phase !== 'Deprovisioned' && isLong(gateOpenedAt)) {
     const byWhom = isManaged(snapshot, request) ? 'a platform operator can force it' : 'you can force it';
     return {
       ...base,
       since: gateOpenedAt,
       message: `${who}; waiting to destroy the machine`,
-      action: isAway
+      action: isOffline
         ? `Removal resumes when the provider reconnects, or ${byWhom}: quorate cluster force-end ${cluster.name} ${name}`
         : "Wait, or contact the provider's operator.",
-      forceable: isAway,
+      forceable: isOffline,
     };
   }
   if (gateOpenedAt !== undefined || machineId !== undefined) {

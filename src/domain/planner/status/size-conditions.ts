@@ -61,18 +61,18 @@ export function isScaling(snapshot: ClusterSnapshot): boolean {
     isQuorate(membership.members) &&
     sizeCondition(snapshot).status === 'False' &&
     snapshot.remediations.every((r) => r.setId !== set.id || r.endedAt !== undefined) &&
-    healthProblems(snapshot, set).every((a) => !a.ripe && a.machine.history.healthyAt === undefined)
+    healthProblems(snapshot, set).every((a) => !a.overdue && a.machine.history.healthyAt === undefined)
   );
 }
 
 /** Does not affect Ready: a control plane can serve while machines are replaced. */
 export function machinesCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'MachinesHealthy';
-  const ill = snapshot.sets.flatMap((set) => healthProblems(snapshot, set)).filter((a) => a.ripe);
-  const [first] = ill;
+  const unhealthy = snapshot.sets.flatMap((set) => healthProblems(snapshot, set)).filter((a) => a.overdue);
+  const [first] = unhealthy;
   const open = snapshot.remediations.filter((r) => r.endedAt === undefined).map((r) => r.hostname);
   if (first !== undefined) {
-    const message = ill.map((a) => `${a.machine.hostname}: ${a.message}`).join('; ');
+    const message = unhealthy.map((a) => `${a.machine.hostname}: ${a.message}`).join('; ');
     return draft(type, 'False', first.reason, message);
   }
   return open.length > 0

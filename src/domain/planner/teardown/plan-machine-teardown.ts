@@ -145,15 +145,15 @@ export function planRequestTeardown(request: MachineRequestView, hasMachine: boo
   if (request.gateOpenedAt === undefined) {
     return { steps: [], waiting: [] };
   }
-  const isAway = isProviderOffline(request);
-  if (isAway && request.endForced !== undefined) {
+  const isOffline = isProviderOffline(request);
+  if (isOffline && request.endForced !== undefined) {
     return forget(
       request,
       `removal was forced while the provider is offline: ${request.endForced.reason}`,
       true,
     );
   }
-  const message = isAway
+  const message = isOffline
     ? 'WaitingForProvider: the provider is offline and will destroy the machine when it reconnects'
     : 'the provider is destroying the machine';
   return { steps: [], waiting: [{ on: name, message }] };

@@ -3,7 +3,7 @@ import { allAt, COMPONENTS, type ComponentVersions } from '../../kubernetes/comp
 import type { MachineKubernetes, MachineView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { COMPONENT_LIMIT_MS } from './plan-kubernetes-upgrade';
-import { LOOK_AGAIN_MS, PULL_RETRY_MS } from './prepare-component';
+import { RECHECK_MS, PULL_RETRY_MS } from './prepare-component';
 
 const NEW = A_SPEC.kubernetesVersion;
 const OLD = '1.35.4';
@@ -90,7 +90,7 @@ describe('somebody still uses what the new version drops', () => {
     expect(waitingOf(given())).toEqual([
       `b: the upgrade to Kubernetes ${NEW} is blocked: clients still use ${dropped.names[0]}, removed in Kubernetes ${NEW}`,
     ]);
-    expect(stepsOf(given().at(later(LOOK_AGAIN_MS)))).toEqual(['PullImages b']);
+    expect(stepsOf(given().at(later(RECHECK_MS)))).toEqual(['PullImages b']);
   });
 
   test('until somebody asks for it all the same, or it has begun', () => {

@@ -10,7 +10,7 @@ import { currentRejection, waitsForReboot } from '../config/config-status';
 /** Retry delay after a failed image pull. */
 export const PULL_RETRY_MS = 60_000;
 /** Interval between checks for removed APIs in use. The response is large. */
-export const LOOK_AGAIN_MS = 10 * 60_000;
+export const RECHECK_MS = 10 * 60_000;
 
 /**
  * Why removed APIs that are still in use block the upgrade. A retry overrides it, and it no longer applies once an
@@ -53,7 +53,7 @@ export function pullImages(
   if (facts?.contact !== 'configured' || facts.stage !== 'running') {
     return waitingFor(hostname, `the upgrade to Kubernetes ${version} is blocked: the machine is not ready`);
   }
-  const again = images?.failure === undefined ? LOOK_AGAIN_MS : PULL_RETRY_MS;
+  const again = images?.failure === undefined ? RECHECK_MS : PULL_RETRY_MS;
   if (isLast && now.getTime() - images.at.getTime() < again) {
     const message =
       images.failure === undefined && dropped !== undefined

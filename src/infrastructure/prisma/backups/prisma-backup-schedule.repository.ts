@@ -2,7 +2,7 @@ import { Prisma } from '../../../generated/prisma/client';
 import type { KeptBackup } from '../../../domain/backup/retain-backups';
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { MachineFacts } from '../../../domain/machine/machine-facts';
-import { FIRST_READ_MS, TOLD_DRILLS } from '../../../domain/backup/schedule-inspection';
+import { FIRST_READ_MS, WARN_AFTER_DRILLS } from '../../../domain/backup/schedule-inspection';
 import { saidAt } from '../../../domain/shared/said-at';
 import { newId } from '../../../platform/ids';
 import type { BackupName } from '../../../reconcile/backup/backup-archive';
@@ -26,12 +26,12 @@ type Tx = Prisma.TransactionClient;
 const SEEN_PER_TENANT = 8;
 const BATCH = 100;
 /** Consecutive failures before a warning event. */
-const TOLD_FAILURES = 2;
+const WARN_AFTER_FAILURES = 2;
 
 const STORED = Prisma.sql`id::text, cluster_id::text AS "clusterId", tenant_id::text AS "tenantId", taken_at AS "takenAt", sha256`;
 
 /** Matches rows of `etcd_backups` that are in the platform's store. */
-const AT_HOME = Prisma.sql`NOT EXISTS (SELECT FROM backup_places p WHERE p.backup_id = id)`;
+const IN_PLATFORM_STORE = Prisma.sql`NOT EXISTS (SELECT FROM backup_places p WHERE p.backup_id = id)`;
 
 /** Matches unfinished restores, whose backup and key must be kept. */
 const RESTORES = Prisma.sql`SELECT FROM clusters c WHERE c.restore IS NOT NULL AND c.restore`;
@@ -151,8 +151,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
   async fail(task: BackupTask, { error, dueAt, failures }: FailedBackup): Promise<void> {
     await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
       await putStanding(tx, task, { failures });
-      if (failures === TOLD_FAILURES) {
-        const message = `the etcd backup failed ${TOLD_FAILURES} times in a row; retrying`;
+      if (failures === WARN_AFTER_FAILURES) {
+        const message = `the etcd backup failed ${WARN_AFTER_FAILURES} times in a row; retrying`;
         const cluster = { tenantId: task.tenantId, id: task.clusterId };
         await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupFailed', message });
       }
@@ -163,7 +163,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
   async claimReading(now: Date, again: Date): Promise<StoredBackup | undefined> {
     const [found] = await this.prisma.$queryRaw<StoredBackup[]>`
       UPDATE etcd_backups SET read_due_at = ${again} WHERE id = (
-        SELECT id FROM etcd_backups WHERE read_due_at <= ${now} AND retired_at IS NULL AND ${AT_HOME}
+        SELECT id FROM etcd_backups WHERE read_due_at <= ${now} AND retired_at IS NULL AND ${IN_PLATFORM_STORE}
         ORDER BY read_due_at LIMIT 1 FOR UPDATE SKIP LOCKED
       ) RETURNING ${STORED}`;
     return found;
@@ -195,11 +195,11 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       WITH turn AS (
         UPDATE backup_schedules SET drill_due_at = ${again} WHERE cluster_id = (
           SELECT cluster_id FROM backup_schedules s WHERE drill_due_at <= ${now} AND orphaned_at IS NULL
-            AND EXISTS (SELECT FROM etcd_backups b WHERE b.cluster_id = s.cluster_id AND ${GOOD} AND ${AT_HOME})
+            AND EXISTS (SELECT FROM etcd_backups b WHERE b.cluster_id = s.cluster_id AND ${GOOD} AND ${IN_PLATFORM_STORE})
           ORDER BY drill_due_at LIMIT 1 FOR UPDATE SKIP LOCKED
         ) RETURNING cluster_id
       )
-      SELECT ${STORED} FROM etcd_backups b WHERE b.cluster_id = (SELECT cluster_id FROM turn) AND ${GOOD} AND ${AT_HOME}
+      SELECT ${STORED} FROM etcd_backups b WHERE b.cluster_id = (SELECT cluster_id FROM turn) AND ${GOOD} AND ${IN_PLATFORM_STORE}
       ORDER BY taken_at DESC LIMIT 1`;
     return found;
   }
@@ -219,8 +219,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       }
       const failures = schedule?.drillFailures ?? 0;
       await mergeBackupStatus(tx, clusterId, { drill: { at, failures } });
-      if (failures === TOLD_DRILLS) {
-        const message = `the restore drill of the backup from ${saidAt(takenAt)} failed ${TOLD_DRILLS} times in a row`;
+      if (failures === WARN_AFTER_DRILLS) {
+        const message = `the restore drill of the backup from ${saidAt(takenAt)} failed ${WARN_AFTER_DRILLS} times in a row`;
         await recordEvent(
           tx,
           { tenantId, id: clusterId },

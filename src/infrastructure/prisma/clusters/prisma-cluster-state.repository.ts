@@ -267,7 +267,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     });
   }
 
-  recordDiscoveryLook(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void> {
+  recordDiscoveryCheck(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void> {
     return this.changeCluster(lease, clusterId, { discovery: look });
   }
 

@@ -8,7 +8,7 @@ import {
   type ClusterMachineRow,
   type ClusterOverview,
   type ClusterRow,
-  type ClusterWish,
+  type ClusterFilter,
   type ReplacementRow,
   type SpecUpdate,
   type NewCluster,
@@ -48,7 +48,7 @@ export class PrismaClusterRepository extends ClusterRepository {
     return findOverview(tx, by);
   }
 
-  list(tx: TenantTx, page: PageRequest, wish: ClusterWish = {}): Promise<Page<ClusterOverview>> {
+  list(tx: TenantTx, page: PageRequest, wish: ClusterFilter = {}): Promise<Page<ClusterOverview>> {
     return listOverviews(tx, page, wish);
   }
 

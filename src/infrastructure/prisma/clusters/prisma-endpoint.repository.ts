@@ -13,7 +13,7 @@ const NAMES = 5_000;
 /** Timeout for a database lookup. Clients give up after ten seconds. */
 const ANSWER_MS = 2_000;
 /** Limits pending lookups, so that they do not pile up while the database hangs. */
-const MOST_LOOKS = 5_000;
+const MAX_LOOKUPS = 5_000;
 
 interface Endpoints {
   readonly ready: readonly string[];
@@ -34,7 +34,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
   private readonly fresh: BoundedCache<Promise<Endpoints>>;
   /** The last routes read. They never expire. */
   private known = new Map<string, Endpoints>();
-  private looks = 0;
+  private lookups = 0;
 
   constructor(
     private readonly prisma: SystemPrisma,
@@ -65,7 +65,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
   }
 
   private ask(endpointHost: string): Promise<Endpoints> {
-    const asked = this.inTime(() => this.look(endpointHost)).then(
+    const asked = this.inTime(() => this.lookUp(endpointHost)).then(
       (found) => {
         // Do not cache unknown names: unauthenticated clients can invent any number of them.
         if (found.ready.length + found.others.length > 0) {
@@ -89,17 +89,17 @@ export class PrismaEndpointRepository extends EndpointRepository {
   }
 
   private async inTime<T>(query: () => Promise<T>, limitMs: number = ANSWER_MS): Promise<T> {
-    if (this.looks >= MOST_LOOKS) {
+    if (this.lookups >= MAX_LOOKUPS) {
       throw new Error('the database returned no rows');
     }
-    this.looks += 1;
+    this.lookups += 1;
     return within(
       limitMs,
-      query().finally(() => (this.looks -= 1)),
+      query().finally(() => (this.lookups -= 1)),
     );
   }
 
-  private async look(endpointHost: string): Promise<Endpoints> {
+  private async lookUp(endpointHost: string): Promise<Endpoints> {
     return (await this.readRoutes(endpointHost)).get(endpointHost) ?? { ready: [], others: [] };
   }
 

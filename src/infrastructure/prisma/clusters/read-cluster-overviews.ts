@@ -1,6 +1,6 @@
 /** The API's most frequent reads. They use SQL because Prisma cannot select part of a JSON column. */
 import { Prisma } from '../../../generated/prisma/client';
-import type { ClusterOverview, ClusterWish } from '../../../modules/clusters/cluster.repository';
+import type { ClusterOverview, ClusterFilter } from '../../../modules/clusters/cluster.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import { partOfName } from '../part-of-name';
@@ -46,7 +46,7 @@ export async function findOverview(
 export async function listOverviews(
   tx: TenantTx,
   { size, after }: PageRequest,
-  { order = 'name', search, states, talosVersion, kubernetesVersion }: ClusterWish,
+  { order = 'name', search, states, talosVersion, kubernetesVersion }: ClusterFilter,
 ): Promise<Page<ClusterOverview>> {
   // IDs are time-ordered.
   const key = order.endsWith('name') ? 'name' : 'id';

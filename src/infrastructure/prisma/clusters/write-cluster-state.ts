@@ -11,15 +11,15 @@ import { removalFrom } from './json-columns';
 type Tx = Prisma.TransactionClient;
 type Change = 'created' | 'updated' | 'deleted';
 
-interface News {
+interface OutboxEntry {
   readonly kind: 'Cluster' | 'ClusterMachine' | 'Operation';
   readonly objectId: string;
   readonly change: Change;
 }
 
 /** Writes outbox rows in one statement, without queue hints: the reconciler schedules its own next run. */
-async function tell(tx: Tx, tenantId: string, news: readonly News[]): Promise<void> {
-  await tx.outbox.createMany({ data: news.map((one) => ({ tenantId, ...one })) });
+async function writeOutbox(tx: Tx, tenantId: string, entries: readonly OutboxEntry[]): Promise<void> {
+  await tx.outbox.createMany({ data: entries.map((one) => ({ tenantId, ...one })) });
 }
 
 export async function putClusterCondition(
@@ -43,7 +43,7 @@ export async function putClusterCondition(
       version: { increment: 1 },
     },
   });
-  await tell(tx, tenantId, [{ kind: 'Cluster', objectId: id, change: 'updated' }]);
+  await writeOutbox(tx, tenantId, [{ kind: 'Cluster', objectId: id, change: 'updated' }]);
 }
 
 const FINAL = ['Succeeded', 'Failed', 'Superseded'];
@@ -51,7 +51,7 @@ const FINAL = ['Succeeded', 'Failed', 'Superseded'];
 async function putOperation(
   tx: Tx,
   operation: Omit<StatusWrite['operations'][number], 'createdAt'>,
-): Promise<News> {
+): Promise<OutboxEntry> {
   const { id, state, steps, message, error } = operation;
   const now = new Date();
   await tx.operation.update({
@@ -185,7 +185,7 @@ export async function refuseReplacement(
     code: 'REPLACEMENT_REFUSED',
     message,
   });
-  await tell(tx, tenantId, [{ kind: 'ClusterMachine', objectId: machineId, change: 'updated' }]);
+  await writeOutbox(tx, tenantId, [{ kind: 'ClusterMachine', objectId: machineId, change: 'updated' }]);
 }
 
 /** Fails the cluster's unfinished operations of one kind. */
@@ -202,7 +202,7 @@ export async function failOperations(
     data: { ...ended, version: { increment: 1 } },
     select: { id: true },
   });
-  await tell(
+  await writeOutbox(
     tx,
     tenantId,
     operations.map(({ id }) => ({ kind: 'Operation', objectId: id, change: 'updated' }) as const),
@@ -219,7 +219,7 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
   const operations = await tx.operation.findMany({
     where: { tenantId, clusterId, state: { in: ['Pending', 'Running'] } },
   });
-  const news: News[] = [];
+  const entries: OutboxEntry[] = [];
   for (const { id, kind, steps } of operations) {
     const isDelete = kind === 'delete';
     const rungs = (steps as { name: string; state: string; startedAt?: string }[]).map((rung) =>
@@ -227,7 +227,7 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
     );
     const message = isDelete ? 'all cluster resources are removed' : 'the cluster was deleted';
     const state = isDelete ? 'Succeeded' : 'Superseded';
-    news.push(await putOperation(tx, { id, kind, generation: 0, state, steps: rungs as never, message }));
+    entries.push(await putOperation(tx, { id, kind, generation: 0, state, steps: rungs as never, message }));
   }
   const projections = await tx.clusterMachine.findMany({
     where: { tenantId, clusterId },
@@ -235,7 +235,7 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
   });
   await tx.clusterMachine.deleteMany({ where: { tenantId, clusterId } });
   for (const { id } of projections) {
-    news.push({ kind: 'ClusterMachine', objectId: id, change: 'deleted' });
+    entries.push({ kind: 'ClusterMachine', objectId: id, change: 'deleted' });
   }
   await tx.clusterRevision.deleteMany({ where });
   await tx.configPatch.deleteMany({ where });
@@ -246,7 +246,7 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
   await tx.stepJournal.deleteMany({ where });
   await tx.secret.deleteMany({ where });
   await tx.cluster.delete({ where: { id: clusterId } });
-  await tell(tx, tenantId, [...news, { kind: 'Cluster', objectId: clusterId, change: 'deleted' }]);
+  await writeOutbox(tx, tenantId, [...entries, { kind: 'Cluster', objectId: clusterId, change: 'deleted' }]);
   await tx.reconcileKey.deleteMany({ where: { key } });
 }
 

@@ -4,7 +4,7 @@ import type { Client } from 'pg';
 export const BATCH = 500;
 const PRUNE_BATCH = 2_000;
 /** Tenant IDs per notification, which is limited to 8000 bytes. An empty payload means all tenants. */
-const MOST_TOLD = 200;
+const MAX_NOTIFIED = 200;
 
 export interface PublishedBatch {
   readonly count: number;
@@ -48,7 +48,7 @@ const PUBLISH = `
   SELECT count(*)::int AS count, ARRAY(SELECT key FROM due UNION ALL SELECT key FROM orphaned) AS keys,
          extract(epoch FROM clock_timestamp() - min(created_at))::float8 AS "lagSeconds",
          pg_notify('quorate_changes',
-           CASE WHEN count(DISTINCT tenant_id) > ${MOST_TOLD} THEN '' ELSE string_agg(DISTINCT tenant_id, ',') END)
+           CASE WHEN count(DISTINCT tenant_id) > ${MAX_NOTIFIED} THEN '' ELSE string_agg(DISTINCT tenant_id, ',') END)
   FROM published HAVING count(*) > 0`;
 
 export async function publishBatch(session: Client): Promise<PublishedBatch> {

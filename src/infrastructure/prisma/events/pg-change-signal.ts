@@ -29,14 +29,14 @@ export class PgChangeSignal extends ChangeSignal {
       application_name: 'quorate-watch',
       ...KEEP_ALIVE,
     });
-    client.on('notification', ({ payload }) => this.tell(payload));
+    client.on('notification', ({ payload }) => this.notify(payload));
     client.on('error', () => this.reconnect(client));
     client.on('end', () => this.reconnect(client));
     this.client = client;
     try {
       await client.connect();
       await client.query('LISTEN quorate_changes');
-      this.tell();
+      this.notify();
     } catch {
       this.reconnect(client);
     }
@@ -49,7 +49,7 @@ export class PgChangeSignal extends ChangeSignal {
   }
 
   /** The payload lists tenant IDs; empty means all tenants. */
-  private tell(payload = ''): void {
+  private notify(payload = ''): void {
     const tenants = payload === '' ? undefined : new Set(payload.split(','));
     for (const [listener, tenantId] of this.listeners) {
       if (tenants?.has(tenantId) !== false) {

@@ -5,7 +5,7 @@ import {
   type FleetCluster,
   type FleetFigures,
   type FleetOperation,
-  type FleetWish,
+  type FleetFilter,
   type ProviderSilence,
 } from '../../../modules/fleet/fleet.repository';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
@@ -88,7 +88,7 @@ export class PrismaFleetRepository extends FleetRepository {
     return figures;
   }
 
-  async clusters({ size, after }: PageRequest, wish: FleetWish): Promise<Page<FleetCluster>> {
+  async clusters({ size, after }: PageRequest, wish: FleetFilter): Promise<Page<FleetCluster>> {
     const isDown = wish.order.startsWith('-');
     const key = KEYS[wish.order.replace('-', '')] ?? Prisma.sql`"createdAt"`;
     const rows = await this.prisma.$queryRaw<Keyed<FleetCluster>[]>`
@@ -143,7 +143,7 @@ function beyond(
     : Prisma.sql`(${key}, ${id}) ${isDown ? Prisma.sql`<` : Prisma.sql`>`} (${last}, ${lastId}::uuid)`;
 }
 
-function wanted(wish: FleetWish): Prisma.Sql {
+function wanted(wish: FleetFilter): Prisma.Sql {
   const { search, states, waitsFor, signal, talosVersion, kubernetesVersion } = wish;
   return Prisma.join(
     [

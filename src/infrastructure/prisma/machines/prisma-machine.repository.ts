@@ -1,7 +1,7 @@
 import {
   MachineRepository,
   type MachineRow,
-  type MachineWish,
+  type MachineFilter,
 } from '../../../modules/machines/machine.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { isUuid } from '../../../platform/http/names';
@@ -27,7 +27,7 @@ export class PrismaMachineRepository extends MachineRepository {
   async list(
     tx: TenantTx,
     { size, after }: PageRequest,
-    { search, provider, contact, free }: MachineWish,
+    { search, provider, contact, free }: MachineFilter,
   ): Promise<Page<MachineRow>> {
     const client = clientOf(tx);
     const made = provider && (await client.provider.findMany({ where: { name: provider } }));

@@ -6,7 +6,7 @@ import type { AuditLog } from '../../../modules/tenancy/audit-log';
 import type { Outbox } from '../../../modules/tenancy/outbox';
 import type { TenantUnitOfWork } from '../../../modules/tenancy/tenant-unit-of-work';
 import { newId } from '../../../platform/ids';
-import type { StrangeMachine } from '../providers/adopt-machine';
+import type { UnknownMachine } from '../providers/adopt-machine';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 import type { SystemPrisma } from '../prisma-clients';
 
@@ -47,7 +47,7 @@ export class PrismaRecoveredClusters {
   }
 
   /** Unowned machines at the platform's providers, which were created after the backup. */
-  async listUnknownMachines(): Promise<StrangeMachine[]> {
+  async listUnknownMachines(): Promise<UnknownMachine[]> {
     const providers = await this.system.provider.findMany({ where: { hidden: true }, select: { id: true } });
     const found = await this.system.machine.findMany({
       where: {

@@ -5,7 +5,7 @@ import { newId } from '../../../platform/ids';
 import type { SystemPrisma } from '../prisma-clients';
 import { json } from '../clusters/json-columns';
 
-export interface StrangeMachine {
+export interface UnknownMachine {
   readonly id: string;
   readonly tenantId: string;
   readonly providerId: string;
@@ -18,7 +18,7 @@ export interface StrangeMachine {
 export function adoptMachine(
   system: SystemPrisma,
   clusterId: string,
-  machine: StrangeMachine,
+  machine: UnknownMachine,
   { hostname = machine.reference, kubernetesVersions }: MachineFacts,
 ): Promise<boolean> {
   const { id: machineId, tenantId, providerId, reference } = machine;

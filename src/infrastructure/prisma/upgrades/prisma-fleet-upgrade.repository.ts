@@ -5,7 +5,7 @@ import {
   FleetUpgradeRepository,
   type FleetUpgradeClusterRow,
   type FleetUpgradeRow,
-  type FleetUpgradeWish,
+  type FleetUpgradeRequest,
   type NewMember,
 } from '../../../modules/fleet-upgrades/fleet-upgrade.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
@@ -70,7 +70,7 @@ export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
 
   async create(
     tx: TenantTx,
-    { tenants, stages, ...wish }: FleetUpgradeWish & { readonly by: string; readonly startedAt: Date },
+    { tenants, stages, ...wish }: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
     members: readonly NewMember[],
   ): Promise<string> {
     const { tenantId } = tx;

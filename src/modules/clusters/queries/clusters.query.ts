@@ -5,7 +5,7 @@ import type {
   ClusterMachineRow,
   ClusterOverview,
   ClusterRow,
-  ClusterWish,
+  ClusterFilter,
   ReplacementRow,
 } from '../cluster.repository';
 
@@ -13,7 +13,7 @@ export class ListClusters extends Query<Page<ClusterOverview>> {
   constructor(
     readonly tenantId: string,
     readonly page: PageRequest,
-    readonly wish: ClusterWish,
+    readonly wish: ClusterFilter,
   ) {
     super();
   }

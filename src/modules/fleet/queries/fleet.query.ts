@@ -1,13 +1,19 @@
 import { Query } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../../platform/http/paging';
-import type { FleetAgent, FleetCluster, FleetFigures, FleetOperation, FleetWish } from '../fleet.repository';
+import type {
+  FleetAgent,
+  FleetCluster,
+  FleetFigures,
+  FleetOperation,
+  FleetFilter,
+} from '../fleet.repository';
 
 export class CountFleet extends Query<FleetFigures> {}
 
 export class ListFleetClusters extends Query<Page<FleetCluster>> {
   constructor(
     readonly page: PageRequest,
-    readonly wish: FleetWish,
+    readonly wish: FleetFilter,
   ) {
     super();
   }

@@ -1,12 +1,12 @@
 import { Query } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../../platform/http/paging';
-import type { MachineClassRow, MachineRow, MachineWish } from '../machine.repository';
+import type { MachineClassRow, MachineRow, MachineFilter } from '../machine.repository';
 
 export class ListMachines extends Query<Page<MachineRow>> {
   constructor(
     readonly tenantId: string,
     readonly page: PageRequest,
-    readonly wish: MachineWish,
+    readonly wish: MachineFilter,
   ) {
     super();
   }

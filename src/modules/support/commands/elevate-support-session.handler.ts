@@ -29,7 +29,7 @@ export class ElevateSupportSessionHandler implements ICommandHandler<ElevateSupp
       await this.record.inTenant(tx, invocation, 'elevate', elevated);
       return elevated;
     });
-    await this.record.atHome(invocation, 'elevate', row);
+    await this.record.inPlatform(invocation, 'elevate', row);
     return row;
   }
 }

@@ -23,7 +23,7 @@ export class EndSupportSessionHandler implements ICommandHandler<EndSupportSessi
       return rows;
     });
     for (const row of ended) {
-      await this.record.atHome(invocation, 'end', row);
+      await this.record.inPlatform(invocation, 'end', row);
     }
   }
 }

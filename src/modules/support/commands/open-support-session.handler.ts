@@ -49,7 +49,7 @@ export class OpenSupportSessionHandler implements ICommandHandler<OpenSupportSes
       await this.record.inTenant(tx, invocation, 'open', opened);
       return opened;
     });
-    await this.record.atHome(invocation, 'open', row);
+    await this.record.inPlatform(invocation, 'open', row);
     return { row, token };
   }
 

@@ -33,7 +33,7 @@ export class SetSupportConsentHandler implements ICommandHandler<SetSupportConse
       return rows;
     });
     for (const row of ended) {
-      await this.record.atHome(invocation, 'end', row);
+      await this.record.inPlatform(invocation, 'end', row);
     }
   }
 }

@@ -143,7 +143,7 @@ async function readWithPauses(content: string, version: YamlVersion): Promise<Re
 const isSame = (a: ObjectRef, b: ObjectRef): boolean =>
   a.apiVersion === b.apiVersion && a.kind === b.kind && a.name === b.name && a.namespace === b.namespace;
 
-const MAX_TOLD = 500;
+const MAX_MESSAGE = 500;
 
 async function failureOf(act: () => Promise<void>): Promise<Attempt | undefined> {
   try {
@@ -153,7 +153,7 @@ async function failureOf(act: () => Promise<void>): Promise<Attempt | undefined>
     if (!(error instanceof DomainError)) {
       throw error;
     }
-    const message = error.message.replace(/[\s\p{Cc}]+/gu, ' ').slice(0, MAX_TOLD);
+    const message = error.message.replace(/[\s\p{Cc}]+/gu, ' ').slice(0, MAX_MESSAGE);
     return {
       message,
       final: error.kind === 'refused',

@@ -20,9 +20,9 @@ export async function lookAtAffiliates(tools: StepTools, rows: ClusterRows, leas
   const discovery = discoveryOf(tools, rows);
   const before = rows.cluster.discovery?.stale ?? [];
   const { cluster } = await secrets.load(rows.cluster.id);
-  const affiliates = await unlessAway(() => discovery.list(cluster.id, cluster.secret));
+  const affiliates = await unlessUnavailable(() => discovery.list(cluster.id, cluster.secret));
   const lookedAt = now();
-  await store.recordDiscoveryLook(
+  await store.recordDiscoveryCheck(
     lease,
     rows.cluster.id,
     affiliates === 'away'
@@ -41,11 +41,11 @@ export async function deleteAffiliates(
   const discovery = discoveryOf(tools, rows);
   const { lookedAt = now(), stale = [] } = rows.cluster.discovery ?? {};
   const { cluster } = await secrets.load(rows.cluster.id);
-  const done = await unlessAway(() =>
+  const done = await unlessUnavailable(() =>
     Promise.all(affiliateIds.map((id) => discovery.delete(cluster.id, id))),
   );
   if (done === 'away') {
-    return store.recordDiscoveryLook(lease, rows.cluster.id, {
+    return store.recordDiscoveryCheck(lease, rows.cluster.id, {
       lookedAt: now(),
       stale,
       failure: UNAVAILABLE,
@@ -55,7 +55,7 @@ export async function deleteAffiliates(
   const message = `removed ${counted(affiliateIds.length, 'discovery record')} of deleted machines`;
   await store
     .withEvent({ type: 'Normal', reason: 'DiscoveryCleaned', message })
-    .recordDiscoveryLook(lease, rows.cluster.id, { lookedAt, stale: left });
+    .recordDiscoveryCheck(lease, rows.cluster.id, { lookedAt, stale: left });
 }
 
 /** Deletes all discovery records of a cluster that is being deleted. */
@@ -63,7 +63,7 @@ export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease
   const { secrets, store } = tools;
   const discovery = discoveryOf(tools, rows);
   const { cluster } = await secrets.load(rows.cluster.id);
-  const done = await unlessAway(async () => {
+  const done = await unlessUnavailable(async () => {
     const affiliates = await discovery.list(cluster.id, cluster.secret);
     return Promise.all(affiliates.map((affiliate) => discovery.delete(cluster.id, affiliate.id)));
   });
@@ -72,7 +72,7 @@ export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease
   }
 }
 
-async function unlessAway<T>(work: () => Promise<T>): Promise<T | 'away'> {
+async function unlessUnavailable<T>(work: () => Promise<T>): Promise<T | 'away'> {
   try {
     return await work();
   } catch (error) {

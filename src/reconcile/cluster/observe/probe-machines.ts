@@ -62,7 +62,7 @@ export async function probeMachines(
     ...first.filter((one) => !again.some(({ id }) => id === one.machineId)),
     ...(await look(again)),
   ];
-  return withWordOfOthers(nodes, withFacts(rows, seen), seen, terms);
+  return withNodeReadiness(nodes, withFacts(rows, seen), seen, terms);
 }
 
 /** The machine has not been configured yet, or was reset. One that is unreachable gets no extra timeout. */
@@ -72,7 +72,7 @@ const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow)
     : facts?.contact !== 'unreachable';
 
 /** For a machine that we cannot reach, asks Kubernetes whether its kubelet still reports. */
-function withWordOfOthers(
+function withNodeReadiness(
   nodes: ClusterNodes,
   { machines }: ClusterRows,
   seen: readonly SeenFacts[],
