@@ -4,7 +4,7 @@
  */
 import { PrismaBreakerRepository } from '../../src/infrastructure/prisma/remediation/prisma-breaker.repository';
 import { BreakerMonitor } from '../../src/modules/remediation/breaker-monitor';
-import { watchDeed } from './invariants';
+import { watchAction } from './invariants';
 import { startOver } from './support/numbered-ids';
 import { Orders } from './universe/orders';
 import { World } from './universe/world';
@@ -15,7 +15,7 @@ const OUTAGE_MS = 120 * MINUTE;
 
 export async function runFleetOutage(): Promise<Record<string, unknown>> {
   startOver();
-  const world = new World(1, watchDeed);
+  const world = new World(1, watchAction);
   const { clock, center, database, tenants } = world;
   world.lagMs = MINUTE;
   const restoreTime = clock.rule();

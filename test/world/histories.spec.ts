@@ -1,9 +1,9 @@
 /** Runs a few hundred simulations, and mutants that they must detect. main.cjs runs more. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { KEPT } from './regression-scenarios';
+import { REGRESSION_SCENARIOS } from './regression-scenarios';
 
-const HISTORIES = 100;
+const RUNS = 100;
 const LIMIT_MS = 600_000;
 
 /** In a separate process: Jest's promises are twice as slow, and the simulation replaces `Date`. */
@@ -14,23 +14,23 @@ function run(...words: readonly string[]): string {
 }
 
 test(
-  `${HISTORIES} histories break nothing, and a broken rule is noticed`,
+  `${RUNS} runs pass, and every mutant is detected`,
   () => {
-    const told = run('--histories', `${HISTORIES}`, '--mutants');
-    expect(told).toMatch(new RegExp(`^${HISTORIES + KEPT.length} passed, 0 failed$`, 'm'));
-    expect(told).not.toContain('lived through');
-    expect(told).toMatch(/^mutant hungApiIsLoss caught .*keepsAcknowledgedWrites/m);
-    expect(told).toMatch(/^mutant inventoryIsProof caught .*keepsAcknowledgedWrites/m);
+    const output = run('--histories', `${RUNS}`, '--mutants');
+    expect(output).toMatch(new RegExp(`^${RUNS + REGRESSION_SCENARIOS.length} passed, 0 failed$`, 'm'));
+    expect(output).not.toContain(' survived ');
+    expect(output).toMatch(/^mutant hungApiIsLoss caught .*keepsAcknowledgedWrites/m);
+    expect(output).toMatch(/^mutant inventoryIsProof caught .*keepsAcknowledgedWrites/m);
   },
   LIMIT_MS,
 );
 
 test(
-  'a broken rule is told as a short story, with the way to see it again',
+  'a failure is printed with a command that replays it',
   () => {
-    const told = run('--mutant', 'secondBootstrap', '--seed', '1', '--histories', '20');
-    expect(told).toMatch(/^bootstrapsOnce: \S+ was bootstrapped although its cluster has an etcd$/m);
-    expect(told).toMatch(/^Again: npm run test:world -- --course '\{.*\}'$/m);
+    const output = run('--mutant', 'secondBootstrap', '--seed', '1', '--histories', '20');
+    expect(output).toMatch(/^bootstrapsOnce: \S+ was bootstrapped although its cluster has an etcd$/m);
+    expect(output).toMatch(/^Replay: npm run test:world -- --course '\{.*\}'$/m);
   },
   LIMIT_MS,
 );

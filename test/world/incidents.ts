@@ -7,7 +7,7 @@ import { patched, sized, withWorkers } from './universe/orders';
 import type { LivingCluster, IncidentTarget } from './incident-target';
 import { PARTIAL_FAULTS } from './partial-faults';
 
-type Happening = (history: IncidentTarget, luck: number) => void | Promise<void>;
+type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
 const SIZES = ['xs', 's', 'm', 'l', 'xl'] as const;
 const TALOS = ['1.12.6', '1.13.8', '1.13.9'] as const;
@@ -34,38 +34,38 @@ function spare({ world }: IncidentTarget, luck: number): Machine | undefined {
 }
 
 const toSpare =
-  (harm: (machine: Machine, history: IncidentTarget, luck: number) => void): Happening =>
-  (history, luck) => {
-    const machine = spare(history, luck);
+  (harm: (machine: Machine, simulation: IncidentTarget, luck: number) => void): Happening =>
+  (simulation, luck) => {
+    const machine = spare(simulation, luck);
     if (machine !== undefined) {
-      history.world.note('fate', machine.config?.hostname ?? machine.ref);
-      harm(machine, history, again(luck));
+      simulation.world.note('fate', machine.config?.hostname ?? machine.ref);
+      harm(machine, simulation, again(luck));
       machine.awayBecause = 'fate';
-      history.world.center.lastHarmAt = history.world.clock.now;
+      simulation.world.center.lastFaultAt = simulation.world.clock.now;
     }
   };
 
 const toCluster =
-  (order: (history: IncidentTarget, cluster: LivingCluster, luck: number) => Promise<void>): Happening =>
-  (history, luck) => {
-    const cluster = of(history.clusters, luck);
-    return cluster && order(history, cluster, again(luck));
+  (order: (simulation: IncidentTarget, cluster: LivingCluster, luck: number) => Promise<void>): Happening =>
+  (simulation, luck) => {
+    const cluster = of(simulation.clusters, luck);
+    return cluster && order(simulation, cluster, again(luck));
   };
 
 const forAWhile =
-  (start: (history: IncidentTarget) => void, end: (history: IncidentTarget) => void): Happening =>
-  (history, luck) => {
-    start(history);
-    history.world.clock.after(MINUTE * (1 + luck * 6), () => end(history));
+  (start: (simulation: IncidentTarget) => void, end: (simulation: IncidentTarget) => void): Happening =>
+  (simulation, luck) => {
+    start(simulation);
+    simulation.world.clock.after(MINUTE * (1 + luck * 6), () => end(simulation));
   };
 
 const toProvider =
   (key: 'slow' | 'lies' | 'duplicates'): Happening =>
   ({ world }, luck) => {
-    const mood = of([...world.moods.values()], luck);
-    if (mood !== undefined) {
-      mood[key] = true;
-      world.clock.after(5 * MINUTE, () => (mood[key] = false));
+    const faults = of([...world.agentFaults.values()], luck);
+    if (faults !== undefined) {
+      faults[key] = true;
+      world.clock.after(5 * MINUTE, () => (faults[key] = false));
     }
   };
 
@@ -126,7 +126,7 @@ export const INCIDENTS = {
       machine.exists = false;
       machine.awayBecause = 'fate';
     }
-    world.center.lastHarmAt = world.clock.now;
+    world.center.lastFaultAt = world.clock.now;
     if (machines.length > 1) {
       world.clock.after(20 * MINUTE, () => void orders.restore(owner.tenant, owner.name));
     }
@@ -135,7 +135,7 @@ export const INCIDENTS = {
   destroyMachine: toSpare((machine) => (machine.exists = false)),
   hangMachine: toSpare((machine) => (machine.isHung = true)),
   /** It stops, and comes back by itself. */
-  rebootMachine: toSpare((machine, _history, luck) => machine.reboot('fate', MINUTE * (0.5 + luck * 8))),
+  rebootMachine: toSpare((machine, _simulation, luck) => machine.reboot('fate', MINUTE * (0.5 + luck * 8))),
   cutFromPlatform: toSpare((machine, { world }, luck) => {
     machine.cutFromPlatformUntil = world.clock.now + MINUTE * (0.5 + luck * 8);
   }),
@@ -147,15 +147,15 @@ export const INCIDENTS = {
   }),
 
   providerAway: ({ world }, luck) => {
-    const mood = of([...world.moods.values()], luck);
-    if (mood !== undefined) {
-      mood.awayUntil = world.clock.now + MINUTE * (1 + again(luck) * 5);
+    const faults = of([...world.agentFaults.values()], luck);
+    if (faults !== undefined) {
+      faults.awayUntil = world.clock.now + MINUTE * (1 + again(luck) * 5);
     }
   },
   providerFails: ({ world }, luck) => {
-    const mood = of([...world.moods.values()], luck);
-    if (mood !== undefined) {
-      mood.failingUntil = world.clock.now + MINUTE * (1 + again(luck) * 5);
+    const faults = of([...world.agentFaults.values()], luck);
+    if (faults !== undefined) {
+      faults.failingUntil = world.clock.now + MINUTE * (1 + again(luck) * 5);
     }
   },
   providerSlow: toProvider('slow'),
@@ -171,32 +171,32 @@ export const INCIDENTS = {
     ({ world }) => (world.center.isDiscoveryAway = false),
   ),
   slowCalls: forAWhile(
-    ({ world }) => (world.weather.slowCalls = true),
-    ({ world }) => (world.weather.slowCalls = false),
+    ({ world }) => (world.faultRates.slowCalls = true),
+    ({ world }) => (world.faultRates.slowCalls = false),
   ),
   lostAnswers: forAWhile(
-    ({ world }) => (world.weather.lostAnswers = 0.2),
-    ({ world }) => (world.weather.lostAnswers = 0),
+    ({ world }) => (world.faultRates.lostAnswers = 0.2),
+    ({ world }) => (world.faultRates.lostAnswers = 0),
   ),
   rollbacks: forAWhile(
-    ({ world }) => (world.weather.rollbacks = 0.5),
-    ({ world }) => (world.weather.rollbacks = 0),
+    ({ world }) => (world.faultRates.rollbacks = 0.5),
+    ({ world }) => (world.faultRates.rollbacks = 0),
   ),
   lateParts: forAWhile(
-    ({ world }) => (world.weather.lateParts = 0.5),
-    ({ world }) => (world.weather.lateParts = 0),
+    ({ world }) => (world.faultRates.lateParts = 0.5),
+    ({ world }) => (world.faultRates.lateParts = 0),
   ),
   deaths: forAWhile(
-    ({ world }) => (world.frailty.deaths = 0.01),
-    ({ world }) => (world.frailty.deaths = 0),
+    ({ world }) => (world.crashRates.deaths = 0.01),
+    ({ world }) => (world.crashRates.deaths = 0),
   ),
   freezes: forAWhile(
-    ({ world }) => (world.frailty.freezes = 0.01),
-    ({ world }) => (world.frailty.freezes = 0),
+    ({ world }) => (world.crashRates.freezes = 0.01),
+    ({ world }) => (world.crashRates.freezes = 0),
   ),
   conflicts: forAWhile(
-    ({ world }) => (world.weather.conflicts = 0.02),
-    ({ world }) => (world.weather.conflicts = 0),
+    ({ world }) => (world.faultRates.conflicts = 0.02),
+    ({ world }) => (world.faultRates.conflicts = 0),
   ),
 } satisfies Readonly<Record<string, Happening>>;
 

@@ -7,7 +7,7 @@ import type { Row } from './database/match-row';
 import type { Actor } from './universe/clock';
 import type { Etcd } from './universe/etcd';
 import type { Machine } from './universe/machine';
-import type { Deed } from './universe/talos-api';
+import type { Action } from './universe/talos-api';
 import { identityOf } from './universe/world-secrets';
 import { MOST_SKEW_MS, type World } from './universe/world';
 
@@ -28,10 +28,10 @@ interface Before {
   readonly target: Machine | undefined;
 }
 
-type Invariant = (world: World, deed: Deed, before: Before) => string | undefined;
+type Invariant = (world: World, action: Action, before: Before) => string | undefined;
 
 /** A fault this recent could not be known when the step was planned. */
-const NEWS_MS = 15_000;
+const RECENT_FAULT_MS = 15_000;
 
 /** How long an unreachable machine blocks deprovisioning, allowing for the clock skew of two servers. */
 const RESET_DEADLINE_MS = 5 * 60_000 - 2 * MOST_SKEW_MS;
@@ -68,8 +68,8 @@ export const INVARIANTS = {
     const isOurs = wasAvailable && etcd?.isAvailable === false && isLiving(world, machine);
     // Downtime of a single member was accepted. `keepsKeys` checks that it returns.
     const isAccepted = voters === 1 && (kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot');
-    return isOurs && !isAccepted && world.clock.now - world.center.lastHarmAt > NEWS_MS
-      ? `${kind} took ${nameOf(machine)} away: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
+    return isOurs && !isAccepted && world.clock.now - world.center.lastFaultAt > RECENT_FAULT_MS
+      ? `${kind} took ${nameOf(machine)} down: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
       : undefined;
   },
 
@@ -78,7 +78,7 @@ export const INVARIANTS = {
       .map((m) => world.center.machines.find(({ id }) => id === m.machineId))
       .filter((m) => m?.isUp === false && m.awayBecause === 'asked');
     return away.length > 1 && isLiving(world, machine)
-      ? `${kind} on ${nameOf(machine)}: ${away.length} voters of one cluster are away at our word`
+      ? `${kind} on ${nameOf(machine)}: ${away.length} voters of one cluster are down at our request`
       : undefined;
   },
 
@@ -89,7 +89,9 @@ export const INVARIANTS = {
 
   /** Quorate must not rely on etcd's own refusal to protect quorum. */
   asksNothingOfEtcdThatCostsItsQuorum: (world, { kind, machine, wasRefused }, { voters, connected }) =>
-    wasRefused === true && isLiving(world, machine) && world.clock.now - world.center.lastHarmAt > NEWS_MS
+    wasRefused === true &&
+    isLiving(world, machine) &&
+    world.clock.now - world.center.lastFaultAt > RECENT_FAULT_MS
       ? `${kind} through ${nameOf(machine)}: etcd refused, with ${connected} of ${voters} voters`
       : undefined,
 
@@ -100,7 +102,7 @@ export const INVARIANTS = {
     !target.isCutFromPeers &&
     world.clock.now >= target.cutFromPlatformUntil &&
     isWanted(world, target)
-      ? `member ${memberId ?? ''} of ${nameOf(target)} was removed, which is well and meant to stay`
+      ? `member ${memberId ?? ''} of ${nameOf(target)} was removed, which is healthy and meant to stay`
       : undefined,
 
   neverGoesDown: (_world, { kind, machine, version }, { talosVersion }) =>
@@ -157,7 +159,7 @@ export const INVARIANTS = {
     wasVoter &&
     etcd?.isAvailable === true &&
     isLiving(world, machine)
-      ? `${kind} on ${nameOf(machine)} although etcd counts on it`
+      ? `${kind} on ${nameOf(machine)} although it is an etcd member`
       : undefined,
 
   opensNoGateEarly: (world, { kind, machine }, { answeredMs }) => {
@@ -171,7 +173,7 @@ export const INVARIANTS = {
     const waited = (gateOpenedAt as Date).getTime() - asked;
     const isEarly = gateReason !== 'MachineGone' && waited < RESET_DEADLINE_MS;
     return isEarly || answeredMs > RESET_DEADLINE_MS
-      ? `${nameOf(machine)} was handed to its provider after ${waited / 1000} s with all that was on it (${String(gateReason)})`
+      ? `${nameOf(machine)} was handed to its provider after ${waited / 1000} s without a wipe (${String(gateReason)})`
       : undefined;
   },
 } satisfies Readonly<Record<string, Invariant>>;
@@ -192,15 +194,16 @@ function isWanted(world: World, machine: Machine): boolean {
  * A process suspended between rendering and sending a config sends a stale one: machines have no fencing
  * (docs/known-gaps.md).
  */
-const hasThawed = ({ clock }: World, { frozenUntil }: Actor): boolean => clock.now - frozenUntil < NEWS_MS;
+const hasThawed = ({ clock }: World, { frozenUntil }: Actor): boolean =>
+  clock.now - frozenUntil < RECENT_FAULT_MS;
 
 const minorOf = (version: string): string => version.split('.').slice(0, 2).join('.');
 
 const isLower = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0;
 
 /** Call before an action, and call the result after it. */
-export function watchDeed(world: World, deed: Deed): () => void {
-  const { machine, memberId } = deed;
+export function watchAction(world: World, action: Action): () => void {
+  const { machine, memberId } = action;
   const etcd = world.center.etcdOf(machine) ?? world.center.etcds.get(identityOf(machine.clusterId));
   const member = etcd?.members.find((m) => m.id === memberId);
   const before: Before = {
@@ -217,7 +220,7 @@ export function watchDeed(world: World, deed: Deed): () => void {
   };
   return () => {
     for (const [name, invariant] of Object.entries<Invariant>(INVARIANTS)) {
-      const sentence = invariant(world, deed, before);
+      const sentence = invariant(world, action, before);
       if (sentence !== undefined) {
         world.break(`${name}: ${sentence}`);
       }

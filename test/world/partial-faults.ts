@@ -7,24 +7,24 @@ import type { IncidentTarget } from './incident-target';
 
 const MINUTE = 60_000;
 
-type Fault = (history: IncidentTarget, luck: number) => void;
+type Fault = (simulation: IncidentTarget, luck: number) => void;
 
 /** From one minute to three hours, mostly short. The run does not end before the fault does. */
-function endOf(history: IncidentTarget, luck: number): number {
-  const end = history.world.clock.now + MINUTE * (1 + 179 * ((luck * 997) % 1) ** 3);
-  history.faultsUntil = Math.max(history.faultsUntil, end);
-  history.world.center.lastHarmAt = history.world.clock.now;
+function endOf(simulation: IncidentTarget, luck: number): number {
+  const end = simulation.world.clock.now + MINUTE * (1 + 179 * ((luck * 997) % 1) ** 3);
+  simulation.faultsUntil = Math.max(simulation.faultsUntil, end);
+  simulation.world.center.lastFaultAt = simulation.world.clock.now;
   return end;
 }
 
 const onOne =
-  (harm: (machine: Machine, end: number, history: IncidentTarget) => void): Fault =>
-  (history, luck) => {
-    const machines = history.world.center.machines.filter((m) => m.exists);
+  (harm: (machine: Machine, end: number, simulation: IncidentTarget) => void): Fault =>
+  (simulation, luck) => {
+    const machines = simulation.world.center.machines.filter((m) => m.exists);
     const machine = machines[Math.floor(luck * machines.length)];
     if (machine !== undefined) {
-      history.world.note('fate', machine.ref);
-      harm(machine, endOf(history, luck), history);
+      simulation.world.note('fate', machine.ref);
+      harm(machine, endOf(simulation, luck), simulation);
     }
   };
 
@@ -40,13 +40,13 @@ export const PARTIAL_FAULTS = {
       machine.powerOn();
     });
   }),
-  isolatePlatform: (history, luck) => {
-    const end = endOf(history, luck);
-    history.world.center.machines.forEach((machine) => (machine.cutFromPlatformUntil = end));
+  isolatePlatform: (simulation, luck) => {
+    const end = endOf(simulation, luck);
+    simulation.world.center.machines.forEach((machine) => (machine.cutFromPlatformUntil = end));
   },
-  emptyInventory: (history, luck) => {
-    const end = endOf(history, luck);
-    history.world.center.machines.forEach((machine) => (machine.unlistedUntil = end));
+  emptyInventory: (simulation, luck) => {
+    const end = endOf(simulation, luck);
+    simulation.world.center.machines.forEach((machine) => (machine.unlistedUntil = end));
   },
 } satisfies Readonly<Record<string, Fault>>;
 

@@ -1,7 +1,7 @@
 /** Minimal scenarios that once failed. They run before the random ones. */
 import { drawScenario, type Scenario } from './scenario';
 
-export const KEPT: readonly Scenario[] = [
+export const REGRESSION_SCENARIOS: readonly Scenario[] = [
   // A live one-machine control plane was rebuilt from an older backup on one signal.
   ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform'] as const).map((kind) => ({
     seed: 1,

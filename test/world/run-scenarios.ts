@@ -1,25 +1,25 @@
 /** `npm run test:world`: runs many simulations, reports their speed, and prints the first failing one step by step. */
 import { parseArgs } from 'node:util';
 import { runFleetOutage } from './fleet-outage';
-import { drawScenario, History, type Scenario } from './scenario';
-import { KEPT } from './regression-scenarios';
+import { drawScenario, Simulation, type Scenario } from './scenario';
+import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import { isMutant, MUTANT_NAMES, withMutant } from './mutants';
 import { shrink } from './shrink';
 
 const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all]
 
-  --seed       the first seed; without it those that broke something once, then from 1
-  --histories  how many seeds from there on (default: 1 with --seed, else 300)
-  --mutant     with a rule broken on purpose: ${MUTANT_NAMES.join(', ')}
-  --mutants    afterwards each of these, until a history notices it
-  --course     one history as it was printed, shortened
-  --all        go on after a failure, and make none short
+  --seed       the first seed; default: the regression scenarios, then seeds from 1
+  --histories  number of runs (default: 1 with --seed, else 300)
+  --mutant     run with a deliberately broken rule: ${MUTANT_NAMES.join(', ')}
+  --mutants    also check that every mutant is detected
+  --course     replay a printed scenario
+  --all        continue after failures, without shrinking them
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
 const LINES = 60;
 
 interface Wanted {
-  readonly courses: Iterable<Scenario>;
+  readonly scenarios: Iterable<Scenario>;
   readonly goesOn: boolean;
 }
 
@@ -52,13 +52,13 @@ export async function main(words: readonly string[]): Promise<number> {
     console.error(USAGE);
     return 2;
   }
-  const courses =
+  const scenarios =
     values.course !== undefined
       ? [JSON.parse(values.course) as Scenario]
       : values.seed === undefined
-        ? [...KEPT, ...draw(seed, histories)]
+        ? [...REGRESSION_SCENARIOS, ...draw(seed, histories)]
         : draw(seed, histories);
-  const run = (): Promise<number> => live({ courses, goesOn: values.all === true });
+  const run = (): Promise<number> => runAll({ scenarios, goesOn: values.all === true });
   if (mutant !== undefined) {
     return withMutant(mutant, run);
   }
@@ -72,57 +72,57 @@ function* draw(seed: number, histories: number): Generator<Scenario> {
   }
 }
 
-async function live({ courses, goesOn }: Wanted): Promise<number> {
+async function runAll({ scenarios, goesOn }: Wanted): Promise<number> {
   const [started, used] = [performance.now(), process.cpuUsage()];
-  let lived = 0;
+  let runs = 0;
   const failures: string[] = [];
-  for (const course of courses) {
-    const { broken } = await History.live(course);
-    lived += 1;
+  for (const scenario of scenarios) {
+    const { broken } = await Simulation.run(scenario);
+    runs += 1;
     if (broken !== undefined) {
-      failures.push(`seed ${course.seed}: ${broken}`);
+      failures.push(`seed ${scenario.seed}: ${broken}`);
       if (!goesOn) {
-        await tell(course, broken);
+        await printFailure(scenario, broken);
         break;
       }
       console.log(failures.at(-1));
     }
   }
   const { user, system } = process.cpuUsage(used);
-  const perCore = Math.round((lived * 60e6) / (user + system));
+  const perCore = Math.round((runs * 60e6) / (user + system));
   const seconds = (performance.now() - started) / 1000;
-  console.log(`${lived} histories in ${seconds.toFixed(1)} s: ${perCore} per minute and core`);
-  console.log(`${lived - failures.length} passed, ${failures.length} failed`);
+  console.log(`${runs} runs in ${seconds.toFixed(1)} s: ${perCore} per minute and core`);
+  console.log(`${runs - failures.length} passed, ${failures.length} failed`);
   return failures.length === 0 ? 0 : 1;
 }
 
 /** The maximum number of runs to detect a mutant. */
-const PATIENCE = 60;
+const MAX_MUTANT_RUNS = 60;
 
 async function catchMutants(): Promise<number> {
   let missed = 0;
   for (const mutant of MUTANT_NAMES) {
     const caught = await withMutant(mutant, async () => {
-      for (const course of [...KEPT, ...draw(1, PATIENCE)]) {
-        const { broken } = await History.live(course);
+      for (const scenario of [...REGRESSION_SCENARIOS, ...draw(1, MAX_MUTANT_RUNS)]) {
+        const { broken } = await Simulation.run(scenario);
         if (broken !== undefined) {
-          return `caught by seed ${course.seed}: ${broken}`;
+          return `caught by seed ${scenario.seed}: ${broken}`;
         }
       }
       return undefined;
     });
     missed += caught === undefined ? 1 : 0;
-    console.log(`mutant ${mutant} ${caught ?? `lived through ${PATIENCE} histories`}`);
+    console.log(`mutant ${mutant} ${caught ?? `survived ${MAX_MUTANT_RUNS} runs`}`);
   }
   return missed === 0 ? 0 : 1;
 }
 
-async function tell(course: Scenario, broken: string): Promise<void> {
-  console.log(`seed ${course.seed} broke something: ${broken}\nMaking it short ...`);
-  const short = await shrink(course, broken);
-  const { broken: inShort = '', world } = await History.live(short);
+async function printFailure(scenario: Scenario, broken: string): Promise<void> {
+  console.log(`seed ${scenario.seed} failed: ${broken}\nShrinking ...`);
+  const short = await shrink(scenario, broken);
+  const { broken: inShort = '', world } = await Simulation.run(short);
   const left = world.log.length - LINES;
   console.log(`\n${inShort}\n`);
   console.log([...(left > 0 ? [`   ... ${left} lines before`] : []), ...world.log.slice(-LINES)].join('\n'));
-  console.log(`\nAgain: npm run test:world -- --course '${JSON.stringify(short)}'`);
+  console.log(`\nReplay: npm run test:world -- --course '${JSON.stringify(short)}'`);
 }

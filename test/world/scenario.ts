@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
 import type { Condition } from '../../src/domain/shared/condition';
 import type { Row } from './database/match-row';
 import { INCIDENTS, TROUBLES, type IncidentKind } from './incidents';
-import { watchDeed } from './invariants';
+import { watchAction } from './invariants';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
 import { startOver } from './support/numbered-ids';
 import { Dice } from './universe/dice';
@@ -34,7 +34,7 @@ const TROUBLED_MS = [5 * MINUTE, 15 * MINUTE, 25 * MINUTE] as const;
 /** Wake-up delays. Most are long, which keeps runs short. */
 const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
-const PATIENCE_MS = 4 * 60 * MINUTE;
+const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 
 export function drawScenario(seed: number): Scenario {
   const dice = new Dice(seed);
@@ -80,36 +80,36 @@ export function drawScenario(seed: number): Scenario {
   };
 }
 
-export class History {
+export class Simulation {
   readonly world: World;
   readonly orders: Orders;
   readonly clusters: LivingCluster[] = [];
   /** When the last partial fault ends. */
   faultsUntil = 0;
-  private constructor(private readonly course: Scenario) {
-    this.world = new World(course.seed, watchDeed, course.oldAgents);
-    this.world.lagMs = course.lagMs;
+  private constructor(private readonly scenario: Scenario) {
+    this.world = new World(scenario.seed, watchAction, scenario.oldAgents);
+    this.world.lagMs = scenario.lagMs;
     this.orders = new Orders(this.world.database);
   }
 
-  static async live(course: Scenario): Promise<History> {
+  static async run(scenario: Scenario): Promise<Simulation> {
     startOver();
-    const history = new History(course);
-    const giveBack = history.world.clock.rule();
+    const simulation = new Simulation(scenario);
+    const giveBack = simulation.world.clock.rule();
     try {
-      await history.run();
+      await simulation.run();
     } finally {
       giveBack();
     }
-    return history;
+    return simulation;
   }
 
   private async run(): Promise<void> {
-    const { world, orders, course } = this;
+    const { world, orders, scenario } = this;
     const { clock } = world;
     // Only a cluster with scheduled backups is ever rebuilt while its machine exists.
-    const backupIntervalSeconds = course.incidents.some(({ kind }) => kind in PARTIAL_FAULTS) ? 3600 : 0;
-    course.clusters.forEach(({ size, workers }, index) => {
+    const backupIntervalSeconds = scenario.incidents.some(({ kind }) => kind in PARTIAL_FAULTS) ? 3600 : 0;
+    scenario.clusters.forEach(({ size, workers }, index) => {
       const tenant = world.tenants[index % world.tenants.length];
       if (tenant !== undefined) {
         const name = `c${index}`;
@@ -120,21 +120,21 @@ export class History {
         );
       }
     });
-    for (const { at, kind, luck } of course.incidents) {
+    for (const { at, kind, luck } of scenario.incidents) {
       clock.after(at, () => {
         world.note('--', kind);
         void this.order(Promise.resolve(INCIDENTS[kind](this, luck)));
       });
     }
-    await this.until(T0 + MINUTE + (course.incidents.at(-1)?.at ?? 0), () => false);
+    await this.until(T0 + MINUTE + (scenario.incidents.at(-1)?.at ?? 0), () => false);
     await this.until(Math.max(clock.now, this.faultsUntil), () => false);
-    await this.until(clock.now + PATIENCE_MS, () => this.hasConverged);
+    await this.until(clock.now + CONVERGENCE_LIMIT_MS, () => this.hasConverged);
     await this.intervene();
     if (this.broken === undefined && !this.hasConverged) {
       world.break(`converges: ${this.unsettled}`);
     }
     this.clusters.forEach(({ tenant, name }) => void this.order(orders.delete(tenant, name)));
-    await this.until(clock.now + PATIENCE_MS, () => this.leftovers === '');
+    await this.until(clock.now + CONVERGENCE_LIMIT_MS, () => this.leftovers === '');
     if (this.broken === undefined && this.leftovers !== '') {
       world.break(`leavesNothing: ${this.leftovers}`);
     }
@@ -154,7 +154,7 @@ export class History {
     });
     requests.forEach((request) => void this.order(request));
     if (requests.length > 0) {
-      await this.until(clock.now + PATIENCE_MS, () => this.hasConverged);
+      await this.until(clock.now + CONVERGENCE_LIMIT_MS, () => this.hasConverged);
     }
   }
 

@@ -30,7 +30,7 @@ function isCompound(key: string, wanted: unknown): wanted is Where {
   if (typeof wanted === 'object' && wanted !== null && Object.keys(wanted).join('_') === key) {
     return true;
   }
-  throw new Error(`the world's database has no column ${key}`);
+  throw new Error(`the in-memory database has no column ${key}`);
 }
 
 function meets(value: unknown, wanted: unknown): boolean {
@@ -62,7 +62,7 @@ function holds(value: unknown, operator: string, operand: unknown): boolean {
     case 'lt':
       return order < 0;
     default:
-      throw new Error(`the world's database does not know the operator ${operator}`);
+      throw new Error(`the in-memory database does not know the operator ${operator}`);
   }
 }
 

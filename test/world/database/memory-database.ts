@@ -33,7 +33,7 @@ export class MemoryDatabase {
   table(name: string): Table {
     const table = this.tables.get(name);
     if (table === undefined) {
-      throw new Error(`the world's database has no ${name}`);
+      throw new Error(`the in-memory database has no ${name}`);
     }
     return table;
   }

@@ -171,7 +171,7 @@ export function runStatement(
     const text = texts.join('?').replace(/\s+/g, ' ').trim();
     statement = STATEMENTS.find(([beginning]) => text.startsWith(beginning))?.[1];
     if (statement === undefined) {
-      throw new Error(`test/world/database/statements.ts does not know what this does: ${text}`);
+      throw new Error(`test/world/database/statements.ts does not implement: ${text}`);
     }
     known.set(texts, statement);
   }

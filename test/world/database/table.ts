@@ -28,7 +28,7 @@ export class Table {
 
   find({ where, orderBy, take, distinct = [], select: _select, ...unknown }: Query): Row[] {
     if (Object.keys(unknown).length > 0) {
-      throw new Error(`the world's database does not know ${Object.keys(unknown).join()} of a query`);
+      throw new Error(`the in-memory database does not know ${Object.keys(unknown).join()} of a query`);
     }
     let found = this.rows.filter((row) => matches(row, where));
     if (orderBy !== undefined) {

@@ -11,7 +11,7 @@ import { Machine } from './machine';
 import type { Surroundings } from './talos-api';
 
 /** How a provider misbehaves at the moment. */
-export interface Mood {
+export interface AgentFaults {
   awayUntil: number;
   failingUntil: number;
   slow: boolean;
@@ -45,7 +45,7 @@ export class Agent {
     readonly actor: Actor,
     private readonly identity: ProviderAgent,
     private readonly serverPorts: ServerPorts,
-    private readonly mood: Mood,
+    private readonly faults: AgentFaults,
   ) {}
 
   start(): void {
@@ -71,10 +71,10 @@ export class Agent {
   }
 
   private get call() {
-    if (this.world.clock.now < this.mood.awayUntil) {
+    if (this.world.clock.now < this.faults.awayUntil) {
       throw new Error('the platform does not answer');
     }
-    return { agent: this.identity, callId: 'world', supportsPower: this.mood.hasPower };
+    return { agent: this.identity, callId: 'world', supportsPower: this.faults.hasPower };
   }
 
   private async poll(): Promise<void> {
@@ -102,8 +102,8 @@ export class Agent {
     askedAt,
     startWithinMs,
   }: DeliveredOperation): Promise<void> {
-    const { world, mood } = this;
-    const delayMs = mood.slow ? world.dice.between(10_000, 70_000) : 1_000;
+    const { world, faults } = this;
+    const delayMs = faults.slow ? world.dice.between(10_000, 70_000) : 1_000;
     await world.clock.sleep(delayMs);
     if (delayMs >= startWithinMs) {
       return;
@@ -138,15 +138,15 @@ export class Agent {
   }
 
   private async make(request: ClaimedRequest, held: Held): Promise<void> {
-    const { world, mood, machines } = this;
+    const { world, faults, machines } = this;
     const { clock, dice, center } = world;
-    await clock.sleep(mood.slow ? dice.between(60_000, 240_000) : dice.between(5_000, 20_000));
-    if (clock.now < mood.failingUntil) {
+    await clock.sleep(faults.slow ? dice.between(60_000, 240_000) : dice.between(5_000, 20_000));
+    if (clock.now < faults.failingUntil) {
       const failure = { code: 'CAPACITY', message: 'no room', retryable: true, retryAfterSeconds: 0 };
       return this.tell(() => this.serverPorts.reports.failure(this.call, held, failure));
     }
     const known = this.machines.find((m) => m.requestId === request.requestId);
-    let machine = mood.duplicates ? undefined : known;
+    let machine = faults.duplicates ? undefined : known;
     if (machine === undefined) {
       const { tenantId, providerId } = this.identity;
       // Named after its request, as in many clouds, so a replacement reuses a lost machine's reference.
@@ -162,14 +162,14 @@ export class Agent {
     await this.tell(() => this.serverPorts.reports.progress(this.call, held, step, ref));
     // Only configured machines: before that, the platform cannot detect a false report.
     const isOthers = (m: Machine): boolean => m.requestId !== request.requestId && m.config !== undefined;
-    const told = (mood.lies ? machines.find(isOthers) : undefined) ?? machine;
+    const told = (faults.lies ? machines.find(isOthers) : undefined) ?? machine;
     await this.tell(() => this.serverPorts.reports.provisioned(this.call, held, itemOf(told), []));
   }
 
   private async destroy(request: ClaimedRequest, held: Held): Promise<void> {
-    const { world, mood } = this;
-    const isConditional = mood.hasPower && request.onlyIfStopped;
-    await world.clock.sleep(mood.slow ? 60_000 : 5_000);
+    const { world, faults } = this;
+    const isConditional = faults.hasPower && request.onlyIfStopped;
+    await world.clock.sleep(faults.slow ? 60_000 : 5_000);
     if (isConditional) {
       // Like the SDK, it does nothing once its lease is lost.
       await this.serverPorts.work.renewLease(this.call, held.requestId, held.fencingToken);
@@ -192,7 +192,7 @@ export class Agent {
   /** Reports arrive late and twice. */
   private async tell(report: () => Promise<void>): Promise<void> {
     const { clock, dice } = this.world;
-    if (dice.chance(this.mood.echoes)) {
+    if (dice.chance(this.faults.echoes)) {
       clock.after(dice.between(1_000, 120_000), () => void report().catch(() => undefined));
     }
     await report();
@@ -204,7 +204,7 @@ export class Agent {
     await this.serverPorts.reports.inventory(
       this.call,
       listed.map(itemOf),
-      this.mood.hasPower ? 0 : undefined,
+      this.faults.hasPower ? 0 : undefined,
     );
   }
 }

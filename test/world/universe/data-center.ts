@@ -19,7 +19,7 @@ export class DataCenter {
   private readonly news = new Map<string, number>();
   private readonly sights = new Map<string, string>();
   /** The time of the last fault. */
-  lastHarmAt = 0;
+  lastFaultAt = 0;
 
   constructor(private readonly clock: Clock) {}
 

@@ -20,7 +20,7 @@ import { FakeTalosApi, type Surroundings } from './talos-api';
 import { FakeEtcdMaintenance } from './etcd-maintenance';
 
 /** The probability of a failure at each effect. */
-export interface Frailty {
+export interface CrashRates {
   deaths: number;
   freezes: number;
 }
@@ -36,7 +36,7 @@ export interface ServerTools {
   readonly discovery: Discovery;
   readonly backups: NonNullable<StepTools['backups']>;
   readonly queue: Pick<ReconcileQueue, 'hint' | 'wake'>;
-  readonly frailty: Frailty;
+  readonly crashRates: CrashRates;
   /** Clock skew in milliseconds. */
   readonly skew: number;
   readonly died: () => void;
@@ -78,10 +78,10 @@ export class Server {
     const store = new PrismaClusterStateRepository(system, new PrismaFencedWrites(system));
     const nodes = new FakeKubernetesApi(world);
     const reconciler = new CheckedReconciler(world, {
-      store: this.frail(store),
-      secrets: this.frail(secrets),
+      store: this.withCrashes(store),
+      secrets: this.withCrashes(secrets),
       talos: new FakeTalosApi(world, actor),
-      etcd: this.frail(new FakeEtcdMaintenance(world)),
+      etcd: this.withCrashes(new FakeEtcdMaintenance(world)),
       nodes,
       // Templates without manifests: nobody calls the others.
       kubernetes: {
@@ -91,7 +91,7 @@ export class Server {
         renew: (via, made) => nodes.renew(via, made),
         restartSystemWorkloads: (via) => nodes.restartSystemWorkloads(via),
       },
-      discovery: this.frail(discovery),
+      discovery: this.withCrashes(discovery),
       backups,
       schematics: { register: async (text) => createHash('sha256').update(text).digest('hex') },
       around: {
@@ -104,8 +104,8 @@ export class Server {
     this.loop = new ReconcileLoop(
       {
         reconciler,
-        leases: this.frail(new MemoryLeases(database)),
-        journal: this.frail(new MemoryJournal(database)),
+        leases: this.withCrashes(new MemoryLeases(database)),
+        journal: this.withCrashes(new MemoryJournal(database)),
         queue,
         metrics: UNCOUNTED,
         log: { debug: none, info: none, warn: tell, error: tell },
@@ -117,7 +117,7 @@ export class Server {
   }
 
   /** The process may crash after each effect. */
-  private frail<T extends object>(port: T): T {
+  private withCrashes<T extends object>(port: T): T {
     return new Proxy(port, {
       get: (target, name) => {
         const method = Reflect.get(target, name) as unknown;
@@ -129,7 +129,7 @@ export class Server {
                     await this.mayBreak();
                     return value;
                   })
-                : this.frail(result);
+                : this.withCrashes(result);
             }
           : method;
       },
@@ -137,14 +137,14 @@ export class Server {
   }
 
   private mayBreak(): Promise<void> | undefined {
-    const { world, frailty, died } = this.tools;
+    const { world, crashRates, died } = this.tools;
     const { dice, clock } = world;
-    if (dice.chance(frailty.deaths)) {
+    if (dice.chance(crashRates.deaths)) {
       this.actor.isAlive = false;
       died();
       return FOR_EVER;
     }
-    if (dice.chance(frailty.freezes)) {
+    if (dice.chance(crashRates.freezes)) {
       this.actor.frozenUntil = clock.now + dice.between(5_000, 90_000);
       return clock.sleep(0);
     }

@@ -21,7 +21,7 @@ import type { Config, Machine } from './machine';
 import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
 import { aDisk } from '../../support/a-disk';
 
-export const DEEDS = [
+export const ACTIONS = [
   'ApplyConfig',
   'Bootstrap',
   'Recover',
@@ -32,11 +32,11 @@ export const DEEDS = [
   'Reset',
   'Destroy',
 ] as const;
-export type DeedKind = (typeof DEEDS)[number];
+export type ActionKind = (typeof ACTIONS)[number];
 
 /** An action on a machine. Invariants check the state before and after it. */
-export interface Deed {
-  readonly kind: DeedKind;
+export interface Action {
+  readonly kind: ActionKind;
   readonly machine: Machine;
   readonly by: Actor;
   /** The cluster whose secrets came with the call. */
@@ -52,17 +52,17 @@ export interface Surroundings {
   readonly center: DataCenter;
   /** Randomness for everything outside the scenario. */
   readonly dice: Dice;
-  readonly weather: Weather;
+  readonly faultRates: FaultRates;
   /** Adds a line to the run's log. */
   note(...words: readonly string[]): void;
   /** Reports an invariant violation. */
   break(sentence: string): void;
   /** Performs the action and checks all invariants. */
-  do<T>(deed: Deed, change: () => T): T;
+  do<T>(action: Action, change: () => T): T;
 }
 
 /** The current fault rates. */
-export interface Weather {
+export interface FaultRates {
   slowCalls: boolean;
   lostAnswers: number;
   /** Upgrades that come back with the old version. */
@@ -103,7 +103,7 @@ export class FakeTalosApi extends TalosMachines {
 
   applyConfig(target: TalosTarget, text: string, mode: ConfigMode): Promise<ConfigVerdict> {
     const { secrets, role } = target;
-    const { clock, dice, weather } = this.world;
+    const { clock, dice, faultRates } = this.world;
     return this.call(target, 'ApplyConfig', { anonymous: mode === 'maintenance' }, (machine) => {
       const isNew = mode === 'maintenance';
       const needsReboot = !isNew && markOf(machine.config?.text) !== markOf(text);
@@ -116,7 +116,7 @@ export class FakeTalosApi extends TalosMachines {
         machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
       }
       machine.kubernetes.take(text, clock.now, () =>
-        dice.chance(weather.lateParts) ? dice.between(2 * MINUTE, 10 * MINUTE) : 10_000,
+        dice.chance(faultRates.lateParts) ? dice.between(2 * MINUTE, 10 * MINUTE) : 10_000,
       );
       if (isNew || needsReboot) {
         machine.reboot('asked');
@@ -164,7 +164,7 @@ export class FakeTalosApi extends TalosMachines {
         }
       }
       machine.reboot('asked');
-      if (!this.world.dice.chance(this.world.weather.rollbacks)) {
+      if (!this.world.dice.chance(this.world.faultRates.rollbacks)) {
         machine.talosVersion = version;
       }
     });
@@ -193,13 +193,13 @@ export class FakeTalosApi extends TalosMachines {
   }
 
   leaveEtcd(target: ConfiguredTarget): Promise<void> {
-    return this.call(target, 'LeaveEtcd', {}, (machine, etcd, deed) => {
+    return this.call(target, 'LeaveEtcd', {}, (machine, etcd, action) => {
       const { memberId } = machine;
       if (memberId === undefined || etcd === undefined || etcd.seenFrom(machine.id).leaderId === undefined) {
         throw unavailable('etcd does not serve');
       }
       if (etcd.remove(memberId) === 'refused') {
-        deed.wasRefused = true;
+        action.wasRefused = true;
         throw refused('etcdserver: unhealthy cluster');
       }
       machine.memberId = undefined;
@@ -208,12 +208,12 @@ export class FakeTalosApi extends TalosMachines {
   }
 
   removeMember(via: ConfiguredTarget, memberId: string): Promise<void> {
-    return this.call(via, 'RemoveMember', { memberId }, (machine, etcd, deed) => {
+    return this.call(via, 'RemoveMember', { memberId }, (machine, etcd, action) => {
       if (etcd === undefined || etcd.seenFrom(machine.id).leaderId === undefined) {
         throw unavailable('etcd does not serve');
       }
       if (etcd.remove(memberId) === 'refused') {
-        deed.wasRefused = true;
+        action.wasRefused = true;
         throw refused('etcdserver: unhealthy cluster');
       }
     });
@@ -222,7 +222,7 @@ export class FakeTalosApi extends TalosMachines {
   /** Lost responses stand in for an unreachable registry. */
   async pullImages(): Promise<void> {
     await this.travel();
-    if (this.world.dice.chance(this.world.weather.lostAnswers)) {
+    if (this.world.dice.chance(this.world.faultRates.lostAnswers)) {
       throw unavailable('the registry does not answer');
     }
   }
@@ -279,11 +279,11 @@ export class FakeTalosApi extends TalosMachines {
 
   private async call<T>(
     { talosEndpoint, secrets }: TalosTarget,
-    kind: DeedKind,
+    kind: ActionKind,
     { anonymous = false, ...detail }: { anonymous?: boolean; memberId?: string; version?: string },
-    effect: (machine: Machine, etcd: Etcd | undefined, deed: Deed) => T,
+    effect: (machine: Machine, etcd: Etcd | undefined, action: Action) => T,
   ): Promise<T> {
-    const { center, dice, weather, clock } = this.world;
+    const { center, dice, faultRates, clock } = this.world;
     await this.travel();
     const machine = center.byEndpoint(talosEndpoint);
     const isKnown = anonymous ? machine?.config === undefined : machine?.knows(secrets) === true;
@@ -292,24 +292,24 @@ export class FakeTalosApi extends TalosMachines {
       throw unavailable('it does not answer');
     }
     const identity = secrets?.cluster.id;
-    const deed: Deed = {
+    const action: Action = {
       kind,
       machine,
       by: this.actor,
       ...detail,
       ...(identity !== undefined && { identity }),
     };
-    const result = this.world.do(deed, () => effect(machine, center.etcdOf(machine), deed));
+    const result = this.world.do(action, () => effect(machine, center.etcdOf(machine), action));
     await this.travel();
-    if (dice.chance(weather.lostAnswers)) {
+    if (dice.chance(faultRates.lostAnswers)) {
       throw unavailable('the answer was lost');
     }
     return result;
   }
 
   private travel(): Promise<void> {
-    const { clock, dice, weather } = this.world;
-    return clock.sleep(weather.slowCalls ? dice.between(10, 6_000) : 10);
+    const { clock, dice, faultRates } = this.world;
+    return clock.sleep(faultRates.slowCalls ? dice.between(10, 6_000) : 10);
   }
 }
 

@@ -12,13 +12,13 @@ import { newId } from '../../../src/platform/ids';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { MemoryDatabase } from '../database/memory-database';
 import { MemoryLeases } from '../database/memory-leases';
-import { Agent, type Mood, type ServerPorts } from './agent';
+import { Agent, type AgentFaults, type ServerPorts } from './agent';
 import { Backups } from './backups';
 import { Clock, NATURE, type Actor } from './clock';
 import { DataCenter, LOOK_MS } from './data-center';
 import { Dice } from './dice';
-import { Server, type Frailty } from './server';
-import type { Deed, Surroundings, Weather } from './talos-api';
+import { Server, type CrashRates } from './server';
+import type { Action, Surroundings, FaultRates } from './talos-api';
 import { WorldSecrets } from './world-secrets';
 
 export const T0 = Date.UTC(2026, 0, 1);
@@ -39,12 +39,18 @@ export class World implements Surroundings {
   readonly center = new DataCenter(this.clock);
   readonly database = new MemoryDatabase(
     () => this.relay(),
-    () => this.dice.chance(this.weather.conflicts),
+    () => this.dice.chance(this.faultRates.conflicts),
   );
   readonly backups = new Backups(this.clock, this.center, this.database);
-  readonly weather: Weather = { slowCalls: false, lostAnswers: 0, rollbacks: 0, lateParts: 0, conflicts: 0 };
-  readonly frailty: Frailty = { deaths: 0, freezes: 0 };
-  readonly moods = new Map<string, Mood>();
+  readonly faultRates: FaultRates = {
+    slowCalls: false,
+    lostAnswers: 0,
+    rollbacks: 0,
+    lateParts: 0,
+    conflicts: 0,
+  };
+  readonly crashRates: CrashRates = { deaths: 0, freezes: 0 };
+  readonly agentFaults = new Map<string, AgentFaults>();
   readonly tenants: readonly Tenant[];
   readonly platformId = newId();
   /** How late a wake-up may come. */
@@ -63,7 +69,7 @@ export class World implements Surroundings {
   constructor(
     seed: number,
     /** Checks invariants before and after an action. */
-    private readonly watch: (world: World, deed: Deed) => () => void,
+    private readonly watch: (world: World, action: Action) => () => void,
     private readonly oldAgents = false,
   ) {
     this.dice = new Dice(seed);
@@ -77,14 +83,14 @@ export class World implements Surroundings {
     this.sweep();
   }
 
-  do<T>(deed: Deed, change: () => T): T {
-    const look = this.watch(this, deed);
+  do<T>(action: Action, change: () => T): T {
+    const look = this.watch(this, action);
     try {
       return change();
     } finally {
       this.center.etcds.forEach((etcd) => etcd.settle());
-      this.center.changed(deed.machine);
-      this.note(deed.by.name, deed.kind, deed.machine.config?.hostname ?? deed.machine.ref);
+      this.center.changed(action.machine);
+      this.note(action.by.name, action.kind, action.machine.config?.hostname ?? action.machine.ref);
       look();
     }
   }
@@ -97,12 +103,12 @@ export class World implements Surroundings {
     this.log.push(`${((this.clock.now - T0) / 1000).toFixed(0).padStart(6)} s  ${words.join('  ')}`);
   }
 
-  moodOf(providerId: string): Mood {
-    const mood = this.moods.get(providerId);
-    if (mood === undefined) {
+  agentFaultsOf(providerId: string): AgentFaults {
+    const faults = this.agentFaults.get(providerId);
+    if (faults === undefined) {
       throw new Error('no such provider');
     }
-    return mood;
+    return faults;
   }
 
   private found(): void {
@@ -123,7 +129,7 @@ export class World implements Surroundings {
     const providerId = newId();
     this.database.table('provider').insert({ id: providerId, tenantId, ...about });
     const { doors } = this;
-    const mood = {
+    const faults = {
       awayUntil: 0,
       failingUntil: 0,
       slow: false,
@@ -132,10 +138,10 @@ export class World implements Surroundings {
       echoes: 0,
       hasPower: !this.oldAgents,
     };
-    this.moods.set(providerId, mood);
+    this.agentFaults.set(providerId, faults);
     const agentId = newId();
     const identity = { agentId, agentName: 'agent', providerId, tenantId, ofPlatform: about.hidden === true };
-    new Agent(this, { ...NATURE, name: `agent-of-${about.name}` }, identity, doors, mood).start();
+    new Agent(this, { ...NATURE, name: `agent-of-${about.name}` }, identity, doors, faults).start();
     return providerId;
   }
 
@@ -170,7 +176,7 @@ export class World implements Surroundings {
           hint: async (keys) => keys.forEach((key) => this.hint(key)),
           wake: async (key, at) => this.wake(key, at),
         },
-        frailty: this.frailty,
+        crashRates: this.crashRates,
         skew: this.dice.between(-MOST_SKEW_MS, MOST_SKEW_MS),
         died: () => {
           this.note(actor.name, 'dies');
@@ -190,7 +196,7 @@ export class World implements Surroundings {
       (m) => m.exists && m.config !== undefined && !m.knows(secrets) && rows.some(({ id }) => id === m.id),
     );
     if (lost !== undefined) {
-      this.break(`staysInTouch: ${lost.config?.hostname ?? lost.ref} does not know the new authorities`);
+      this.break(`staysInTouch: ${lost.config?.hostname ?? lost.ref} does not trust the new CAs`);
     }
   }
 
@@ -255,7 +261,7 @@ export class World implements Surroundings {
     const known = this.newsOf(key);
     const wake = this.clock.after(
       at.getTime() - this.clock.now + lag,
-      () => this.unlessBoring(key, wake, known, this.clock.now + this.lagMs),
+      () => this.unlessUnchanged(key, wake, known, this.clock.now + this.lagMs),
       NATURE,
     );
     this.wakes.set(key, wake);
@@ -266,14 +272,14 @@ export class World implements Surroundings {
   }
 
   /** Late wake-ups are allowed, so a reconcile of an unchanged cluster is deferred until the next change. */
-  private unlessBoring(key: string, wake: { isOff: boolean }, known: number, latest: number): void {
+  private unlessUnchanged(key: string, wake: { isOff: boolean }, known: number, latest: number): void {
     if (wake.isOff) {
       return;
     }
     if (this.newsOf(key) !== known || this.clock.now >= latest) {
       this.hint(key);
     } else {
-      this.clock.after(LOOK_MS, () => this.unlessBoring(key, wake, known, latest), NATURE);
+      this.clock.after(LOOK_MS, () => this.unlessUnchanged(key, wake, known, latest), NATURE);
     }
   }
 }
