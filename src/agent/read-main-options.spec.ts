@@ -44,7 +44,7 @@ describe(readMainOptions.name, () => {
     expect(() => readMainOptions({ ...onLibvirt, [key]: value })).toThrow(`${key} must be ${expected}`);
   });
 
-  it('takes the certificate authority from a file, or from a URL into one', () => {
+  it('reads the CA from a file, or downloads it', () => {
     const { AGENT_CA_FILE: caFile, ...rest } = env;
     const caUrl = 'http://api:8080/api/v1/provider-ca';
     expect(readMainOptions(env)).toMatchObject({ caFile });

@@ -79,7 +79,7 @@ test('Ctrl-C leaves the operation running, says how to go on, and leaves the ter
   expect(server.asked.filter(({ method }) => method !== 'GET')).toHaveLength(1);
 });
 
-test('with NO_COLOR the ladder is drawn without colors', async () => {
+test('with NO_COLOR progress has no colors', async () => {
   const { text } = await interrupt('operation watch op-1', /\u001b\[2A/, { NO_COLOR: '1' });
   expect(text).toContain('● Machines destroyed');
   expect(text).not.toMatch(/\u001b\[\d*m/);

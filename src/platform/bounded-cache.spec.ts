@@ -33,7 +33,7 @@ describe('BoundedCache', () => {
     expect(evicted).toEqual(['A']);
   });
 
-  it('tells of each value that leaves exactly once', () => {
+  it('reports each evicted value exactly once', () => {
     const { cache, evicted } = make(2);
     cache.set('a', 'A');
     cache.set('a', 'A2');

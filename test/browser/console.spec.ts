@@ -240,7 +240,7 @@ describe('the console', () => {
     expect(await page.getByRole('combobox', { name: 'Talos version' }).inputValue()).toBe('1.2.3');
   });
 
-  test('tells who may not do something why, by mouse and by keyboard', async () => {
+  test('explains a disabled action, by mouse and by keyboard', async () => {
     const body = JSON.stringify({ name: 'onlooker', role: 'viewer' });
     const made = await installation.api('/tenants/demo/tokens', { method: 'POST', body });
     await order('watched');
@@ -328,7 +328,7 @@ describe('the console', () => {
     await page.getByText('Copy it now').waitFor({ state: 'hidden' });
   });
 
-  test('shows whoever may see one cluster that one, and asks for nothing that is refused', async () => {
+  test('shows a cluster-scoped user that cluster, with no denied requests', async () => {
     await order('only-this');
     const body = JSON.stringify({ name: 'guest', role: 'viewer', clusters: ['only-this'] });
     const made = await installation.api('/tenants/demo/tokens', { method: 'POST', body });
@@ -480,7 +480,7 @@ describe('the console', () => {
     await page.getByRole('heading', { name: 'Audit' }).waitFor();
   });
 
-  test('shows staff an account in a frame that nobody overlooks, until its tenant ends it', async () => {
+  test('marks a support session clearly, until its tenant ends it', async () => {
     await order('visited');
     await order('private');
     const page = await enter(installation.quickstart.operatorToken, /status of 401/);
@@ -512,7 +512,7 @@ describe('the console', () => {
     await page.getByRole('heading', { name: 'Support session ended' }).waitFor({ timeout: 5000 });
   });
 
-  test('tells staff whether the installation is well, and what each figure counts', async () => {
+  test('shows operators the fleet health, and what each figure counts', async () => {
     await order('counted');
     const page = await enter(installation.quickstart.operatorToken);
     await page.getByRole('heading', { name: 'Fleet' }).waitFor();
@@ -534,7 +534,7 @@ describe('the console', () => {
     expect(await search.inputValue()).toBe('');
   });
 
-  test('keeps what staff type of a quota while its tenant goes on', async () => {
+  test('keeps quota edits while the usage changes', async () => {
     await order('measured');
     const session = JSON.stringify({ reason: 'etcd answers slowly', clusters: ['measured'] });
     const { operatorToken, url } = installation.quickstart;
@@ -573,7 +573,7 @@ describe('the console', () => {
     await page.getByText('for an hour alone').waitFor({ state: 'hidden' });
   });
 
-  test('lets nobody of the staff undo unseen what a colleague has just set', async () => {
+  test('does not overwrite a concurrent change by another operator', async () => {
     const page = await enter(installation.quickstart.operatorToken, /status of 412/);
     await page.getByRole('link', { name: 'Versions' }).click();
     const change = page.getByRole('button', { name: 'Edit…' });
@@ -633,7 +633,7 @@ describe('the console', () => {
     expect(await provider('tokens', 'embedded')).toMatch(new RegExp(`${id} +Revoked`));
   });
 
-  test('freezes changes for staff, and tells every tenant why', async () => {
+  test('freezes changes, and shows every tenant why', async () => {
     const [staff, tenant] = [await enter(installation.quickstart.operatorToken), await enter()];
     await staff.getByRole('link', { name: 'Platform' }).click();
     await staff.getByRole('button', { name: 'Freeze changes…' }).click();
@@ -650,7 +650,7 @@ describe('the console', () => {
     expect((await order('in-time')).status).toBe(202);
   });
 
-  test('upgrades the clusters of all tenants for staff, after it has shown which', async () => {
+  test('previews and starts a fleet upgrade', async () => {
     await installation.api('/tenants/demo/templates:sync', {
       method: 'POST',
       body: JSON.stringify({
@@ -739,7 +739,7 @@ describe('the console', () => {
   /** A button that refuses says why in its name. */
   const createIn = (page: Page) => page.getByRole('button', { name: /^Create [\w-]+$/ });
 
-  test('takes the files that a template names, and tells what is wrong in them', async () => {
+  test('accepts the files that a template names, and shows their errors', async () => {
     const page = await enter(undefined, /status of 422/);
     const patch = (owner: string): string => `machine: { nodeAnnotations: { example.com/owner: ${owner} } }`;
     await openNewCluster(page);

@@ -132,7 +132,7 @@ test('a template that is wrong is refused with place and remedy, and changes not
   expect((await installation.api('/tenants/demo/clusters/wrong')).status).toBe(404);
 });
 
-test('every metric that alerts and dashboards read is there, for whoever has the token', async () => {
+test('serves every metric that alerts and dashboards read, given the token', async () => {
   const url = `${installation.quickstart.url}/metrics`;
   expect((await fetch(url)).status).toBe(401);
   const text = await (await fetch(url, { headers: { authorization: 'Bearer scraped' } })).text();

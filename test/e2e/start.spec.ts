@@ -85,7 +85,7 @@ describe('a start that cannot be', () => {
     });
   });
 
-  it('names the door behind the port, also when it is not the first', async () => {
+  it('names the listener of a busy port, also when it is not the first', async () => {
     const taken = await listen();
     const { port } = taken.address() as AddressInfo;
     const ended = await start({ QUORATE_DATA_DIR: dir, QUORATE_PORT: String(port - 2) });
@@ -141,7 +141,7 @@ describe('a start that cannot be', () => {
     expect(existsSync(path.join(dir, 'supervisor.pid'))).toBe(false);
   });
 
-  it('says once that it stops, however often it is told', async () => {
+  it('reports the shutdown once, despite repeated signals', async () => {
     chmodSync(dir, 0o755); // under root the database runs as another user, who must be able to enter
     const port = await freeBasePort();
     const ended = await interruptTwice(
@@ -172,7 +172,7 @@ describe('a start that cannot be', () => {
     expect(ended).toEqual({ code: 1, said: `quorate: ${remedy}\n` });
   });
 
-  it('does not start anew over a database whose key is lost', async () => {
+  it('refuses to start on a database whose key is lost', async () => {
     mkdirSync(path.join(dir, 'pg'));
     writeFileSync(path.join(dir, 'pg', 'initdb.complete'), '');
     const port = await freeBasePort();

@@ -4,7 +4,7 @@ import { createTestApi, type Answered, type TestApi } from '../support/api';
 
 const NOTED = { actor: 'token:flood', code: 'FORBIDDEN', requestId: 'req-flood' } as const;
 
-describe('the audit trail', () => {
+describe('the audit log', () => {
   let api: TestApi;
   let admin: string;
   let staff: string;
@@ -85,7 +85,7 @@ describe('the audit trail', () => {
     expect(await objects('action=audit.export')).toHaveLength(before);
   });
 
-  test('a cut-off end shows by the head beside the chain, and a trail that is recreated by an earlier export', async () => {
+  test('detects truncation by the chain head, and a rewritten log by an earlier export', async () => {
     await api.app.get(DenialLog).write(); // nothing is added by itself while the trail is tampered with
     const { end } = linesOf(await get('audit:export')).at(-1) as { end: { seq: number; hash: string } };
     const anchor = `audit:verify?seq=${end.seq}&hash=${end.hash}`;
@@ -137,7 +137,7 @@ describe('the audit trail', () => {
     await expect(api.sql.query(statement)).rejects.toMatchObject({ code: '42501' });
   });
 
-  test('refused attempts are in the trail of the caller alone, counted, and a flood is a bounded number of rows', async () => {
+  test('denials are aggregated into a bounded number of rows, only in the log of the caller', async () => {
     const robot = await api.token('acme', 'viewer');
     const denied = api.app.get(DenialLog);
     await denied.write();

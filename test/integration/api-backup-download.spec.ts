@@ -73,7 +73,7 @@ const followed = async (link: string): Promise<unknown> => {
   return status === 200 ? 'sent' : body.code;
 };
 
-test('a link sends the snapshot as etcd gave it, once, and the trail tells of both', async () => {
+test('a link sends the raw snapshot once, and both steps are audited', async () => {
   const backup = await stored();
   const { status, body } = await ask(backup.id);
   const sha256 = createHash('sha256').update(backup.snapshot).digest('hex');
@@ -134,7 +134,7 @@ test.each([
   expect((await ask(id, await api.token(tenant, role), tenant)).body.code).toBe(code);
 });
 
-test('of a control plane of the platform nobody gets one, its staff included', async () => {
+test('managed backups cannot be downloaded, even by operators', async () => {
   const { id } = await stored({ managed: true });
   expect([(await ask(id)).status, (await ask(id)).body.code]).toEqual([403, 'MANAGED_RESOURCE']);
   const staff = await api.token('platform', 'platform-admin');

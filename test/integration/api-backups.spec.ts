@@ -71,7 +71,7 @@ test('a template begins a new cluster from the backup of one that is gone', asyn
   expect(rows).toMatchObject([{ restore: { backupId: snapshot, clusterId: GONE } }]);
 });
 
-test('a day is good by a backup that can be restored, and missed by whoever was there for all of it', async () => {
+test('a day needs a restorable backup of each cluster that existed for all of it', async () => {
   await post('templates:sync', { template: template('calendar') });
   const { rows } = await api.sql.query<{ id: string }>(
     `UPDATE clusters SET bootstrapped_at = now() - interval '4 days' WHERE name = 'calendar' RETURNING id`,

@@ -157,7 +157,7 @@ describe('a browser that is signed in', () => {
       return (body.url as string).split('=')[1] ?? '';
     };
 
-    test('is signed in as whoever made it, once', async () => {
+    test('signs in as its creator, once', async () => {
       const code = await link(admin);
       const answers = await Promise.all([signIn({ code }), signIn({ code }), signIn({ code })]);
       expect(answers.map(({ body }) => (body.code ?? body.principal.role) as string).sort()).toEqual([
@@ -169,7 +169,7 @@ describe('a browser that is signed in', () => {
       expect((await clusters({ cookie })).body.code).toBe('BROWSER_SESSION_ENDED');
     });
 
-    test('is for a single cluster when the token of whoever made it is', async () => {
+    test('inherits the cluster scope of its token', async () => {
       const body = { name: 'for-demo-by-link', role: 'viewer', clusters: ['demo'] };
       const { token } = (await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body;
       const answer = await signIn({ code: await link(token as string) });

@@ -62,7 +62,7 @@ describe('a token for one cluster', () => {
     expect((await get('clusters/mine', admin)).body.labels).toEqual({ team: 'b' });
   });
 
-  test('is told that it makes none before it tries', async () => {
+  test('learns in advance that it cannot create one', async () => {
     const { body } = await get('permissions', token);
     const create = body.items.find(
       ({ resource, verb }: Access) => resource === 'cluster' && verb === 'create',
@@ -70,7 +70,7 @@ describe('a token for one cluster', () => {
     expect(create.refused.help).toContain('a token for the whole tenant');
   });
 
-  test('makes no cluster, and is not told which names are taken', async () => {
+  test('creates no cluster, and cannot see which names are taken', async () => {
     const [taken, free] = [await sync('theirs', token), await sync('nowhere', token)];
     expect([taken.body.code, free.body.code]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
     expect(taken.body.detail.replace('theirs', 'X')).toBe(free.body.detail.replace('nowhere', 'X'));
@@ -111,7 +111,7 @@ describe('a token for one cluster', () => {
 describe('rotation', () => {
   const works = async (token: string): Promise<boolean> => (await get('clusters', token)).status === 200;
 
-  test('ends the former secret at once, or when it is told to', async () => {
+  test('ends the former secret at once, or at the given time', async () => {
     const first = (await make({ name: 'robot', role: 'viewer' })).body.token as string;
     const second = (await rotate('robot')).body.token as string;
     expect([await works(first), await works(second)]).toEqual([false, true]);

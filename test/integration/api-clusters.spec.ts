@@ -85,7 +85,7 @@ describe('templates and clusters', () => {
     expect(audit.rows).toEqual([{ action: 'cluster.create' }]);
   });
 
-  test('a template that asks for what is not there is refused at its place; what has no effect yet is told', async () => {
+  test('locates missing references in a template, and warns of fields without effect', async () => {
     const before = await api.sql.query('SELECT count(*) FROM clusters');
     const unknown = await sync(
       managed('classy').replace('machines: []', 'machineClass:\n  name: nowhere\n  size: 2'),
@@ -163,7 +163,7 @@ describe('templates and clusters', () => {
     expect(row).toEqual({ at: expect.any(Date) });
   });
 
-  test('new certificate authorities are asked for once, of a cluster that serves and rests', async () => {
+  test('a CA rotation starts once, and only on a settled cluster', async () => {
     await sync(managed('leaky'));
     const ask = (): Promise<Answered> =>
       api.send('POST', 'tenants/acme/clusters/leaky:rotate-ca', {
@@ -707,7 +707,7 @@ describe('templates and clusters', () => {
     ]);
   });
 
-  test('a timeline tells events and operations, newest first, page by page, and outlives its cluster', async () => {
+  test('a timeline pages events and operations, newest first, and outlives its cluster', async () => {
     await sync(managed('storied'));
     const [cluster] = (await api.sql.query(`SELECT id, tenant_id FROM clusters WHERE name = 'storied'`)).rows;
     await api.sql.query(

@@ -128,7 +128,7 @@ test.each(FLEET_ORDERS)('pages by %s hold each cluster once, in the order of one
   expect(found).toHaveLength(4);
 });
 
-test('how long syncs take is told of those that ended today', async () => {
+test('sync durations cover those that ended today', async () => {
   const take = (seconds: number, state: string, ago = '1 hour'): Promise<unknown> =>
     api.sql.query(
       `INSERT INTO operations (id, tenant_id, cluster_name, kind, state, requested_by, created_at, finished_at)

@@ -113,7 +113,7 @@ describe('login by OpenID Connect', () => {
     expect((await api.send('POST', 'session', { body: { code, verifier } })).body.code).toBe('LOGIN_FAILED');
   });
 
-  test('a code is good once, for whoever began, and for nobody who saw it', async () => {
+  test('a code works once, and only for the client that began the login', async () => {
     const { code, verifier, callback } = await logIn('bob');
     expect((await redeem(code, randomBytes(32).toString('base64url'))).body.code).toBe('LOGIN_FAILED');
     expect((await redeem(`${code?.slice(0, -2)}xx`, verifier)).body.code).toBe('LOGIN_FAILED');
@@ -123,7 +123,7 @@ describe('login by OpenID Connect', () => {
     expect([again.searchParams.get('code'), again.searchParams.get('error')]).toEqual([null, 'LOGIN_FAILED']);
   });
 
-  test('whoever changes the state, or mixes issuers up, gets nothing', async () => {
+  test('rejects a modified state or a mixed-up issuer', async () => {
     const { callback } = await passIssuer('bob');
     const forged = new URL(callback);
     forged.searchParams.set('state', `${forged.searchParams.get('state')?.slice(0, -2)}xx`);
@@ -155,7 +155,7 @@ describe('login by OpenID Connect', () => {
     expect(await logIn(login, query as Record<string, string>)).toMatchObject({ code: null, error });
   });
 
-  test('staff of the platform have an issuer of their own, and tenants cannot name it', async () => {
+  test('operators have their own issuer, and tenants cannot name it', async () => {
     const staff = await api.token('platform', 'platform-admin');
     const oncall = { issuer: 'staff', group: 'oncall', role: 'platform-support' };
     expect((await bind('acme', { ...oncall, role: 'viewer' }, admin)).body.code).toBe('ISSUER_NOT_FOUND');
@@ -165,7 +165,7 @@ describe('login by OpenID Connect', () => {
     expect((await redeem(code, verifier)).body.role).toBe('platform-support');
   });
 
-  test('whoever has a role in several tenants says in which one to work', async () => {
+  test('a user with roles in several tenants must choose one', async () => {
     const other = await api.token('globex', 'admin');
     const { body } = await bind('globex', { issuer: 'corp', group: 'leads', role: 'admin' }, other);
     expect((await logIn('alice')).error).toBe('LOGIN_TENANT_NEEDED');
@@ -367,7 +367,7 @@ describe('login by OpenID Connect', () => {
       expect((await ask(code)).body.code).toBe('LOGIN_FAILED');
     });
 
-    test('is told where its identity provider knows no such login', async () => {
+    test('reports an identity provider that does not support it', async () => {
       expect((await begin({ issuer: 'staff' })).code).toBe('ISSUER_WITHOUT_DEVICES');
     });
 

@@ -92,7 +92,7 @@ describe('releases', () => {
     expect(body.refreshedAt).toBeNull();
   });
 
-  test('an operator withdraws one and takes it back; nobody else does', async () => {
+  test('only an operator can withdraw and restore one', async () => {
     const body = { reason: 'its kernel eats disks', use: 'v1.13.8' };
     const withdraw = (version: string, token: string, sent: object = body): Promise<Answered> =>
       api.send('POST', `releases/${version}:withdraw`, { token, body: sent });
@@ -139,7 +139,7 @@ describe('releases', () => {
 });
 
 describe('version policies', () => {
-  test('are written by the platform, with an ETag and two audit trails, and narrow what a tenant may create', async () => {
+  test('are set by the platform, with an ETag and two audit entries, and restrict new clusters', async () => {
     const before = await read('version-policies/tenants/acme', staff);
     expect(before.body).toMatchObject({ scope: 'tenant', subject: 'acme', policy: {}, version: 0 });
     const policy = { talosVersions: ['v1.13.8', '1.14.0'], managedMinimum: '1.13.0' };
@@ -189,7 +189,7 @@ describe('version policies', () => {
     await put('tiers/xs', {});
   });
 
-  test('of two who write at once from the same version, one is told', async () => {
+  test('one of two concurrent writes from the same version fails', async () => {
     const { headers } = await read('version-policies/tiers/xl', staff);
     const answers = await Promise.all(
       Array.from({ length: 8 }, (_, days) =>

@@ -85,7 +85,7 @@ describe('a support session', () => {
     expect(answer.body.code).toBe('REQUEST_INVALID');
   });
 
-  test('is opened by staff, for an hour, in the account of a tenant', async () => {
+  test('is opened by an operator, for an hour, in a tenant', async () => {
     const { body } = await open(['demo']);
     const hour = Date.parse(body.expiresAt as string) - Date.parse(body.openedAt as string);
     expect([body.token, hour]).toEqual([expect.stringMatching(/^qs_[\w-]{43}$/), 3_600_000]);
@@ -198,7 +198,7 @@ describe('a support session', () => {
     expect((await api.send('DELETE', path, { token: by() })).status).toBe(204);
   });
 
-  test('ends its open streams when it expires, and with the token of whoever opened it', async () => {
+  test('closes its streams when it expires or the token of its operator ends', async () => {
     const mortal = await api.token('platform', 'platform-support');
     const sessions = [(await open(['demo'])).body, (await open(['demo'], {}, mortal)).body];
     const streams = [await watching(sessions[0].token), await watching(sessions[1].token)];
@@ -212,7 +212,7 @@ describe('a support session', () => {
     expect(Date.now() - started).toBeLessThan(AT_ONCE_MS);
   });
 
-  test('each of its acts stands in both trails under both names, refusals included', async () => {
+  test('each request is in both audit logs under both names, denials included', async () => {
     const { token, id } = (await open(['demo'])).body;
     await get('clusters/demo', token);
     await pause('demo', token);

@@ -262,7 +262,7 @@ describe('tenancy', () => {
   const verified = async (tenant: string): Promise<unknown> =>
     (await api.send('GET', `tenants/${tenant}/audit:verify`, { token: staff })).body;
 
-  test('the audit trail of each tenant is one unbroken chain', async () => {
+  test('the audit log of each tenant is one unbroken chain', async () => {
     for (const tenant of ['platform', 'acme', 'globex'] as const) {
       expect(await verified(tenant)).toMatchObject({ intact: true, fault: null });
     }

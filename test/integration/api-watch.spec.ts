@@ -56,7 +56,7 @@ describe('watch', () => {
     (frame: ReceivedFrame): boolean =>
       frame.event === type && frame.data.kind === kind;
 
-  test('begins with what is there, then tells each change with the object as a GET shows it', async () => {
+  test('sends the current objects, then each change as a GET shows it', async () => {
     await sync('present');
     const stream = watch('?kinds=Cluster,Operation');
     const response = await stream.open(token);
@@ -93,7 +93,7 @@ describe('watch', () => {
     expect(frames.map((f) => f.data.object?.name)).toEqual([undefined, 'read-meanwhile']);
   });
 
-  test('tells an object once that changed many times before somebody asked', async () => {
+  test('merges several earlier changes of an object into one frame', async () => {
     await sync('quiet');
     await api.sql.query(`UPDATE outbox SET published_at = published_at - interval '1 minute'`);
     await sync('busy');
@@ -126,7 +126,7 @@ describe('watch', () => {
     expect(names).toEqual(['two', 'three']);
   });
 
-  test('tells nothing of another tenant, and its tokens do not fit there', async () => {
+  test('reveals nothing of another tenant, and its tokens do not work there', async () => {
     const other = await api.token('globex', 'operator');
     const stream = watch('?kinds=Cluster');
     await stream.open(token);

@@ -274,7 +274,7 @@ describe('what is stored', () => {
     world.sql.query('DELETE FROM backup_schedules; DELETE FROM etcd_backups; DELETE FROM clusters'),
   );
 
-  test('is read again: damage is told, and what is whole again counts again', async () => {
+  test('is verified: damage is reported, and a recovered one counts again', async () => {
     const [id = ''] = await world.addClusters('reader', 1);
     await backUp(id, world.tools());
     const older = await newest(id);
@@ -327,7 +327,7 @@ describe('what is stored', () => {
     expect(await newest(clusterId)).toBeFalsy();
   });
 
-  test('is restored once a week, and the second failure is told', async () => {
+  test('is test-restored weekly, and the second failure is reported', async () => {
     const [id = ''] = await world.addClusters('driller', 1);
     await backUp(id, world.tools());
     let fails = true;
@@ -381,7 +381,7 @@ describe('what is stored', () => {
     expect(await left()).not.toContain(held);
   });
 
-  test('is not read by those who look for what goes, every few seconds', async () => {
+  test('is not read by the frequent retention sweep', async () => {
     // With so few rows it would be read all the same.
     await world.sql.query('SET enable_seqscan = off');
     const { rows } = await world.sql.query<{ 'QUERY PLAN': string }>(

@@ -68,7 +68,7 @@ test('a control plane of one machine outlives its machine, with everything up to
   expect(told).toMatch(/^etcd was restored to the backup from .*; writes from then until .* are lost$/);
 });
 
-test('a store that is away for a while costs nothing: the newest backup is restored when it is back', async () => {
+test('the newest backup is restored after a store outage', async () => {
   const id = await world.create('patient', 'xs', 1, HOURLY);
   await ready(id);
   const [first = ''] = await world.machines(id);

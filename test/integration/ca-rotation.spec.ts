@@ -53,7 +53,7 @@ async function credentials(clusterId: string) {
 }
 
 test(
-  'the authorities are replaced, and leaked credentials are worth nothing afterwards',
+  'the CAs are replaced, and leaked credentials stop working',
   async () => {
     const id = await world.create('rotated', 's', 1);
     await world.addWorker(id, 'spare');

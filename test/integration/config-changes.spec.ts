@@ -10,7 +10,7 @@ beforeAll(async () => {
 afterAll(() => world.stop(), LIMIT_MS);
 
 test(
-  'a machine that refuses its config holds nobody up, says why, and takes a mended one',
+  'a machine that rejects its config blocks no other, says why, and accepts a fixed one',
   async () => {
     const id = await world.create('refused', 's', 1);
     const bad = 'machine: {kubelet: {nodeIP: {validSubnets: [not-a-cidr]}}}';

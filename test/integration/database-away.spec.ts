@@ -57,7 +57,7 @@ test('a transaction whose process hangs lets go of its rows', async () => {
   expect(limit).toEqual([{ value: '30s' }]);
 });
 
-test('nobody there is told as that, to who asks for rows, shows a token or logs in', async () => {
+test('reports a database outage on reads, authentication and login', async () => {
   const nowhere = { url: 'postgresql://nobody:x@127.0.0.1:1/none', poolSize: 1 };
   const [app, system] = [new AppPrisma(nowhere), new SystemPrisma(nowhere)];
   const work = new PrismaTenantUnitOfWork(app);

@@ -145,7 +145,7 @@ test('one cluster goes first; a failure halts the run, until somebody lets it go
   expect(body.items).toMatchObject([{ name: order[0], message: 'RolledBack in words' }]);
 });
 
-test('tenants read in their audit trail that it was the platform', async () => {
+test('the tenant audit log names the platform', async () => {
   const token = await api.token('acme', 'admin');
   const { body } = await api.send('GET', 'tenants/acme/audit?action=cluster.upgrade', { token });
   const entries = body.items as { actor: string; object: string }[];

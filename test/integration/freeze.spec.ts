@@ -46,7 +46,7 @@ describe('over REST', () => {
     expect((await ask(path, body)).status).toBe(status);
   });
 
-  test('whoever has to go is shown out', async () => {
+  test('access can still be revoked', async () => {
     await api.token('acme', 'viewer');
     const { body } = await api.send('GET', 'tenants/acme/tokens', { token: admin });
     const { name } =
@@ -55,7 +55,7 @@ describe('over REST', () => {
     expect(status).toBe(204);
   });
 
-  test('staff go on, and a tenant reads why, but not who', async () => {
+  test('operators continue, and a tenant sees why, but not who', async () => {
     const made = await api.send('POST', 'tenants', { token: staff, body: { name: 'meanwhile' } });
     expect(made.status).toBe(201);
     const told = await api.send('GET', 'freeze', { token: await api.token('globex', 'viewer') });
@@ -63,7 +63,7 @@ describe('over REST', () => {
     expect((await api.send('GET', 'freeze', { token: staff })).body.by).toMatch(/^token:platform-admin/);
   });
 
-  test('its end lets changes go on, and both are in the audit trail', async () => {
+  test('unfreezing allows changes, and both are audited', async () => {
     expect((await api.send('DELETE', 'freeze', { token: staff })).status).toBe(204);
     expect((await ask('clusters/shop:pause', { reason: 'to try' })).status).toBe(200);
     const { rows } = await api.sql.query<{ action: string }>(

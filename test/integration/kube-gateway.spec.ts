@@ -128,7 +128,7 @@ test('a database that answers nothing holds up nobody whose way is known', async
   expect([...found].sort()).toEqual(before);
 });
 
-test('while the database is away the way is known still, and unknown names are not kept', async () => {
+test('keeps known routes during a database outage, and caches no unknown names', async () => {
   let now = 0;
   const directory = new PrismaEndpointRepository(gateway.get(SystemPrisma), () => now);
   const before = [...(await directory.resolve('shop.test'))].sort();

@@ -198,7 +198,7 @@ describe('outbox relay', () => {
     ).toBeLessThanOrEqual(0);
   });
 
-  test('a queue that is away holds up no watch, and the sweep repeats the hint', async () => {
+  test('a queue outage delays no watch, and the sweep repeats the hint', async () => {
     const { key } = await world.cluster(tenant);
     let away = true;
     const heard: string[] = [];

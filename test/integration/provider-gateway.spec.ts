@@ -134,7 +134,7 @@ describe('what is offered', () => {
     expect(work.map((w) => w.requestId)).toEqual([crowd[0], other, crowd[1]]);
   });
 
-  it('wakes a waiting poll, whoever wrote it', async () => {
+  it('wakes a waiting poll, from any writer', async () => {
     const began = performance.now();
     const polled = agent.offered(30);
     const early = await Promise.race([polled, new Promise((resolve) => setImmediate(resolve, 'waits'))]);
@@ -146,7 +146,7 @@ describe('what is offered', () => {
 });
 
 describe('failure domains', () => {
-  it('are told with a claim: those of the other machines of the set that stay', async () => {
+  it('a claim lists those of the remaining machines of the set', async () => {
     const make = async (failureDomain: string): Promise<string> => {
       const requestId = await world.request(provider);
       const fencingToken = await agent.claimToken(requestId);
@@ -174,7 +174,7 @@ describe('leases', () => {
     expect(await world.requestRow(id)).toMatchObject({ phase: 'Claimed', attempt: 1, fencing_token: '1' });
   });
 
-  it('tell the agent what to do', async () => {
+  it('give the agent its action', async () => {
     const id = await world.request(provider);
     const { lease, request } = await agent.claim(id);
     expect(lease).toMatchObject({ fencingToken: 1n, durationSeconds: 60 });

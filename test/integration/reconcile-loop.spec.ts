@@ -241,7 +241,7 @@ describe('reconcile loop', () => {
     expect(wakes).toBe(0);
   });
 
-  test('who waits for somebody else is looked at less and less, until something is new or due', async () => {
+  test('a waiting cluster backs off until something is new or due', async () => {
     const { key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const loop = world.loop({ reconciler, jitter: () => 1 });
@@ -384,7 +384,7 @@ describe('reconcile loop', () => {
     expect(told).toHaveLength(1);
   });
 
-  test('an operation that ended while a pass looked at it does not begin again', async () => {
+  test('an operation that ended during a reconcile does not restart', async () => {
     const { id, lease, store } = await storeHolding();
     const operation = { id: newId(), kind: 'upgrade', generation: 1, steps: [], createdAt: new Date() };
     await world.sql(
@@ -402,7 +402,7 @@ describe('reconcile loop', () => {
     expect(rows).toEqual([{ state: 'Superseded', message: 'superseded by a newer template' }]);
   });
 
-  test('an effect and the event that tells of it come in one transaction', async () => {
+  test('an effect and its event share one transaction', async () => {
     const { id, lease, store } = await storeHolding();
     const told = { type: 'Normal', reason: 'Bootstrapped', message: 'etcd is there' } as const;
     await store.withEvent(told).recordBootstrapped(lease, id, new Date());

@@ -156,7 +156,7 @@ test('a cluster survives the SIGKILL of its data centre', async () => {
   admin.close();
 });
 
-test('it ends with whoever started it, and on SIGTERM', async () => {
+test('exits with its parent, and on SIGTERM', async () => {
   child.disconnect();
   await expect(once(child, 'exit')).resolves.toEqual([0, null]);
   await start();

@@ -154,7 +154,7 @@ describe('refused among the other documents', () => {
   });
 });
 
-test('several problems are told together, one a line', () => {
+test('reports several problems together, one per line', () => {
   const document = parseDocument('machine: {type: x, token: y}\ncluster: {}\nversion: v1alpha1');
   const lines = refusal(document.toString()).split('\n');
   expect(lines[0]).toMatch(/^configuration validation failed: \d+ errors occurred:$/);

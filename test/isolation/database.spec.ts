@@ -254,7 +254,7 @@ describe('row-level security', () => {
     expect(seen.filter(({ tenant, owners }) => owners.join() !== (tenant ?? ''))).toEqual([]);
   });
 
-  test('the audit trail is append-only, also for the system role', async () => {
+  test('the audit log is append-only, also for the system role', async () => {
     const system = new Client(database.systemUrl);
     await system.connect();
     await expect(system.query('DELETE FROM audit_events')).rejects.toThrow('append-only');

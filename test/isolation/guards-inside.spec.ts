@@ -185,7 +185,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'modules/watch/watch-session.ts': 'integration/api-watch.spec.ts',
 };
 
-test('whoever is turned away is turned away by a guard that a test has an eye on', () => {
+test('every denial comes from a tested guard', () => {
   const root = path.resolve(__dirname, '../../src');
   const server =
     /^(app|domain|gateways|infrastructure|modules|platform|reconcile)\/(?!shared).*(?<!spec)\.ts$/;

@@ -116,7 +116,7 @@ describe('isolation at the provider gateway', () => {
     await refusedEverywhere(await world.connect());
   });
 
-  it('refuses certificates of a rogue authority of the same name', async () => {
+  it('refuses certificates of a rogue CA of the same name', async () => {
     await refusedEverywhere(await world.connect(await forge()));
     // With our name and key id but not our signature, not even the handshake succeeds.
     await refusedEverywhere(await world.connect(await forge(await world.ca.caPem())), 'UNAVAILABLE');

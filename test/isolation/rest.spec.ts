@@ -363,7 +363,7 @@ describe('isolation over REST', () => {
     expect((await api.send('DELETE', path, { token })).body.code).toBe('JOIN_TOKEN_NOT_FOUND');
   });
 
-  test('the same name in two tenants is two clusters, with endpoints that tell nothing', async () => {
+  test('the same name in two tenants is two clusters, with opaque endpoints', async () => {
     const tokens = {
       acme: await api.token('acme', 'operator'),
       globex: await api.token('globex', 'operator'),

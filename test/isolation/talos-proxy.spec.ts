@@ -54,7 +54,7 @@ describe('isolation at the Talos proxy', () => {
     expect(await visitor().refusal(VERSION, { node: 'worker-1' })).toBe(UNKNOWN);
   });
 
-  test('nor does a certificate that another authority of the same name has signed', async () => {
+  test('nor does a certificate from another CA of the same name', async () => {
     const now = new Date();
     const rogue = await CertificateAuthority.create({
       kind: 'p256',

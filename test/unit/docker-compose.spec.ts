@@ -83,7 +83,7 @@ describe('docker-compose.yml', () => {
     },
   );
 
-  it('lets the job before them start, and tells it nothing that neither it nor a server reads', () => {
+  it('lets the job before them start, and gives it no unused settings', () => {
     const { command = [], ...service } = migrate ?? { image: '' };
     const environment = environmentOf(service);
     const keys = new Set([...keysReadBy(loadSeed, environment), ...keysReadBy(loadConfig, environment)]);

@@ -80,11 +80,11 @@ const cordon = (unschedulable: boolean): Promise<unknown> =>
     spec: { ...(unschedulable && { unschedulable }) },
   }));
 
-test('an API server without metrics tells of no API that somebody uses', async () => {
+test('an API server without metrics reports no API in use', async () => {
   expect(findRemovedApis(await nodes.readMetrics(via, DEPRECATED_APIS), '1.99.0')).toEqual([]);
 });
 
-test('metrics of a large cluster are longer than any other answer, and tell it all the same', async () => {
+test('reads the metrics of a large cluster, which exceed the response limit', async () => {
   const { k8s } = via.secrets.certs;
   const ca = await CertificateAuthority.load(k8s);
   const names = { dnsNames: ['kubernetes'], usage: 'server' } as const;

@@ -168,7 +168,7 @@ describe('registration', () => {
 });
 
 describe('work', () => {
-  it('provisions, and tells the reference early', async () => {
+  it('provisions, and reports the reference early', async () => {
     provider.during = async ({ progress, request }) => progress('create', 1, 2, 'creating', request.name);
     startAgent();
     service.ask('a');
@@ -301,7 +301,7 @@ describe('leases', () => {
     expect(service.failures).toEqual([]);
   });
 
-  it('stops by its own clock when the server is away for longer than the lease', async () => {
+  it('stops by its own clock when an outage outlasts the lease', async () => {
     service.leaseSeconds = 2;
     provider.during = async ({ signal }) => never(signal);
     startAgent();
@@ -313,7 +313,7 @@ describe('leases', () => {
     expect(performance.now() - since).toBeLessThan(2_500);
   });
 
-  it('delivers its report after the server was away for less than the lease', async () => {
+  it('delivers its report after an outage shorter than the lease', async () => {
     provider.during = async () => {
       service.goAway();
     };
@@ -327,7 +327,7 @@ describe('leases', () => {
   });
 });
 
-describe('a server that is away', () => {
+describe('a server outage', () => {
   it('is waited for without noise, from before the registration on', async () => {
     service.goAway();
     startAgent();

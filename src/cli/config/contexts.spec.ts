@@ -152,7 +152,7 @@ describe('quickstart.json', () => {
     ['support open --cluster demo-xs --reason slow', 'support-sessions', 'op-token'],
     ['tenant quota --clusters 20', 'quota', 'op-token'],
     ['tenant quota', 'quota', 'demo-token'],
-  ])('gives the operator token for what staff do in the demo: %s', async (command, asked, token) => {
+  ])('uses the operator token for operator commands in the demo: %s', async (command, asked, token) => {
     writeQuickstart(path.join(terminal.cwd, '.data'));
     await terminal.run(...command.split(' '));
     expect(lastAsked()).toMatchObject({ path: `tenants/demo/${asked}`, token });
@@ -165,7 +165,7 @@ describe('quickstart.json', () => {
     expect(lastAsked()?.path).toBe('tenants/acme');
   });
 
-  test('without it, one is told to log in', async () => {
+  test('without it, suggests logging in', async () => {
     expect(await terminal.run('cluster', 'list')).toBe(3);
     expect(terminal.stderr).toBe(
       'Error: you are not logged in to any server\n' +

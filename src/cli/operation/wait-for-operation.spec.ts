@@ -60,7 +60,7 @@ test('off a terminal each change is one line, and the result is on stdout', asyn
   expect(terminal.stdout).toBe('create shop: Succeeded (operation op-1)\n');
 });
 
-test('on a terminal the ladder is drawn over itself, without color when NO_COLOR is set', async () => {
+test('redraws progress on a terminal, without color under NO_COLOR', async () => {
   replies(running, succeeded);
   Object.assign(terminal, { stderrIsTty: true });
   terminal.env['NO_COLOR'] = '1';
@@ -89,7 +89,7 @@ test.each([
   }
 });
 
-test('on a screen, too, data is printed to whoever asked for it', async () => {
+test('prints requested data on a terminal too', async () => {
   replies(running, succeeded);
   Object.assign(terminal, { stderrIsTty: true, stdoutIsTty: true });
   expect(await terminal.run('operation', 'watch', 'op-1', '-o', 'json')).toBe(0);
@@ -103,7 +103,7 @@ test('a server that is restarted meanwhile is waited for, and said so once', asy
   expect(terminal.stderr.match(/cannot be reached; retrying/g)).toHaveLength(1);
 });
 
-test('a failed operation is 8, with its error and where to look', async () => {
+test('a failed operation is 8, with its error and a next step', async () => {
   replies(running, {
     body: fakeOperation({ state: 'Failed', error: { code: 'NO_CAPACITY', message: 'the provider is full' } }),
   });

@@ -16,7 +16,7 @@ const refusals = rows.flatMap((row) =>
 );
 
 describe('explainRefusal', () => {
-  test('whoever is refused is told of no role but such as would be let in', () => {
+  test('a denial suggests only roles that are allowed', () => {
     const forbidden = refusals.filter((one) => decideAccess(one) === 'forbidden');
     expect(forbidden.length).toBeGreaterThan(50);
     for (const { row, role, ownTenant, access } of forbidden) {

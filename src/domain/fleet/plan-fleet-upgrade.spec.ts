@@ -147,7 +147,7 @@ describe('how a cluster comes out', () => {
     expect(change?.state ?? before).toBe(after);
   });
 
-  test('one that was ill before its tenant upgraded it says nothing of the versions', () => {
+  test('a cluster degraded before its tenant upgraded it is not a failure', () => {
     const ill = { ...old, state: 'Degraded', conditions: [condition('Ready', 'QuorumLost')] };
     const before = member('a', 'Waiting', { cluster: ill });
     const [told] = planFleetUpgrade(run([before, ...waiting(1)]), NOW).changes;
@@ -156,7 +156,7 @@ describe('how a cluster comes out', () => {
     expect([state, changes]).toMatchObject(['Running', [{ clusterId: 'a', state: 'Skipped' }]]);
   });
 
-  test('whoever had not begun stays as it is when the run is aborted', () => {
+  test('an abort leaves waiting clusters unchanged', () => {
     const given = run([...waiting(1), member('a', 'Upgrading', { cluster: lacking('Upgrading') })], {
       state: 'Aborted',
     });

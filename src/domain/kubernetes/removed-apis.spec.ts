@@ -21,6 +21,6 @@ test.each([
   expect(findRemovedApis(METRICS, target)).toEqual(names);
 });
 
-test('an API server that tells nothing keeps nobody waiting', () => {
+test('an API server without metrics blocks nothing', () => {
   expect(findRemovedApis('{"kind": "Status", "code": 404}', '1.40.0')).toEqual([]);
 });

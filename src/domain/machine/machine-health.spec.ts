@@ -80,7 +80,7 @@ describe('what is remembered', () => {
   const at = (minute: number): Date => new Date(Date.UTC(2026, 0, 1) + minute * 60_000);
   const down: MachineFacts = { contact: 'unreachable' };
 
-  test('its member and since when it is away, until it is back', () => {
+  test('remembers its member and when it became unreachable', () => {
     const seen = remember({ history: {} }, healthy, 'control-plane', at(0));
     const away = remember({ history: seen, factsAt: at(0) }, down, 'control-plane', at(1));
     const still = remember({ history: away, factsAt: at(1) }, down, 'control-plane', at(2));
@@ -92,7 +92,7 @@ describe('what is remembered', () => {
     ]);
   });
 
-  test('what cannot be told neither starts the clock nor stops it', () => {
+  test('unknown health neither starts nor stops the timer', () => {
     const unknown: MachineFacts = { contact: 'configured' };
     const away = { unhealthySince: at(1) };
     expect(remember({ history: {} }, unknown, 'worker', at(2))).toEqual({});
@@ -103,7 +103,7 @@ describe('what is remembered', () => {
     ['it was looked at each minute', 5, 6, 1],
     ['nobody looked for an hour', 5, 65, 59.5],
     ['the clock was put back', 5, 0, 0],
-  ])('since when it is away, when %s', (_, lookedAt, now, since) => {
+  ])('the start of the outage, when %s', (_, lookedAt, now, since) => {
     const known = { history: { unhealthySince: at(1) }, factsAt: at(lookedAt) };
     expect(remember(known, down, 'worker', at(now)).unhealthySince).toEqual(at(since));
   });

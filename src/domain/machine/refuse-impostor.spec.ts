@@ -14,7 +14,7 @@ test.each([
   expect(refuseImpostor(ID, facts).contact).toBe(contact);
 });
 
-test('nothing that another machine tells is taken for its own', () => {
+test('ignores facts reported by another machine', () => {
   const facts: MachineFacts = { contact: 'maintenance', talosVersion: '1.13.9', uuid: 'other' };
   expect(refuseImpostor(ID, facts)).toEqual({
     contact: 'unreachable',

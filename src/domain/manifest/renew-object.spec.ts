@@ -70,7 +70,7 @@ test.each<[string, object, object, object, object, string[]]>([
   expect(renewed).toEqual({ body: objectOf(applied).body, kept });
 });
 
-test('of two who set the same, and more or less of it, each is told', () => {
+test('reports each manager of overlapping fields', () => {
   const others = [owns('a', { 'f:strategy': {} }), owns('b', { 'f:strategy': { 'f:type': {} } })];
   const given = live({ strategy: { type: 'Recreate' } }, ...others);
   expect(renewObject(given, objectOf({ strategy: { type: 'RollingUpdate' } }))).toEqual({

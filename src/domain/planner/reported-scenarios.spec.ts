@@ -184,7 +184,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
   expect(planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`)).toEqual(steps);
 });
 
-test('a machine that cannot start etcd, however often it is told, does not hold up the one in its place', () => {
+test('a machine that never starts etcd does not block its replacement', () => {
   const given = aCluster(1)
     .at(NOW)
     .with({ bootstrapMachineId: 'a', bootstrapSentAt: ago(60_000) })

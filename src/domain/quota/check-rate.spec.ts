@@ -31,7 +31,7 @@ test.each([
   },
 );
 
-test('who waits as long as told gets in, and not sooner', () => {
+test('admits a caller after the stated wait, and not sooner', () => {
   const [, bucket] = burst(500, 'write', 0);
   const ask = (now: number) => checkRate(bucket, { perSecond: 10, routeClass: 'write', now });
   const { waitMs, allowed } = ask(0);

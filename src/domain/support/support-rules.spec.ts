@@ -90,7 +90,7 @@ describe('inside it', () => {
     { cluster: 'read', is: 'support-viewer' },
     { cluster: 'foreign', is: 'support-viewer' },
     { cluster: undefined, is: 'support-viewer' },
-  ])('on cluster $cluster staff are $is', ({ cluster, is }) => {
+  ])('on cluster $cluster operators are $is', ({ cluster, is }) => {
     expect(supportRoleOn(grant, { name: cluster })).toBe(is);
   });
 

@@ -72,11 +72,11 @@ describe('a machine of a managed control plane is closed', () => {
     expect(judge(asked)).toBe('MANAGED_RESOURCE');
   });
 
-  test('to whoever names nobody: the call goes to no endpoint by itself', () => {
+  test('a call without a target has no default endpoint', () => {
     expect(judge({})).toBe('NODE_MISSING');
   });
 
-  test('to its own platform’s staff', () => {
+  test('to platform operators', () => {
     expect(judge({ role: 'platform-admin', node: ['worker-1'] })).toBe('FORBIDDEN');
   });
 });

@@ -314,7 +314,7 @@ describe('both at once', () => {
     expect(upgradeSteps(from, to)).toEqual(['talos', 'kubernetes']);
   });
 
-  test('what does not change is not judged', () => {
+  test('unchanged versions are not checked', () => {
     const pair = { talosVersion: '1.7.0', kubernetesVersion: '1.99.99' };
     expect(said(checkChange({ from: pair, to: pair }, context(true)))).toBe('allowed');
   });

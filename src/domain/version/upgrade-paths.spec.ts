@@ -42,7 +42,7 @@ test('a managed cluster only ever goes up, at most one minor a step, whatever el
   );
 });
 
-test('two requests in any order: whichever is judged last, against what the first one left, goes up too', () => {
+test('two requests in either order never cause a downgrade', () => {
   fc.assert(
     fc.property(pair, pair, pair, fc.boolean(), (start, first, second, swapped) => {
       const [one, other] = swapped ? [second, first] : [first, second];

@@ -5,7 +5,7 @@ import { toStandardLabel } from '../../infrastructure/pki/pem-labels';
 import { say } from '../../../test/fakes/foul-machine';
 import { TalosProxy } from './talos-proxy';
 
-test('whoever neither reads nor hangs up does not keep it from stopping', async () => {
+test('a stalled client does not block shutdown', async () => {
   const now = new Date();
   const pair = await CertificateAuthority.create({ kind: 'p256', now });
   const { crt, key } = await (

@@ -57,7 +57,7 @@ test.each<[string, RequestListener, string]>([
   expect(asked).toEqual(['GET /versions']);
 });
 
-test('whoever stops does not wait for it', async () => {
+test('an abort does not wait for it', async () => {
   answer = () => undefined;
   await expect(list({ signal: AbortSignal.abort() })).rejects.toMatchObject({ kind: 'unavailable' });
 });

@@ -11,7 +11,7 @@ test.each([
   { code: 'P2028', kind: 'unavailable' },
   { code: 'P2024', kind: 'unavailable' },
   { code: 'P2002', kind: undefined },
-])('an error $code of the database is told as $kind', async ({ code, kind }) => {
+])('database error $code is reported as $kind', async ({ code, kind }) => {
   const run = new PrismaTenantUnitOfWork(failing(code)).run('t', () => Promise.resolve());
   await expect(run).rejects.toMatchObject(kind === undefined ? { code } : { kind, code: 'UNAVAILABLE' });
 });

@@ -29,7 +29,7 @@ test('however often it is asked for, there is one certificate, and at half of it
   expect((await identities.talosAdmin(secrets)).crt).not.toBe(first.crt);
 });
 
-test('each turn of the authorities makes it another one at once', async () => {
+test('each CA rotation phase replaces it at once', async () => {
   const seen = new Set<string>();
   let bundle = secrets;
   for (let turn = 0; turn <= 3; turn += 1) {

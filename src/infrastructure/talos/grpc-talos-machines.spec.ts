@@ -322,7 +322,7 @@ describe('GrpcTalosMachines', () => {
       expect(facts.kubernetesReady).toBe(true);
     });
 
-    it('looks again when this process hung meanwhile', async () => {
+    it('probes again if this process stalled', async () => {
       const probeTimeoutMs = 1_500;
       const hung = new GrpcTalosMachines({ identities, probeTimeoutMs });
       const { endpoint } = await cluster();

@@ -82,7 +82,7 @@ describe('the registry of problem codes', () => {
     },
     { name: 'an error of a library', error: new Error('connect ECONNREFUSED 10.1.2.3') },
     { name: 'no error at all', error: '10.1.2.3' },
-  ])('tells nothing of $name', ({ error }) => {
+  ])('reveals nothing of $name', ({ error }) => {
     const problem = toProblem(error, 'r-1');
     expect(problem).toMatchObject({ status: 500, code: 'INTERNAL', requestId: 'r-1' });
     expect(JSON.stringify(problem)).not.toContain('10.1.2.3');

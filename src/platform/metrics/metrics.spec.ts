@@ -3,7 +3,7 @@ import { Metrics } from './metrics';
 const scrape = async (metrics: Metrics): Promise<string[]> =>
   (await metrics.registry.metrics()).split('\n').filter((line) => /^quorate_(clusters|keys)/.test(line));
 
-test('what cannot be read is left out, rather than told as it was, and hides nothing else', async () => {
+test('omits an unreadable gauge, and still serves the others', async () => {
   const metrics = new Metrics();
   let [isAway, clusters] = [false, [{ labels: { state: 'Ready' }, value: 2 }]];
   metrics.readGauges('clusters', 'c', ['state'], () =>

@@ -76,7 +76,7 @@ afterEach(() => {
   rmSync(dir, { recursive: true });
 });
 
-it('makes a machine, tells its reference early, and keeps its address', async () => {
+it('creates a machine, reports its reference early, and keeps its address', async () => {
   const machine = await agent().provision(workOf());
   const expected = { machineRef: 'lab.quick-fox', machineId: ID, requestId: ID, addresses: ['127.0.0.1'] };
   expect(machine).toEqual(expected);
@@ -202,7 +202,7 @@ describe('a machine of another host', () => {
   });
 });
 
-it('says how to look at a machine that does not boot', async () => {
+it('explains how to inspect a machine that does not boot', async () => {
   talos.close();
   await expect(agent({ bootLimitMs: 20 }).provision(workOf())).rejects.toMatchObject({
     code: 'DEPENDENCY',

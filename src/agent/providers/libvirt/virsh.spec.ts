@@ -21,7 +21,7 @@ it('hands on what virsh prints, always in one language', async () => {
   expect(await run('echo "$LC_ALL: $*"')).toBe('C: --connect qemu:///system start fox\n');
 });
 
-it('tells a failure in the words of virsh', async () => {
+it('reports the error message of virsh', async () => {
   const failing = run(`printf "error: Failed to start domain 'fox'\\nerror: no space\\n\\n" >&2; exit 1`);
   await expect(failing).rejects.toMatchObject({
     code: 'DEPENDENCY',

@@ -48,7 +48,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true });
 });
 
-it('makes a machine, tells its reference early and answers when its Talos API does', async () => {
+it('creates a machine, reports its reference early and waits for its Talos API', async () => {
   const machine = await provider.provision(workOf());
   expect(machine).toMatchObject({
     machineRef: 'quick-fox',
@@ -97,7 +97,7 @@ it('makes nothing more once its lease is lost', async () => {
   expect(cloud.list()).toEqual([]);
 });
 
-it('tells failures of the cloud as those of a dependency, without the token', async () => {
+it('reports cloud failures as dependency errors, without the token', async () => {
   const wrong = at('lab', 'wrong-token').provision(workOf());
   await expect(wrong).rejects.toMatchObject({ code: 'DEPENDENCY', retryable: true });
   await expect(wrong).rejects.not.toThrow('wrong-token');

@@ -96,7 +96,7 @@ describe('quorate audit', () => {
     expect(unseen).toEqual([]);
   });
 
-  test('verify asks the server whether the end of the export is still in its trail', async () => {
+  test('verify checks that the last exported entry is still on the server', async () => {
     const file = path.join(terminal.cwd, 'trail.jsonl');
     writeFileSync(file, whole);
     const fault = { seq: 3, reason: 'AnchorNotFound' };

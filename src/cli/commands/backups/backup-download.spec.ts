@@ -48,7 +48,7 @@ test.each([
   expect([existsSync(fileOf('shop.db')), existsSync(fileOf('shop.db.part'))]).toEqual([false, false]);
 });
 
-test('--link prints the link, and leaves it to whoever follows it', async () => {
+test('--link prints the link without using it', async () => {
   expect([await download('--link'), terminal.stdout]).toEqual([0, `${MADE.url}\n`]);
   expect(server.asked).toHaveLength(1);
 });

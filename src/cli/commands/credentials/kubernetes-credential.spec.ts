@@ -61,7 +61,7 @@ test('a certificate is used for half of its life, then the next one is fetched',
   expect(server.asked).toHaveLength(2);
 });
 
-test('while nobody answers the last one serves to its end; whoever is refused has none', async () => {
+test('uses the cached certificate during an outage, but not after a denial', async () => {
   await fetched();
   await terminal.pause(40 * MINUTE);
   const refused = { status: 401, body: { code: 'TOKEN_INVALID', title: 'no' } };
@@ -73,7 +73,7 @@ test('while nobody answers the last one serves to its end; whoever is refused ha
   expect(await fetched()).toBe('exit code 9');
 });
 
-test('whoever comes back with a certificate that has not ended was refused with it, and gets another one', async () => {
+test('replaces an unexpired certificate when the same process asks again', async () => {
   await fetched();
   issue('after the authorities were replaced');
   expect(await fetched()).toBe('first');

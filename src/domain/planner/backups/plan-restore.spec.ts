@@ -106,7 +106,7 @@ describe('a restore', () => {
     expect(steps(given)).toEqual(['ResetMachine b']);
   });
 
-  test('costs no worker its place: without a control plane none is well', () => {
+  test('replaces no worker: none is healthy without a control plane', () => {
     const given = begun(1)
       .machine('a', 'wiped', { resetSentAt: ago(8) })
       .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 1 })

@@ -34,7 +34,7 @@ test.each<[string, MachineView, number, number]>([
 test.each<[string, Partial<MachineView>, number]>([
   ['well', {}, 20_000],
   ['silent', { facts: { contact: 'unreachable' } }, 500],
-])('a member of etcd that is %s is looked at before each step', (_, marks, settled) => {
+])('an etcd member that is %s is probed before each step', (_, marks, settled) => {
   const [member] = aCluster(1)
     .machine('cp1', 'ready', { factsAt: SEEN, configAppliedAt: T0, ...marks })
     .build().machines;

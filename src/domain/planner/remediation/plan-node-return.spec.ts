@@ -105,7 +105,7 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
   );
 });
 
-test('whoever waits is told why', () => {
+test('reports the reason for waiting', () => {
   expect(planCluster(without('w').build()).explain.waiting).toContainEqual({
     on: 'w',
     message: 'the Node is missing',

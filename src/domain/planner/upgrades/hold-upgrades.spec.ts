@@ -185,9 +185,9 @@ describe('a cluster that somebody paused', () => {
   });
 });
 
-describe('while staff have frozen the installation', () => {
+describe('during a change freeze', () => {
   const freeze = { freeze: { by: 'token:ann', at: T0, reason: 'the storage is moved' } };
-  test('nothing is begun, and the reason is told without a name', () => {
+  test('starts nothing, and shows the reason without a name', () => {
     const { steps, explain } = planCluster(behind().with(freeze).build());
     expect(steps).toEqual([]);
     expect(explain.summary).toContain('the storage is moved');

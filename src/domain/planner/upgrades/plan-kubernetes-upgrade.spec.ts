@@ -84,7 +84,7 @@ describe('somebody still uses what the new version drops', () => {
       .machine('b', 'ready', runs(done(0), { images: { version: NEW, at: T0, dropped } }))
       .machine('c', 'ready', runs(done(0)));
 
-  test('nothing restarts, it is said by name, and looked up again', () => {
+  test('restarts nothing, names the cause, and checks again', () => {
     expect(stepsOf(given())).toEqual([]);
     expect(conditionOf(given())).toBe('False DroppedApisInUse');
     expect(waitingOf(given())).toEqual([

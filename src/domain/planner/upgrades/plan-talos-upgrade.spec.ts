@@ -432,7 +432,7 @@ test.each([
   [0, 100],
   [3_000, 300],
   [60_000, 1_000],
-])('a machine that was sent %i ms ago is looked at again in %i ms', (ago, dueInMs) => {
+])('a machine upgraded %i ms ago is probed again in %i ms', (ago, dueInMs) => {
   const given = three('b', 'c').marked('b', sent()).at(later(ago));
   expect(planCluster(given.build()).requeueAfterMs).toBe(dueInMs);
 });

@@ -6,7 +6,7 @@ import type { StepTools } from '../step-tools';
 
 const T0 = new Date('2026-01-01T00:00:00Z');
 
-test('a machine that does not tell its manifests is a fact: steps that come later are taken all the same', async () => {
+test('a failure to read the manifests is recorded, and later steps still run', async () => {
   const recordBootstrapManifests = jest.fn().mockResolvedValue(undefined);
   const refusal = new DomainError('unavailable', 'MACHINE_UNREACHABLE', 'the machine does not answer');
   const tools = {

@@ -102,7 +102,7 @@ describe('the operation of an upgrade that was aborted', () => {
   });
 });
 
-test('only the operation that replaces the certificate authorities waits for them', () => {
+test('only the CA rotation operation waits for the new CAs', () => {
   const kinds = ['update', 'rotate-ca'];
   const operations = kinds.map((kind) => ({ kind, state: 'Running', steps: [], message: '', createdAt: T0 }));
   const given = { ...rows([]), operations } as unknown as ClusterRows;
