@@ -20,7 +20,7 @@ export interface LibvirtOptions {
   readonly kind: 'libvirt';
   readonly uri: string;
   readonly network: string;
-  /** For disks and boot images. */
+  /** The directory for disks and boot images. */
   readonly directory: string;
   readonly imageFactory: string;
 }

@@ -18,7 +18,7 @@ async function main(): Promise<void> {
   }
   const { runCli } = require('./run-cli') as typeof runner;
   const { processTerminal } = require('./terminal/process-terminal') as typeof terminal;
-  // Not process.exit: what is written to a pipe must arrive.
+  // process.exit could truncate output to a pipe.
   process.exitCode = await runCli(args, { terminal: processTerminal(), version });
 }
 

@@ -14,7 +14,7 @@ export async function join(stage: CheckStage): Promise<string> {
     const refusal = service.refusals.at(-1);
     throw refusal === undefined ? error : new BrokenPromise(refusal);
   } finally {
-    service.certificateTtlMs = LONG_MS; // of all but the first
+    service.certificateTtlMs = LONG_MS; // only the first certificate is short-lived
   }
   return 'did';
 }

@@ -48,7 +48,7 @@ export class LocalAuthority {
     return this.certificate.toString('pem');
   }
 
-  /** For `localhost`. */
+  /** Issues the server certificate for `localhost`. */
   async serverPair(): Promise<ServerPair> {
     const keys = await newKeys();
     const names = new x509.SubjectAlternativeNameExtension([

@@ -10,7 +10,7 @@ import type {
 const RECHECK_MS = 50;
 
 export class LocalPowerQueue {
-  /** By the agent's last heartbeat. */
+  /** Whether the agent's last heartbeat declared power operations. */
   isSupported = false;
   readonly reports: ReportPowerStateRequest[] = [];
   private readonly waiting: PowerOperation[] = [];

@@ -138,7 +138,7 @@ export class LocalProviderService {
     this.wake();
   }
 
-  /** After a failure. */
+  /** Offers a failed request again. */
   offerAgain(requestId: string): void {
     this.find(requestId).outcome = undefined;
     this.wake();

@@ -52,7 +52,7 @@ export interface AgentOptions {
 export class Agent {
   private readonly session: AgentSession;
   private readonly log: AgentLog;
-  /** No new work. */
+  /** Aborted to stop claiming work. */
   private readonly stopping = new AbortController();
   /** Aborts work in flight. */
   private readonly ending = new AbortController();
@@ -89,7 +89,7 @@ export class Agent {
     this.loops = [
       this.repeat(stopping, { firstMs: 500, maxMs: 5_000 }, () => this.poll()),
       this.repeat(stopping, { firstMs: 2_000, maxMs: 30_000 }, () => this.sendInventory()),
-      // Until the end: a draining agent is alive, and its leases need a valid certificate.
+      // Keep running during a drain, because the leases need a valid certificate.
       this.repeat(ending, { firstMs: 1_000, maxMs: 5_000 }, () => this.sendHeartbeat()),
       this.session.keepCertificate(),
       this.repeat(stopping, { firstMs: 2_000, maxMs: 30_000 }, () => this.removeExpiredDisks()),
@@ -175,7 +175,7 @@ export class Agent {
     }
     const askedAtMs = performance.now();
     try {
-      // Not ended by a stop: the server may have granted the lease already, and then the work should be done.
+      // A stop does not abort the claim: the server may already have granted the lease.
       const claim = await this.session.call(
         ProviderServiceService.claimMachineRequest,
         { requestId, supportsPower: this.supportsPower },

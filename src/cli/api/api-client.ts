@@ -34,7 +34,7 @@ export class UnreachableError extends CliError {
   }
 }
 
-/** `fetch failed` says nothing; its cause does. */
+/** `fetch failed` has its reason in the cause. */
 function reasonOf(error: unknown): string {
   const { cause = error } = error as { cause?: unknown };
   const { code, message } = cause as { code?: unknown; message?: unknown };

@@ -5,7 +5,7 @@ import { FILES } from './complete';
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** By its path: `quorate` may be an alias, which functions do not see. */
+/** Uses the CLI's path, because shell functions ignore aliases. */
 const COMMAND = path.resolve(__dirname, '../../../bin/quorate.mjs');
 const quoted = (text: string): string => `'${text.replace(/'/g, `'\\''`)}'`;
 

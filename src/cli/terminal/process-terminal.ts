@@ -32,7 +32,7 @@ async function ask(question: string, hidden = false): Promise<string> {
       lines.close();
     });
     lines.once('SIGINT', () => process.exit(INTERRUPTED));
-    // With or without an answer: Ctrl-D gives none.
+    // Ctrl-D closes the prompt without an answer.
     lines.once('close', () => {
       if (hidden || answer === undefined) {
         process.stderr.write('\n');

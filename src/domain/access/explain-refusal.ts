@@ -19,7 +19,7 @@ export interface AccessRefusal {
 
 export interface Explained {
   readonly message: string;
-  /** What to do now. */
+  /** The suggested fix. */
   readonly help: string;
 }
 

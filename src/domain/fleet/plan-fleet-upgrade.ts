@@ -168,7 +168,7 @@ function stageOf({ stages, soakMs }: FleetUpgradeView, members: readonly FleetMe
   return { number: stages.length + 1, limit: total };
 }
 
-/** At least one. */
+/** A stage's cluster limit, at least one. */
 export function limitOf(share: string, total: number): number {
   const number = parseInt(share, 10);
   return Math.max(1, share.endsWith('%') ? Math.ceil((total * number) / 100) : number);

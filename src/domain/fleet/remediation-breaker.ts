@@ -32,7 +32,7 @@ export interface MachineGroup extends Placement {
 
 export interface Breaker {
   readonly id: string;
-  /** For people, such as `provider platform/metal`. */
+  /** The display name, such as `provider platform/metal`. */
   readonly scope: string;
   readonly ofPlatform: boolean;
   readonly machines: number;
@@ -41,7 +41,7 @@ export interface Breaker {
   readonly openedAt: Date;
   /** When the failure rate dropped. */
   readonly recoveredAt: Date | null;
-  /** An operator has let remediation go on. Only failures that begin later open it again. */
+  /** When an operator released the breaker. Only later failures open it again. */
   readonly releasedAt: Date | null;
 }
 

@@ -21,7 +21,7 @@ const MAX_EDITS = 1000;
 const MAX_REPEATED_CHARACTERS = 4096;
 
 interface Section {
-  /** Its identity tells whether a patch touched the section. */
+  /** Compared by reference, to detect whether a patch touched the section. */
   readonly value: ConfigValue;
   /** A document with only this section. */
   readonly document: ConfigMap;

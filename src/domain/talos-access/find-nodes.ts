@@ -61,7 +61,7 @@ function nodesOf<N extends TalosNode>(cluster: NamedCluster<N>, name: string): r
 
 const SHOWN = 5;
 
-/** What the caller can name instead. */
+/** Lists the targets that the caller may use. */
 export function reachable({ nodes }: NamedCluster): string {
   const own = nodes.filter((node) => !node.managed).map((node) => node.hostname);
   if (own.length === 0) {

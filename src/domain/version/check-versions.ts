@@ -40,7 +40,7 @@ export function checkChange(change: VersionChange, context: VersionContext): Ver
   if (namesNoRelease(to.talosVersion, from.talosVersion)) {
     checkTalosVersion(target, context, findings);
   } else if (steps.includes('talos')) {
-    // A refused step says enough: whether the target is on the list no longer matters.
+    // If the step is refused, skip the checks of the target version.
     const legal = checkTalosStep(legible, context, findings);
     if (legal && checkTalosVersion(target, context, findings)) {
       checkRunningKubernetes(legible, context, findings);

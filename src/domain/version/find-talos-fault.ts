@@ -7,7 +7,7 @@ const DAY_MS = 24 * 3600 * 1000;
 
 export interface TalosTarget {
   readonly version: string;
-  /** What the cluster has now; absent for a new one. */
+  /** The cluster's current version; absent for a new cluster. */
   readonly from?: string;
 }
 

@@ -43,7 +43,7 @@ export function nextStop(
 export const runs = ({ kubernetes }: Offer, kubernetesVersion: string): boolean =>
   readVersion(kubernetesVersion) === undefined || isWithin(kubernetes, kubernetesVersion);
 
-/** The remedy in words. */
+/** Suggests a Talos version to use instead. */
 export function offerTalos(target: RefusedTalos, context: VersionContext): string {
   return describe(target, listRemedies(target.from, context), context);
 }

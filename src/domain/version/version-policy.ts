@@ -7,9 +7,9 @@ export interface VersionPolicy {
   /** Lowest Talos of a new cluster of the tenant's own machines, without v. */
   readonly generalMinimum: string;
   readonly allowPrereleases: boolean;
-  /** What follows when the community no longer supports a Talos minor. */
+  /** The action when a Talos minor is out of community support. */
   readonly endOfSupport: 'warn' | 'refuse';
-  /** Days after the next minor's release in which the older one still counts as supported: its patches go on a while. */
+  /** Days after the next minor's release during which the older one still counts as supported. */
   readonly supportGraceDays: number;
   /** When given, only these Talos versions may be chosen: how a tier or a tenant narrows the list. */
   readonly talosVersions?: readonly string[];

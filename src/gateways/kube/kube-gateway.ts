@@ -122,7 +122,7 @@ export class KubeGateway {
     const name = readServerName(hello);
     const host = endpointHost ?? (name.kind === 'name' ? name.host : undefined);
     if (host === undefined) {
-      this.refuse(client, UNRECOGNIZED_NAME); // kubectl --server forgets the name of the cluster
+      this.refuse(client, UNRECOGNIZED_NAME); // kubectl --server drops the cluster's TLS server name
     } else {
       await this.route(client, host, hello);
     }

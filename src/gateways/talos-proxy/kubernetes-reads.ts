@@ -13,7 +13,7 @@ import { PROBLEM_CODES } from '../../platform/http/problem-codes';
 import { actorOf } from '../../platform/http/request-context';
 
 export interface KubernetesRead {
-  /** With the query. */
+  /** The path with its query. */
   readonly path: string;
   readonly accept: string;
   /** The name for the cluster's own audit log. */

@@ -21,7 +21,7 @@ const ENVIRONMENT = { ETCDCTL_API: '3' };
 const isThere = (program: string, args: readonly string[]): boolean =>
   spawnSync(program, args, { env: programEnvironment(ENVIRONMENT) }).status === 0;
 
-/** With etcd's own programs: `etcdutl`, or the `etcdctl` of before 3.6, restores the snapshot, and `etcd` starts from it. */
+/** Restores the snapshot with `etcdutl`, or `etcdctl` before 3.6, and starts `etcd` on it. */
 export class EtcdRestoreDrill extends RestoreDrill {
   private constructor(private readonly restorer: string) {
     super();

@@ -107,7 +107,7 @@ export class BullmqReconcileQueue extends ReconcileQueue {
   private async process(job: Job<Payload, void>, consume: (key: string) => Promise<void>): Promise<void> {
     const { key } = Payload.parse(job.data);
     if (job.name === 'wake') {
-      // While this job is active its deduplication id would swallow the next wake-up, which this very run asks for.
+      // Otherwise this job's deduplication ID would drop the wake-up that this run schedules.
       await job.removeDeduplicationKey();
     }
     await consume(key);

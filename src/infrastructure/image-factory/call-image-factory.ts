@@ -65,7 +65,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** fetch says "fetch failed" and hides the reason below. */
+/** `fetch failed` has its reason in the cause. */
 function reasonOf(error: unknown): string {
   const { cause } = error as { readonly cause?: unknown };
   const told = cause instanceof Error ? cause : error;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Schematics } from '../../reconcile/ports/schematics';
 import { callImageFactory, unavailable, type ImageFactoryOptions } from './call-image-factory';
 
-/** It becomes part of the name of an image. */
+/** Validated, because the ID becomes part of an image name. */
 const Registered = z.object({ id: z.string().regex(/^[0-9a-f]{64}$/) });
 
 export class HttpSchematics extends Schematics {

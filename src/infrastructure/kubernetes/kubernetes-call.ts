@@ -6,7 +6,7 @@ import { MachineAgent } from './machine-agent';
 export interface KubernetesTarget {
   readonly host: string;
   readonly port: number;
-  /** With the CA of the Kubernetes API. */
+  /** Includes the CA of the Kubernetes API. */
   readonly identity: ClientIdentity;
 }
 

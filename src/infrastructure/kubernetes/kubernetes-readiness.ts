@@ -1,6 +1,6 @@
 import { callKubernetes, type KubernetesTarget } from './kubernetes-call';
 
-/** Whether the Kubernetes API at this very machine says that it is ready; any failure is a no. */
+/** Whether this machine's API server is ready. Any failure counts as not ready. */
 export async function isKubernetesReady(target: KubernetesTarget, deadline: number): Promise<boolean> {
   try {
     const { status, body } = await callKubernetes(target, { method: 'GET', path: '/readyz' }, deadline);

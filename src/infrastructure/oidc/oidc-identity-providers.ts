@@ -14,7 +14,7 @@ import { personOf } from './person-of';
 const TIMEOUT_S = 10;
 const KEEP_MS = 3_600_000;
 const DEVICE_GRANT = 'urn:ietf:params:oauth:grant-type:device_code';
-/** Where the issuer does not say (RFC 8628). */
+/** The default poll interval of RFC 8628. */
 const DEVICE_INTERVAL_S = 5;
 const UNCONFIRMED: ReadonlyMap<string, Unconfirmed> = new Map([
   ['authorization_pending', 'pending'],

@@ -9,7 +9,7 @@ import { CertificateAuthority, type LeafRequest } from './certificate-authority'
 import { toStandardLabel } from './pem-labels';
 import { x509 } from './webcrypto';
 
-/** As in Talos, which renews after half of it. */
+/** The same lifetime as in Talos, which renews halfway. */
 const TTL_MS = 24 * 3_600_000;
 const SUBJECT_ALT_NAME = '2.5.29.17';
 

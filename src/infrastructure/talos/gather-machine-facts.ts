@@ -71,7 +71,7 @@ export async function gatherMachineFacts(
   return facts;
 }
 
-/** Not while the machine boots, when its list of extensions can still be empty. */
+/** Skipped during boot, when the list of extensions can still be empty. */
 function rememberBoot(connection: TalosConnection, facts: Gathered): void {
   if (facts.stage === 'running' && FIXED_FACTS.every((name) => facts[name] !== undefined)) {
     factsOfBoot.set(connection, Object.fromEntries(FIXED_FACTS.map((name) => [name, facts[name]])));
@@ -222,7 +222,7 @@ async function etcd({ machine }: TalosConnection, deadline: number): Promise<Gat
 /** etcd repeats the alarms of all members here; those count only for the member that raised them. */
 const ownErrors = ({ errors }: EtcdMemberStatus): string[] => errors.filter((e) => !/^\s*memberID:/i.test(e));
 
-/** By its number when a newer Talos raises one that the contract does not know. */
+/** Falls back to the number for an unknown alarm type. */
 const alarmName = (alarm: number): string => EtcdMemberAlarm_AlarmType[alarm] ?? String(alarm);
 
 /** As etcdctl and talosctl print member ids. */

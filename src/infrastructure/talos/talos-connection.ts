@@ -16,7 +16,7 @@ import { ImageServiceClient, LifecycleServiceClient } from '../../generated/prot
 import { MachineServiceClient } from '../../generated/proto/talos/machine/machine';
 import { linkProxyFor, splitEndpoint } from '../../platform/network/machine-dialer';
 
-/** What Talos itself allows in both directions. */
+/** Talos's message size limit in both directions. */
 const MESSAGE_BYTES = 32 * 1024 * 1024;
 
 /**
@@ -72,7 +72,7 @@ function routeTo(endpoint: string): Route {
   if (proxy === undefined) {
     return { target: endpoint, options: {} };
   }
-  // It would print a plain-text line for every attempt to reach a machine that is down.
+  // grpc-js would otherwise log every failed connection attempt as plain text.
   setLogVerbosity(logVerbosity.NONE);
   const options = {
     'grpc.http_connect_target': `dns:${endpoint}`,
@@ -81,7 +81,7 @@ function routeTo(endpoint: string): Route {
   return { target: `dns:${proxy.address}`, options };
 }
 
-/** What a call needs of the definition of a unary method in a generated service. */
+/** The parts of a generated unary method that a call needs. */
 export type UnaryMethod<Req, Res> = Pick<
   MethodDefinition<Req, Res>,
   'path' | 'requestSerialize' | 'responseDeserialize'

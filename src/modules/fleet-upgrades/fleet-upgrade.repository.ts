@@ -44,7 +44,7 @@ export abstract class FleetUpgradeRepository {
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<FleetUpgradeRow>>;
   /** @throws FLEET_UPGRADE_NOT_FOUND */
   abstract get(tx: TenantTx, id: string): Promise<FleetUpgradeRow>;
-  /** In their order. */
+  /** Lists the clusters in rollout order. */
   abstract clusters(
     tx: TenantTx,
     id: string,

@@ -31,7 +31,7 @@ export interface DeviceLogin {
   readonly intervalSeconds: number;
 }
 
-/** What an issuer says until the user has confirmed the code. */
+/** The issuer's responses before the user confirms the code. */
 export type Unconfirmed = 'pending' | 'slow-down';
 
 /** The OpenID Connect issuers of the installation. */

@@ -65,7 +65,7 @@ export abstract class OperationRepository {
     clusterId: string,
     kind: OperationKind,
   ): Promise<OperationRow | undefined>;
-  /** Pending and Running ones of those kinds become Superseded; answers their ids. */
+  /** Marks pending and running operations of those kinds as Superseded, and returns their IDs. */
   abstract supersede(
     tx: TenantTx,
     clusterId: string,

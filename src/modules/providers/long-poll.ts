@@ -33,7 +33,7 @@ export async function longPoll<T>(
   }
 }
 
-/** Remembers a ring that comes while nobody waits. */
+/** A wake-up signal that is remembered if no caller is waiting. */
 class Bell {
   private rung = false;
   private wake: () => void = () => undefined;

@@ -29,7 +29,7 @@ export class VersionRules {
     return { catalogue, policy, managed, now: new Date() };
   }
 
-  /** For a cluster as its template wants it. */
+  /** The version rules that apply to a cluster spec. */
   contextForSpec(tenantId: string, spec: ClusterSpec): Promise<VersionContext> {
     const { source } = spec.controlPlane;
     const isOurs = source.kind === 'managed';

@@ -33,7 +33,7 @@ export const WATCHED_KINDS = [
 ] as const;
 export type WatchedKind = (typeof WATCHED_KINDS)[number];
 
-/** Who may list a kind may watch it. */
+/** Watching a kind needs its list permission. */
 export const ACCESS_OF_KIND: Readonly<Record<WatchedKind, AccessKey>> = {
   Cluster: { resource: 'cluster', verb: 'list' },
   ClusterMachine: { resource: 'cluster-machine', verb: 'list' },

@@ -242,7 +242,7 @@ export const ConfigSchema = z.object({
     .describe('`fatal`, `error`, `warn`, `info`, `debug`, `trace` or `silent`.'),
 });
 
-/** What may stand in the environment; `.env.example` shows each of them. */
+/** All supported environment variables. `.env.example` shows each. */
 export const CONFIG_KEYS: readonly string[] = Object.keys(ConfigSchema.shape);
 
 export type ConfigValues = z.output<typeof ConfigSchema>;

@@ -17,7 +17,7 @@ const OidcIssuer = z.strictObject({
   /** An issuer serves platform operators or tenant users, never both. */
   realm: z.enum(['platform', 'tenants']).default('tenants'),
   scopes: z.string().default('openid email profile'),
-  /** With `email` each person is a group of one. */
+  /** The claim with the user's groups. With `email`, each user is their own group. */
   groupsClaim: z.string().default('groups'),
 });
 export type OidcIssuer = z.output<typeof OidcIssuer>;

@@ -30,7 +30,7 @@ export function fromFramework(error: unknown): unknown {
     return new DomainError('invalid', known, '');
   }
   if (status !== undefined && status >= 400 && status < 500) {
-    // JSON.parse's own message quotes the caller's text back to the caller and nobody else.
+    // JSON.parse's message is safe to return: it quotes only the caller's own text.
     const malformed = error instanceof SyntaxError || /JSON/.test(error.message);
     return new DomainError('invalid', malformed ? 'BODY_MALFORMED' : 'REQUEST_MALFORMED', error.message);
   }

@@ -41,14 +41,14 @@ export interface RouteDeclaration {
   readonly status: number;
   /** Absent = no body. */
   readonly response?: z.ZodType;
-  /** Further successful answers; undefined = no body. */
+  /** Other success responses; undefined means no body. */
   readonly alternatives?: Readonly<Record<number, z.ZodType | undefined>>;
   readonly contentType?: string;
   /** The answer holds a secret: never kept in plain text for replays, and never compressed. */
   readonly secret?: boolean;
-  /** Answers an ETag and obeys If-Match. */
+  /** Returns an ETag and honors If-Match. */
   readonly etag?: boolean;
-  /** Request headers of this route alone, with what they say. */
+  /** Route-specific request headers, with descriptions. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 

@@ -12,7 +12,7 @@ import { DerivedKeys } from '../http/derived-keys';
 export const DIALER_PURPOSE = 'link-dialer';
 export const LINK_STATE_HEADER = 'quorate-link-state';
 const STATE_TIMEOUT_MS = 2_000;
-/** With the default, one read from a socket is more than the other side of a pipe takes at once. */
+/** The default buffer is smaller than one socket read, which stalls a pipe. */
 export const SOCKET_BUFFER_BYTES = 256 * 1024;
 
 export interface Target {

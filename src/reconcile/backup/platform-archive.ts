@@ -93,7 +93,7 @@ export class PlatformArchive {
   /** Reads it to its end. */
   async verify(id: string, signal?: AbortSignal): Promise<void> {
     for await (const _ of this.read(id)) {
-      // Only that it can be read counts.
+      // Only check that it can be read.
       signal?.throwIfAborted();
     }
   }

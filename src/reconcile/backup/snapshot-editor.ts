@@ -11,7 +11,7 @@ interface Range {
 }
 
 export interface SnapshotEdit {
-  /** Of the original database, without its hash. */
+  /** The size of the original database, without its hash. */
   readonly length: number;
   readonly overwrite: readonly Range[];
   readonly append: readonly Buffer[];

@@ -1,7 +1,7 @@
 export interface Affiliate {
-  /** Equals the machine's node identity while it lives. */
+  /** The affiliate ID, which equals the machine's node identity. */
   readonly id: string;
-  /** From its own record; the affiliate's id when the record is empty or cannot be read. */
+  /** The node ID in the record, or the affiliate ID if the record is empty or unreadable. */
   readonly nodeId: string;
   readonly hostname?: string;
 }
@@ -13,6 +13,6 @@ export abstract class Discovery {
    * @throws DomainError `unavailable` DISCOVERY_UNAVAILABLE.
    */
   abstract list(discoveryClusterId: string, secret: string): Promise<readonly Affiliate[]>;
-  /** Idempotent. A living machine publishes itself again within 15 minutes. */
+  /** Idempotent. A running machine republishes its record within 15 minutes. */
   abstract delete(discoveryClusterId: string, affiliateId: string): Promise<void>;
 }

@@ -19,7 +19,7 @@ export interface TalosTarget {
   readonly expectsMaintenance?: boolean;
 }
 
-/** Its own cluster's certificates are needed; only a first config is sent to a machine without them. */
+/** A target with its cluster's credentials, which every call but a first config needs. */
 export type ConfiguredTarget = TalosTarget & { readonly secrets: SecretsBundle };
 
 export interface ConfigVerdict {
@@ -40,7 +40,7 @@ export interface ResetOptions {
 }
 
 export interface TalosUpgrade {
-  /** What the machine runs now, without v; the client refuses to send a managed one down. */
+  /** The running version, without v. The client refuses to downgrade a managed machine. */
   readonly observed: string;
   /** Without v. */
   readonly target: string;

@@ -118,7 +118,7 @@ export class ApiKubelet {
       const isOutdated =
         mirrorHash(pod) !== undefined && !mirrors.some((one) => mirrorHash(one) === mirrorHash(pod));
       if (deletionGracePeriodSeconds === 0) {
-        return; // Only finalizers hold it.
+        return; // The pod is waiting only for finalizers.
       }
       if (deletionTimestamp !== undefined || isOutdated) {
         await api.call('DELETE', path, { gracePeriodSeconds: 0, preconditions: { uid } });

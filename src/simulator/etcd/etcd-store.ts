@@ -18,13 +18,13 @@ export interface EtcdStore {
   get(key: string): Promise<{ value: string; modRevision: number } | undefined>;
   /** Items in key order, and the revision of the whole store at which they were read. */
   list(prefix: string): Promise<{ items: EtcdItem[]; revision: number }>;
-  /** Answers the new revision. Expected revision 0: the key must not exist. Throws EtcdConflictError. */
+  /** Returns the new revision. Expected revision 0: the key must not exist. Throws EtcdConflictError. */
   put(key: string, value: string, expectedModRevision?: number): Promise<number>;
-  /** Answers the revision of the deletion, or undefined when there was no such key. Throws EtcdConflictError. */
+  /** Returns the revision of the deletion, or undefined for a missing key. Throws EtcdConflictError. */
   delete(key: string, expectedModRevision?: number): Promise<number | undefined>;
   /**
-   * Calls `onEvent` for every event with modRevision >= fromRevision (0: only new ones), in order. Answers how to end
-   * it. Throws EtcdCompactedError when the events of that revision are no longer kept: list again.
+   * Calls `onEvent` in order for each event with modRevision >= fromRevision (0: only new ones). Returns a cancel function.
+   * Throws EtcdCompactedError if that revision was compacted.
    */
   watch(prefix: string, fromRevision: number, onEvent: (event: EtcdEvent) => void): Promise<() => void>;
 }

@@ -16,7 +16,7 @@ export function restoreSnapshot(etcd: string, seat: EtcdSeat, snapshotFile: stri
   if (tool === undefined) {
     return false;
   }
-  // It makes the directory itself.
+  // The tool creates the directory itself.
   rmSync(seat.dataDir, { recursive: true, force: true });
   const url = peerUrl(seat);
   const args = [

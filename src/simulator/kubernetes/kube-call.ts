@@ -1,4 +1,4 @@
-/** One request to the API server: what was asked, by whom, with which body; and the ways to answer it. */
+/** One API server request, with helpers to respond. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';

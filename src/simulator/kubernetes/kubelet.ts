@@ -22,7 +22,7 @@ export interface Kubelet {
 }
 
 const HEARTBEAT_MS = 10_000;
-/** Until etcd takes the first registration. */
+/** Retry delay until the first registration succeeds. */
 const RETRY_MS = 500;
 
 const isNotFound = (error: unknown): boolean => error instanceof StatusError && error.reason === 'NotFound';

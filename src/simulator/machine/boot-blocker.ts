@@ -4,7 +4,7 @@ import { fieldAt, listAt } from '../kubernetes/kube-object';
 
 export interface BootBlocker {
   readonly cause: 'time' | 'registry';
-  /** Of the services that cannot start. */
+  /** The state of the services that cannot start. */
   readonly state: 'Waiting' | 'Preparing';
   readonly message: string;
 }

@@ -117,7 +117,7 @@ export class KubeServices {
     return this.pods.get(name)?.output ?? [];
   }
 
-  /** As they would be created in a new cluster now. */
+  /** Renders the current bootstrap manifests. */
   manifests(): Manifests {
     return this.backend?.manifests(this.config) ?? {};
   }

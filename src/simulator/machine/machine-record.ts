@@ -33,7 +33,7 @@ export interface MachineRecord {
   keySlots?: readonly Readonly<Record<'volume' | 'endpoint' | 'sealed' | 'digest', string>>[];
   readonly ports: MachinePorts;
   readonly createdAt: string;
-  /** What the installer wrote to the disk; absent before. */
+  /** The installed Talos version; absent before installation. */
   installedVersion?: string;
   /** The installed image's schematic; '' if not from a factory. */
   installedSchematic?: string;
@@ -44,7 +44,7 @@ export interface MachineRecord {
   diskWiped: boolean;
   /** The META partition, by key. */
   meta?: Readonly<Record<number, string>>;
-  /** Lives on STATE. */
+  /** Stored on the STATE partition. */
   nodeId?: string;
 }
 

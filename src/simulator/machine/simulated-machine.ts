@@ -33,7 +33,7 @@ const BOOT_RETRY_MS = 2_000;
 export class SimulatedMachine implements Machine {
   stage: Stage = 'booting';
   fault: Fault = NO_FAULT;
-  /** As the kernel makes one at every boot. */
+  /** Changes on every boot. */
   bootId = randomUUID();
   /** The config it runs on; absent in maintenance mode. */
   config: NodeConfig | undefined;
@@ -195,7 +195,7 @@ export class SimulatedMachine implements Machine {
     );
   }
 
-  /** After the time that firmware and kernel take. */
+  /** Powers on after the simulated boot delay. */
   async powerOnAgain(): Promise<void> {
     this.stage = 'rebooting';
     await new Promise((resolve) => setTimeout(resolve, this.world.latencyMs));
@@ -213,7 +213,7 @@ export class SimulatedMachine implements Machine {
     installMachine(this, config);
   }
 
-  /** Whether the change can be made on the running machine. */
+  /** Whether the change needs a reboot. */
   wantsReboot(next: NodeConfig): boolean {
     return this.config === undefined || needsReboot(this.config.text, next.text);
   }

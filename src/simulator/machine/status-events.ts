@@ -12,7 +12,7 @@ export async function* statusEvents(
   gone: AbortSignal,
 ): AsyncGenerator<Event> {
   const look = async (): Promise<Buffer> => Buffer.from((await machineStatus(machine))[0]?.proto ?? []);
-  // An empty one says that the stream has begun.
+  // An empty event marks the start of the stream.
   yield { metadata: undefined, data: undefined, id: '', actorId: '' };
   let told = withPast ? undefined : await look();
   for (let count = 1; !gone.aborted; await pause(LOOK_EVERY_MS, gone).catch(() => undefined)) {

@@ -36,7 +36,7 @@ export interface LibvirtProviderOptions {
   readonly site: string;
   /** A libvirt network with DHCP. */
   readonly network: string;
-  /** For the disks. */
+  /** The directory for disks. */
   readonly directory: string;
   /** New machines connect by SideroLink. */
   readonly link?: boolean;

@@ -102,7 +102,7 @@ function planControlPlane(
   return joinContributions([first, ...queued]);
 }
 
-/** Its API server is down, or it is the machine in flight. The config may be its cure, and takes nothing else down. */
+/** Its API server is already down or restarting, so a new config disrupts nothing more and may fix it. */
 const isDisrupted = ({ facts, kubernetes: { sent }, configChange }: MachineView): boolean =>
   facts?.kubernetesReady !== true ||
   configChange !== undefined ||

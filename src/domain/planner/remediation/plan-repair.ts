@@ -103,7 +103,7 @@ function applies(action: RepairAction, machine: MachineView): boolean {
   const { facts, power } = machine;
   const isStopped = confirmedPower(machine) === 'stopped';
   switch (action) {
-    // Of the services that matter, Talos lets its API restart only the kubelet.
+    // The kubelet is the only relevant service that the Talos API can restart.
     case 'RestartKubelet':
       return (
         facts?.stage === 'running' &&

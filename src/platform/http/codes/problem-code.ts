@@ -3,7 +3,7 @@ export interface ProblemCode {
   readonly title: string;
   /** The same request may succeed later without any change to it. */
   readonly retryable?: boolean;
-  /** What to do now. */
+  /** The suggested fix. */
   readonly help: string;
 }
 
