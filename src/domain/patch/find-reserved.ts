@@ -36,7 +36,10 @@ export function findReservedOrRepeated(
 
 /** For a part of a document, with the policy of its `field`. */
 export const findReservedBelow = (node: YamlNode, policy: FieldPolicy, field: string): Touched[] =>
-  walk(node, policy, field, node.at).filter(isChange);
+  findReservedOrRepeatedBelow(node, policy, field).filter(isChange);
+
+export const findReservedOrRepeatedBelow = (node: YamlNode, policy: FieldPolicy, field: string): Touched[] =>
+  walk(node, policy, field, node.at);
 
 const withoutIdentity = (document: YamlNode): YamlNode =>
   document.kind === 'map'

@@ -1,12 +1,12 @@
 /** Decides where each field of a patch goes in a managed cluster: to the control plane, to workers, or nowhere. */
-import { Document, isMap, isScalar, isSeq, Scalar, type Node, type YAMLMap } from 'yaml';
+import type { Document, Scalar, YAMLMap } from 'yaml';
 import { DOCUMENT_KINDS } from '../../machine-config/schema/document-kinds';
 import { limited, OPEN, policyOf, reserved, rows, type PolicyRow } from '../../patch/field-policy';
-import type { Touched } from '../../patch/find-reserved';
+import { findReservedOrRepeatedBelow, type Touched } from '../../patch/find-reserved';
 import { reservedFor } from '../../patch/reserved-fields';
-import { resolveFilePath } from '../resolve-file-path';
-import { createNode, parseEditable, printEditable, textOfNode } from './editable-yaml';
+import { createNode, textOfNode } from './editable-yaml';
 import { partitionPatch, type Partition } from './partition-patch';
+import { inlined, readEntry } from './patch-entry';
 
 export interface ConversionNote {
   readonly action: 'dropped' | 'moved' | 'changed';
@@ -25,6 +25,8 @@ const LOAD_BALANCER_LABEL = 'node.kubernetes.io/exclude-from-external-load-balan
 const OF_MACHINE = policyOf(
   [
     ['cluster', NOT_FOR_WORKERS],
+    // Each kubelet derives its DNS settings from these.
+    ...rows('cluster.network', 'dnsDomain podSubnets serviceSubnets', OPEN),
     ...rows('machine', 'controlPlane features.kubernetesTalosAPIAccess', NOT_FOR_WORKERS),
     ...rows('machine.network.interfaces', 'vip vlans.vip', VIP),
     [['machine', 'nodeLabels', LOAD_BALANCER_LABEL], NOT_DELETED],
@@ -78,7 +80,7 @@ export class PatchConverter {
       lost,
       '',
     );
-    const shared = partitionPatch(hosted.allowed, OF_CLUSTER);
+    const shared = partitionPatch(hosted.allowed, OF_CLUSTER, findReservedOrRepeatedBelow);
     if (shared.allowed.length > 0) {
       this.notes.push({
         action: 'moved',
@@ -126,7 +128,7 @@ export class PatchConverter {
 
   private forWorkers(documents: readonly Document[]): Partition<Document> {
     const permitted = partitionPatch(documents, WORKER);
-    const useful = partitionPatch(permitted.allowed, OF_MACHINE);
+    const useful = partitionPatch(permitted.allowed, OF_MACHINE, findReservedOrRepeatedBelow);
     return { ...useful, reasons: [...permitted.reasons, ...useful.reasons] };
   }
 
@@ -150,16 +152,7 @@ export class PatchConverter {
   }
 
   private read(entry: YAMLMap): Document[] {
-    const inline = entry.get('inline', true) as Node | undefined;
-    if (isMap(inline) || isSeq(inline)) {
-      const isStream = isSeq(inline) && !inline.items.some((item) => isMap(item) && item.has('op'));
-      return (isStream ? (inline.items as Node[]) : [inline]).map(
-        (node) => new Document(node.clone(), { schema: 'failsafe' }),
-      );
-    }
-    const file = resolveFilePath(textOfNode(entry.get('file')), Infinity);
-    const text = file.kind === 'inside' ? (this.files.get(file.path) ?? '') : textOfNode(inline);
-    return parseEditable(text).filter(({ contents }) => !isScalar(contents));
+    return readEntry(entry, this.files);
   }
 }
 
@@ -167,18 +160,3 @@ const covers = (outer: Touched, inner: Touched): boolean => `${inner.field}.`.st
 
 const rewritten = (entry: YAMLMap, { allowed, reasons }: Partition<Document>): YAMLMap[] =>
   reasons.length === 0 ? [entry] : inlined(entry, allowed);
-
-/** A file may be shared with other templates, so a part of it goes into the template instead. */
-function inlined(entry: YAMLMap, documents: readonly Document[]): YAMLMap[] {
-  if (documents.length === 0) {
-    return [];
-  }
-  const copy = Object.assign(entry.clone() as YAMLMap, { flow: false });
-  if (!copy.has('name') && copy.has('file')) {
-    copy.set('name', copy.get('file', true));
-  }
-  copy.delete('file');
-  const text = Object.assign(new Scalar(printEditable(documents)), { type: Scalar.BLOCK_LITERAL });
-  copy.set('inline', isMap(entry.get('inline')) ? documents[0]?.contents : text);
-  return [copy];
-}

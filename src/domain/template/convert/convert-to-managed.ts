@@ -1,5 +1,6 @@
 /** Rewrites a template for a managed control plane. It edits the YAML in place, so comments and order survive. */
 import { Document, isMap, isSeq, Pair, type YAMLMap } from 'yaml';
+import { isKnownContract, talosContract } from '../../machine-config/talos-contract';
 import type { Violation } from '../../shared/errors';
 import { SIZE_TIERS } from '../../tiers/size-tiers';
 import { Report } from '../../yaml/report';
@@ -8,7 +9,10 @@ import { collectFiles } from '../collect-files';
 import { parseTemplate, type TemplateInput } from '../parse-template';
 import { DEFAULT_SIZE, EXCLUDED } from '../read-managed';
 import { PatchConverter, type ConversionNote } from './convert-patches';
+import { dedupeExemptions } from './dedupe-exemptions';
 import { createNode, itemsAt, parseEditable, printEditable, setItems, textOfNode } from './editable-yaml';
+import { moveKernelArgs } from './move-kernel-args';
+import { patchesOf } from './patch-entry';
 
 export interface ManagedOptions {
   readonly provider?: string | undefined;
@@ -47,7 +51,6 @@ export function convertToManaged(input: TemplateInput, options: ManagedOptions):
   return { template, notes: converter.notes, violations: [...violations] };
 }
 
-const patchesOf = (document: YAMLMap): YAMLMap[] => itemsAt(document, 'patches').filter(isMap);
 const nameOf = (document: YAMLMap): string => textOfNode(document.get('name'));
 const machinesOf = (set: YAMLMap): string[] =>
   itemsAt(set, 'machines').map((id) => textOfNode(id).toLowerCase());
@@ -57,11 +60,13 @@ const sizeOf = (set: YAMLMap): number =>
 class TemplateConverter {
   readonly notes: ConversionNote[] = [];
   private documents: Document[];
+  private readonly files: ReadonlyMap<string, string>;
   private readonly patches: PatchConverter;
 
   constructor({ text, files = {} }: TemplateInput) {
     this.documents = parseEditable(text);
-    this.patches = new PatchConverter(collectFiles(files, new Report()), this.notes);
+    this.files = collectFiles(files, new Report());
+    this.patches = new PatchConverter(this.files, this.notes);
   }
 
   convert(options: ManagedOptions): string {
@@ -77,6 +82,7 @@ class TemplateConverter {
       );
     }
     for (const controlPlane of this.ofKind('ControlPlane')) {
+      this.dropUnlisted(controlPlane, ids);
       setManaged(controlPlane, options);
       this.convertControlPlane(
         controlPlane,
@@ -84,7 +90,39 @@ class TemplateConverter {
       );
     }
     this.ofKind('Cluster').forEach((cluster) => this.convertCluster(cluster));
+    this.notes.push(
+      ...dedupeExemptions([...this.ofKind('Cluster'), ...this.ofKind('ControlPlane')], this.files),
+    );
+    this.convertKernelArgs();
     return printEditable(this.documents);
+  }
+
+  /** In a half-converted template, unlisted machines are the former control plane and stay for now. */
+  private dropUnlisted(controlPlane: YAMLMap, workerIds: ReadonlySet<string>): void {
+    if (!controlPlane.has('machines') && !controlPlane.has('machineClass')) {
+      return;
+    }
+    const listed = new Set([...workerIds, ...machinesOf(controlPlane)]);
+    for (const machine of this.ofKind('Machine').filter((one) => !listed.has(nameOf(one).toLowerCase()))) {
+      this.dropMachine(machine, 'no machine set lists it');
+    }
+  }
+
+  private dropMachine(machine: YAMLMap, reason: string): void {
+    this.documents = this.documents.filter(({ contents }) => contents !== machine);
+    this.notes.push({ action: 'dropped', path: `Machine[${nameOf(machine)}]`, reason });
+  }
+
+  private convertKernelArgs(): void {
+    const version = textOfNode(this.ofKind('Cluster')[0]?.getIn(['talos', 'version'])).replace(/^v/, '');
+    if (!isKnownContract(version) || talosContract(version) < 12) {
+      return;
+    }
+    const machines = new Map(this.ofKind('Machine').map((one) => [nameOf(one).toLowerCase(), one]));
+    for (const set of this.ofKind('Workers')) {
+      const own = machinesOf(set).flatMap((id) => machines.get(id) ?? []);
+      this.notes.push(...moveKernelArgs(set, own, this.files));
+    }
   }
 
   private convertControlPlane(controlPlane: YAMLMap, machines: readonly YAMLMap[]): void {
@@ -143,8 +181,7 @@ class TemplateConverter {
       parts.flatMap(({ workers }) => workers),
     );
     if (!becomesWorker) {
-      this.documents = this.documents.filter(({ contents }) => contents !== machine);
-      this.notes.push({ action: 'dropped', path, reason: PLATFORM_MACHINES });
+      this.dropMachine(machine, PLATFORM_MACHINES);
     }
     return parts.flatMap(({ hosted }) => hosted);
   }
@@ -167,7 +204,7 @@ class TemplateConverter {
       // A set's own list replaces the cluster's.
       for (const pair of images.filter(({ key }) => !isSeq(set.get(textOfNode(key))))) {
         set.delete(textOfNode(pair.key));
-        set.items.push(pair);
+        set.items.push(pair.clone());
       }
       setItems(set, 'patches', [...moved, ...patchesOf(set)]);
     }

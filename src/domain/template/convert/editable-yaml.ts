@@ -43,9 +43,25 @@ export function parseEditable(text: string): Document[] {
         },
       });
       visit(document, { Map: (_, map) => void (map.items = withoutMergeKeys(map)) });
+      visit(document, { Pair: (_, { value }) => attachFirstComment(value) });
       return document;
     },
   );
+}
+
+/** The parser gives the comment above a first item to the collection, but it must move with the item. */
+function attachFirstComment(node: unknown): void {
+  if (isCollection(node) && node.flow !== true) {
+    const first = isMap(node) ? node.items[0]?.key : node.items[0];
+    if (isNode(first)) {
+      prependComments(first, node.commentBefore);
+      node.commentBefore = null;
+    }
+  }
+}
+
+export function prependComments(node: Node, ...comments: (string | null | undefined)[]): void {
+  node.commentBefore = [...comments, node.commentBefore].filter(Boolean).join('\n') || null;
 }
 
 function withoutMergeKeys(map: YAMLMap): Pair[] {

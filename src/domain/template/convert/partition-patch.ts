@@ -15,6 +15,14 @@ export interface Partition<T> {
   readonly reasons: Touched[];
 }
 
+type Finder = typeof findReservedBelow;
+
+interface Scope {
+  readonly policy: FieldPolicy;
+  readonly field: string;
+  readonly find: Finder;
+}
+
 const NOWHERE = { file: '', line: 1, column: 1 };
 const treeOf = (node: unknown): YamlNode =>
   new TreeBuilder(() => NOWHERE, new Report()).build(isNode(node) ? node : null, 0);
@@ -31,16 +39,26 @@ function wrapped<T, U>(parts: readonly Partition<T>[], wrap: (items: T[]) => U[]
   };
 }
 
-export function partitionPatch(documents: readonly Document[], policy: FieldPolicy): Partition<Document> {
+/** By default, a field that repeats a platform value is allowed. */
+export function partitionPatch(
+  documents: readonly Document[],
+  policy: FieldPolicy,
+  find: Finder = findReservedBelow,
+): Partition<Document> {
   const parts = documents.map((document) =>
-    wrapped([ofDocument(document.contents, policy)], ([contents]) => [
+    wrapped([ofDocument(document.contents, policy, find)], ([contents]) => [
       Object.assign(document.clone(), { contents }),
     ]),
   );
-  return wrapped(parts, (all) => all);
+  const { allowed, rest, reasons } = wrapped(parts, (all) => all);
+  return { allowed: reasons.length === 0 ? allowed : allowed.filter(hasSettings), rest, reasons };
 }
 
-function ofDocument(root: Node | null, policy: FieldPolicy): Partition<unknown> {
+/** `version: v1alpha1` alone changes nothing. */
+export const hasSettings = ({ contents }: Document): boolean =>
+  !isMap(contents) || contents.items.some(({ key }) => textOfNode(key) !== 'version');
+
+function ofDocument(root: Node | null, policy: FieldPolicy, find: Finder): Partition<unknown> {
   if (isSeq(root)) {
     const operations = root.items.map((item) => {
       const pointer = parsePointer(isMap(item) ? textOfNode(item.get('path')) : '') ?? [];
@@ -50,29 +68,30 @@ function ofDocument(root: Node | null, policy: FieldPolicy): Partition<unknown> 
   }
   const kind = isMap(root) ? textOfNode(root.get('kind')) : '';
   const own = kind === '' ? policy : stepInto(policy, kind);
+  const scope = { policy: own, field: kind, find };
   return kind !== '' && own.below.size > 0 && isMap(root) && !root.has('$patch')
-    ? ofMap(root, own, kind, ['apiVersion', 'kind', 'name'])
-    : ofNode(root, own, kind);
+    ? ofMap(root, scope, ['apiVersion', 'kind', 'name'])
+    : ofNode(root, scope);
 }
 
-function ofNode(node: unknown, policy: FieldPolicy, field: string): Partition<unknown> {
-  const reasons = findReservedBelow(treeOf(node), policy, field);
+function ofNode(node: unknown, scope: Scope): Partition<unknown> {
+  const { policy, field, find } = scope;
+  const reasons = find(treeOf(node), policy, field);
   if (reasons.length > 0 && isSeq(node) && (policy.below.size > 0 || policy.verdict.kind === 'limited')) {
     return wrapped(
-      node.items.map((item) => ofNode(item, policy, field)),
+      node.items.map((item) => ofNode(item, scope)),
       (items) => [withItems(node, items)],
     );
   }
   return reasons.length > 0 && isMap(node) && policy.below.size > 0 && !node.has('$patch')
-    ? ofMap(node, policy, field, [])
+    ? ofMap(node, scope, [])
     : whole(node, reasons);
 }
 
 /** Both sides keep the `identity` keys. */
 function ofMap(
   map: YAMLMap,
-  policy: FieldPolicy,
-  field: string,
+  { policy, field, find }: Scope,
   identity: readonly string[],
 ): Partition<unknown> {
   const shared = map.items.filter(({ key }) => identity.includes(textOfNode(key)));
@@ -81,7 +100,13 @@ function ofMap(
     .map(({ key, value }) => {
       const name = textOfNode(key);
       return wrapped(
-        [ofNode(value, stepInto(policy, name), field === '' ? name : `${field}.${name}`)],
+        [
+          ofNode(value, {
+            policy: stepInto(policy, name),
+            field: field === '' ? name : `${field}.${name}`,
+            find,
+          }),
+        ],
         ([part]) => [new Pair(key, part)],
       );
     });
