@@ -119,6 +119,23 @@ test('a reserved field points to convert, whose output is valid', async () => {
   expect(await validate('t.yaml')).toBe('valid');
 });
 
+test('a missing machine class does not hide the errors in patches', async () => {
+  write({
+    't.yaml': `${managedTemplate('classy')}---\nkind: Workers\nname: more\nmachineClass: {name: absent, size: 1}\npatches: [{file: p.yaml}]`,
+    'p.yaml': 'machine: {files: [{op: create, path: /etc/a, content: b}]}',
+  });
+  expect(await validate('t.yaml')).toMatch(/Machine class "absent" not found.*outside \/var/s);
+});
+
+test.each([
+  ['a Markdown fence', `\`\`\`yaml\n${managedTemplate('a')}\`\`\`\n`, 'Markdown code fence'],
+  ['full-width letters', managedTemplate('a').replace('Cluster', 'Ｃｌｕｓｔｅｒ'), 'Did you mean Cluster?'],
+  ['a misplaced size', `${managedTemplate('a')}size: 3\n`, 'inside machineClass'],
+])('the error explains %s', async (_, text, expected) => {
+  write({ 't.yaml': text });
+  expect(await validate('t.yaml')).toContain(expected);
+});
+
 describe('sizes', () => {
   test.each([
     [3000, VALID],

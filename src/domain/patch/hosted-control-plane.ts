@@ -29,7 +29,7 @@ const RESOURCES = reserved('it is determined by the control-plane size');
 const REGISTRATION = reserved('the platform manages how its machines join the cluster');
 const TALOS_API = reserved('pods cannot access the Talos API of platform machines');
 const KUBECONFIGS = reserved('kubeconfigs are issued by Quorate');
-const FLAG = reserved('flags that reference files or change trust settings are not allowed');
+const FLAG = reserved('this flag is not on the allowlist for managed control planes');
 const KEYS = reserved('the platform generates and stores the cluster keys');
 const CLOUD = reserved('platform machines do not run in the tenant’s cloud');
 

@@ -93,7 +93,7 @@ function checkKernelArgs(spec: ClusterSpec, report: Report): void {
   if (spec.kernelArgs !== undefined && usesClass) {
     const path = 'Cluster.kernelArgs';
     const reason = 'Cluster-level kernelArgs cannot be used when a set uses a machine class.';
-    const remedy = 'Set them on the sets that list machines, or on the machine class.';
+    const remedy = 'Move them to the sets that list machines.';
     report.refuse(report.locate(path), { path, code: 'KERNEL_ARGS_WITH_CLASS', reason, remedy });
   }
 }

@@ -81,7 +81,7 @@ function readCommon(fields: Fields, role: MachineSetSpec['role'], context: Templ
       'kernelArgs',
       'KERNEL_ARGS_WITH_CLASS',
       reason,
-      'Set them on the machine class, or list machines.',
+      'List the machines instead, or remove kernelArgs and boot them from an image with these arguments.',
     );
   }
   return { ...readMetadata(fields), ...overrides, patches: readPatches(fields, role, context) };

@@ -39,6 +39,7 @@ export const CONTROL_PLANE_FIELDS: Known = {
     name: 'Remove it; the control plane cannot be named.',
     updateStrategy: STRATEGY_HINT,
     deleteStrategy: STRATEGY_HINT,
+    size: 'Indent size so that it is inside machineClass or managed.',
     locked: LOCK_HINT,
   },
 };
@@ -51,6 +52,7 @@ export const WORKERS_FIELDS: Known = {
   hints: {
     ...KUBERNETES_HINTS,
     bootstrapSpec: 'Move bootstrapSpec to the ControlPlane document.',
+    size: 'Indent size so that it is inside machineClass.',
     managed: 'Only the control plane can be managed; workers are your own machines.',
     locked: LOCK_HINT,
   },

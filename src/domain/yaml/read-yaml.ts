@@ -133,6 +133,12 @@ function explain(fault: YAMLError, text: string): { reason: string; remedy: stri
     };
   }
   const line = lineAt(text, fault.pos[0]);
+  if (/^\s*```/.test(line)) {
+    return {
+      reason: 'This line is a Markdown code fence, not YAML.',
+      remedy: 'Remove the opening and closing ``` lines.',
+    };
+  }
   const templated = /\{\{|\{%|%\{|<%/.test(line);
   const remedy = templated
     ? TEMPLATING_REMEDY

@@ -1,7 +1,7 @@
 /** "Did you mean": the known word nearest to what was written, or nothing when none is near. */
 
 export function suggestKey(written: string, known: readonly string[]): string | undefined {
-  const lower = written.toLowerCase().replace(/[-_]/g, '');
+  const lower = written.normalize('NFKC').toLowerCase().replace(/[-_]/g, '');
   const sameButCase = known.find((key) => key.toLowerCase() === lower);
   if (sameButCase !== undefined) {
     return sameButCase;

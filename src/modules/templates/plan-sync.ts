@@ -244,7 +244,10 @@ export class SyncPlanner {
     }
   }
 
-  private async refuseUnknownClasses(tx: TenantTx, { spec, locate }: CompiledTemplate): Promise<void> {
+  private async refuseUnknownClasses(
+    tx: TenantTx,
+    { spec, locate, review }: ReviewedTemplate,
+  ): Promise<void> {
     const named = [spec.controlPlane, ...spec.workers].flatMap((set) =>
       set.source.kind === 'class' ? [{ set, className: set.source.className }] : [],
     );
@@ -256,13 +259,19 @@ export class SyncPlanner {
     const violations = unknown.map(({ set, className }) => {
       const path = `${setPath(set)}.machineClass.name`;
       const reason = `Machine class ${JSON.stringify(className)} not found.`;
-      const remedy = 'Create it (quorate machine-class create), or use an existing one.';
+      const remedy =
+        'Create it with quorate machine-class create NAME --selector LABELS, or use an existing one.';
       return { ...locate(path), path, code: 'MACHINE_CLASS_UNKNOWN', reason, remedy, missing: className };
     });
     const unlimited = named
       .filter(({ className }) => known.get(className) === 'provider')
       .flatMap(({ set }) => refuseUnlimited(set));
-    refuse([...violations, ...unlimited.map((v) => ({ ...locate(v.path), ...v }))], templateInvalid);
+    // Most templates from another installation name a missing class, which must not hide their other errors.
+    const others = violations.length > 0 ? [...review.images, ...review.configs] : [];
+    refuse(
+      [...violations, ...unlimited.map((v) => ({ ...locate(v.path), ...v })), ...others],
+      templateInvalid,
+    );
   }
 
   private async findAwaited(

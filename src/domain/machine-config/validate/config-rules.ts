@@ -123,8 +123,8 @@ function checkInstall(document: ConfigMap): Finding[] {
         finding(
           'machine.install.extraKernelArgs',
           'CONFIG_CONFLICT',
-          'cannot be used with grubUseUKICmdline',
-          'Put kernel arguments into the schematic.',
+          'cannot be used with grubUseUKICmdline, the default in clusters created with Talos 1.12 or later',
+          'Move the arguments to kernelArgs in the template, or set machine.install.grubUseUKICmdline to false.',
         ),
       ]
     : [];
