@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { FakeTerminal } from '../fakes/terminal';
+import { KubeconfigClient } from '../support/kubeconfig-client';
 import { Installation, READY_MS, until, type CloudMachine } from './support/installation';
 
 jest.setTimeout(READY_MS);
@@ -56,11 +57,25 @@ test('a value keeps its spelling', async () => {
   expect(await run('diff', template)).toMatch(/\+ +VERBOSE: "TRUE".*updateStrategy/s);
 });
 
-test('a worker with its own hostname is drained before it is removed', async () => {
+test('a worker with its own hostname is drained, and its Node is deleted', async () => {
   await sync(fixture('own-hostname-1'), 1);
   expect(await workers()).toMatchObject([{ hostname: 'storage-1' }]);
+  const client = new KubeconfigClient((await installation.cli('cluster', 'kubeconfig', 'orchard')).stdout);
+  const [node, pods] = ['/api/v1/nodes/storage-1', '/api/v1/namespaces/default/pods'];
+  const untilStatus = (route: string, status: number): Promise<unknown> =>
+    until(
+      `${status} for ${route}`,
+      READY_MS / 4,
+      async () => (await client.call('GET', route))?.status === status || undefined,
+    );
+  await untilStatus(node, 200);
+  const spec = { nodeName: 'storage-1', containers: [{ name: 'web', image: 'nginx' }] };
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec };
+  expect(await client.call('POST', pods, pod)).toMatchObject({ status: 201 });
   expect(await sync(fixture('own-hostname-2'), 0)).toMatch(/wiped and released: orchard-workers-/);
   expect(await shown('events')).toMatch(/drain/i);
+  await untilStatus(`${pods}/web`, 404);
+  await untilStatus(node, 404);
 });
 
 test('a wipe is announced, and --no-destroy refuses it', async () => {
