@@ -40,7 +40,7 @@ export function joinConfiguration(linkUrl: string, token: string, grpcTunnel = f
 }
 
 /**
- * An image that replaces a linked machine's own must link it again after a reset. With disk encryption the image is always
+ * A linked machine's new image needs the link arguments, to reconnect after a reset. With disk encryption the image is always
  * replaced, because the config cannot be read before the link is up.
  */
 export function withLinkArgs(

@@ -18,7 +18,7 @@ export interface UpgradeTarget {
   /** Without the leading v. */
   readonly version: string;
   readonly allowed: boolean;
-  /** Why not. */
+  /** Why this upgrade is refused. */
   readonly refusal?: UpgradeRemark;
   /** Warnings about this upgrade. */
   readonly warnings: readonly UpgradeRemark[];

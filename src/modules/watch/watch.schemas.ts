@@ -35,7 +35,7 @@ export const watchChanges = declareRoute({
   query: z.strictObject({
     kinds: kinds
       .optional()
-      .describe(`Comma-separated: ${WATCHED_KINDS.join(', ')}. Absent = all that the role may list.`),
+      .describe(`Comma-separated: ${WATCHED_KINDS.join(', ')}. Default: all kinds the role can list.`),
     begin: z
       .enum(['all', 'now'])
       .default('all')

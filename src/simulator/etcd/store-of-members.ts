@@ -23,7 +23,7 @@ export class StoreOfMembers implements EtcdStore {
     return this.onAny((store) => store.delete(key, expectedModRevision));
   }
 
-  /** Follows the cluster from member to member; nothing is lost or seen twice at a change. */
+  /** Watches keys across member failovers, without lost or duplicate events. */
   async watch(
     prefix: string,
     fromRevision: number,

@@ -3,7 +3,7 @@ import type { JsonObject } from './kube-object';
 import { groupVersionOf, RESOURCE_KINDS, REVIEW_KINDS, type ResourceKind } from './resource-kinds';
 
 const VERBS = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch'];
-/** How kubectl finds out that it may evict. */
+/** Advertises the eviction API to kubectl. */
 const EVICTION = {
   name: 'pods/eviction',
   singularName: '',

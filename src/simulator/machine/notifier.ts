@@ -27,7 +27,7 @@ export class Notifier {
   }
 }
 
-/** Ends early, and rejects, when the signal does. */
+/** Sleeps, and rejects if the signal aborts. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
   if (ms <= 0) {

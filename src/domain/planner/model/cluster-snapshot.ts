@@ -84,7 +84,7 @@ export interface RestoreView extends Hold {
   readonly begunAt?: Date;
   /** Hostnames of the old control plane, whose Nodes are still in the backup. */
   readonly formerNodes: readonly string[];
-  /** Of an automatic rebuild: the request of the lost machine, which is fenced before the restore begins. */
+  /** The request of the lost machine in an automatic rebuild. It is fenced before the restore begins. */
   readonly replaces?: string;
   /** The automatic rebuild that this restore took over from, as stored. It resumes if this one is refused. */
   readonly superseded?: object;
