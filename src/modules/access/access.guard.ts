@@ -65,7 +65,7 @@ export class AccessGuard implements CanActivate {
       const action = `${resource}.${verb}`;
       this.denials.note({ tenantId, actor: actorOf(principal), action, code, requestId: request.id });
     };
-    // The same bytes whether the tenant exists or not.
+    // The response is identical whether the tenant exists or not.
     if (decision === 'hidden' || tenant === undefined) {
       note('TENANT_NOT_FOUND');
       throw new DomainError(
@@ -98,7 +98,7 @@ export class AccessGuard implements CanActivate {
 const namedCluster = ({ params }: FastifyRequest): string | undefined =>
   ((params ?? {}) as { readonly cluster?: string }).cluster;
 
-/** `cluster/demo/machine/w1`: what the path names inside its tenant. */
+/** The object that the request path names within its tenant, such as `cluster/demo/machine/w1`. */
 const objectOf = ({ params }: FastifyRequest): string =>
   Object.entries((params ?? {}) as Readonly<Record<string, string>>)
     .filter(([name]) => name !== 'tenant')

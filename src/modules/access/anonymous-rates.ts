@@ -9,7 +9,7 @@ import type { Credential } from './credential';
 
 const now = (): number => performance.now();
 const ENTRIES = 20_000;
-/** Much longer than a bucket takes to refill. */
+/** How long a rate limit bucket is cached: much longer than it takes to refill. */
 const REMEMBERED_MS = 60_000;
 const TRUSTED_MS = 10 * 60_000;
 
@@ -27,7 +27,7 @@ export class AnonymousRates {
 
   constructor(private readonly config: Config) {}
 
-  /** For a route that asks for no credential. Throws RATE_LIMITED. */
+  /** Counts a request to a public route. Throws RATE_LIMITED. */
   countVisit(address: string, credential: Credential | undefined): void {
     const isTrusted = this.trusted.get(keyOf(credential)) !== undefined;
     if (this.config.values.REQUESTS_PER_SECOND > 0 && !isTrusted) {
@@ -38,7 +38,7 @@ export class AnonymousRates {
     }
   }
 
-  /** Throws RATE_LIMITED, or what `enter` throws. */
+  /** Runs the authentication `enter` under the rate limit. Throws RATE_LIMITED. */
   async admit<T>(address: string, credential: Credential | undefined, enter: () => Promise<T>): Promise<T> {
     if (this.config.values.REQUESTS_PER_SECOND === 0) {
       return enter();

@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 
 const PREFIXES = { token: 'qt_', support: 'qs_', browser: 'qb_', link: 'ql_', download: 'qd_' } as const;
 
-/** 256 random bits: not to be guessed, so a plain SHA-256 is enough at rest. */
+/** Generates a token of 256 random bits. It cannot be guessed, so storing a plain SHA-256 hash is safe. */
 export function newApiToken(kind: keyof typeof PREFIXES = 'token'): string {
   return PREFIXES[kind] + randomBytes(32).toString('base64url');
 }

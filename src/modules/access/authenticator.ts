@@ -21,7 +21,6 @@ export interface BrowserEntry {
 export class Authenticator {
   constructor(private readonly tokens: TokenLookupRepository) {}
 
-  /** Wrong, expired and revoked tokens get the same error. */
   async authenticate(token: Credential | undefined): Promise<Principal> {
     if (token === undefined) {
       throw new DomainError('unauthenticated', 'TOKEN_MISSING', '');
@@ -74,7 +73,7 @@ export class Authenticator {
     return stored.principal;
   }
 
-  /** A certificate acts as the token that it was issued to, while that is valid. */
+  /** Authenticates a client certificate as the token that it was issued to, which must still be valid. */
   async confirm(tokenId: string): Promise<Principal> {
     return this.admit(await this.tokens.findById(tokenId));
   }
@@ -87,7 +86,7 @@ export class Authenticator {
       throw new DomainError('unauthenticated', isSupport ? 'SUPPORT_SESSION_ENDED' : 'TOKEN_INVALID', '');
     }
     if (stored.principal.support !== undefined) {
-      return stored.principal; // the audit log records each use
+      return stored.principal; // the audit log records each use of a support session
     }
     if (stored.lastUsedAt === null || now - stored.lastUsedAt.getTime() > TOUCH_EVERY_MS) {
       await this.tokens.touch(stored.principal.tokenId, new Date(now));

@@ -1,4 +1,3 @@
-/** A request's credential: a bearer token or a session cookie. */
 import { Injectable } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { DomainError } from '../../domain/shared/errors';
@@ -8,11 +7,10 @@ import { SessionCookie } from './session-cookie';
 
 export interface BrowserCredential {
   readonly secret: string;
-  /** The support session to act in, if any. */
   readonly support: string | undefined;
 }
 
-/** A string is a token. */
+/** An API token (string) or a browser session. */
 export type Credential = string | BrowserCredential;
 
 const CSRF = 'csrf';
@@ -24,7 +22,7 @@ export class RequestCredentials {
     private readonly keys: DerivedKeys,
   ) {}
 
-  /** Throws CSRF_TOKEN_INVALID. */
+  /** Reads the bearer token or session cookie. Throws CSRF_TOKEN_INVALID. */
   read(request: FastifyRequest): Credential | undefined {
     const { authorization } = request.headers;
     if (authorization !== undefined) {

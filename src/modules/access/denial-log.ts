@@ -5,9 +5,8 @@ export interface Denial {
   /** The caller's tenant, the only one whose audit log gets the entry. */
   readonly tenantId: string;
   readonly actor: string;
-  /** `cluster.delete`. */
+  /** The denied action, such as `cluster.delete`. */
   readonly action: string;
-  /** Code of the problem. */
   readonly code: string;
   readonly requestId: string;
 }

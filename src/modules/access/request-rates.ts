@@ -4,11 +4,11 @@ import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
 import { Config } from '../../platform/config/config';
 
-/** Much longer than a bucket takes to refill. */
+/** How long a rate limit bucket is cached: much longer than it takes to refill. */
 const REMEMBERED_MS = 60_000;
 const BUCKETS = 20_000;
 
-/** `RateLimit-*`: how many requests are left at once, and seconds until there is one more. */
+/** The `RateLimit-*` headers: the requests left in the burst, and the seconds until one more is allowed. */
 export type RateHeaders = Readonly<Record<string, string>>;
 
 /** Per-tenant rate limits. Each replica counts separately. */
@@ -22,7 +22,7 @@ export class RequestRates {
 
   constructor(private readonly config: Config) {}
 
-  /** Throws RATE_LIMITED. `tell` gets the headers either way. */
+  /** Counts a request and passes the rate limit headers to `tell`, even when it throws RATE_LIMITED. */
   count(tenantId: string, routeClass: RouteClass, tell: (headers: RateHeaders) => void): void {
     const perSecond = this.config.values.REQUESTS_PER_SECOND;
     if (perSecond === 0) {

@@ -1,4 +1,3 @@
-/** The browser session cookie. */
 export class SessionCookie {
   readonly name: string;
   private readonly attributes: string;

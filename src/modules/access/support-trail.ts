@@ -7,7 +7,7 @@ import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 
 export interface SupportAct {
   readonly access: AccessKey;
-  /** `cluster/demo`. */
+  /** The target object, such as `cluster/demo`. */
   readonly object: string;
   readonly outcome: AuditEntry['outcome'];
   readonly requestId: string;

@@ -11,19 +11,19 @@ export interface StoredToken {
 
 export interface StoredBrowserSession {
   readonly id: string;
-  /** The expiry of the session or its token, whichever is first. */
+  /** When the session or its token expires, whichever is first. */
   readonly expiresAt: Date;
   readonly seenAt: Date;
   readonly token: StoredToken;
 }
 
-/** Finds a token before its tenant is known: a cross-tenant path, and the only one of authentication. */
+/** Finds a token before its tenant is known. This is the only cross-tenant lookup in authentication. */
 export abstract class TokenLookupRepository {
   abstract find(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined>;
   abstract findById(tokenId: string): Promise<StoredToken | undefined>;
   /** Finds a support session's token. It ends with the session, or with the operator's token. */
   abstract findSupport(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined>;
-  /** The same, for a session that this token opened. */
+  /** Like `findSupport`, but by session ID and the operator token that opened the session. */
   abstract findSupportOf(staffTokenId: string, sessionId: string): Promise<StoredToken | undefined>;
   /** Finds a browser session that was active since `seenSince`. */
   abstract findBrowser(

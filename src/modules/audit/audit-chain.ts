@@ -3,7 +3,7 @@ import { sortKeys } from '../../domain/shared/sort-keys';
 
 export interface AuditFacts {
   readonly tenantId: string;
-  /** 1 for the first row of a tenant, without a gap. */
+  /** The row's number in its tenant's log, from 1 and without gaps. */
   readonly seq: bigint;
   readonly at: Date;
   readonly actor: string;

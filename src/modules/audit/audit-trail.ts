@@ -4,7 +4,7 @@ import type { AuditHead, AuditRow } from './audit-chain';
 
 export interface AuditFilter {
   readonly from?: Date | undefined;
-  /** Exclusive. */
+  /** The end of the period, exclusive. */
   readonly to?: Date | undefined;
   readonly actor?: string | undefined;
   readonly action?: string | undefined;
@@ -12,11 +12,10 @@ export interface AuditFilter {
   readonly outcome?: string | undefined;
 }
 
-/** Reads what AuditLog wrote. */
 export abstract class AuditTrail {
-  /** Newest first. */
+  /** Lists audit rows, newest first. */
   abstract list(tx: TenantTx, filter: AuditFilter, page: PageRequest): Promise<Page<AuditRow>>;
-  /** Oldest first: at most `limit` rows that come after `seq`. */
+  /** Returns at most `limit` rows after `seq`, oldest first. */
   abstract after(tx: TenantTx, seq: bigint, limit: number): Promise<readonly AuditRow[]>;
   /** The separately stored chain head. */
   abstract head(tx: TenantTx): Promise<AuditHead>;

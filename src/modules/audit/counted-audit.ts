@@ -55,7 +55,7 @@ export class CountedAudit {
     rows.set(at, { ...kept, count: (rows.get(at)?.count ?? 0) + times });
   }
 
-  /** Never throws; failures are logged. */
+  /** Flushes the aggregated entries. Failures are logged, not thrown. */
   async write(): Promise<void> {
     const all = [...this.counted.values()].map((rows) => [...rows.values()]);
     this.counted.clear();

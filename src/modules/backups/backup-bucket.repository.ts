@@ -8,10 +8,10 @@ export interface BackupBucketRow extends BucketPlace {
 
 /** A tenant's backup buckets. Former ones are read until their last backup expires. */
 export abstract class BackupBucketRepository {
-  /** The one that new backups go to. */
+  /** Returns the bucket for new backups. */
   abstract find(tx: TenantTx): Promise<BackupBucketRow | undefined>;
   /** Makes this the bucket for new backups. */
   abstract set(tx: TenantTx, bucket: BackupBucketRow): Promise<void>;
-  /** false = there was none. */
+  /** Stops using the current bucket. Returns false if there was none. */
   abstract leave(tx: TenantTx, at: Date): Promise<boolean>;
 }

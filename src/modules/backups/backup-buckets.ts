@@ -1,4 +1,3 @@
-/** Connections to tenant buckets. */
 export interface BucketPlace {
   readonly endpoint: string;
   readonly region: string;

@@ -2,7 +2,7 @@ import type { BackupRow } from './backup.repository';
 
 /** Reads decrypted backups from the store. */
 export abstract class BackupContents {
-  /** Whether this process reaches the store at all. */
+  /** Whether this process has access to the backup store. */
   abstract readonly isReachable: boolean;
   /** Streams the raw snapshot. The stream completes only if the backup is intact. */
   abstract open(backup: BackupRow): Promise<AsyncIterable<Uint8Array>>;

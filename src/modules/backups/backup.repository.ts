@@ -1,12 +1,12 @@
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
-/** A backup, whose cluster may be deleted. */
+/** A backup. Its cluster may have been deleted. */
 export interface BackupRow {
   readonly id: string;
   readonly clusterId: string;
   readonly clusterName: string;
-  /** Taken from a managed control plane. */
+  /** Whether the backup is of a managed control plane. */
   readonly managed: boolean;
   readonly takenAt: Date;
   readonly reason: string;
@@ -22,9 +22,9 @@ export interface BackupRow {
   readonly broken: string | null;
 }
 
-/** Counts of clusters. */
+/** Numbers of clusters with good, broken and missing backups on one day. */
 export interface BackupDay {
-  /** 2026-12-17, in UTC. */
+  /** A UTC date, such as 2026-12-17. */
   readonly day: string;
   readonly good: number;
   readonly broken: number;
@@ -34,7 +34,7 @@ export interface BackupDay {
 }
 
 export interface BackupSummary {
-  /** Oldest first, none left out. */
+  /** Consecutive days, oldest first. */
   readonly days: readonly BackupDay[];
   /** The latest test-restored backup. */
   readonly lastDrilled: BackupRow | undefined;
@@ -49,14 +49,14 @@ export interface NewDownload {
 }
 
 export abstract class BackupRepository {
-  /** Newest first. */
+  /** Lists backups, newest first. */
   abstract list(
     tx: TenantTx,
     filter: { readonly cluster?: string | undefined },
     page: PageRequest,
   ): Promise<Page<BackupRow>>;
   abstract find(tx: TenantTx, id: string): Promise<BackupRow | undefined>;
-  /** Covers only existing clusters. */
+  /** Summarizes the backups of clusters that still exist. */
   abstract summarize(tx: TenantTx, cluster: string | undefined, now: Date): Promise<BackupSummary>;
   /** Makes a backup due now. */
   abstract ask(
@@ -64,7 +64,7 @@ export abstract class BackupRepository {
     cluster: { readonly id: string; readonly name: string },
     at: Date,
   ): Promise<void>;
-  /** Also deletes the tenant's expired links. */
+  /** Stores a download link, and deletes the tenant's expired ones. */
   abstract addDownload(tx: TenantTx, download: NewDownload, at: Date): Promise<void>;
   /** Returns a link's backup; undefined if the link is used or expired. */
   abstract followDownload(

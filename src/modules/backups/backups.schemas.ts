@@ -131,7 +131,7 @@ export const followBackupDownload = declareRoute({
   response: z.string().meta({ format: 'binary' }),
 });
 
-/** `shop-20261217T080000Z.db` */
+/** Builds a file name such as `shop-20261217T080000Z.db`. */
 export const fileNameOf = ({ clusterName, takenAt }: BackupRow): string =>
   `${clusterName}-${timeOf(takenAt).replace(/[-:]|\.\d+/g, '')}.db`;
 

@@ -4,7 +4,7 @@ import type { Invocation } from '../tenancy/invocation';
 import type { BackupRow } from './backup.repository';
 
 export interface BackupDownload {
-  /** Only its hash is kept. */
+  /** The link's secret. Only its hash is stored. */
   readonly code: string;
   readonly expiresAt: Date;
   readonly backup: BackupRow;

@@ -9,7 +9,7 @@ import { BackupContents } from './backup-contents';
 import { BackupRepository, type BackupRow } from './backup.repository';
 import { CreateBackupDownload, type BackupDownload } from './create-backup-download.command';
 
-/** Long enough to copy the link to another machine. */
+/** The download link's lifetime: long enough to copy it to another machine. */
 const LINK_MS = 5 * 60_000;
 
 @CommandHandler(CreateBackupDownload)

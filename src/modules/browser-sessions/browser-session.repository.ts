@@ -10,11 +10,10 @@ export interface NewBrowserSession {
   readonly expiresAt: Date;
 }
 
-/** A tenant's browser sessions and sign-in links. */
 export abstract class BrowserSessionRepository {
-  /** Also deletes the tenant's expired sessions. */
+  /** Stores a session, and deletes the tenant's expired ones. */
   abstract create(tx: TenantTx, session: NewBrowserSession): Promise<void>;
-  /** False if the link is used or expired. */
+  /** Consumes a sign-in link. Returns false if it is used or expired. */
   abstract followLink(tx: TenantTx, hash: Uint8Array<ArrayBuffer>, at: Date): Promise<boolean>;
   abstract end(tx: TenantTx, id: string): Promise<void>;
 }

@@ -80,7 +80,7 @@ export class BrowserSessionsController {
     @Req() request: FastifyRequest,
   ): Promise<SignInLinkView> {
     const { SIGN_IN_LINKS: isOn, PUBLIC_URL: url } = this.config.values;
-    // A session that could sign in again would never end.
+    // A browser session may not create sign-in links, or it could extend itself forever.
     if (!isOn || typeof this.credentials.read(request) === 'object') {
       throw new DomainError('refused', 'SIGN_IN_LINKS_DISABLED', '');
     }
@@ -118,7 +118,7 @@ export class BrowserSessionsController {
     throw new DomainError('invalid', 'REQUEST_INVALID', 'send a token, a code, or a code with its verifier');
   }
 
-  /** Undefined if signed out. */
+  /** Resolves the browser session; undefined if signed out. */
   private async entryOf(credential: Credential | undefined): Promise<BrowserEntry | undefined> {
     if (typeof credential !== 'object') {
       return undefined;

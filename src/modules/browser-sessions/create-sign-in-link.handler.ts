@@ -6,7 +6,7 @@ import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { BrowserSessionRepository } from './browser-session.repository';
 import { CreateSignInLink, type SignInLink } from './create-sign-in-link.command';
 
-/** Long enough to open the link from a terminal. */
+/** The sign-in link's lifetime: long enough to open it from a terminal. */
 const LINK_MS = 10 * 60_000;
 
 @CommandHandler(CreateSignInLink)

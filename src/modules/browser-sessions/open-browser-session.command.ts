@@ -2,7 +2,7 @@ import { Command } from '@nestjs/cqrs';
 import type { Principal } from '../../domain/access/principal';
 
 export interface OpenedBrowserSession {
-  /** What the cookie holds; only its hash is kept. */
+  /** The cookie value. Only its hash is stored. */
   readonly secret: string;
 }
 
@@ -11,7 +11,6 @@ export class OpenBrowserSession extends Command<OpenedBrowserSession> {
     readonly principal: Principal,
     readonly requestId: string,
     readonly by: {
-      /** The sign-in link to consume. */
       readonly link?: Uint8Array<ArrayBuffer>;
       /** The login's token, which ends with the session. */
       readonly id?: string;

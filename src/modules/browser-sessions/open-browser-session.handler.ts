@@ -8,7 +8,7 @@ import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { BrowserSessionRepository } from './browser-session.repository';
 import { OpenBrowserSession, type OpenedBrowserSession } from './open-browser-session.command';
 
-/** A working day, as for a login. */
+/** The maximum session lifetime, the same as for a login. */
 const LONGEST_MS = 12 * 3_600_000;
 
 @CommandHandler(OpenBrowserSession)
@@ -19,7 +19,7 @@ export class OpenBrowserSessionHandler implements ICommandHandler<OpenBrowserSes
     private readonly audit: AuditLog,
   ) {}
 
-  /** Always a new secret, to prevent session fixation. */
+  /** Always generates a new secret, to prevent session fixation. */
   async execute({ principal, requestId, by }: OpenBrowserSession): Promise<OpenedBrowserSession> {
     const secret = newApiToken('browser');
     const { tokenId, tenantId } = principal;

@@ -4,7 +4,6 @@ import type { OperationRow } from '../operations/operation.repository';
 import type { ClusterMachineRow, ClusterRow } from './cluster.repository';
 import { refuse, refuseReplacement } from './evaluate-cluster-actions';
 
-/** @throws NOT_FORCEABLE */
 export function refuseUnlessForceable({ stuck }: ClusterRow, { name }: ClusterMachineRow): void {
   if (!stuck.some((one) => one.forceable && one.name === name)) {
     const message = `the removal of machine ${name} is not waiting for an offline provider`;
@@ -12,7 +11,6 @@ export function refuseUnlessForceable({ stuck }: ClusterRow, { name }: ClusterMa
   }
 }
 
-/** @throws CLUSTER_DELETING | MACHINE_LEAVING | REPLACEMENT_PENDING */
 export function refuseUnlessReplaceable(
   { name, deleteRequestedAt }: ClusterRow,
   machine: ClusterMachineRow,

@@ -12,7 +12,7 @@ import type { ClusterRow } from './cluster.repository';
 /** Remediations and CA rotations run alongside other operations. */
 const BESIDE: readonly OperationKind[] = ['remediate', 'rotate-ca'];
 
-/** A deletion ends all others; a newer template ends older ones. */
+/** The kinds that a new operation supersedes. A deletion supersedes all; a newer template, older ones. */
 const endedBy = (kind: OperationKind): readonly OperationKind[] =>
   kind === 'delete'
     ? OPERATION_KINDS

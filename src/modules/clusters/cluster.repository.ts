@@ -30,11 +30,10 @@ export interface ClusterOverview {
   readonly deleteRequestedAt: Date | null;
   readonly pause: StoredHold | null;
   readonly upgradeHold: StoredUpgradeHold | null;
-  /** null before the first config. */
+  /** The range of Kubernetes versions in use; null before the first config. */
   readonly kubernetesSpan: VersionSpan | null;
   readonly bootstrappedAt: Date | null;
   readonly restore: StoredRestore | null;
-  /** The CA rotation in progress. */
   readonly caRotation: StoredCaRotation | null;
   readonly createdAt: Date;
   readonly updatedAt: Date;
@@ -52,7 +51,7 @@ export interface ClusterRow extends ClusterOverview {
   readonly backup: StoredBackup | null;
 }
 
-/** Times are ISO 8601. */
+/** The cluster's newest backup. `takenAt` is ISO 8601. */
 export interface StoredBackup {
   readonly newest?: { readonly id: string; readonly takenAt: string };
 }
@@ -65,7 +64,7 @@ export interface StoredRestore extends StoredHold {
   /** The automatic rebuild that this restore takes over from. */
   readonly superseded?: object;
 }
-/** `at` is ISO 8601. */
+/** A hold as stored in JSON, with `at` in ISO 8601. */
 export type StoredHold = Omit<Hold, 'at'> & { readonly at: string };
 export type StoredCaRotation = StoredHold & { readonly issueAfter?: string };
 export type StoredUpgradeHold = Omit<UpgradeHold, 'at'> & { readonly at: string };
@@ -99,7 +98,7 @@ export interface ReplacementRow {
   readonly attempt: number;
   readonly startedAt: Date;
   readonly endedAt: Date | null;
-  /** null: not over yet. */
+  /** Null while the replacement is in progress. */
   readonly outcome: RemediationOutcome | null;
 }
 
@@ -108,7 +107,7 @@ export interface SpecWrite {
   readonly templateText: string;
   readonly sets: readonly MachineSetDraft[];
   readonly patches: readonly TenantPatchDraft[];
-  /** Once set, it stays set. */
+  /** Once enabled, embedded discovery stays enabled. */
   readonly embeddedDiscovery?: boolean;
 }
 
@@ -116,7 +115,6 @@ export type NewCluster = SpecWrite & {
   readonly endpointHost: string;
   readonly hiddenNodes: boolean;
   readonly konnectivityDefault: boolean;
-  /** The backup that etcd starts from. */
   readonly restore?: StoredRestore;
 };
 
@@ -130,14 +128,14 @@ export const CLUSTER_ORDERS = ['name', '-name', 'createdAt', '-createdAt'] as co
 /** List filters and order. The default is all clusters by name. */
 export interface ClusterFilter {
   readonly order?: (typeof CLUSTER_ORDERS)[number];
-  /** A substring of the name. */
+  /** A substring of the cluster name. */
   readonly search?: string | undefined;
   readonly states?: readonly string[] | undefined;
   readonly talosVersion?: string | undefined;
   readonly kubernetesVersion?: string | undefined;
 }
 
-/** Clusters with the same filter values. */
+/** A count of clusters with the same state and versions. */
 export interface ClusterGroup {
   readonly state: string;
   readonly talosVersion: string;
@@ -146,7 +144,7 @@ export interface ClusterGroup {
 }
 
 export abstract class ClusterRepository {
-  /** Waits for other writers of this name in this tenant, existing or not, until the transaction ends. */
+  /** Locks this cluster name until the transaction ends, even if no such cluster exists. */
   abstract lock(tx: TenantTx, name: string): Promise<ClusterRow | undefined>;
   abstract find(tx: TenantTx, name: string): Promise<ClusterRow | undefined>;
   abstract findOverview(
@@ -164,7 +162,7 @@ export abstract class ClusterRepository {
   abstract updateText(tx: TenantTx, id: string, templateText: string): Promise<void>;
   abstract requestDelete(tx: TenantTx, id: string, at: Date): Promise<ClusterRow>;
   abstract listMachines(tx: TenantTx, clusterId: string, page: PageRequest): Promise<Page<ClusterMachineRow>>;
-  /** The last 20, newest first. */
+  /** Returns the last 20 machine replacements, newest first. */
   abstract lastReplacements(tx: TenantTx, clusterId: string): Promise<readonly ReplacementRow[]>;
   abstract findMachine(tx: TenantTx, id: string): Promise<ClusterMachineRow | undefined>;
   abstract findMachineByName(

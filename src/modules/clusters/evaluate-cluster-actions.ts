@@ -13,7 +13,6 @@ export interface Refusal {
   readonly retryAfterMs?: number;
 }
 
-/** The caller that an object is shown to. */
 export interface Viewer {
   readonly principal: Principal;
   readonly tenant: TenantRef;
@@ -24,7 +23,6 @@ export interface EvaluatedActions<A extends string> {
   readonly refusedActions: { action: A; code: string; reason: string }[];
 }
 
-/** @throws the refusal, if there is one */
 export function refuse(refusal: Refusal | undefined): void {
   if (refusal !== undefined) {
     const { code, reason, retryAfterMs } = refusal;

@@ -3,7 +3,6 @@ import { DomainError } from '../../domain/shared/errors';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { ClusterMachineRow, ClusterRepository } from './cluster.repository';
 
-/** @throws CLUSTER_NOT_FOUND */
 export function existing<T>(cluster: T | undefined, name: string): T {
   if (cluster === undefined) {
     throw new DomainError('not-found', 'CLUSTER_NOT_FOUND', `there is no cluster ${name}`);
@@ -11,7 +10,6 @@ export function existing<T>(cluster: T | undefined, name: string): T {
   return cluster;
 }
 
-/** @throws CLUSTER_NOT_FOUND */
 export async function findNamed(
   clusters: ClusterRepository,
   tx: TenantTx,
@@ -25,7 +23,6 @@ export async function findNamed(
   return found;
 }
 
-/** @throws CLUSTER_MACHINE_NOT_FOUND */
 export function existingMachine(machine: ClusterMachineRow | undefined, name: string): ClusterMachineRow {
   if (machine === undefined) {
     throw new DomainError('not-found', 'CLUSTER_MACHINE_NOT_FOUND', `there is no machine ${name}`);

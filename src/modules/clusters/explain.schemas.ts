@@ -1,4 +1,3 @@
-/** The `explain` response: the latest plan and recent automatic replacements. */
 import { z } from 'zod';
 import { Count, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';

@@ -10,7 +10,7 @@ import type { Invocation } from '../tenancy/invocation';
 import type { StoredRestore } from './cluster.repository';
 
 interface Refusal {
-  /** UPPER_SNAKE, stable. */
+  /** A stable problem code in UPPER_SNAKE_CASE. */
   readonly code: string;
   readonly message: string;
   readonly remedy: string;
@@ -24,7 +24,7 @@ const CODES: Readonly<Record<RestoreRefusal['reason'], string>> = {
   BackupOfAnotherKubernetes: 'BACKUP_OF_ANOTHER_KUBERNETES',
 };
 
-/** @param backup undefined if not found. */
+/** Checks that the backup can be restored. `backup` is undefined if it was not found. */
 export function checkSource(
   backup: BackupRow | undefined,
   terms: Pick<RestoreQuestion, 'target' | 'foreignNamed'>,

@@ -35,7 +35,7 @@ export function upgradeHoldOf({
 export const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
   conditions.filter(({ type }) => RUN.includes(type));
 
-/** A machine is outdated, or the latest change is not reconciled yet. */
+/** Whether a machine is outdated, or the latest spec change is not reconciled yet. */
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>
   cluster.observedGeneration < cluster.generation || runConditions(cluster).some((c) => c.status !== 'True');
 

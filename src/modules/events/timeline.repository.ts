@@ -6,13 +6,12 @@ export const TIMELINE_KINDS = ['event', 'operation'] as const;
 /** Something that happened to a cluster: an event, or the beginning or the end of an operation. */
 export interface TimelineRow {
   readonly kind: (typeof TIMELINE_KINDS)[number];
-  /** The ID of the event or operation. */
   readonly id: string;
   readonly at: Date;
   readonly type: string;
   readonly reason: string;
   readonly message: string;
-  /** How often it happened, and since when. */
+  /** How often the event has occurred since `firstAt`. */
   readonly count: number;
   readonly firstAt: Date;
 }
@@ -20,6 +19,6 @@ export interface TimelineRow {
 export abstract class TimelineRepository {
   /** Finds a cluster by name, including the last deleted one. */
   abstract findCluster(tx: TenantTx, name: string): Promise<string | undefined>;
-  /** Newest first. */
+  /** Lists a cluster's timeline, newest first. */
   abstract list(tx: TenantTx, clusterId: string, page: PageRequest): Promise<Page<TimelineRow>>;
 }

@@ -33,7 +33,7 @@ export class ClusterChoice {
     private readonly queries: QueryBus,
   ) {}
 
-  /** @throws FLEET_UPGRADE_EMPTY, or what the first clusters refuse. */
+  /** Selects the clusters to upgrade. Throws FLEET_UPGRADE_EMPTY, or the refusal of the first clusters tried. */
   async choose(wish: FleetUpgradeRequest): Promise<Candidate[]> {
     const versions = versionsOf(wish);
     const chosen = (await this.repository.candidates(wish.tenants)).filter((one) => isBehind(versions, one));

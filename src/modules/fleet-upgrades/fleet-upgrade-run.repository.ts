@@ -7,7 +7,7 @@ import type { NewMember } from './fleet-upgrade.repository';
 
 export interface Candidate extends NewMember, Required<AskedVersions> {
   readonly tenantId: string;
-  /** Without its tenant. */
+  /** The cluster name, without the tenant. */
   readonly cluster: string;
 }
 
@@ -17,16 +17,14 @@ export interface ClaimedFleetUpgrade extends FleetUpgradeView {
   readonly reason: string;
 }
 
-/** Reads and writes of a fleet upgrade, across tenants. */
 export abstract class FleetUpgradeRunRepository {
   /** Running managed clusters, in an order independent of their tenant. */
   abstract candidates(tenants: readonly string[]): Promise<Candidate[]>;
-  /** One of several concurrent replicas gets the claim, until `until`. */
+  /** Claims a fleet upgrade until `until`. Only one of several concurrent replicas succeeds. */
   abstract claim(now: Date, until: Date): Promise<ClaimedFleetUpgrade | undefined>;
-  /** Finds the tenants of these clusters. */
   abstract locate(
     clusterIds: readonly string[],
   ): Promise<Pick<Candidate, 'clusterId' | 'tenantId' | 'cluster'>[]>;
-  /** Releases the claim. A concurrent pause wins. */
+  /** Stores the progress and releases the claim, without overwriting a concurrent pause. */
   abstract record(run: ClaimedFleetUpgrade, plan: FleetUpgradePlan, now: Date): Promise<void>;
 }

@@ -9,7 +9,7 @@ import type {
   FleetUpgradeRequest,
 } from './fleet-upgrade.repository';
 
-/** tenantId is the platform's in all of them. */
+/** Fleet upgrade commands run in the platform tenant. */
 export class StartFleetUpgrade extends Command<FleetUpgradeRow> {
   constructor(
     readonly invocation: Invocation,

@@ -3,10 +3,10 @@ import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface FleetUpgradeRequest {
-  /** Without v; null: unchanged. */
+  /** The target version without the `v` prefix; null leaves it unchanged. */
   readonly talosVersion: string | null;
   readonly kubernetesVersion: string | null;
-  /** Names; empty: all. */
+  /** Tenant names; empty means all tenants. */
   readonly tenants: readonly string[];
   readonly stages: readonly string[];
   readonly soakSeconds: number;
@@ -26,7 +26,7 @@ export interface FleetUpgradeRow extends FleetUpgradeRequest {
 }
 
 export interface FleetUpgradeClusterRow {
-  /** `TENANT/CLUSTER`. */
+  /** The name as `TENANT/CLUSTER`. */
   readonly name: string;
   readonly state: MemberState;
   readonly message: string;
@@ -38,11 +38,9 @@ export interface NewMember {
   readonly name: string;
 }
 
-/** Upgrades of many clusters, as rows of the platform tenant. */
 export abstract class FleetUpgradeRepository {
-  /** Newest first. */
+  /** Lists fleet upgrades, newest first. */
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<FleetUpgradeRow>>;
-  /** @throws FLEET_UPGRADE_NOT_FOUND */
   abstract get(tx: TenantTx, id: string): Promise<FleetUpgradeRow>;
   /** Lists the clusters in rollout order. */
   abstract clusters(

@@ -9,7 +9,7 @@ import { NO_TERMS, whyRefused } from './choose-clusters';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
 
 const EVERY_MS = 5_000;
-/** After this, another replica takes over a dead one's claim. */
+/** When a claim expires, another replica takes over from the one that crashed. */
 const CLAIM_MS = 60_000;
 
 /** Transient errors, which are retried. */

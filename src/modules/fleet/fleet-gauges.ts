@@ -52,7 +52,7 @@ export function exposeFleet(metrics: Metrics, directory: FleetRepository): void 
   );
 }
 
-/** One scrape reads all gauges at once, and counts once. */
+/** Concurrent callers share one read, so that all gauges of a scrape cost one count. */
 function sharedWhileRead<T>(read: () => Promise<T>): () => Promise<T> {
   let reading: Promise<T> | undefined;
   return () => {

@@ -16,12 +16,11 @@ export type FleetSignal = (typeof FLEET_SIGNALS)[number];
 export interface FleetCount<T extends string = string> {
   readonly value: T;
   readonly count: number;
-  /** For the longest-affected cluster. ISO 8601. */
+  /** When the longest-affected cluster entered this state, in ISO 8601. */
   readonly since: string;
 }
 
 export interface SyncTimes {
-  /** The operation kind. */
   readonly kind: string;
   readonly succeeded: number;
   readonly failed: number;
@@ -31,12 +30,11 @@ export interface SyncTimes {
 }
 
 export interface FleetFigures {
-  /** When the counts were computed. */
   readonly at: Date;
   readonly groups: readonly ClusterGroup[];
   readonly waits: readonly FleetCount[];
   readonly signals: readonly FleetCount<FleetSignal>[];
-  /** For the last 24 hours. */
+  /** Operation durations in the last 24 hours. */
   readonly syncs: readonly SyncTimes[];
 }
 
@@ -48,13 +46,13 @@ export interface FleetCluster {
   readonly state: string;
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
-  /** null if not waiting. */
+  /** What the cluster is waiting for, or null. */
   readonly waitsFor: string | null;
   readonly waitsSince: Date | null;
   readonly message: string;
   /** When the last reconcile ended, if any. */
   readonly passedAt: Date | null;
-  /** Since when, by signal. */
+  /** The start time of each active signal. */
   readonly signals: Readonly<Partial<Record<FleetSignal, string>>>;
   readonly createdAt: Date;
 }
@@ -85,14 +83,13 @@ export interface FleetOperation {
   readonly finishedAt: Date;
 }
 
-/** An agent of a platform provider. */
 export interface FleetAgent {
   readonly id: string;
   readonly provider: string;
   readonly name: string;
   readonly softwareVersion: string;
   readonly lastHeartbeatAt: Date | null;
-  /** Machine requests that it works on. */
+  /** The number of machine requests that the agent has leased. */
   readonly leases: number;
 }
 
@@ -107,7 +104,7 @@ export interface ProviderSilence {
 export abstract class FleetRepository {
   abstract count(): Promise<FleetFigures>;
   abstract clusters(page: PageRequest, wish: FleetFilter): Promise<Page<FleetCluster>>;
-  /** Those that ended within the last day, slowest first. */
+  /** Lists operations that ended within the last day, slowest first. */
   abstract operations(page: PageRequest, kind: string | undefined): Promise<Page<FleetOperation>>;
   /** Agents of platform providers, oldest heartbeat first. */
   abstract agents(page: PageRequest): Promise<Page<FleetAgent>>;

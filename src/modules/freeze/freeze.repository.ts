@@ -4,7 +4,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 /** The installation's change freeze. All tenants read it; only the platform writes it. */
 export abstract class FreezeRepository {
   abstract current(): Promise<Hold | undefined>;
-  /** Replaces an existing freeze. */
+  /** Starts a freeze, replacing any existing one. */
   abstract set(tx: TenantTx, freeze: Hold): Promise<void>;
   /** @returns false when nothing was frozen. */
   abstract end(tx: TenantTx): Promise<boolean>;

@@ -18,7 +18,7 @@ interface Kept {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** `Idempotency-Key` on any POST: the same request has one effect and one answer, however often it is sent. */
+/** Handles `Idempotency-Key` on POST: a repeated request takes effect once and gets the same response. */
 @Injectable()
 export class IdempotencyInterceptor implements NestInterceptor {
   constructor(

@@ -1,10 +1,10 @@
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
-/** 24 hours from the first request, keyed by who asked for what. */
+/** Identifies an idempotent request. The key is kept for 24 hours from its first use. */
 export interface IdempotencyScope {
-  /** Id of the token. */
+  /** The caller's token ID. */
   readonly principal: string;
-  /** Method and path as sent. */
+  /** The request's method and path. */
   readonly route: string;
   readonly key: string;
 }

@@ -1,12 +1,10 @@
 /** Login codes may go only to loopback (RFC 8252) or to this installation's pages. */
 import { DomainError } from '../../domain/shared/errors';
 
-/** The API's external URL. */
 export class PublicUrl {
   constructor(readonly href: string) {}
 }
 
-/** @throws LOGIN_REDIRECT_INVALID */
 export function admitRedirect(redirect: string, { href }: PublicUrl): void {
   const url = URL.canParse(redirect) ? new URL(redirect) : undefined;
   const isLoopback = url?.protocol === 'http:' && /^(127\.0\.0\.1|\[::1\])$/.test(url.hostname);

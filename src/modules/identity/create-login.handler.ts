@@ -9,7 +9,7 @@ import { TokenRepository, type TokenRow } from '../tenancy/token.repository';
 import { CreateLogin } from './create-login.command';
 import { RoleBindingRepository } from './role-binding.repository';
 
-/** After this the user logs in again, which refreshes group memberships. */
+/** The login lifetime. Logging in again refreshes the user's group memberships. */
 const LOGIN_MS = 12 * 3_600_000;
 
 @CommandHandler(CreateLogin)

@@ -25,7 +25,6 @@ export interface Person extends Identity {
 export interface DeviceLogin {
   readonly deviceCode: string;
   readonly userCode: string;
-  /** Where the user types the code. */
   readonly url: string;
   readonly expiresInSeconds: number;
   readonly intervalSeconds: number;
@@ -39,10 +38,10 @@ export abstract class IdentityProviders {
   abstract readonly issuers: readonly Issuer[];
   /** Returns the authorization URL. Throws ISSUER_UNAVAILABLE. */
   abstract begin(issuer: Issuer, checks: LoginChecks): Promise<URL>;
-  /** `query` is what the issuer sent the browser back with. Throws LOGIN_FAILED | ISSUER_UNAVAILABLE. */
+  /** Completes a login from the issuer's callback query. Throws LOGIN_FAILED or ISSUER_UNAVAILABLE. */
   abstract finish(issuer: Issuer, query: URLSearchParams, checks: LoginChecks): Promise<Person>;
-  /** Throws ISSUER_WITHOUT_DEVICES | ISSUER_UNAVAILABLE. */
+  /** Starts a device login. Throws ISSUER_WITHOUT_DEVICES or ISSUER_UNAVAILABLE. */
   abstract beginDevice(issuer: Issuer): Promise<DeviceLogin>;
-  /** Throws LOGIN_FAILED | ISSUER_UNAVAILABLE. */
+  /** Polls a device login. Throws LOGIN_FAILED or ISSUER_UNAVAILABLE. */
   abstract finishDevice(issuer: Issuer, deviceCode: string): Promise<Person | Unconfirmed>;
 }

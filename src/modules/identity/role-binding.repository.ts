@@ -11,9 +11,8 @@ export interface BindingInForce extends Binding {
   readonly id: string;
 }
 
-/** Which groups of which issuer have which role in a tenant. */
 export abstract class RoleBindingRepository {
-  /** All of them: at most a few hundred. */
+  /** Not paginated: a tenant has at most a few hundred bindings. */
   abstract list(tx: TenantTx): Promise<readonly RoleBindingRow[]>;
   abstract find(tx: TenantTx, id: string): Promise<RoleBindingRow | undefined>;
   /** Returns the bindings that still exist, with their existing clusters, and locks them against removal. */

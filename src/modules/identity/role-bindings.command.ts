@@ -7,7 +7,7 @@ export interface RoleBindingRequest {
   readonly issuer: string;
   readonly group: string;
   readonly role: TokenRole;
-  /** Names; absent = all of the tenant. */
+  /** Cluster names; absent means all of the tenant's clusters. */
   readonly clusters?: readonly string[] | undefined;
 }
 

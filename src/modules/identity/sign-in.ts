@@ -14,7 +14,6 @@ import {
 } from './identity-providers';
 import { SignInRepository, type OfferedRole } from './sign-in.repository';
 
-/** A login request. */
 export interface LoginWish {
   readonly issuer?: string | undefined;
   readonly tenant?: string | undefined;
@@ -32,7 +31,7 @@ export interface LoginRequest extends LoginWish {
 }
 
 interface Expiring {
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   readonly expiresAt: number;
 }
 
@@ -122,7 +121,7 @@ export class SignIn {
     return to;
   }
 
-  /** Throws LOGIN_FAILED. */
+  /** Verifies a login code with its PKCE verifier. Throws LOGIN_FAILED. */
   redeem(code: string, verifier: string): Granted {
     const granted = this.open('login-code', code) as Redeemable;
     if (createHash('sha256').update(verifier).digest('base64url') !== granted.challenge) {
@@ -139,7 +138,7 @@ export class SignIn {
     return { ...shown, code: this.keys.seal('device-login', JSON.stringify(pending)) };
   }
 
-  /** Throws LOGIN_FAILED. */
+  /** Polls a device login. Throws LOGIN_FAILED. */
   async finishDevice(code: string): Promise<Granted | Unconfirmed> {
     const pending = this.open('device-login', code) as PendingDevice;
     const issuer = this.find(pending.issuer);
@@ -181,7 +180,7 @@ export class SignIn {
     try {
       opened = JSON.parse(this.keys.open(purpose, sealed)) as Expiring;
     } catch {
-      // forged or modified
+      // the value is forged or modified
     }
     if (opened === undefined || opened.expiresAt < Date.now()) {
       throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
@@ -190,7 +189,7 @@ export class SignIn {
   }
 }
 
-/** Reveals only tenants in which the user has a role. */
+/** Chooses the login's tenant. Errors reveal only tenants in which the user has a role. */
 function choose(
   offered: readonly OfferedRole[],
   person: Person,

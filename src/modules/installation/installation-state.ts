@@ -4,7 +4,7 @@ export interface KeyUse {
   /** When the oldest secret under this key was encrypted; null if there is none. */
   readonly since: Date | null;
   readonly secrets: number;
-  /** Still encrypted with another key. */
+  /** The number of secrets still encrypted with another key. */
   readonly behind: number;
 }
 
@@ -14,6 +14,6 @@ export abstract class SecretKeyUse {
 
 /** Platform database backups. Each was verified before it was listed. */
 export abstract class PlatformBackups {
-  /** Newest first; undefined: this installation has no store for them. */
+  /** Returns the backup times, newest first; undefined if no backup store is configured. */
   abstract times(): Promise<readonly Date[] | undefined>;
 }

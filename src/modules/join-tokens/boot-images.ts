@@ -1,7 +1,7 @@
 import type { Schematic } from '../../domain/schematic/schematic';
 
 export interface BootImage {
-  /** For example `metal-amd64.iso`. */
+  /** A file name, such as `metal-amd64.iso`. */
   readonly name: string;
   readonly url: string;
 }

@@ -12,10 +12,10 @@ export interface JoinTokenRow {
 }
 
 export abstract class JoinTokenRepository {
-  /** Newest first. */
+  /** Lists join tokens, newest first. */
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<JoinTokenRow>>;
-  /** Also deletes tokens that ended long ago. Resolves with the number of active tokens. */
+  /** Stores a token and deletes long-ended ones. Returns the number of active tokens. */
   abstract create(tx: TenantTx, token: JoinTokenRow): Promise<number>;
-  /** False if it was already revoked. Throws JOIN_TOKEN_NOT_FOUND. */
+  /** Returns false if the token was already revoked. Throws JOIN_TOKEN_NOT_FOUND. */
   abstract revoke(tx: TenantTx, id: string): Promise<boolean>;
 }

@@ -25,7 +25,7 @@ export class LinkKeys {
     return `${PREFIXES[kind]}${id}.${this.signer.mac(kind, id)}`;
   }
 
-  /** The ID in a genuine token of that kind. */
+  /** Returns the token's ID, or undefined if the token is forged or of another kind. */
   verify(kind: TokenKind, token = ''): string | undefined {
     const [, prefix, id = '', mac = ''] = /^(q._)([0-9a-f-]{36})\.([\w-]+)$/.exec(token) ?? [];
     return prefix === PREFIXES[kind] && this.signer.macFits(kind, id, mac) ? id : undefined;

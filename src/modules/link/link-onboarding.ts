@@ -14,7 +14,7 @@ interface Attempts {
 }
 
 export class LinkOnboarding {
-  /** By public key, so that a reboot ends the backoff. */
+  /** Attempts are keyed by WireGuard public key, so that a reboot resets the backoff. */
   private attempts = new Map<string, Attempts>();
   private readonly calls = new Places(CALLS_PER_TENANT);
 

@@ -10,9 +10,9 @@ interface Entry {
   peer: Peer;
   /** When the device got the peer's current key. */
   readonly addedAt: number;
-  /** With the current key, since this process started. */
+  /** The last handshake with the current key since this process started. */
   handshakeAt: Date | null;
-  /** Loaded at the start, and not provisioned since. */
+  /** The peer was loaded at startup and has not provisioned since. */
   isRestored: boolean;
   announced?: ObservedLink;
 }
@@ -20,7 +20,7 @@ interface Entry {
 export class LinkPeers {
   private readonly entries = new Map<string, Entry>();
   private readonly relays = new Map<string, string>();
-  /** Provisioned while `sync` was reading, and so newer than what it read. */
+  /** Peers that provisioned while `sync` was reading, so that their stored rows may be stale. */
   private readonly provisioned = new Set<string>();
 
   constructor(
@@ -83,7 +83,7 @@ export class LinkPeers {
     return this.device.setPeers([{ ...peer, endpoint }], []);
   }
 
-  /** Not reentrant. */
+  /** Must not be called concurrently. */
   async sync(): Promise<void> {
     try {
       await this.reload();

@@ -19,7 +19,7 @@ export abstract class WireGuardDevice {
 
 /** Calls to a machine in maintenance mode, by tunnel address. */
 export abstract class MaintenanceMachines {
-  /** Talos then provisions again, and presents the token. */
+  /** Writes the identity token to the machine. Talos then provisions again and presents it. */
   abstract writeIdentity(address: string, token: string): Promise<void>;
   abstract inspect(address: string): Promise<Inspection>;
 }

@@ -150,7 +150,7 @@ export class LinkProvisioning {
     return id;
   }
 
-  /** The key is new at every boot. Within a boot a machine keeps its relay, and gets one when UDP does not arrive. */
+  /** Chooses UDP or a relay. A machine gets a relay if UDP is blocked, and keeps it until a reboot changes its key. */
   private transport(
     { publicKey, wantsRelay }: ProvisionCall,
     known?: Link,

@@ -2,7 +2,7 @@ import { checkRate, type Bucket } from '../../domain/quota/check-rate';
 import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
 
-/** Talos shows the message on its console, and keeps trying. */
+/** Talos shows a refusal's message on the machine's console, and keeps retrying. */
 export const linkRefused = (message: string): DomainError =>
   new DomainError('forbidden', 'LINK_REFUSED', message);
 
@@ -26,7 +26,6 @@ export class CallerRates {
     return allowed;
   }
 
-  /** Throws RATE_LIMITED. */
   admit(caller: string): void {
     if (!this.allows(caller)) {
       throw new DomainError('limited', 'RATE_LIMITED', 'too many requests; try again later');

@@ -22,7 +22,7 @@ export interface Peer extends Link {
   readonly clusterId: string | null;
   /** The cluster's name at the Kubernetes gateway. */
   readonly endpointHost: string | null;
-  /** It is free, and its hardware has not been read since it booted. */
+  /** The machine is unassigned, and its hardware has not been read since it booted. */
   readonly needsInspection: boolean;
 }
 
@@ -50,18 +50,18 @@ export abstract class LinkRepository {
   abstract prune(): Promise<void>;
   abstract recordHandshakes(peers: readonly Pick<Peer, 'id' | 'endpoint' | 'seenAt'>[]): Promise<void>;
   abstract recordInspection(address: string, inspection: Inspection): Promise<void>;
-  /** By link ID. Keeps the last `limit` characters. */
+  /** Appends to each link's kernel log, keeping the last `limit` characters. */
   abstract appendKernelLogs(logs: ReadonlyMap<string, string>, limit: number): Promise<void>;
   /** Marks the machines' facts as stale, notifies watchers, and wakes the clusters that have or want them. */
   abstract announce(addresses: readonly string[]): Promise<void>;
 
-  /** Serializes the tenant's joins, and finds what the caller claims to be. */
+  /** Serializes the tenant's joins, and looks up the machine that the caller claims to be. */
   abstract lockClaim(tx: TenantTx, grant: JoinGrant, machineId: string): Promise<Claimed>;
   abstract countJoinedMachines(tx: TenantTx): Promise<number>;
   /** Replaces any link at that address, and for a join token its machine. Throws LINK_REFUSED if the key is taken. */
   abstract create(tx: TenantTx, link: Link, labels: Labels): Promise<void>;
   /** Throws LINK_REFUSED if the key is taken. */
   abstract update(tx: TenantTx, before: Link, after: Link): Promise<void>;
-  /** False if the conflict was already recorded within the last minute. */
+  /** Returns false if the conflict was already recorded within the last minute. */
   abstract recordConflict(tx: TenantTx, machineId: string): Promise<boolean>;
 }

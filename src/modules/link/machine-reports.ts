@@ -5,7 +5,7 @@ import type { LinkRepository, Peer } from './link.repository';
 const KERNEL_LOG_LIMIT = 32 * 1024;
 const LINE_LIMIT = 1024;
 
-/** The other events are steps within these. */
+/** Only these Talos events matter; the others report intermediate steps. */
 const STATUS_EVENT = /\.(MachineStatus|ConfigLoadError|ConfigValidationError)Event$/;
 
 export class MachineReports {

@@ -1,7 +1,7 @@
 import type { ControlPlane, ControlPlaneMachine } from '../monitoring/control-planes';
 
 export abstract class ComponentLogs {
-  /** The end of a static pod's log in the CRI format. Its errors may name addresses. */
+  /** Returns the last lines of a static pod's log in CRI format. Errors may contain IP addresses. */
   abstract tail(
     plane: ControlPlane,
     machine: ControlPlaneMachine,

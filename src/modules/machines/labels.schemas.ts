@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 export const MAX_LABELS = 64;
 
-/** As in Kubernetes. */
+/** A label name or value, by the Kubernetes rules. */
 const WORD = '[A-Za-z0-9](?:[\\w.-]{0,61}[A-Za-z0-9])?';
 const RULE = 'up to 63 letters, digits, "-", "_" or ".", starting and ending with a letter or digit';
 

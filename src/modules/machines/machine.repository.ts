@@ -5,7 +5,7 @@ import type { LinkState } from '../../domain/link/link-state';
 import type { MachineHardware } from '../../domain/link/machine-hardware';
 import type { Labels } from '../../domain/machine/select-machines';
 
-/** A machine that the tenant itself owns. Machines of managed control planes are the platform's and not here. */
+/** A machine that the tenant owns. Managed control plane machines belong to the platform instead. */
 export interface MachineRow {
   readonly id: string;
   readonly providerName: string;
@@ -54,11 +54,10 @@ export abstract class MachineRepository {
   abstract findById(tx: TenantTx, id: string): Promise<MachineRow | undefined>;
   /** Locks the machine until the transaction ends. Throws MACHINE_NOT_FOUND. */
   abstract lock(tx: TenantTx, id: string): Promise<MachineRow>;
-  /** Also wakes the clusters that select the new labels. */
+  /** Sets the labels and reconciles the clusters whose selectors match them. */
   abstract setLabels(tx: TenantTx, id: string, labels: Labels): Promise<void>;
   /** Deletes the machine with its link. */
   abstract remove(tx: TenantTx, id: string): Promise<void>;
-  /** Throws MACHINE_NOT_FOUND. */
   abstract kernelLog(tx: TenantTx, id: string): Promise<string>;
 }
 
@@ -67,6 +66,6 @@ export abstract class MachineClassRepository {
   abstract findById(tx: TenantTx, id: string): Promise<MachineClassRow | undefined>;
   /** Throws PROVIDER_NOT_FOUND or MACHINE_CLASS_NAME_TAKEN. */
   abstract create(tx: TenantTx, name: string, source: ClassSource): Promise<MachineClassRow>;
-  /** The id of the removed class. Throws MACHINE_CLASS_NOT_FOUND or MACHINE_CLASS_IN_USE. */
+  /** Returns the removed class's ID. Throws MACHINE_CLASS_NOT_FOUND or MACHINE_CLASS_IN_USE. */
   abstract remove(tx: TenantTx, name: string): Promise<string>;
 }

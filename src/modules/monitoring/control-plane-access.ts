@@ -8,7 +8,7 @@ import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { type ControlPlane, ControlPlaneRepository } from './control-planes';
 import { MetricsRepository, type MonitoredCluster } from './metrics.repository';
 
-/** In each API process. Enough for two Prometheus servers that scrape five machines at once. */
+/** The limit per API process: enough for two Prometheus servers that scrape five machines at once. */
 const LIVE_READS_PER_CLUSTER = 24;
 
 @Injectable()

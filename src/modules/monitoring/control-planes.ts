@@ -1,4 +1,4 @@
-/** Ports to the machines of control planes. What they return names addresses, which tenants must not see. */
+/** Ports for reading control plane machines. Results contain IP addresses, which tenants must not see. */
 import type { Scrape } from '../../domain/monitoring/derive-sample';
 
 export interface ControlPlaneMachine {
@@ -16,7 +16,7 @@ export interface ControlPlane {
   readonly tenantId: string;
   readonly managed: boolean;
   readonly secretsRevision: number;
-  /** The configured ones, by hostname. */
+  /** The configured machines, sorted by hostname. */
   readonly machines: readonly ControlPlaneMachine[];
 }
 
@@ -29,7 +29,7 @@ export const SCRAPED_COMPONENTS = ['kube-apiserver', 'etcd'] as const;
 export type ScrapedComponent = (typeof SCRAPED_COMPONENTS)[number];
 
 export abstract class ControlPlaneScraper {
-  /** Ends within seconds. An unreachable machine is a reading, not an error. */
+  /** Scrapes a control plane within seconds. An unreachable machine is reported in the result, not thrown. */
   abstract scrape(plane: ControlPlane): Promise<Scrape>;
   /** A component's own metrics, in blocks of whole lines with one character per byte. */
   abstract openMetrics(

@@ -24,7 +24,7 @@ export interface CollectorParts {
 }
 
 const TICKS_PER_INTERVAL = 6;
-/** Clusters fall due across this share of the interval. The rest leaves the last ones time to finish. */
+/** Scrapes are spread over this fraction of the interval, which leaves the last ones time to finish. */
 const SPREAD = 2 / 3;
 const BATCH_SIZE = 50;
 const PRUNE_EVERY_MS = 15 * 60_000;

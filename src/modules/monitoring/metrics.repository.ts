@@ -9,7 +9,7 @@ export interface MonitoredCluster {
   readonly name: string;
   readonly managed: boolean;
   readonly size: string | null;
-  /** These three are null until collection begins. */
+  /** `since`, `scrapedAt` and `latest` are null until collection begins. */
   readonly since: number | null;
   readonly scrapedAt: number | null;
   readonly latest: Sample | null;
@@ -25,10 +25,10 @@ export abstract class MetricsRepository {
   abstract findCluster(tx: TenantTx, name: string): Promise<MonitoredCluster | undefined>;
   /** Clusters that have been Ready and are not being deleted. */
   abstract listClusters(tx: TenantTx): Promise<MonitoredCluster[]>;
-  /** Oldest first. */
+  /** Returns a cluster's samples, oldest first. */
   abstract samples(tx: TenantTx, clusterId: string, range: Pick<Grid, 'hourly' | 'from'>): Promise<Sample[]>;
   abstract uptime(tx: TenantTx, clusterId: string, from: number): Promise<Uptime>;
-  /** The newest 50, newest first. */
+  /** Returns the latest 50 chart markers, newest first. */
   abstract markers(tx: TenantTx, clusterId: string, from: number): Promise<ChartMarker[]>;
 }
 

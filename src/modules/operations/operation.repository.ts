@@ -55,7 +55,7 @@ export interface OperationFilter {
 export abstract class OperationRepository {
   abstract list(tx: TenantTx, filter: OperationFilter, page: PageRequest): Promise<Page<OperationRow>>;
   abstract find(tx: TenantTx, id: string): Promise<OperationRow | undefined>;
-  /** Pending. */
+  /** Creates an operation in the Pending state. */
   abstract create(tx: TenantTx, operation: NewOperation, now: Date): Promise<OperationRow>;
   /** The newest operation that applied the template, excluding remediations. */
   abstract findNewest(tx: TenantTx, clusterId: string): Promise<OperationRow | undefined>;

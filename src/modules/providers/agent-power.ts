@@ -14,7 +14,7 @@ import type { AgentCall } from './provider-agent';
 import { ProviderWorkSignal } from './provider-work-signal';
 
 export interface DeliveredOperation extends PowerOperation {
-  /** Counted from the start of the poll, so the agent needs no synchronized clock and notices a delayed response. */
+  /** A start deadline relative to the start of the poll: it needs no synchronized clock and exposes a late response. */
   readonly startWithinMs: number;
 }
 

@@ -17,7 +17,7 @@ export interface Registration {
   readonly certificateRequestPem: string;
   readonly agentName: string;
   readonly softwareVersion: string;
-  /** Empty if the agent reports none. */
+  /** The API contract versions that the agent reports, if any. */
   readonly contractVersions: readonly string[];
   readonly callId: string;
 }
@@ -27,7 +27,6 @@ export interface RegisteredAgent extends AgentCertificate {
   readonly agentId: string;
 }
 
-/** Agent registration, certificate renewal and heartbeats. */
 @Injectable()
 export class AgentRegistration {
   constructor(

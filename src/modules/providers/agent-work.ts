@@ -10,7 +10,7 @@ import {
 import type { AgentCall } from './provider-agent';
 import { ProviderWorkSignal } from './provider-work-signal';
 
-/** Long enough for a slow infrastructure API, short enough to replace a dead agent quickly. */
+/** The lease is long enough for a slow infrastructure API, and short enough to replace a dead agent quickly. */
 export const LEASE_MS = 60_000;
 
 export interface LeaseSettings {
@@ -21,7 +21,6 @@ export class AgentLeaseSettings implements LeaseSettings {
   readonly leaseMs: number = LEASE_MS;
 }
 
-/** Polling, claiming and lease renewal for agents. */
 @Injectable()
 export class AgentWork {
   constructor(
@@ -31,12 +30,12 @@ export class AgentWork {
     private readonly settings: AgentLeaseSettings,
   ) {}
 
-  /** The lease duration, which needs no synchronized clocks. */
+  /** The lease is sent as a duration, so clocks need not be synchronized. */
   get leaseSeconds(): number {
     return Math.floor(this.settings.leaseMs / 1000);
   }
 
-  /** Answers as soon as there is work, or empty after `waitMs` or when the caller goes away. */
+  /** Returns as soon as there is work, or empty after `waitMs` or when the caller disconnects. */
   poll(
     { agent, supportsPower = false }: AgentCall,
     limit: number,

@@ -8,12 +8,11 @@ const ENDPOINT = /^(?:\[(.+)\]|([^:]+)):\d+$/;
 export class MachineNetworks {
   private readonly networks: OpenNetworks;
 
-  /** @param networks `10.9.0.0/16`; none = every public address. */
+  /** @param networks CIDRs such as `10.9.0.0/16`. An empty list allows every public address. */
   constructor(networks: readonly string[]) {
     this.networks = new OpenNetworks(networks);
   }
 
-  /** @throws MACHINE_ADDRESS_REFUSED */
   admit({ ref, talosEndpoint, kubernetesEndpoint }: InventoryItem): void {
     const refused = [talosEndpoint, kubernetesEndpoint].find((endpoint) => !this.holds(endpoint));
     if (refused !== undefined) {

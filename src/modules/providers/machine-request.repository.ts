@@ -67,7 +67,7 @@ export interface RequestFailure {
 export abstract class MachineRequestRepository {
   /** What an agent of this provider may claim now, oldest first. */
   abstract listClaimable(tx: TenantTx, claimant: Claimant, limit: number): Promise<readonly PendingWork[]>;
-  /** One statement: of several agents that claim at once, one gets it. */
+  /** Claims a request atomically: only one of several concurrent agents gets it. */
   abstract claim(
     tx: TenantTx,
     claimant: Claimant,
@@ -96,7 +96,7 @@ export abstract class MachineRequestRepository {
     held: HeldRequest,
     machine: { readonly ref: string; readonly machineId: string },
   ): Promise<boolean>;
-  /** `retryInMs` undefined: never. */
+  /** Records a failure. Without `retryInMs`, the request is not retried. */
   abstract recordFailure(
     tx: TenantTx,
     held: HeldRequest,

@@ -20,6 +20,6 @@ export abstract class PowerOperationRepository {
     askedAfter: Date,
     limit: number,
   ): Promise<readonly PowerOperation[]>;
-  /** False: the report is no newer than the stored one, or answers an operation that has not been handed out yet. */
+  /** Returns false if the report is no newer than the stored one, or its operation has not been delivered yet. */
   abstract record(tx: TenantTx, providerId: string, report: PowerReport): Promise<boolean>;
 }

@@ -6,11 +6,10 @@ export interface NewAgent {
   readonly softwareVersion: string;
 }
 
-/** The running agents of a provider, as they report themselves. */
 export abstract class ProviderAgentRepository {
   /** Returns the new agent's ID. It replaces any agent of the same name, whose certificate stops working. */
   abstract register(tx: TenantTx, agent: NewAgent): Promise<string>;
-  /** The provider's last heartbeat before this one. */
+  /** Returns the time of the provider's previous heartbeat. */
   abstract recordHeartbeat(
     tx: TenantTx,
     providerId: string,

@@ -8,7 +8,7 @@ export interface ProviderAgent {
   readonly ofPlatform: boolean;
 }
 
-/** One call of an agent, as it is audited. */
+/** An agent's call, as the audit log identifies it. */
 export interface AgentCall {
   readonly agent: ProviderAgent;
   readonly callId: string;

@@ -10,9 +10,9 @@ export interface AgentCertificate {
 
 /** The provider gateway's CA: created on first use and shared by all replicas. Its key never leaves the server. */
 export abstract class ProviderCa {
-  /** Root of the server's and the agents' certificates, PEM; public. */
+  /** The public root certificate of the server and the agents, in PEM. */
   abstract caPem(): Promise<string>;
-  /** `names`: DNS names and IP addresses. */
+  /** `names` holds DNS names and IP addresses. */
   abstract issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey>;
   /**
    * The URI SAN identifies the agent. Only the request's key is used.

@@ -19,7 +19,6 @@ export interface MachineOwner {
   readonly machineSetId: string;
 }
 
-/** Machines and their patches, as the agents of a provider report them. */
 export abstract class ProviderMachineRepository {
   /** Serializes a provider's inventories until the transaction ends. */
   abstract lockInventory(tx: TenantTx, providerId: string): Promise<void>;
@@ -58,7 +57,6 @@ export abstract class ProviderMachineRepository {
   abstract markGone(tx: TenantTx, requestId: string, now: Date): Promise<void>;
   /** What the patches of this machine may touch. */
   abstract patchTarget(tx: TenantTx, owner: MachineOwner): Promise<PatchTarget>;
-  /** Replaces the machine's provider patches. */
   abstract replacePatches(
     tx: TenantTx,
     clusterId: string,

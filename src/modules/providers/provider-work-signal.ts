@@ -4,6 +4,6 @@ export type WorkKind = 'requests' | 'power';
 export abstract class ProviderWorkSignal {
   /** Signals may be lost or spurious. The returned function ends the subscription. */
   abstract subscribe(providerId: string, listener: () => void): () => void;
-  /** False only if there is none. Much cheaper than a tenant transaction. */
+  /** Returns false only if there is certainly no work. Much cheaper than a tenant transaction. */
   abstract mayHaveWork(providerId: string, kind: WorkKind): Promise<boolean>;
 }

@@ -7,8 +7,8 @@ export interface ProviderOwner {
 
 /** Resolves an agent's credential to its tenant. This is the gateway's only cross-tenant lookup. */
 export abstract class ProviderRepository {
-  /** Undefined: no such token, or it is expired or revoked. */
+  /** Returns undefined if the token is unknown, expired or revoked. */
   abstract findByJoinToken(hash: Uint8Array<ArrayBuffer>, now: Date): Promise<ProviderOwner | undefined>;
-  /** Undefined: no such agent of that provider, or it is revoked, or another agent took its place. */
+  /** Returns undefined if the agent is unknown, revoked or replaced. */
   abstract findAgent(providerId: string, agentId: string): Promise<ProviderAgent | undefined>;
 }

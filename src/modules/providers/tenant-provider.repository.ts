@@ -33,14 +33,13 @@ export interface NewProvider {
   readonly hidden: boolean;
 }
 
-/** Provider management for the owning tenant. */
 export abstract class TenantProviderRepository {
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<ProviderRow>>;
   abstract find(tx: TenantTx, name: string): Promise<ProviderRow | undefined>;
   abstract findById(tx: TenantTx, id: string): Promise<ProviderRow | undefined>;
   /** Throws PROVIDER_NAME_TAKEN or PROVIDER_ALIAS_TAKEN. */
   abstract create(tx: TenantTx, provider: NewProvider): Promise<ProviderRow>;
-  /** All of them, by name: a provider has a handful. */
+  /** Sorted by name and not paginated: a provider has few agents. */
   abstract listAgents(tx: TenantTx, providerId: string): Promise<readonly AgentRow[]>;
   /** Returns whether an active agent had that name. */
   abstract revokeAgent(tx: TenantTx, providerId: string, name: string, at: Date): Promise<boolean>;
@@ -50,7 +49,7 @@ export abstract class TenantProviderRepository {
     hash: Uint8Array<ArrayBuffer>,
     expiresAt: Date,
   ): Promise<JoinTokenRow>;
-  /** Newest first. */
+  /** Lists join tokens, newest first. */
   abstract listJoinTokens(tx: TenantTx, providerId: string, page: PageRequest): Promise<Page<JoinTokenRow>>;
   /** Undefined if the provider has no such token. */
   abstract revokeJoinToken(

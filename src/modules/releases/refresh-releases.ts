@@ -10,13 +10,13 @@ export interface RefreshReleasesOptions {
   readonly factory: ImageFactory;
   readonly feed: ReleaseFeed;
   readonly now: () => Date;
-  /** 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly jitter: () => number;
 }
 
 const MINUTE_MS = 60_000;
 const INTERVAL_MS = 60 * MINUTE_MS;
-/** Longer than the factory's timeout. Then another replica takes over. */
+/** The claim outlasts the Image Factory timeout. When it expires, another replica takes over. */
 const CLAIM_MS = 5 * MINUTE_MS;
 /** A failing factory is asked again after 5, 10, 20, 40 and then every 60 minutes. */
 const FIRST_RETRY_MS = 5 * MINUTE_MS;
@@ -44,7 +44,7 @@ export class RefreshReleases {
     await this.running;
   }
 
-  /** Whether the factory was asked; it never throws. */
+  /** Returns whether the Image Factory was queried. Never throws. */
   async runIfDue(): Promise<boolean> {
     const { url, feed, now } = this.options;
     try {
@@ -71,7 +71,7 @@ export class RefreshReleases {
       await feed.failed(url, { error: messageOf(error), dueAt: after(now(), retryMs) });
     });
     if (versions !== undefined) {
-      // Ten percent around the hour, so that installations do not ask all at once.
+      // Jitter of 10%, so that installations do not all query at once.
       const dueAt = after(now(), INTERVAL_MS * (0.9 + jitter() * 0.2));
       await feed.succeeded(url, { versions: selectNews(SHIPPED_RELEASES, versions), at: now(), dueAt });
     }

@@ -6,7 +6,7 @@ export type PolicyScope = (typeof POLICY_SCOPES)[number];
 
 export interface PolicyKey {
   readonly scope: PolicyScope;
-  /** Name of the tier, id of the tenant, empty for the installation. */
+  /** A tier name, a tenant ID, or empty for the installation. */
   readonly subject: string;
 }
 
@@ -23,10 +23,10 @@ export interface PolicyWrite {
   readonly updatedAt: Date;
 }
 
-/** In the platform's own unit of work. */
+/** Call with a transaction of the platform tenant. */
 export abstract class VersionPolicyRepository {
   abstract find(tx: TenantTx, key: PolicyKey): Promise<PolicyRow | undefined>;
-  /** Waits for other writers of this policy, existing or not, until the transaction ends. */
+  /** Locks this policy until the transaction ends, even if it does not exist yet. */
   abstract lock(tx: TenantTx, key: PolicyKey): Promise<PolicyRow | undefined>;
   abstract write(tx: TenantTx, key: PolicyKey, write: PolicyWrite): Promise<PolicyRow>;
 }

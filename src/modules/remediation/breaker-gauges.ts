@@ -1,4 +1,4 @@
-/** Metrics of the breakers over the platform's own machines. A tenant's provider pages no operator. */
+/** Circuit breaker metrics cover only platform machines, so that a tenant's provider pages no operator. */
 import type { Breaker } from '../../domain/fleet/remediation-breaker';
 import type { Metrics } from '../../platform/metrics/metrics';
 import type { BreakerRepository } from './breaker.repository';

@@ -1,7 +1,7 @@
 /** Keeps the circuit breakers up to date. Every worker runs one; the database holds the state. */
 import type { BreakerRepository } from './breaker.repository';
 
-/** Shorter than the time from the first sign of a failure to its remediation. */
+/** The refresh period is shorter than the time from the first sign of a failure to its remediation. */
 const PERIOD_MS = 10_000;
 
 export class BreakerMonitor {

@@ -6,10 +6,10 @@ export class ListBreakers extends Query<readonly Breaker[]> {}
 
 export class ReleaseBreakers extends Command<readonly Breaker[]> {
   constructor(
-    /** tenantId is the platform's. */
+    /** Runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly reason: string,
-    /** Undefined: all open breakers. */
+    /** The breaker to release; undefined releases all open ones. */
     readonly id: string | undefined,
   ) {
     super();

@@ -5,7 +5,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 export abstract class BreakerRepository {
   /** Counts the failing machines and opens or closes breakers. Safe to call from several workers at once. */
   abstract refresh(now: Date): Promise<void>;
-  /** Those that pause remediation now, oldest first. */
+  /** Lists the breakers that currently pause remediation, oldest first. */
   abstract listOpen(): Promise<readonly Breaker[]>;
   /** Releases one open breaker, or all of them. @returns those that were released. */
   abstract release(tx: TenantTx, id: string | undefined, at: Date): Promise<readonly Breaker[]>;

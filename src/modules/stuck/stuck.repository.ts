@@ -1,6 +1,6 @@
 import type { Page, PageRequest } from '../../platform/http/paging';
 
-/** `since` is ISO 8601. */
+/** A stuck object. `since` is ISO 8601. */
 export interface StuckRow {
   readonly kind: string;
   readonly name: string;

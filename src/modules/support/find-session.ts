@@ -3,7 +3,6 @@ import { isUuid } from '../../platform/http/names';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { SupportSessionRepository, SupportSessionRow } from './support-session.repository';
 
-/** @throws SUPPORT_SESSION_NOT_FOUND */
 export async function findSession(
   sessions: SupportSessionRepository,
   tx: TenantTx,

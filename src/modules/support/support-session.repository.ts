@@ -2,10 +2,10 @@ import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface Elevation {
-  /** Ids of clusters. */
+  /** Cluster IDs. */
   readonly clusters: readonly string[];
   readonly by: string;
-  /** ISO 8601. */
+  /** An ISO 8601 time. */
   readonly at: string;
   readonly reason: string;
 }
@@ -38,14 +38,13 @@ export interface ConsentRow {
   readonly at: Date;
 }
 
-/** Support sessions in a tenant, and its consent to them. */
 export abstract class SupportSessionRepository {
-  /** Newest first. */
+  /** Lists support sessions, newest first. */
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<SupportSessionRow>>;
   abstract find(tx: TenantTx, id: string): Promise<SupportSessionRow | undefined>;
   abstract open(tx: TenantTx, session: NewSupportSession): Promise<SupportSessionRow>;
   abstract elevate(tx: TenantTx, id: string, elevation: Elevation): Promise<SupportSessionRow>;
-  /** Ends the open sessions among `ids`, or all if omitted. */
+  /** Ends the open session `id`, or all open sessions if it is omitted. */
   abstract end(
     tx: TenantTx,
     end: { readonly by: string; readonly at: Date },

@@ -2,7 +2,6 @@ import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../tenancy/invocation';
 
 export interface IssuedTalosconfig {
-  /** YAML. */
   readonly talosconfig: string;
   readonly expiresAt: Date;
 }

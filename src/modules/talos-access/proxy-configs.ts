@@ -4,7 +4,7 @@ import type { CertificateWithKey } from '../providers/provider-ca';
 
 export interface ProxyAccess extends CertificateWithKey {
   readonly cluster: string;
-  /** host:port of the proxy. */
+  /** The proxy's host:port. */
   readonly address: string;
   readonly caPem: string;
 }

@@ -28,11 +28,10 @@ export interface TalosCaller {
   readonly plane?: ControlPlane;
 }
 
-/** Cache lifetime, which delays revocations and new machines. */
+/** The cache lifetime. Revocations and new machines take effect after at most this long. */
 const REMEMBERED_MS = 2_000;
 const REMEMBERED = 2_000;
 
-/** Resolves a Talos API caller and its machines. */
 @Injectable()
 export class TalosCallers {
   private readonly known = new BoundedCache<Promise<TalosCaller>>({

@@ -12,9 +12,9 @@ export interface TalosCallerId {
  * the proxy.
  */
 export abstract class TalosProxyCa {
-  /** PEM; public. */
+  /** The public CA certificate, in PEM. */
   abstract caPem(): Promise<string>;
-  /** `names`: DNS names and IP addresses. */
+  /** `names` holds DNS names and IP addresses. */
   abstract issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey>;
   abstract issueCallerCertificate(caller: TalosCallerId, ttlSeconds: number): Promise<CertificateWithKey>;
 }

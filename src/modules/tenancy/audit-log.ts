@@ -1,15 +1,15 @@
 import type { TenantTx } from './tenant-unit-of-work';
 
 export interface AuditEntry {
-  /** `token:<name>`, `agent:<name>`, `reconciler`. */
+  /** The actor: `token:<name>`, `agent:<name>` or `reconciler`. */
   readonly actor: string;
-  /** `cluster.create`, `token.revoke`, `kubeconfig.read`, ... */
+  /** An action, such as `cluster.create` or `token.revoke`. */
   readonly action: string;
-  /** `cluster/demo`. */
+  /** The target object, such as `cluster/demo`. */
   readonly object: string;
   readonly outcome: 'allowed' | 'denied' | 'failed';
   readonly requestId: string;
-  /** Keys and numbers only; never a secret. */
+  /** Details hold only keys and numbers, never a secret. */
   readonly detail?: Readonly<Record<string, unknown>>;
 }
 

@@ -1,7 +1,6 @@
-/** The context of every command: tenant, actor and request ID. */
 export interface Invocation {
   readonly tenantId: string;
-  /** `token:<name>`. */
+  /** The actor, as `token:<name>`. */
   readonly actor: string;
   readonly requestId: string;
 }

@@ -1,6 +1,5 @@
 import type { TenantTx } from './tenant-unit-of-work';
 
-/** Kinds that can be watched. */
 export const OUTBOX_KINDS = [
   'Cluster',
   'ClusterMachine',
@@ -19,11 +18,11 @@ export interface OutboxEntry {
   readonly kind: OutboxKind;
   readonly objectId: string;
   readonly change: 'created' | 'updated' | 'deleted';
-  /** Reconcile key to hint, for instance `cluster:<id>`. */
+  /** The reconcile key to enqueue, such as `cluster:<id>`. */
   readonly hintKey?: string;
 }
 
-/** Says what changed, in the transaction that changes it. The relay publishes after commit, in commit order. */
+/** Records a change in the transaction that makes it. The relay publishes entries in commit order. */
 export abstract class Outbox {
   abstract append(tx: TenantTx, entry: OutboxEntry): Promise<void>;
 }

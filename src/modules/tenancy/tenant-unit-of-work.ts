@@ -1,4 +1,4 @@
-/** The only way to tenant data: one transaction, one tenant. Repositories accept nothing but its TenantTx. */
+/** All tenant data is accessed through a TenantTx: one transaction of one tenant. */
 
 declare const brand: unique symbol;
 
@@ -9,6 +9,6 @@ export interface TenantTx {
 }
 
 export abstract class TenantUnitOfWork {
-  /** Runs `work` in one transaction as the tenant. No network call inside; retry nothing here: a lost race is `stale`. */
+  /** Runs `work` in one tenant transaction, without retries: a conflict throws `stale`. Make no network calls in it. */
   abstract run<T>(tenantId: string, work: (tx: TenantTx) => Promise<T>): Promise<T>;
 }

@@ -13,7 +13,7 @@ export interface TokenRow {
   readonly lastUsedAt: Date | null;
   /** Set for a user login. */
   readonly subject: string | null;
-  /** null = all of its tenant. */
+  /** Null means all of the tenant's clusters. */
   readonly clusters: readonly NamedCluster[] | null;
   readonly validFrom: Date | null;
 }
@@ -46,7 +46,7 @@ export abstract class TokenRepository {
   abstract create(tx: TenantTx, token: NewToken): Promise<TokenRow>;
   /** Undefined if no valid API token has that name. Logins cannot be rotated. */
   abstract rotate(tx: TenantTx, name: string, secret: NewSecret, at: Date): Promise<TokenRow | undefined>;
-  /** The id of the token, revoked now or before; undefined = no token of that name. */
+  /** Returns the token's ID, even if it was already revoked; undefined if no token has that name. */
   abstract revoke(
     tx: TenantTx,
     name: string,

@@ -1,4 +1,3 @@
-/** Routes that show, pause, resume, abort and retry a cluster's upgrade. */
 import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
 import type { ClusterOverview } from '../clusters/cluster.repository';

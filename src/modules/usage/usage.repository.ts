@@ -2,7 +2,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface ReportPeriod {
   readonly from: Date;
-  /** Exclusive. */
+  /** The end of the period, exclusive. */
   readonly to: Date;
 }
 
@@ -18,6 +18,6 @@ export interface UsageRow {
 
 export abstract class UsageRepository {
   abstract ofTenant(tx: TenantTx, period: ReportPeriod): Promise<UsageRow[]>;
-  /** Across tenants, for platform operators. */
+  /** Returns the usage of all tenants, for platform operators. */
   abstract ofFleet(period: ReportPeriod): Promise<UsageRow[]>;
 }

@@ -16,7 +16,7 @@ export interface ChangePage {
 
 /** Published changes of one tenant, in commit order. */
 export abstract class ChangeFeed {
-  /** Changes up to here were dropped: a watch cannot resume from below. */
+  /** Changes up to this sequence number were pruned, so a watch cannot resume from an earlier one. */
   abstract prunedTo(tx: TenantTx): Promise<bigint>;
   /** The tenant's newest sequence number as of `secondsAgo`. Never below `prunedTo`. */
   abstract newest(tx: TenantTx, secondsAgo: number): Promise<bigint>;

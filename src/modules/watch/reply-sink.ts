@@ -1,7 +1,7 @@
 import type { Writable } from 'node:stream';
 import type { FrameSink } from './watch-session';
 
-/** Much longer than a brief network outage. */
+/** The stall timeout is much longer than a brief network outage. */
 const STALLED_MS = 60_000;
 
 /** Server-sent events over one response. A stalled reader is disconnected. */
@@ -9,7 +9,7 @@ export class ReplySink implements FrameSink {
   private closed: boolean;
   private signalled = false;
   private wake: (timedOut: boolean) => void = () => undefined;
-  /** One listener for the whole watch: a slow reader fills the response thousands of times. */
+  /** Called by one shared drain listener, because a slow reader fills the buffer thousands of times. */
   private goOn: () => void = () => undefined;
 
   constructor(
@@ -29,7 +29,7 @@ export class ReplySink implements FrameSink {
 
   async write(text: string | Buffer): Promise<void> {
     if (!this.closed && !this.response.write(text)) {
-      // A graceful end would also wait for the reader.
+      // Destroy the response, because a graceful end would also wait for the stalled reader.
       const stallTimer = setTimeout(() => this.response.destroy(), this.stalledMs);
       await new Promise<void>((resolve) => (this.goOn = resolve));
       clearTimeout(stallTimer);

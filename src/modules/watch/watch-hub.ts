@@ -17,12 +17,12 @@ import { ACCESS_OF_KIND, WATCHED_KINDS, WatchedObjects, type WatchedKind } from 
 import { SharedReads } from '../../platform/batching';
 
 const MAX_PER_TOKEN = 20;
-/** A tenth of the server's connection limit. */
+/** A tenant's watches may use a tenth of the server's connection limit. */
 const MAX_PER_TENANT = 2_000;
 const MIN_LIFE_MS = 5 * 60_000;
 const JITTER_MS = 5 * 60_000;
 const HEARTBEAT_MS = 15_000;
-/** Short, so that ending a support session closes its watches promptly. */
+/** Support sessions reauthenticate this often, so that ending one closes its watches promptly. */
 const SUPPORT_TRUST_MS = 1000;
 
 export interface WatchAsked extends RequestContext {
@@ -33,7 +33,6 @@ export interface WatchAsked extends RequestContext {
   readonly lastEventId: string | undefined;
 }
 
-/** All open watches of this process. */
 @Injectable()
 export class WatchHub implements OnModuleInit {
   private readonly open = new Map<ReplySink, Principal>();

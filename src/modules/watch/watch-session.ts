@@ -41,11 +41,11 @@ export interface WatchRequest {
   readonly trustMs: number;
 }
 
-/** Where frames go; resolves when there is room for more. */
+/** The destination of watch frames. `write` resolves when the buffer has room. */
 export interface FrameSink {
   write(text: string | Buffer): Promise<void>;
   readonly isClosed: boolean;
-  /** Resolves at the next signal, at the end, or after `ms`; true = only the time passed. */
+  /** Resolves at the next signal, when the sink closes, or after `ms`. Returns true on timeout. */
   pause(ms: number): Promise<boolean>;
 }
 
@@ -87,7 +87,7 @@ export class WatchSession {
         } else if (silent) {
           await this.sink.write(': heartbeat\n\n');
         }
-        // A bookmark keeps a quiet watch resumable: other tenants' changes push the kept range on.
+        // A bookmark keeps an idle watch resumable while other tenants' changes advance the retained range.
         if (silent && batch.reached > seq) {
           await this.send({ type: 'BOOKMARK' }, batch.reached);
         }
@@ -144,7 +144,7 @@ export class WatchSession {
       return { type: 'DELETED', kind, id };
     }
     const object = await this.parts.objects.present(tx, this.viewer, kind, id);
-    // Deleted since; a DELETED frame follows.
+    // The object was deleted meanwhile; a DELETED frame follows.
     return object === undefined ? undefined : { type: TYPES[change.change], kind, id, object };
   }
 

@@ -12,7 +12,7 @@ export class WatchController {
     private readonly credentials: RequestCredentials,
   ) {}
 
-  /** Takes the response over: it lives longer than the call. */
+  /** Writes to the raw response, which outlives the handler call. */
   @Route(watchChanges)
   async watch(
     @Checked() call: Call<typeof watchChanges>,
@@ -20,7 +20,7 @@ export class WatchController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     if (request.method === 'HEAD') {
-      // A response without a body would send no headers until the watch ends.
+      // Reply at once: a HEAD response has no body, so it would send no headers until the watch ends.
       await reply.header('content-type', watchChanges.contentType).send();
       return;
     }
@@ -40,7 +40,7 @@ export class WatchController {
       'x-accel-buffering': 'no',
       'x-request-id': call.requestId,
     });
-    // Headers go out at once; without a byte the client would not know that it is connected.
+    // Write at once to flush the headers, so that the client knows it is connected.
     reply.raw.write('retry: 1000\n\n');
     await watch(reply.raw);
   }

@@ -9,7 +9,7 @@ const kinds = z
   .transform((text) => text.split(',').map((kind) => kind.trim()))
   .pipe(z.array(z.enum(WATCHED_KINDS)).min(1));
 
-/** Changes are kept for an hour. */
+/** The replay limit is well within the hour for which changes are kept. */
 const MAX_SINCE_SECONDS = 600;
 
 export const Frame = z

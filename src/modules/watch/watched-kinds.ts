@@ -67,7 +67,7 @@ export class WatchedObjects {
     private readonly supportSessions: SupportSessionRepository,
   ) {}
 
-  /** Undefined when it is gone. */
+  /** Returns undefined if the object no longer exists. */
   async present(tx: TenantTx, viewer: Viewer, kind: WatchedKind, id: string): Promise<object | undefined> {
     const as = <T>(row: T | undefined, show: (row: T) => object): object | undefined =>
       row === undefined ? undefined : show(row);

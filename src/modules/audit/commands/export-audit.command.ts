@@ -8,7 +8,6 @@ export interface AuditExport {
   readonly rows: AsyncIterable<AuditRow>;
 }
 
-/** Exports a tenant's audit log, oldest first. The export is audited. */
 export class ExportAudit extends Command<AuditExport> {
   constructor(readonly invocation: Invocation) {
     super();

@@ -28,7 +28,7 @@ export class ExportAuditHandler implements ICommandHandler<ExportAudit> {
     return { head, rows: this.rowsUpTo(invocation.tenantId, head.seq) };
   }
 
-  /** Reads as fast as the receiver takes, a page and a transaction at a time. */
+  /** Reads one page per transaction, only as fast as the client consumes the rows. */
   private async *rowsUpTo(tenantId: string, last: bigint): AsyncGenerator<AuditRow> {
     let seq = 0n;
     while (seq < last) {

@@ -23,7 +23,7 @@ export interface AuditVerdict {
 export const AUDIT_FAULTS = ['RowChangedOrMissing', 'EndCutOff', 'AnchorNotFound'] as const;
 export type AuditFault = (typeof AUDIT_FAULTS)[number];
 
-/** Walks the whole chain; `anchor` is the end of an earlier export, which must still be in it. */
+/** Verifies the whole audit hash chain. `anchor` is the last row of an earlier export, which must still be in it. */
 export class VerifyAudit extends Query<AuditVerdict> {
   constructor(
     readonly tenantId: string,

@@ -7,7 +7,7 @@ export class DeleteCluster extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,
     readonly name: string,
-    /** If-Match of the caller; undefined = whatever version. */
+    /** The caller's If-Match header; undefined matches any version. */
     readonly etag: string | undefined,
   ) {
     super();

@@ -3,10 +3,7 @@ import type { Invocation } from '../../tenancy/invocation';
 import type { Caller } from '../admit-to-machine';
 import type { ClusterMachineRow } from '../cluster.repository';
 
-/**
- * Deletes a machine's record without waiting for its offline provider; the machine may still exist. Only for forceable
- * machines. Idempotent.
- */
+/** Deletes a forceable machine's record without waiting for its offline provider. The machine may still exist. */
 export class ForceEnd extends Command<ClusterMachineRow> {
   constructor(
     readonly invocation: Invocation,

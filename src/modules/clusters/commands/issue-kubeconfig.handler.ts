@@ -27,7 +27,7 @@ export class IssueKubeconfigHandler implements ICommandHandler<IssueKubeconfig> 
     });
   }
 
-  /** The audit row is written before the credential exists: none leaves without one. */
+  /** Writes the audit row before the credential is created, so that every kubeconfig is audited. */
   private admit({ invocation, cluster: name, ttlSeconds }: IssueKubeconfig): Promise<ClusterRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.find(tx, name), name);

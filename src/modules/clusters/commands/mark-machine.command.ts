@@ -11,7 +11,7 @@ export class MarkMachine extends Command<ClusterMachineRow> {
     readonly cluster: string,
     readonly machine: string,
     readonly kind: 'lock' | 'keep',
-    /** Undefined removes the mark. */
+    /** The reason for the mark; undefined removes the mark. */
     readonly reason: string | undefined,
   ) {
     super();

@@ -9,12 +9,11 @@ export interface KubeconfigRequest {
 }
 
 export interface IssuedKubeconfig {
-  /** YAML. */
   readonly kubeconfig: string;
   readonly expiresAt: Date;
 }
 
-/** Makes a short-lived kubeconfig from the cluster's own CA. */
+/** Issues a short-lived kubeconfig from the cluster's own CA. */
 export abstract class KubeconfigIssuer {
   /** Throws CLUSTER_NOT_READY while the cluster has no secrets yet. */
   abstract issue(request: KubeconfigRequest): Promise<IssuedKubeconfig>;

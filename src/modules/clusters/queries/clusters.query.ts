@@ -36,7 +36,7 @@ export class GetCluster extends Query<ClusterOverview> {
 
 export interface ExplainedCluster {
   readonly row: ClusterRow;
-  /** Newest first. */
+  /** Machine replacements, newest first. */
   readonly replacements: readonly ReplacementRow[];
 }
 

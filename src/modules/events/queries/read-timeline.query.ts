@@ -2,7 +2,6 @@ import { Query } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../../platform/http/paging';
 import type { TimelineRow } from '../timeline.repository';
 
-/** @throws CLUSTER_NOT_FOUND */
 export class ReadTimeline extends Query<Page<TimelineRow>> {
   constructor(
     readonly tenantId: string,

@@ -22,7 +22,6 @@ export class ListFleetClusters extends Query<Page<FleetCluster>> {
 export class ListFleetOperations extends Query<Page<FleetOperation>> {
   constructor(
     readonly page: PageRequest,
-    /** Filters by operation kind. */
     readonly kind: string | undefined,
   ) {
     super();

@@ -1,4 +1,3 @@
-/** What Quorate serves to Prometheus. */
 import {
   availabilityOf,
   METRIC_NAMES,

@@ -5,7 +5,7 @@ import type { ProviderRow } from '../tenant-provider.repository';
 export class CreateProvider extends Command<ProviderRow> {
   constructor(
     readonly invocation: Invocation,
-    /** The provider is made in the platform tenant, and so hidden. */
+    /** Creates the provider in the platform tenant, hidden from other tenants. */
     readonly inPlatform: boolean,
     readonly name: string,
     readonly alias: string | undefined,

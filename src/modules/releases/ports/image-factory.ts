@@ -1,4 +1,3 @@
-/** An Image Factory, as a source of Talos releases. */
 export abstract class ImageFactory {
   /**
    * Unvalidated versions, such as `v1.13.9`.

@@ -1,5 +1,5 @@
 export interface FeedResult {
-  /** Without v. */
+  /** Talos versions without the `v` prefix. */
   readonly versions: readonly string[];
   readonly at: Date;
   readonly dueAt: Date;

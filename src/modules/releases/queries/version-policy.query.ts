@@ -9,7 +9,7 @@ export interface NamedPolicy {
 }
 
 export interface PolicyFound extends NamedPolicy {
-  /** Absent if never set. */
+  /** Undefined if no policy was ever set. */
   readonly row: PolicyRow | undefined;
   readonly effective: VersionPolicy;
 }

@@ -6,7 +6,6 @@ import type { StuckCluster, UnownedMachine } from '../stuck.repository';
 export class ListStuck extends Query<Page<ClusterRow>> {
   constructor(
     readonly tenantId: string,
-    /** Filters by cluster. */
     readonly cluster: string | undefined,
     readonly page: PageRequest,
   ) {
@@ -15,7 +14,7 @@ export class ListStuck extends Query<Page<ClusterRow>> {
 }
 
 export interface StuckAnywhere extends Page<StuckCluster> {
-  /** Only on the first page. */
+  /** Unowned machines are listed only on the first page. */
   readonly unowned: readonly UnownedMachine[];
 }
 

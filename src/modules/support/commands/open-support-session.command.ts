@@ -12,7 +12,7 @@ export interface SupportRequest {
 /** The plaintext token is returned once and never stored. */
 export class OpenSupportSession extends Command<{ readonly row: SupportSessionRow; readonly token: string }> {
   constructor(
-    /** tenantId is the visited tenant's. */
+    /** Runs in the tenant that the session accesses. */
     readonly invocation: Invocation,
     readonly staff: Principal,
     readonly request: SupportRequest,

@@ -3,7 +3,7 @@ import type { Invocation } from '../invocation';
 
 export class CreateTenant extends Command<{ readonly id: string }> {
   constructor(
-    /** tenantId is the platform's. */
+    /** Runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly name: string,
     readonly displayName: string,

@@ -8,7 +8,7 @@ export interface TokenRequest {
   readonly name: string;
   readonly role: TokenRole;
   readonly ttlSeconds?: number | undefined;
-  /** Names; absent = all of the tenant. */
+  /** Cluster names; absent means all of the tenant's clusters. */
   readonly clusters?: readonly string[] | undefined;
   /** The reason for creating an admin token although the tenant has one. */
   readonly recovery?: string | undefined;

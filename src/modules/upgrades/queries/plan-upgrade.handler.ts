@@ -9,7 +9,6 @@ import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
 import { withVersions } from '../upgrade-request';
 import { PlanUpgrade, type UpgradePlan } from './plan-upgrade.query';
 
-/** The maximum number of machines listed in a plan. */
 const MACHINES = 1000;
 
 @QueryHandler(PlanUpgrade)

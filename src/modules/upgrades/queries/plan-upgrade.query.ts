@@ -14,7 +14,7 @@ export interface UpgradePlan {
   readonly machines: readonly PreflightMachine[];
 }
 
-/** What an upgrade would do, machine by machine, and whether it could begin now; changes nothing. */
+/** Plans an upgrade machine by machine and checks whether it could start now. Changes nothing. */
 export class PlanUpgrade extends Query<UpgradePlan> {
   constructor(
     readonly tenantId: string,

@@ -18,7 +18,7 @@ export interface ProviderSeed {
   readonly hidden: boolean;
 }
 
-/** Across tenants: the first rows of an installation. */
+/** Seeds the first rows of an installation, across tenants. */
 export abstract class InstallationRepository {
   abstract ensureTenant(tenant: TenantSeed): Promise<string>;
   /** Never changes an existing token. Returns whether the stored token is active and has this secret. */
