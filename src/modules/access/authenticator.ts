@@ -21,6 +21,7 @@ export interface BrowserEntry {
 export class Authenticator {
   constructor(private readonly tokens: TokenLookupRepository) {}
 
+  /** Wrong, expired and revoked tokens get the same error. */
   async authenticate(token: Credential | undefined): Promise<Principal> {
     if (token === undefined) {
       throw new DomainError('unauthenticated', 'TOKEN_MISSING', '');
