@@ -1,11 +1,10 @@
-/** A CLI error: what failed, why, and what to run next. */
 import { EXIT, nameOfExitCode, type ExitCode } from './exit-codes';
 
 export interface CliErrorOptions {
   readonly exitCode?: ExitCode;
-  /** One line per fault. */
+  /** The causes, one per line. */
   readonly why?: readonly string[];
-  /** A sentence or a command. */
+  /** What to do next: a sentence or a command. */
   readonly next?: string;
   readonly requestId?: string;
 }

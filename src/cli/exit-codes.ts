@@ -21,7 +21,6 @@ export function nameOfExitCode(code: ExitCode): string {
   return name.replace(/[A-Z]/g, '_$&').toUpperCase();
 }
 
-/** The exit code for an HTTP status of the API. */
 export function exitCodeOfStatus(status: number): ExitCode {
   switch (status) {
     case 401:

@@ -1,4 +1,4 @@
-/** Entry of `quorate`. `--version` must be quick: nothing is loaded for it. */
+/** The entry point of `quorate`. It loads no other module for `--version`, to keep that fast. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type * as runner from './run-cli';

@@ -13,7 +13,7 @@ function report({ terminal }: ProgramContext, error: CliError, command: Command)
   return error.exitCode;
 }
 
-/** The deepest command that the words name. */
+/** Finds the deepest subcommand that the arguments name. */
 function commandOf(command: Command, [word, ...rest]: readonly string[]): Command {
   const child = command.commands.find((one) => one.name() === word || one.aliases().includes(word ?? ''));
   return child === undefined ? command : commandOf(child, rest);

@@ -1,4 +1,3 @@
-/** Maps domain errors to gRPC statuses. */
 import { Metadata, status, type ServiceError } from '@grpc/grpc-js';
 import { DomainError, type ErrorKind } from '../domain/shared/errors';
 

@@ -10,7 +10,7 @@ import { listen, type Listener } from './link/listeners';
 const CONNECTIONS_PER_SOURCE = 5_000;
 
 export interface PublicPort extends Target {
-  /** PEM. Undefined: plaintext, for a trusted network or behind a proxy that terminates TLS. */
+  /** A PEM certificate and key. Undefined means plaintext, for a trusted network or a TLS-terminating proxy. */
   readonly tls: { readonly cert: string; readonly key: string } | undefined;
 }
 

@@ -1,6 +1,6 @@
 import { v7 } from 'uuid';
 
-/** UUIDv7: sorts by time, so indexes stay warm; not a secret and not a sequence. */
+/** Returns a UUIDv7, whose time order keeps index inserts local. It is neither a secret nor a sequence. */
 export function newId(): string {
   return v7();
 }

@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DomainError } from '../domain/shared/errors';
 
 export interface KeyedQueueOptions {
-  /** Per key, including the task that runs. */
+  /** The queue limit per key, including the running task. */
   readonly maxTasks: number;
   /** The pause after each task, which bounds a key's rate. */
   readonly pauseMs: number;
   readonly fullMessage: string;
 }
 
-/** Runs one task at a time for each key, so that no key takes a shared pool from the others. */
+/** Runs one task at a time per key, so that no key exhausts a shared pool. */
 export class KeyedQueue {
   private readonly queues = new Map<string, { tasks: number; tail: Promise<unknown> }>();
 

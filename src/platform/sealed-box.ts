@@ -1,4 +1,4 @@
-/** AES-256-GCM. A box is nonce, ciphertext and tag; it opens only with the context that it was sealed with. */
+/** AES-256-GCM. A box holds nonce, ciphertext and tag, and decrypts only with the same context. */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 
 const NONCE_BYTES = 12;

@@ -19,7 +19,6 @@ export interface CallOptions {
   /** The version that was read. The call fails if the object has changed since. */
   readonly version?: number;
   readonly timeoutMs?: number;
-  /** Aborts the call. */
   readonly signal?: AbortSignal;
 }
 
@@ -34,7 +33,7 @@ export class UnreachableError extends CliError {
   }
 }
 
-/** `fetch failed` has its reason in the cause. */
+/** Node's `fetch failed` error holds the real reason in its `cause`. */
 function reasonOf(error: unknown): string {
   const { cause = error } = error as { cause?: unknown };
   const { code, message } = cause as { code?: unknown; message?: unknown };
@@ -51,7 +50,7 @@ function refusal(response: IncomingMessage, text: string): ApiError {
 export class ApiClient {
   constructor(readonly target: Target) {}
 
-  /** `clusters` -> `tenants/acme/clusters`. */
+  /** Prefixes a path with the tenant: `clusters` becomes `tenants/acme/clusters`. */
   inTenant(path: string): string {
     if (this.target.tenant === '') {
       throw usageError('no tenant specified', 'add --tenant NAME, or set QUORATE_TENANT');
@@ -75,7 +74,7 @@ export class ApiClient {
     return this.call<T>('DELETE', path);
   }
 
-  /** Every page, one after the other. */
+  /** Fetches all pages, up to `limit` items. */
   async list<T>(path: string, query: Query = {}, limit = Number.POSITIVE_INFINITY): Promise<T[]> {
     const items: T[] = [];
     let pageToken: string | undefined;

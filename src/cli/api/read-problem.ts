@@ -12,7 +12,7 @@ interface Problem {
   readonly errors?: readonly Violation[];
 }
 
-/** `file:line:column path reason` as editors and terminals make it clickable, then the remedy. */
+/** Formats a violation as `file:line:column path reason`, which terminals make clickable, then the remedy. */
 export function violationLine({ file, line, column, path, reason, remedy }: Violation): string {
   const place = [file, line, column].filter((part) => part !== undefined).join(':');
   const where = [place, path].filter((part) => part !== '').join(' ');
@@ -20,7 +20,7 @@ export function violationLine({ file, line, column, path, reason, remedy }: Viol
   return `${where === '' ? '' : `${where}: `}${reason}${fix}`;
 }
 
-/** Later errors often follow from the first. JSON output has all of them. */
+/** Only the first errors are shown, since later ones often follow from them. JSON output has all. */
 const SHOWN = 10;
 
 function violationLines(errors: readonly Violation[]): string[] {
@@ -57,7 +57,6 @@ export class ApiError extends CliError {
     });
   }
 
-  /** The problem as the server sent it. */
   override document(): Readonly<Record<string, unknown>> {
     return { ...super.document(), ...this.problem };
   }

@@ -8,7 +8,7 @@ interface Request {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Follows no redirect: it could carry a token to another server. */
+/** Does not follow redirects, which could send the token to another server. */
 export async function sendRequest(
   url: URL,
   { method = 'GET', headers, body, signal }: Request,

@@ -1,4 +1,3 @@
-/** Common setup for commands that call the server. */
 import { ApiClient } from '../api/api-client';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import { usageError } from '../cli-error';
@@ -6,7 +5,6 @@ import { formatOf, type Format } from '../output/print-result';
 import { parseDuration } from '../output/relative-age';
 import type { Terminal } from '../terminal/terminal';
 
-/** Flags shared by all commands that call the server. */
 export interface SessionFlags extends TargetFlags {
   readonly output?: string;
 }
@@ -32,7 +30,6 @@ export function durationFlag(flag: string, text: string): number {
   return ms;
 }
 
-/** Parses a comma-separated list of names. */
 export const namesFlag = (text: string): string[] =>
   text
     .split(',')

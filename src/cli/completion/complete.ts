@@ -5,7 +5,7 @@ import { FORMATS } from '../output/print-result';
 import type { Terminal } from '../terminal/terminal';
 import { namesOf, type Candidate } from './names';
 
-/** Instead of candidates: the shell completes names of files itself. */
+/** Printed instead of candidates, to make the shell complete file names. */
 export const FILES = ':files';
 
 type Completion = readonly Candidate[] | typeof FILES;
@@ -15,7 +15,7 @@ interface Typed {
   readonly command: Command;
   readonly args: readonly string[];
   readonly flags: Readonly<Record<string, string>>;
-  /** A flag that waits for its value. */
+  /** The flag whose value comes next. */
   readonly open: Option | undefined;
 }
 
@@ -25,7 +25,7 @@ const find = (command: Command, flag: string): Option | undefined =>
 function read(typed: Typed, word: string): Typed {
   const { command, args, flags, open } = typed;
   if (word === '=') {
-    return typed; // bash has `--tenant=acme` as three words
+    return typed; // bash splits `--tenant=acme` into three words
   }
   if (open !== undefined) {
     return { ...typed, flags: { ...flags, [open.attributeName()]: word }, open: undefined };
@@ -38,7 +38,7 @@ function read(typed: Typed, word: string): Typed {
   return child === undefined ? { ...typed, args: [...args, word] } : { ...typed, command: child };
 }
 
-/** `cluster get <name>` wants a cluster, `backup create <cluster>` too; `token create <name>` wants a new one. */
+/** The kind of object to complete: a cluster for `cluster get <name>`, but none for `token create <name>`. */
 function nounOf({ command, args }: Typed): string {
   const all = command.registeredArguments;
   const wanted = all[args.length]?.name() ?? '';

@@ -5,7 +5,6 @@ import { readConfigFile } from '../config/config-file';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import type { Terminal } from '../terminal/terminal';
 
-/** Timeout for interactive completion. */
 const TIMEOUT_MS = 1000;
 
 /** Paths are relative to the tenant, or to the API root with a leading slash. */

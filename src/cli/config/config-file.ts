@@ -67,6 +67,6 @@ export async function writeConfigFile(terminal: Pick<Terminal, 'env'>, config: C
 export function writePrivateFile(file: string, text: string): void {
   const unfinished = `${file}.${process.pid}.tmp`;
   writeFileSync(unfinished, text, { mode: 0o600 });
-  chmodSync(unfinished, 0o600); // a leftover of the same name keeps its mode otherwise
+  chmodSync(unfinished, 0o600); // a leftover file of the same name would keep its mode
   renameSync(unfinished, file);
 }

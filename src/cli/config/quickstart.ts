@@ -33,6 +33,6 @@ export function readQuickstart(terminal: Pick<Terminal, 'env' | 'cwd'>): Quickst
       operatorToken: typeof operatorToken === 'string' ? operatorToken : undefined,
     };
   } catch {
-    return undefined; // absent, or half-written by a start that is under way
+    return undefined; // the file is missing, or still being written
   }
 }

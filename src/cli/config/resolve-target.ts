@@ -15,12 +15,12 @@ export interface TargetFlags {
 
 export interface Target {
   readonly endpoint: string;
-  /** Empty when none is named anywhere. */
+  /** Empty if no tenant is configured. */
   readonly tenant: string;
   readonly token: string;
-  /** Where it comes from, for `whoami`. */
+  /** Where these settings came from, for `whoami`. */
   readonly source: string;
-  /** The context that the token is from, if it is from one. */
+  /** The context that supplied the token, if any. */
   readonly context?: string;
 }
 
@@ -50,7 +50,7 @@ async function chosenContext(terminal: Terminal, name: string | undefined): Prom
   return found;
 }
 
-/** A token is sent only to the server that it was given for, unless the environment says so. */
+/** Sends a token only to the server that it was saved for, unless the environment overrides that. */
 function tokenFor(
   terminal: Terminal,
   { endpoint, tenant, asOperator }: Pick<Target, 'endpoint' | 'tenant'> & Pick<TargetFlags, 'asOperator'>,

@@ -1,4 +1,3 @@
-/** Follows an operation to its end. */
 import type { ApiClient } from '../api/api-client';
 import { isFinal, type Operation } from '../api/api-types';
 import { CliError } from '../cli-error';

@@ -17,7 +17,7 @@ export function formatOf(text: string | undefined): Format {
 }
 
 export interface Shape<T> {
-  /** `cluster` -> `cluster/NAME` with `-o name`. */
+  /** The prefix that `-o name` prints, such as `cluster` in `cluster/NAME`. */
   readonly noun: string;
   readonly name: (item: T) => string;
   readonly columns: readonly Column<T>[];
@@ -28,14 +28,12 @@ export interface ListShape<T> extends Shape<T> {
   readonly none: string;
 }
 
-/** Whether the format is human-readable. */
 export const isTable = (format: Format): boolean => format === 'table' || format === 'wide';
 
 async function printData(terminal: Terminal, format: 'json' | 'yaml', data: unknown): Promise<void> {
   terminal.out(format === 'json' ? `${JSON.stringify(data, null, 2)}\n` : await yamlOf(data));
 }
 
-/** Prints a result in the machine-readable formats. */
 export async function printForPrograms(terminal: Terminal, format: Format, data: unknown): Promise<void> {
   if (format === 'json' || format === 'yaml') {
     await printData(terminal, format, data);
@@ -57,7 +55,7 @@ export async function documentOf<T>(format: Format, item: T, { noun, name }: Sha
 export const columnsOf = <T>(format: Format, { columns }: Shape<T>): readonly Column<T>[] =>
   columns.filter(({ wide }) => format === 'wide' || wide !== true);
 
-/** `wide` has every column, however long its lines become. */
+/** Renders a table. `-o wide` shows every column and does not truncate lines. */
 export function tableText<T>(
   terminal: Terminal,
   format: Format,

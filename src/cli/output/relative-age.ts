@@ -19,7 +19,7 @@ export function duration(ms: number): string {
 
 const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 
-/** `90s`, `15m`, `1h30m`, `7d`; undefined when it is none of that. */
+/** Parses a duration such as `90s`, `1h30m` or `7d`; undefined if it is invalid. */
 export function parseDuration(text: string): number | undefined {
   if (!/^(\d+[smhd])+$/.test(text)) {
     return undefined;

@@ -1,4 +1,3 @@
-/** How each kind of object looks in a table. */
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
 import { bytes, relativeAge } from './relative-age';

@@ -1,4 +1,3 @@
-/** The command tree. */
 import { Command } from 'commander';
 import { declareAuditCommands } from './audit-commands';
 import { declareBackupCommands } from './backup-commands';

@@ -12,7 +12,6 @@ export const REASON = (): Option =>
 
 export const DRY_RUN = (): Option => option('--dry-run', 'show what would happen without changing anything');
 
-/** The `quorate cluster` commands that pause, resume and abort work. */
 export function declareClusterControlCommands(cluster: Command, { terminal }: ProgramContext): void {
   leaf(cluster, {
     usage: 'pause <name>',

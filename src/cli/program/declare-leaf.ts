@@ -13,7 +13,7 @@ export interface ProgramContext {
 type Flags = Record<string, unknown>;
 
 export interface LeafSpec {
-  /** `get <name>` */
+  /** The command's name and arguments, such as `get <name>`. */
   readonly usage: string;
   readonly about: string;
   readonly examples: readonly string[];
@@ -52,7 +52,7 @@ export function leaf(parent: Command, spec: LeafSpec): Command {
     SERVER().forEach((one) => command.addOption(one));
   }
   command.addHelpText('before', examplesText(spec.examples));
-  // `-o name` writes `cluster/demo-xs`, for the next command to take.
+  // Accept names as `-o name` prints them, such as `cluster/demo-xs`.
   const words = [
     ...[parent.parent?.name() ?? '', parent.name()],
     ...command.registeredArguments.map((argument) => argument.name()),

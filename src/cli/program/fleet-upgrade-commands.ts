@@ -5,7 +5,6 @@ import { group, leaf, option, required, type ProgramContext } from './declare-le
 
 const ID = '01930b6e-7c00-7000-8000-000000000000';
 
-/** The commands of `quorate fleet upgrade`. */
 export function declareFleetUpgradeCommands(fleet: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/upgrades/fleet-upgrade-actions') as typeof actions;
   const upgrade = group(fleet, 'upgrade', 'Upgrade the managed clusters of all tenants in stages');

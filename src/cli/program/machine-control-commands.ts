@@ -8,7 +8,6 @@ import { WAIT } from './template-commands';
 const load = (): typeof actions => require('../commands/machines/machine-control-actions') as typeof actions;
 type RemediateFlags = Parameters<(typeof actions)['remediate']>[2];
 
-/** The commands of `quorate cluster` about one of its machines. */
 export function declareMachineControlCommands(cluster: Command, { terminal }: ProgramContext): void {
   leaf(cluster, {
     usage: 'lock-machine <name> <machine>',

@@ -3,7 +3,6 @@ import type * as actions from '../commands/templates/scale-actions';
 import { leaf, type ProgramContext } from './declare-leaf';
 import { CHANGE } from './template-commands';
 
-/** The `quorate cluster` commands that scale and resize. */
 export function declareScaleCommands(cluster: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/templates/scale-actions') as typeof actions;
   leaf(cluster, {

@@ -9,7 +9,6 @@ const VERSIONS = (): Option[] => [
   option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
 ];
 
-/** The `quorate cluster` commands that upgrade. */
 export function declareUpgradeCommands(cluster: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/upgrades/upgrade-actions') as typeof actions;
   leaf(cluster, {

@@ -23,7 +23,7 @@ export class LiveText {
     this.drawn = shown.length;
   }
 
-  /** Keeps the current output; the next goes below it. */
+  /** Keeps the current output, so that the next is drawn below it. */
   leave(): void {
     this.drawn = 0;
   }

@@ -20,7 +20,7 @@ async function readStdin(limit = Number.POSITIVE_INFINITY): Promise<Buffer> {
 async function ask(question: string, hidden = false): Promise<string> {
   const { createInterface } = await import('node:readline');
   const { Writable } = await import('node:stream');
-  // readline echoes to its output; a hidden answer goes nowhere.
+  // readline echoes input to its output, so discard that output for a hidden answer.
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   const output = hidden ? nowhere : process.stderr;
   const lines = createInterface({ input: process.stdin, output, terminal: true, prompt: '' });
@@ -49,14 +49,13 @@ function onInterrupt(callback: () => void): () => void {
       process.exit(INTERRUPTED);
     }
     asked = true;
-    process.stderr.write('\n'); // below the ^C that the terminal shows
+    process.stderr.write('\n'); // start a new line after the terminal's ^C
     callback();
   };
   process.on('SIGINT', listener);
   return () => process.off('SIGINT', listener);
 }
 
-/** The terminal of this process. */
 export function processTerminal(): Terminal {
   // `quorate cluster list | head` closes the pipe early, which is no error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1));
@@ -67,7 +66,7 @@ export function processTerminal(): Terminal {
     stdoutIsTty: process.stdout.isTTY,
     stderrIsTty: process.stderr.isTTY,
     callerId: process.ppid,
-    // Either may be the one that is piped away.
+    // Either stdout or stderr may be a pipe, which has no size.
     get columns() {
       return process.stdout.columns || process.stderr.columns || 80;
     },

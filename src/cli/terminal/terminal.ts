@@ -9,19 +9,18 @@ export interface Terminal {
   readonly stdinIsTty: boolean;
   readonly stdoutIsTty: boolean;
   readonly stderrIsTty: boolean;
-  /** The current terminal size. */
   readonly columns: number;
   readonly rows: number;
-  /** Data only. Like `err` and `ask`, it escapes control characters in strings. */
+  /** Writes data to stdout. Like `err` and `ask`, it escapes control characters in strings. */
   out(text: string | Verbatim): void;
-  /** Everything for people: progress, warnings, errors, hints. */
+  /** Writes progress, warnings, errors and hints to stderr. */
   err(text: string | Verbatim): void;
-  /** All of it, or a little more than `limit` bytes. */
+  /** Reads stdin to its end, or until it exceeds `limit` bytes. */
   readStdin(limit?: number): Promise<Buffer>;
   /** Asks on stderr, so that stdout stays data. `hidden` does not show what is typed. */
   ask(question: string, hidden?: boolean): Promise<string>;
   now(): number;
-  /** Ends early when the signal says so. */
+  /** Returns early when the signal is aborted. */
   pause(ms: number, signal?: AbortSignal): Promise<void>;
   /** Calls back on the first Ctrl-C; a second one exits. Returns an unsubscribe function. */
   onInterrupt(callback: () => void): () => void;

@@ -1,4 +1,3 @@
-/** What `--watch` displays. */
 import type { ListShape } from '../output/print-result';
 
 export interface View<T> {
@@ -6,7 +5,7 @@ export interface View<T> {
   readonly kinds: readonly string[];
   readonly read: () => Promise<readonly T[]>;
   readonly shape: (now: number) => ListShape<T>;
-  /** Instead of a table. */
+  /** Renders an item as text instead of a table. */
   readonly text?: (item: T, now: number) => string;
   /** Lists only the newest items, so a missing one was not necessarily deleted. */
   readonly isHistory?: true;

@@ -11,7 +11,7 @@ export type Watch = ServerWritableStream<WatchRequest, WatchResponse>;
 type Snapshot = ReadonlyMap<string, Affiliate>;
 
 const READ_PAUSE_MS = 100;
-/** Bounds the memory that a cluster's slow readers can hold. Other watches wait until it is sent. */
+/** Bounds the memory held by a cluster's slow readers. At the limit, other watches wait. */
 const MAX_UNSENT_RECORDS = 8 * MAX_AFFILIATES;
 const SEND_TIMEOUT_MS = 30_000;
 
@@ -57,7 +57,7 @@ export class AffiliateFeed {
     void this.refresh();
   }
 
-  /** Talos keeps the peers that it knows, and reconnects. */
+  /** Ends all watches. Talos keeps its known peers and reconnects. */
   end(): void {
     this.watches.forEach((_, watch) => interrupt(watch));
   }

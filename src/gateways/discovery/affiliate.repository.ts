@@ -8,7 +8,7 @@ export const clusterKeyOf = (discoveryId: string): string =>
 export abstract class AffiliateRepository {
   /** Fails if the store is unavailable. */
   abstract ping(): Promise<void>;
-  /** The clusters that have secrets. */
+  /** Lists the IDs of clusters that have secrets. */
   abstract clusterIds(): Promise<readonly string[]>;
   /** Omits expired records and endpoints. */
   abstract list(clusterKey: string): Promise<readonly StoredAffiliate[]>;

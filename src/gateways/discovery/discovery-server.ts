@@ -1,4 +1,3 @@
-/** The discovery role's public gRPC port. */
 import { Server } from '@grpc/grpc-js';
 import { ClusterService } from '../../generated/proto/talos/discovery/discovery';
 import type { Listener } from '../link/listeners';

@@ -25,7 +25,7 @@ export class DiscoveryService {
   private readonly feeds = new Map<string, AffiliateFeed>();
   /** Calls wait instead of failing, because Talos retries a failed update only after 15 minutes. */
   private readonly calls = new KeyedQueue({ maxTasks: MAX_AFFILIATES, pauseMs: 5, fullMessage });
-  /** Machines never list. */
+  /** List calls get a small queue, because Talos machines never make them. */
   private readonly lists = new KeyedQueue({ maxTasks: 16, pauseMs: 200, fullMessage });
 
   constructor(private readonly parts: DiscoveryParts) {

@@ -6,7 +6,7 @@ const CONNECT_TIMEOUT_MS = 3_000;
 /** Timeout for a client that neither reads nor closes. */
 const SILENCE_MS = 60_000;
 
-/** Passes bytes both ways until one side hangs up. */
+/** Pipes bytes both ways until one side closes. */
 export function joinSockets(client: Socket, machine: Socket): void {
   client.once('close', () => machine.destroy());
   machine.once('close', () => {

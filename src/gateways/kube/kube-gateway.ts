@@ -15,7 +15,7 @@ import { receiveHello, upstreamsFor } from './route-hello';
 /** Timeout for the whole ClientHello, and for closing after a refusal. */
 const UNAUTHENTICATED_MS = 5_000;
 const PRELOAD_PERIOD_MS = 30_000;
-/** Kept open watches are quiet for minutes; dead peers are found by TCP keep-alive. */
+/** Kubernetes watches can be idle for minutes, so only TCP keep-alive detects dead peers. */
 const KEEP_ALIVE_MS = 30_000;
 /** TLS alert: fatal, unrecognized_name (RFC 6066). */
 const UNRECOGNIZED_NAME = Buffer.from([21, 3, 3, 0, 2, 2, 112]);
@@ -26,7 +26,7 @@ export interface GatewayOptions {
   readonly host: string;
   readonly port: number;
   readonly maxConnections: number;
-  /** To one cluster, so that none starves the others. */
+  /** The connection limit per cluster, so that none starves the others. */
   readonly connectionsPerCluster: number;
   readonly unauthenticatedMs?: number;
   readonly warn?: (message: string) => void;
@@ -37,7 +37,7 @@ export class KubeGateway {
   private readonly open = new Set<Socket>();
   private readonly perCluster: Places;
   private readonly clusterListeners: ClusterListeners;
-  /** On all ports together. */
+  /** Client connections across all ports. */
   private clients = 0;
   private preloadedAt: number | undefined;
 
@@ -53,12 +53,12 @@ export class KubeGateway {
     });
   }
 
-  /** It has read the routes of all clusters once. It stays ready when the database fails later. */
+  /** Ready once all routes have been loaded. A later database outage does not change that. */
   get isReady(): boolean {
     return this.preloadedAt !== undefined;
   }
 
-  /** Resolves with the port, once it listens. */
+  /** Starts listening and returns the port. */
   async start(): Promise<number> {
     this.server = await this.listen(this.options.port);
     await this.clusterListeners.start();
@@ -131,7 +131,7 @@ export class KubeGateway {
   private async route(client: Socket, host: string, hello: Buffer): Promise<void> {
     const candidates = await this.directory.resolve(host).catch(() => undefined);
     if (client.destroyed) {
-      return; // It has already closed, so a slot taken now would leak.
+      return; // The client has closed, so a slot taken now would leak.
     }
     if (candidates?.length === 0) {
       this.refuse(client, UNRECOGNIZED_NAME);

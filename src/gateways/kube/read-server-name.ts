@@ -11,12 +11,12 @@ const CLIENT_HELLO = 1;
 const SERVER_NAME_EXTENSION = 0;
 const ALPN_EXTENSION = 16;
 const RECORD_HEADER = 5;
-/** Larger hellos do not occur; smaller limits would refuse post-quantum key shares. */
+/** The limit fits every real ClientHello, including those with post-quantum key shares. */
 export const MAX_HELLO_BYTES = 16 * 1024;
 
 class Truncated extends Error {}
 
-/** Reads big-endian numbers and length-prefixed fields; running over the end means that more bytes are to come. */
+/** Reads big-endian numbers and length-prefixed fields. Reading past the end means the data is incomplete. */
 class Cursor {
   private at = 0;
   constructor(private readonly bytes: Buffer) {}

@@ -16,7 +16,7 @@ import { listen, type Listener } from './listeners';
 const CONNECT_TIMEOUT_MS = 10_000;
 
 export interface DialerOptions extends Target {
-  /** Two during a key rotation. */
+  /** The accepted keys; there are two during a key rotation. */
   readonly keys: readonly DerivedKeys[];
   readonly peers: Pick<LinkPeers, 'at' | 'stateOf'>;
   readonly dial: (target: Target, timeoutMs: number) => Promise<Socket>;
@@ -50,7 +50,7 @@ async function tunnel(
     refuse(client, 407);
     return;
   }
-  // A machine that got its config before its identity could never reconnect after the installation.
+  // Wait for the machine's identity token: if configured without one, it could not reconnect after installing.
   if (options.peers.at(target.host)?.identified !== true) {
     refuse(client, 404);
     return;

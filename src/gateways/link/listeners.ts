@@ -1,4 +1,3 @@
-/** Shared by the link role's servers. */
 import { status, type handleUnaryCall, type ServerUnaryCall } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import type { AddressInfo, Server, Socket } from 'node:net';
@@ -10,7 +9,7 @@ const KEEP_ALIVE_MS = 30_000;
 
 export interface Listener {
   readonly port: number;
-  /** Also closes its connections. */
+  /** Closes the listener and its connections. */
   close(): void;
 }
 

@@ -12,13 +12,13 @@ const LOOPBACK = '127.0.0.1';
 /** Beyond this, packets are dropped as a router would drop them. */
 const MAX_QUEUED_PACKETS = 256;
 
-/** Talos compares both the code and the text of these two. */
+/** Talos matches both the code and the text of NOT_ALLOWED and REPLACED. */
 const NOT_ALLOWED = { code: status.PERMISSION_DENIED, details: 'peer not allowed' };
 const REPLACED = { code: status.ABORTED, details: 'peer replaced' };
 const UNAVAILABLE = { code: status.UNAVAILABLE, details: 'the relay is unavailable' };
 
 export class PacketRelay {
-  /** By tunnel address. */
+  /** Keyed by tunnel address. */
   private readonly streams = new Map<string, Stream>();
   private readonly rates = new CallerRates(1);
 

@@ -35,7 +35,7 @@ import { receiveHello, upstreamsFor } from '../kube/route-hello';
 export type TunnelService = keyof typeof LINK_PORTS;
 type Handler = (socket: Socket, peer: Peer) => void | Promise<void>;
 
-/** Per machine. A reboot leaves connections behind until TCP keep-alive ends them. */
+/** Connection limits per machine. A reboot leaves connections open until TCP keep-alive ends them. */
 const CONNECTIONS: Readonly<Record<TunnelService, number>> = {
   kubernetes: 256,
   events: 8,

@@ -18,7 +18,7 @@ interface VerifiedCertificate {
   readonly validTo: Date;
 }
 
-/** By SHA-256 fingerprint. Saves only the signature check: expiry and revocation are checked on every call. */
+/** Verified certificates by fingerprint. Only the signature check is cached, not expiry or revocation. */
 const verified = new BoundedCache<VerifiedCertificate>({
   maxEntries: 10_000,
   maxAgeMs: 3_600_000,

@@ -1,4 +1,3 @@
-/** Converts power operations and reports to and from the contract's messages. */
 import type { PowerAction, PowerState } from '../../domain/provider/power';
 import * as wire from '../../generated/proto/quorate/provider/v1/provider';
 import type { DeliveredOperation } from '../../modules/providers/agent-power';

@@ -1,19 +1,19 @@
-/** The providers' listener: gRPC over TLS, client certificates asked for and checked per call. */
+/** The provider gateway: gRPC over TLS, with client certificates checked on each call. */
 import { experimental, Server, type ServerCredentials } from '@grpc/grpc-js';
 import { createServer, type AddressInfo, type Server as NetServer } from 'node:net';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
 import type { CertificateWithKey } from '../../modules/providers/provider-ca';
 import { createProviderService, type ProviderServiceParts } from './provider-service';
 
-/** Each agent uses one. Further connections are closed, and retry on another replica. */
+/** Each agent uses one connection. Excess connections are closed, and retry on another replica. */
 const MAX_CONNECTIONS = 10_000;
 /** Agents always have a poll open, so an idle connection is unused. */
 const IDLE_MS = 2 * 60_000;
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
-/** Unfinished calls are then cancelled; agents retry on another replica. */
+/** After this drain time, unfinished calls are cancelled and agents retry on another replica. */
 const DRAIN_MS = 2_000;
 
-/** A process may live longer than a certificate. */
+/** The server certificate is renewed daily, because the process may outlive it. */
 const RENEW_MS = 24 * 3_600_000;
 
 export interface ProviderGatewayOptions extends Omit<ProviderServiceParts, 'closing'> {
@@ -32,7 +32,7 @@ export class ProviderGateway {
 
   constructor(private readonly options: ProviderGatewayOptions) {}
 
-  /** Resolves with the port, once it listens. */
+  /** Starts listening and returns the port. */
   async start(): Promise<number> {
     const { host, port, caPem, certificate } = this.options;
     const identity = new RenewedIdentity(Buffer.from(await caPem()), await certificate());
@@ -43,7 +43,7 @@ export class ProviderGateway {
       );
     }, this.options.renewMs ?? RENEW_MS).unref();
     const server = new Server({
-      // Per connection: an agent polls once and works on a few requests; more is a mistake or an attack.
+      // An agent needs streams only for its polls and a few requests; more is a bug or an attack.
       'grpc.max_concurrent_streams': 100,
       'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
       'grpc.keepalive_time_ms': 30_000,
@@ -57,7 +57,7 @@ export class ProviderGateway {
       createProviderService({ ...this.options, closing: this.closing.signal }),
     );
     this.server = server;
-    // grpc-js has no limit of its own when it listens itself.
+    // Use our own listener, because the one in grpc-js has no connection limit.
     const injector = server.createConnectionInjector(askForCertificates(identity));
     const tcpServer = createServer((socket) => injector.injectConnection(socket));
     tcpServer.maxConnections = this.options.maxConnections ?? MAX_CONNECTIONS;
@@ -105,7 +105,7 @@ class RenewedIdentity implements experimental.CertificateProvider {
   }
 
   addCaCertificateListener(listener: experimental.CaCertificateUpdateListener): void {
-    // Later: grpc-js adds its own watcher after this call, and would not hear of it.
+    // Defer the notification, because grpc-js adds its own watcher only after this call.
     setImmediate(() => listener({ caCertificate: this.caCertificate }));
   }
 

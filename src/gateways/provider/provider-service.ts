@@ -37,7 +37,7 @@ import type { JoinConfiguration } from '../../domain/link/join-configuration';
 
 const MAX_WAIT_SECONDS = 50;
 const MAX_WORK = 100;
-/** An agent needs two; those of broken connections take a while to be noticed. */
+/** An agent needs two polls. The rest allows for broken connections that are not yet detected. */
 const POLLS_PER_AGENT = 8;
 const NEXT_HEARTBEAT_SECONDS = 10;
 const MAX_PEM = 16_384;
@@ -118,7 +118,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
     }
     return poll(waitMs, over.signal).finally(() => {
       openPolls.delete(end);
-      // grpc-js also emits this after a normal response.
+      // grpc-js also emits `cancelled` after a normal response.
       call.off('cancelled', end);
       leave();
     });

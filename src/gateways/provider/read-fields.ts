@@ -1,4 +1,4 @@
-/** Checks what agents send; every fault names its field. Limits keep one agent from filling the database. */
+/** Validates agent input; each error names its field. Limits keep one agent from filling the database. */
 import { isIP } from 'node:net';
 import type { InventoryItem, ListedMachine } from '../../domain/provider/evaluate-inventory';
 import { DomainError, type Violation } from '../../domain/shared/errors';
@@ -89,7 +89,7 @@ export function readAtMost<T>(path: string, values: readonly T[], limit: number)
   return values.length <= limit ? values : refuse(path, `More than ${limit} items.`, 'Send fewer.');
 }
 
-/** Equal names would leave open which of two patches wins. */
+/** Rejects duplicate patch names, which would make the order of patches ambiguous. */
 export function readPatches(
   patches: readonly ProviderPatch[],
 ): readonly { readonly name: string; readonly content: string }[] {

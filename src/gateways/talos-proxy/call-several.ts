@@ -6,7 +6,7 @@ import { failureIn, frameOf, GrpcFailure, readMessages, statusTrailers } from '.
 import { failureEntry, nameEntry, nameStreamed, streamedFailure } from './merge-answers';
 import type { LinkTokenMask } from './link-token-mask';
 
-/** Talos's own limit, in both directions. */
+/** Talos's own message size limit, in both directions. */
 const LONGEST_ANSWER = 32 * 1024 * 1024;
 /** The buffer limit shared by all machines, of which a hundred may respond at once. */
 interface Room {
@@ -76,7 +76,7 @@ async function readRequest({ stream }: GrpcAnswer): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-/** The messages of one machine. Throws GrpcFailure when it ends with another status than OK. */
+/** Yields one machine's messages. Throws GrpcFailure if the final status is not OK. */
 async function* call(
   answer: GrpcAnswer,
   { open, mask }: Omit<Target, 'name'>,
@@ -87,7 +87,7 @@ async function* call(
   machine.on('error', () => undefined); // the close event reports errors
   const cancel = (): void => machine.close(constants.NGHTTP2_CANCEL);
   if (answer.over.aborted) {
-    // Nothing else would end an endless stream.
+    // The client has left: cancel, or an endless stream would stay open.
     cancel();
     return;
   }

@@ -1,4 +1,4 @@
-/** One call to one machine: bytes pass both ways, at the pace of the slower side. */
+/** Forwards one call to one machine, with backpressure in both directions. */
 import { status } from '@grpc/grpc-js';
 import {
   constants,
@@ -65,7 +65,7 @@ export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream, mask
     if (trailers === undefined) {
       machine.close(NGHTTP2_CANCEL);
     } else {
-      // Servers treat many cancelled streams as an attack and disconnect.
+      // End without cancelling: servers treat many cancelled streams as an attack and disconnect.
       machine.end();
     }
   };

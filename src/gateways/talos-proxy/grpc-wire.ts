@@ -1,4 +1,4 @@
-/** gRPC on HTTP/2 as bytes: frames, statuses, deadlines. No message is ever decoded here, so no method need be known. */
+/** gRPC framing, statuses and deadlines on raw HTTP/2. Messages are not decoded, so any method works. */
 import { status } from '@grpc/grpc-js';
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 
@@ -51,7 +51,7 @@ export async function* readMessages(body: AsyncIterable<Buffer>, limit: number):
   }
 }
 
-/** Whatever is not printable ASCII is percent-encoded, byte by byte. */
+/** Percent-encodes each byte that is not printable ASCII. */
 const encoded = (text: string): string =>
   text.replace(/[^ -$&-~]/gu, (character) =>
     [...Buffer.from(character)]
@@ -72,7 +72,7 @@ export const statusTrailers = (code: number, details = ''): OutgoingHttpHeaders 
   ...(details === '' ? {} : { 'grpc-message': encoded(details) }),
 });
 
-/** Undefined for OK. */
+/** Returns undefined if the gRPC status is OK. */
 export function failureIn(trailers: IncomingHttpHeaders): GrpcFailure | undefined {
   const code = Number(trailers['grpc-status'] ?? status.UNKNOWN);
   return code === 0 ? undefined : new GrpcFailure(code, decoded(String(trailers['grpc-message'] ?? '')));

@@ -13,7 +13,6 @@ import { PROBLEM_CODES } from '../../platform/http/problem-codes';
 import { actorOf } from '../../platform/http/request-context';
 
 export interface KubernetesRead {
-  /** The path with its query. */
   readonly path: string;
   readonly accept: string;
   /** The name for the cluster's own audit log. */
@@ -40,7 +39,7 @@ const STATUSES: Partial<Record<ErrorKind, readonly [code: number, reason: string
   limited: [429, 'TooManyRequests'],
 };
 
-/** No gRPC service has such a path. */
+/** Whether the request is for Kubernetes. gRPC always uses POST, and no service is under /api or /apis. */
 export const isKubernetesRequest = (headers: IncomingHttpHeaders): boolean =>
   headers[':method'] !== 'POST' || /^\/apis?\//.test(headers[':path'] ?? '');
 

@@ -10,7 +10,7 @@ const TOKEN_LENGTH = 62;
 const GRPC_PREFIX = 5;
 const MAX_VARINT = 5;
 
-/** For the uncompressed response of one call. */
+/** Masks link tokens in the uncompressed response of one call. */
 export class LinkTokenMask {
   /** The gRPC prefix of the current message, and the tag and length of its first field. */
   private readonly header = Buffer.alloc(GRPC_PREFIX + 1 + MAX_VARINT);

@@ -6,7 +6,7 @@ import { status } from '@grpc/grpc-js';
 import { Metadata } from '../../generated/proto/talos/common/common';
 import { GrpcFailure } from './grpc-wire';
 
-/** Field 1, length-delimited: `messages` of every answer, `metadata` of every message. */
+/** Protobuf field 1, length-delimited: `messages` in a response, `metadata` in a message. */
 const FIELD_1 = 0x0a;
 
 /** Go's names for status codes, which clients display. */
@@ -55,11 +55,11 @@ const metadataOf = (hostname: string, failure?: GrpcFailure): Buffer =>
     ),
   );
 
-/** A later field 1 is merged into an earlier one, so the name may follow at the end. */
+/** Appends the hostname. Protobuf merges a repeated field 1 into the earlier one. */
 export const nameStreamed = (message: Buffer, hostname: string): Buffer =>
   Buffer.concat([message, metadataOf(hostname)]);
 
-/** Throws INTERNAL for an answer that does not consist of one entry of `messages`. */
+/** Adds the hostname to a response. Throws INTERNAL unless it has exactly one entry in `messages`. */
 export function nameEntry(answer: Buffer, hostname: string): Buffer {
   let at = 1;
   let length = 0;
@@ -77,7 +77,7 @@ export function nameEntry(answer: Buffer, hostname: string): Buffer {
   return field1(Buffer.concat([answer.subarray(at), metadataOf(hostname)]));
 }
 
-/** In a stream the failure is a message; in a merged answer it is an entry. */
+/** A machine's failure is a message in a stream, and an entry in a merged response. */
 export const streamedFailure = (hostname: string, failure: GrpcFailure): Buffer =>
   metadataOf(hostname, failure);
 export const failureEntry = (hostname: string, failure: GrpcFailure): Buffer =>

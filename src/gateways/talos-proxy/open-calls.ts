@@ -44,7 +44,7 @@ export class OpenCalls {
     return [...this.open].some(({ answer }) => answer.stream.session === session);
   }
 
-  /** Throws TALOS_CALL_LIMIT. */
+  /** Registers an open call. Throws TALOS_CALL_LIMIT. */
   enter(call: OpenCall, tenantId: string, timeoutMs: number | undefined): void {
     const { answer } = call;
     const leave = this.places.take(tenantId);

@@ -27,7 +27,7 @@ export class OpenConnections {
     session.once('close', () => this.forget(session));
   }
 
-  /** Throws TALOS_CALL_LIMIT. */
+  /** Counts a connection against its tenant's limit. Throws TALOS_CALL_LIMIT. */
   enter(session: Http2Session, tenantId: string): void {
     if (!this.unauthenticated.has(session)) {
       return;

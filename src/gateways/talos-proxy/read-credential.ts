@@ -8,7 +8,7 @@ import { readCallerUri, type TalosCallerId } from '../../modules/talos-access/ta
 
 export interface Visitor {
   readonly id: TalosCallerId;
-  /** A connection may outlive the certificate it was made with. */
+  /** The certificate's expiry, which a connection may outlive. */
   readonly expiresAt: number;
 }
 

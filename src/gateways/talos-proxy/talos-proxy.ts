@@ -34,7 +34,7 @@ export interface TalosProxyOptions {
   readonly port: number;
   readonly admission: TalosAdmission;
   readonly machines: NodeConnections;
-  /** Without it, the proxy serves only the Talos API. */
+  /** If absent, the proxy serves only the Talos API. */
   readonly kubernetes?: KubernetesReads;
   readonly caPem: () => Promise<string>;
   readonly certificate: () => Promise<CertificateWithKey>;
@@ -51,7 +51,6 @@ const CALLS_PER_CONNECTION = 100;
 const HANDSHAKE_MS = 10_000;
 /** Streams can be idle for hours; keepalive frees the slots of dead clients. */
 const KEEP_ALIVE_MS = 30_000;
-/** Timeout for a connection without calls. */
 const IDLE_MS = 10 * 60_000;
 const RENEW_MS = 24 * 3_600_000;
 const DRAIN_MS = 2_000;
@@ -80,7 +79,7 @@ export class TalosProxy {
     });
   }
 
-  /** Resolves with the port, once it listens. */
+  /** Starts listening and returns the port. */
   async start(): Promise<number> {
     const { host, port, onFault } = this.options;
     const server = createSecureServer({
@@ -130,7 +129,7 @@ export class TalosProxy {
     this.calls.stop();
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     this.sessions.forEach((_, session) => session.close());
-    // A session that was told to close waits for the client to hang up, even when it is destroyed.
+    // Destroy the sockets too: a closing HTTP/2 session waits for the client, even when destroyed.
     const force = setTimeout(() => this.sockets.forEach((socket) => socket.destroy()), DRAIN_MS);
     await closed;
     clearTimeout(force);

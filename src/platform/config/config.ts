@@ -1,4 +1,4 @@
-/** The one reader of the environment. Every key is here; all problems are reported together at start. */
+/** Reads all settings from the environment, and reports all problems together at startup. */
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { z } from 'zod';
@@ -255,7 +255,6 @@ export const sessionUrls = (values: ConfigValues): { readonly app: string; reado
 
 export type SettingSource = 'environment' | 'file' | 'default';
 
-/** Injectable, frozen configuration. */
 export class Config {
   constructor(
     readonly values: ConfigValues,

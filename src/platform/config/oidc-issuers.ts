@@ -1,9 +1,8 @@
-/** Parses OIDC_ISSUERS, the JSON list of identity providers. */
 import { z } from 'zod';
 import { isSafeUrl } from './safe-url';
 
 const OidcIssuer = z.strictObject({
-  /** Part of audit rows and of `member add NAME:GROUP`. */
+  /** The name appears in audit rows and in `member add NAME:GROUP`. */
   name: z.string().regex(/^[a-z0-9][-a-z0-9]{0,30}$/, 'must be lower-case letters, digits and hyphens'),
   url: z.string().refine(isSafeUrl, 'must be https://, or http:// on loopback, without credentials'),
   clientId: z.string().min(1),

@@ -1,4 +1,3 @@
-/** Reads the seed command's environment. */
 import { z } from 'zod';
 import { withFiles } from './config';
 

@@ -4,7 +4,7 @@ import type { Config, ConfigValues, SettingSource } from './config';
 export interface Setting {
   readonly name: string;
   readonly source: SettingSource;
-  /** null: nothing is set, or it is withheld. */
+  /** Null if the setting is unset or hidden. */
   readonly value: string | null;
   readonly withheld: boolean;
 }

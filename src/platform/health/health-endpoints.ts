@@ -1,4 +1,4 @@
-/** /healthz, /readyz and /metrics: the same answers from the API's server and from the small one of other roles. */
+/** /healthz, /readyz and /metrics, served by the API and by the health server of other roles. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { Config } from '../config/config';
@@ -12,7 +12,6 @@ export interface HealthAnswer {
 
 export interface HealthSources {
   readonly health: HealthRegistry;
-  /** The process's metrics in Prometheus's text form. */
   readonly metrics: () => Promise<string>;
   /** Checks the Authorization header. */
   readonly mayReadMetrics: (authorization: string | undefined) => boolean;
@@ -46,7 +45,7 @@ export async function answerHealth(
 ): Promise<HealthAnswer> {
   switch (path) {
     case '/healthz':
-      return json(200, { status: 'ok' }); // answering is the check
+      return json(200, { status: 'ok' }); // responding at all proves liveness
     case '/readyz': {
       const readiness = await health.readiness();
       return json(readiness.ready ? 200 : 503, readiness);
@@ -59,10 +58,10 @@ export async function answerHealth(
   }
 }
 
-/** Serves only the three paths; for processes without the api role. Not listening yet. */
+/** Creates the health and metrics server for processes without the api role. The caller starts it. */
 export function createHealthServer(sources: HealthSources): Server {
   return createServer((request, response) => {
-    // Whatever an unauthenticated client sends: not all of it is a URL.
+    // Do not parse this as a URL: an unauthenticated client may send anything.
     const [path = ''] = (request.url ?? '').split('?');
     const known = request.method === 'GET' && isHealthPath(path);
     const answer = known

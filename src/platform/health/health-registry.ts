@@ -6,12 +6,12 @@ export type HealthCheck = () => Promise<unknown>;
 
 export interface Readiness {
   readonly ready: boolean;
-  /** Without addresses or error texts: the answer is public. */
+  /** Check results omit addresses and error texts, because the response is public. */
   readonly checks: Readonly<Record<string, 'ok' | 'failed'>>;
 }
 
 const CHECK_TIMEOUT_MS = 2000;
-/** Below the one second after which a Kubernetes probe fails by default. */
+/** Shorter than the default one-second timeout of a Kubernetes probe. */
 const TOLERATED_TIMEOUT_MS = 500;
 
 @Injectable()

@@ -2,7 +2,7 @@ import { Injectable, type CallHandler, type ExecutionContext, type NestIntercept
 import type { FastifyReply } from 'fastify';
 import { map, type Observable } from 'rxjs';
 
-/** For the few answers that need another status or headers of their own. */
+/** A response that needs its own status or headers. */
 export class Answer<T> {
   constructor(
     readonly body: T,

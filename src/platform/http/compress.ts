@@ -11,9 +11,9 @@ declare module 'fastify' {
 }
 
 const compressed = promisify(gzip);
-/** `q=0` refuses gzip. */
+/** Matches gzip in Accept-Encoding, unless `q=0` refuses it. */
 const ACCEPTS = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
-/** A shorter one gains nothing. */
+/** Compressing a shorter response gains nothing. */
 const LONG_CHARACTERS = 4096;
 
 export const acceptsGzip = ({ headers }: FastifyRequest): boolean =>

@@ -12,7 +12,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
   '.woff2': 'font/woff2',
 };
-/** In order of preference. */
+/** Content encodings, in order of preference. */
 const ENCODINGS = { br: '.br', gzip: '.gz' } as const;
 const NONCE = '__CSP_NONCE__';
 

@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { Metrics } from '../metrics/metrics';
 
-/** A watch's duration depends on its client. */
+/** Watches are not timed, because their duration depends on the client. */
 const WATCH = /\/watch$/;
 
 /** Call before registering routes: a hook applies only to later ones. */

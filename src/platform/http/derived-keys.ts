@@ -39,7 +39,7 @@ export class DerivedKeys {
     return Buffer.concat([nonce, cipher.getAuthTag(), sealed]).toString('base64url');
   }
 
-  /** Throws when the text was not sealed by us for this purpose. */
+  /** Throws unless `seal` produced the text for this purpose. */
   open(purpose: string, sealed: string): string {
     const bytes = Buffer.from(sealed, 'base64url');
     const decipher = createDecipheriv('aes-256-gcm', this.key(purpose), bytes.subarray(0, 12));

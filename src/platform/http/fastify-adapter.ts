@@ -11,10 +11,10 @@ import { serializeInSlices } from './serialize-in-slices';
 
 /** Timeout for receiving a request, and for a stalled reader. Watches send keepalives more often. */
 const SILENCE_MS = 2 * 60_000;
-/** What a caller may choose as its own request id. */
+/** The allowed format of a client-supplied request ID. */
 const REQUEST_ID = /^[A-Za-z0-9._-]{8,64}$/;
 
-/** PostgreSQL takes no NUL in a text: no name holds one, and none may reach a query. */
+/** PostgreSQL rejects NUL in text, so a URL that contains one must not reach a query. */
 const hasNul = (url = ''): boolean => /%00/.test(url);
 
 interface HttpOptions {
@@ -42,7 +42,7 @@ export function createFastifyAdapter({
     // Fastify has no timeouts by default.
     requestTimeout: silenceMs,
     connectionTimeout: silenceMs,
-    // Some clients encode the colon of `templates:sync`; no name of ours holds one.
+    // Some clients encode the colon of `templates:sync`. Decoding it is safe: object names have no colon.
     rewriteUrl: ({ url = '/' }) => {
       const [path = '/', ...query] = url.split('?');
       return [path.replaceAll(/%3a/gi, ':'), ...query].join('?');

@@ -9,7 +9,7 @@ const OF_FASTIFY: Readonly<Record<string, string>> = {
   FST_ERR_CTP_INVALID_CONTENT_LENGTH: 'REQUEST_MALFORMED',
 };
 
-/** Nest wraps some of them and keeps the status alone. */
+/** Nest wraps some Fastify errors and keeps only their status. */
 const OF_STATUS: Readonly<Record<number, string>> = {
   404: 'ROUTE_NOT_FOUND',
   413: 'BODY_TOO_LARGE',

@@ -1,7 +1,7 @@
 import { DomainError } from '../../domain/shared/errors';
 import { etagOf } from './answer';
 
-/** RFC 9110: `*` or a list of tags, of which one must be the current one. */
+/** Checks If-Match (RFC 9110): `*`, or a list of ETags that includes the current one. */
 export function refuseOtherVersion(ifMatch: string | undefined, version: number): void {
   if (ifMatch === undefined || ifMatch.trim() === '*') {
     return;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** DNS label: what every name of ours is. */
+/** Every object name is a DNS label. */
 export const Name = z
   .string()
   .max(63)
@@ -9,7 +9,7 @@ export const Name = z
     'must be lower-case letters, digits and hyphens, and begin and end with a letter or digit',
   );
 
-/** In paths: any text, since a name that cannot exist is simply not found. */
+/** A name in a URL path may be any text: an invalid one is simply not found. */
 export const PathName = z.string().min(1).max(253);
 export const TenantParams = z.strictObject({ tenant: PathName });
 

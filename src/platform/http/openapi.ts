@@ -1,4 +1,4 @@
-/** The OpenAPI 3.1 document, made from the route declarations: what is checked is what is documented. */
+/** Builds the OpenAPI 3.1 document from the route declarations, which also validate requests. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { API_PREFIX, type RouteDeclaration } from './route';

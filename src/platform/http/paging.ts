@@ -43,7 +43,7 @@ export function cutPage<T>(rows: readonly T[], size: number, cursor: (row: T) =>
   return rows.length > size && last !== undefined ? { items, next: cursor(last) } : { items };
 }
 
-/** Page tokens are signed and bound to the tenant, the list and its filter: one from elsewhere is refused. */
+/** Page tokens are signed, and valid only for the same tenant, list and filter. */
 export class PageTokens {
   constructor(private readonly keys: DerivedKeys) {}
 

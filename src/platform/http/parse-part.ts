@@ -5,7 +5,7 @@ import { UNSTORABLE } from '../../domain/shared/unstorable';
 type PartName = 'params' | 'query' | 'body';
 type Issue = z.core.$ZodIssue;
 
-/** JSON pointer (RFC 6901). */
+/** Builds a JSON pointer (RFC 6901). */
 const pointer = (path: readonly PropertyKey[]): string =>
   path.map((step) => `/${String(step).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 

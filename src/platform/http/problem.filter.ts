@@ -3,7 +3,6 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
 
-/** Converts every HTTP API error to a problem response. */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
   private readonly logger = new Logger('http');

@@ -23,7 +23,7 @@ export function requestContext(request: FastifyRequest): RequestContext {
   return context;
 }
 
-/** Actor of audit rows and operations. A support session has two names: who acts, and in whose account. */
+/** The actor in audit rows and operations. For a support session, it names the operator and the tenant. */
 export function actorOf({ name, tenantName, support, isPerson }: Principal): string {
   if (support !== undefined) {
     return `support:${support.staff}@${tenantName}`;

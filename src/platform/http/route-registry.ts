@@ -33,7 +33,6 @@ export class RouteRegistry implements OnModuleInit {
   }
 }
 
-/** The route declarations of these controllers' methods. */
 export function routesOf(controllers: readonly object[]): readonly RouteDeclaration[] {
   const handlers = controllers.flatMap((controller) => {
     const { prototype } = controller as { readonly prototype?: Record<string, unknown> };
@@ -49,7 +48,7 @@ function servedMethod(prototype: Record<string, unknown>, name: string): object[
   return typeof method === 'function' && Reflect.hasMetadata(PATH_METADATA, method) ? [method] : [];
 }
 
-/** Health and metrics live at the root and have no caller; under the API's prefix nothing is served undeclared. */
+/** Every route under the API prefix must be declared. Health and metrics are at the root, and exempt. */
 function refuseUndeclared(handler: object): [] {
   const path = String(Reflect.getMetadata(PATH_METADATA, handler));
   if (path.replace(/^\//, '').startsWith(API_PREFIX)) {

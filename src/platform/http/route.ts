@@ -39,12 +39,12 @@ export interface RouteDeclaration {
   readonly query?: z.ZodObject;
   readonly body?: z.ZodObject;
   readonly status: number;
-  /** Absent = no body. */
+  /** Absent if the response has no body. */
   readonly response?: z.ZodType;
   /** Other success responses; undefined means no body. */
   readonly alternatives?: Readonly<Record<number, z.ZodType | undefined>>;
   readonly contentType?: string;
-  /** The answer holds a secret: never kept in plain text for replays, and never compressed. */
+  /** The response holds a secret, so it is never compressed or stored in plain text for replays. */
   readonly secret?: boolean;
   /** Returns an ETag and honors If-Match. */
   readonly etag?: boolean;
@@ -90,7 +90,7 @@ export function routeOf(handler: object): RouteDeclaration | undefined {
   return Reflect.getMetadata(ROUTE, handler) as RouteDeclaration | undefined;
 }
 
-/** The checked call; unknown fields are refused by JSON pointer, never dropped. */
+/** Injects the validated call. Unknown fields are rejected with their JSON pointer, not dropped. */
 export const Checked = createParamDecorator(
   (_data: unknown, context: ExecutionContext): Call<RouteDeclaration> => {
     const request = context.switchToHttp().getRequest<FastifyRequest>();

@@ -1,4 +1,4 @@
-/** Starts the parts of a process in order and stops them in the opposite one. */
+/** Starts the components of a process in order, and stops them in reverse. */
 import { Injectable, Logger } from '@nestjs/common';
 
 /** In start order. Stopping runs in reverse, so requests end first and the database last. */
@@ -9,7 +9,7 @@ export interface Part {
   readonly name: string;
   readonly stage: Stage;
   start?(): Promise<void>;
-  /** Ends what is in flight, within the deadline of the process. */
+  /** Ends work in flight, within the process's shutdown deadline. */
   stop?(): Promise<void>;
 }
 
@@ -20,12 +20,12 @@ export class Lifecycle {
   private readonly started: Part[] = [];
   private stopping: Promise<void> | undefined;
 
-  /** Before `start`, usually in a constructor or in onModuleInit. */
+  /** Call before `start`, usually in a constructor or in onModuleInit. */
   register(part: Part): void {
     this.parts.push(part);
   }
 
-  /** When a part does not start, those before it are stopped, and its error is thrown. */
+  /** If a component fails to start, stops the earlier ones and rethrows the error. */
   async start(): Promise<void> {
     for (const stage of STAGES) {
       for (const part of this.parts.filter((p) => p.stage === stage)) {
@@ -43,7 +43,7 @@ export class Lifecycle {
     }
   }
 
-  /** Safe to call twice; a part that fails to stop does not keep the others from it. */
+  /** Safe to call twice. If one component fails to stop, the others are still stopped. */
   stop(): Promise<void> {
     this.stopping ??= this.stopAll();
     return this.stopping;

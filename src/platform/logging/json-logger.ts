@@ -7,7 +7,7 @@ export type JsonLogger = Logger;
 
 interface Options {
   readonly level: string;
-  /** Standard output by default. Synchronous: the last line of a crash must get out. */
+  /** Defaults to stdout, written synchronously so that a crash does not lose the last line. */
   readonly destination?: DestinationStream;
 }
 

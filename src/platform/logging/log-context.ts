@@ -5,7 +5,7 @@ export interface LogContext {
   readonly requestId?: string;
   /** Tenant id, never its name. */
   readonly tenant?: string;
-  /** Object kind of a reconcile: `cluster`. */
+  /** The kind of object being reconciled, such as `cluster`. */
   readonly kind?: string;
   /** Reconcile key: `cluster:<id>`. */
   readonly key?: string;
@@ -13,7 +13,7 @@ export interface LogContext {
 
 const storage = new AsyncLocalStorage<LogContext>();
 
-/** Inner fields win over outer ones. */
+/** Runs `work` with extra log fields, which override those of an outer context. */
 export function withLogContext<T>(fields: LogContext, work: () => T): T {
   return storage.run({ ...storage.getStore(), ...fields }, work);
 }

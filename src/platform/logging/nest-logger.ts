@@ -3,13 +3,10 @@ import type { JsonLogger } from './json-logger';
 
 type Method = 'info' | 'error' | 'warn' | 'debug' | 'trace' | 'fatal';
 
-/** Nest logs every module and route at startup. */
+/** Nest loggers that list every module and route at startup. */
 const INVENTORY: readonly unknown[] = ['InstanceLoader', 'RoutesResolver', 'RouterExplorer'];
 
-/**
- * What `new Logger('Name')` of @nestjs/common writes to. Besides Nest's own forms it takes fields and errors:
- * `logger.warn('lease lost', { key })`, `logger.error('probe failed', error)`.
- */
+/** The backend of Nest's `Logger`. It also accepts fields and errors: `logger.warn('lease lost', { key })`. */
 export class NestJsonLogger implements LoggerService {
   constructor(private readonly logger: JsonLogger) {}
 

@@ -30,7 +30,7 @@ const SECRET_NAMES = new Set([
   'queueurl',
 ]);
 
-/** `key` is also what a reconcile is about (`cluster:<id>`) and that must stay readable. */
+/** A `key` field is not redacted if it holds a reconcile key (`cluster:<id>`). */
 const RECONCILE_KEY = /^[a-z-]+:[0-9a-f-]{36}$/;
 
 function isSecret(name: string, value: unknown): boolean {

@@ -21,7 +21,7 @@ export interface Target {
 }
 
 export interface LinkProxy {
-  /** host:port. */
+  /** The proxy's host:port. */
   readonly address: string;
   /** user:password, valid for one machine. */
   readonly credentials: string;
@@ -29,7 +29,7 @@ export interface LinkProxy {
 
 let dialer: { readonly address: string; readonly keys: DerivedKeys } | undefined;
 
-/** Without LINK_URL, linked machines stay out of reach: a config from this process would lack their link. */
+/** Without LINK_URL, this process does not dial linked machines, because its configs would omit their link. */
 export function useLinkDialer(settings: {
   readonly LINK_URL: string | undefined;
   readonly LINK_DIALER_ADDRESS: string;

@@ -7,7 +7,7 @@ const INSIDE =
   '0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.168.0.0/16 198.18.0.0/15 ' +
   '224.0.0.0/4 240.0.0.0/4 ::/127 64:ff9b::/96 64:ff9b:1::/48 2002::/16 fc00::/7 fe80::/10 ff00::/8';
 
-/** Never open, whatever the settings say: it leads to the machines of every tenant. */
+/** The tunnel network is never allowed, because it leads to the machines of every tenant. */
 const TUNNEL = listOf([LINK_NETWORK]);
 const NOT_PUBLIC = listOf(INSIDE.split(' '));
 
@@ -16,7 +16,7 @@ export class OpenNetworks {
   private readonly listed: BlockList;
   private readonly allowsPublic: boolean;
 
-  /** @param networks `10.9.0.0/16`, or `public` for every public address, which is the default. */
+  /** @param networks CIDRs such as `10.9.0.0/16`, or `public` (the default) for every public address. */
   constructor(networks: readonly string[]) {
     this.allowsPublic = networks.length === 0 || networks.includes('public');
     this.listed = listOf(networks.filter((network) => network !== 'public'));

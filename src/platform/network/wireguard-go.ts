@@ -1,4 +1,3 @@
-/** A WireGuard interface in user space. */
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SupervisedProcess } from '../supervised-process';

@@ -180,7 +180,7 @@ export async function logout(terminal: Terminal, named: string | undefined): Pro
   await deleteContext(terminal, name);
 }
 
-/** Adds the server's version if a server is configured and answers quickly. */
+/** Prints the CLI version, and the server's if one is configured and responds quickly. */
 export async function version(
   terminal: Terminal,
   client: string,

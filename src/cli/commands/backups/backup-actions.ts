@@ -1,4 +1,3 @@
-/** Backups of etcd: list, take, restore, download. */
 import { basename } from 'node:path';
 import type { Backup, BackupDownload, Operation } from '../../api/api-types';
 import { usageError } from '../../cli-error';

@@ -1,4 +1,3 @@
-/** The tenant's own bucket for backups. */
 import { usageError } from '../../cli-error';
 import { printForPrograms, printOne } from '../../output/print-result';
 import { backupBucketShape } from '../../output/shapes';

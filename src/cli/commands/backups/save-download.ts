@@ -11,7 +11,6 @@ import type { Terminal } from '../../terminal/terminal';
 export interface Download {
   readonly content: AsyncIterable<Uint8Array>;
   readonly bytes: number;
-  /** Hex-encoded. */
   readonly sha256: string;
 }
 
@@ -31,7 +30,7 @@ export async function saveDownload(
   const hash = createHash('sha256');
   let written = 0;
   try {
-    // Owner-only, because the file may contain secrets.
+    // The file is owner-only, because it may contain secrets.
     const handle = await open(part, 'w', 0o600);
     try {
       for await (const piece of content) {

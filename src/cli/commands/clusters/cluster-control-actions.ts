@@ -1,4 +1,3 @@
-/** Commands that pause, resume and abort work on a cluster, and rotate its CAs. */
 import type { Cluster, Operation, UpgradeRun } from '../../api/api-types';
 import { printOne } from '../../output/print-result';
 import { clusterShape } from '../../output/shapes';

@@ -1,4 +1,4 @@
-/** `cluster status` and `cluster explain` for people: problems first, healthy things in one line. */
+/** The text of `cluster status` and `cluster explain`: problems first, then one line for what is healthy. */
 import { plain } from '../../output/plain-text';
 import type {
   ClusterUpgrades,
@@ -49,7 +49,7 @@ function machineLines(machines: readonly ClusterMachine[]): string[] {
   });
 }
 
-/** Example: `by token:ci 5m ago: sale`. */
+/** Formats a hold, such as `by token:ci 5m ago: sale`. */
 export const holdText = ({ by, at, reason }: Hold, now: number): string =>
   plain(`by ${by} ${relativeAge(at, now)} ago: ${reason}`);
 

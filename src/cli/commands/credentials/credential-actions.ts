@@ -1,4 +1,3 @@
-/** Commands that fetch a kubeconfig or a talosconfig. */
 import path from 'node:path';
 import { quickstartPath } from '../../config/quickstart';
 import type { Terminal } from '../../terminal/terminal';

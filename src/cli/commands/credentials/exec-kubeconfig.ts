@@ -1,4 +1,4 @@
-/** A kubeconfig without a secret: it names the command that fetches one, and the server and tenant to ask. */
+/** Builds a kubeconfig that holds no secret and fetches its credentials through an exec plugin. */
 import path from 'node:path';
 import type { Target } from '../../config/resolve-target';
 

@@ -18,7 +18,6 @@ const TTL_SECONDS = 3600;
 interface Credential {
   readonly issuedAt: number;
   readonly expiresAt: number;
-  /** PEM-encoded. */
   readonly certificate: string;
   readonly key: string;
   /** The process that last received this certificate. */

@@ -9,11 +9,11 @@ import type { Terminal } from '../../terminal/terminal';
 export interface HandedOut {
   readonly text: string;
   readonly expiresAt: string | undefined;
-  /** For messages, such as `kubeconfig`. */
+  /** The config's name in messages, such as `kubeconfig`. */
   readonly kind: string;
   /** Extracts the cluster names from a parsed config of this kind. */
   readonly namesIn: (document: unknown) => readonly string[];
-  /** Command that uses the file. */
+  /** Returns an example command that uses the file. */
   readonly next: (file: string) => string;
 }
 

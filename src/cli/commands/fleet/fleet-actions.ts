@@ -1,4 +1,3 @@
-/** Operator commands that span all tenants. */
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
 import type { Terminal } from '../../terminal/terminal';

@@ -3,7 +3,6 @@ import { printList, printOne, type ListShape, type Shape } from '../../output/pr
 import type { Terminal } from '../../terminal/terminal';
 import { namesFlag, openSession, type SessionFlags } from '../session';
 
-/** A Talos release and its withdrawal status. */
 interface TalosRelease {
   readonly version: string;
   readonly withdrawn: { readonly reason: string; readonly use: string } | null;

@@ -1,4 +1,3 @@
-/** Commands for machines that join by SideroLink. */
 import type { KernelLog, Machine, MachineJoin, MachineJoinToken } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { labelsText, parseLabels } from '../../output/labels';

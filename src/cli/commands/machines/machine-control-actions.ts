@@ -1,4 +1,3 @@
-/** Commands that lock, keep and remediate a machine. */
 import type { ClusterMachine, Operation } from '../../api/api-types';
 import { printOne } from '../../output/print-result';
 import { clusterMachineShape } from '../../output/shapes';

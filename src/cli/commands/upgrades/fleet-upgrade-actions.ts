@@ -1,4 +1,3 @@
-/** Operator commands for fleet upgrades. */
 import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';

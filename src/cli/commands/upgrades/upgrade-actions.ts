@@ -1,4 +1,3 @@
-/** Commands that plan and start a cluster upgrade. */
 import type { SyncedTemplate, UpgradePlan } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { plain } from '../../output/plain-text';
