@@ -62,7 +62,7 @@ export async function run({ clusters = Number(process.env.BENCH_IDLE_CLUSTERS ??
       now += MINUTE;
       progress(`Probing ${clusters} clusters, minute ${now / MINUTE}`);
       const before = process.cpuUsage();
-      await idle.look();
+      await idle.probeDue();
       const { user, system } = process.cpuUsage(before);
       return (user + system) / 1000 / MINUTE;
     };

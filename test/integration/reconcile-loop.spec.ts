@@ -143,7 +143,7 @@ describe('reconcile loop', () => {
       throw new Error(dead.is);
     }
     await world.journal.begin(dead.lease, step('ApplyConfig'));
-    const due = await world.leases.bury('slot');
+    const due = await world.leases.revokeAll('slot');
     expect(due).toContain(mine.key);
     expect(due).not.toContain(others.key);
     await expect(world.writes.run(dead.lease, () => Promise.resolve())).rejects.toThrow(FencedOut);
@@ -246,14 +246,14 @@ describe('reconcile loop', () => {
     const reconciler = new FakeReconciler();
     const loop = world.loop({ reconciler, jitter: () => 1 });
     const waits: number[] = [];
-    for (const [isNews, standsForMs] of [
+    for (const [hasChanged, planValidMs] of [
       [true, Infinity],
       [false, Infinity],
       [false, Infinity],
       [false, 3_000],
       [true, Infinity],
     ] as const) {
-      Object.assign(reconciler, { isNews, standsForMs });
+      Object.assign(reconciler, { hasChanged, planValidMs });
       reconciler.plans = [plan({ requeueAfterMs: 10_000, longestWaitMs: 60_000 })];
       expect(await loop.run(key)).toBe('requeued');
       waits.push(Math.round(((await world.keyRow(key))?.due_in_ms ?? 0) / 1000));
@@ -494,7 +494,7 @@ describe('reconcile loop', () => {
   test('an object that is watched falls due only when nobody puts it off', async () => {
     const { key } = await world.cluster(tenant);
     const kept: Lease[] = [];
-    const watched = { isWell: () => Promise.resolve(true), end: () => undefined };
+    const watched = { isHealthy: () => Promise.resolve(true), end: () => undefined };
     const reconciler = Object.assign(new FakeReconciler(), { watch: () => Promise.resolve(watched) });
     reconciler.plans = [plan({ watchedForMs: 3_600_000 }), plan({ watchedForMs: 3_600_000 })];
     const loop = world.loop({ reconciler, idle: { keep: (lease) => void kept.push(lease) } });

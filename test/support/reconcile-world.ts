@@ -61,9 +61,9 @@ export class FakeReconciler implements Reconciler<string> {
   onExecute: (step: Step, lease: Lease) => Promise<void> = () => Promise.resolve();
   onStatus: (lease: Lease) => Promise<void> = () => Promise.resolve();
   /** Whether reconciles find something new. */
-  isNews = false;
+  hasChanged = false;
   /** When time alone changes the plan. */
-  standsForMs = Infinity;
+  planValidMs = Infinity;
   readonly shown: unknown[] = [];
   gone = new Set<string>();
 
@@ -77,13 +77,13 @@ export class FakeReconciler implements Reconciler<string> {
     return this.plans.shift() ?? plan();
   }
 
-  standsFor(_plan: Plan, _snapshot: string, limitMs: number): number {
-    return Math.min(limitMs, this.standsForMs);
+  planValidForMs(_plan: Plan, _snapshot: string, limitMs: number): number {
+    return Math.min(limitMs, this.planValidMs);
   }
 
   async writeStatus(_snapshot: string, _plan: Plan, lease: Lease): Promise<boolean> {
     await this.onStatus(lease);
-    return this.isNews;
+    return this.hasChanged;
   }
 
   showFailure(error: unknown): Promise<void> {

@@ -63,7 +63,7 @@ export class BullmqReconcileQueue extends ReconcileQueue {
     }
   }
 
-  async hintAnew(keys: readonly string[]): Promise<void> {
+  async forceHint(keys: readonly string[]): Promise<void> {
     await Promise.all(keys.map((key) => this.queue.removeDeduplicationKey(key)));
     await this.hint(keys);
   }

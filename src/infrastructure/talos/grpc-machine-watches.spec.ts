@@ -41,7 +41,7 @@ test.each([
   const watch = await new GrpcMachineWatches(new ClientIdentities(() => new Date())).watch(target, {
     etcdAlarms,
   });
-  expect(await watch.isWell()).toBe(well);
+  expect(await watch.isHealthy()).toBe(well);
   machine.close();
-  expect(await watch.isWell()).toBe(false);
+  expect(await watch.isHealthy()).toBe(false);
 });

@@ -25,7 +25,7 @@ export class GrpcMachineWatches extends MachineWatches {
   async watch(target: ConfiguredTarget, { etcdAlarms }: WatchTerms): Promise<ObjectWatch> {
     const identity = await this.identities.talosAdmin(target.secrets);
     return {
-      isWell: () =>
+      isHealthy: () =>
         withConnection(target.talosEndpoint, identity, async (connection, discard) => {
           const deadline = Date.now() + TIMEOUT_MS;
           const checks = [

@@ -42,7 +42,7 @@ export class Metrics {
     collectDefaultMetrics({ register: this.registry, prefix: 'quorate_' });
   }
 
-  passEnded(kind: string, result: string, seconds: number): void {
+  reconcileEnded(kind: string, result: string, seconds: number): void {
     this.passes.inc({ kind, result });
     if (result === 'fenced-out') {
       this.fencedOut.inc({ kind });

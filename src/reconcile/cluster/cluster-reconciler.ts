@@ -51,7 +51,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     return planCluster(snapshot);
   }
 
-  standsFor(plan: ClusterPlan, { snapshot }: ObservedCluster, limitMs: number): number {
+  planValidForMs(plan: ClusterPlan, { snapshot }: ObservedCluster, limitMs: number): number {
     return lookAhead(snapshot, plan, limitMs);
   }
 
@@ -76,7 +76,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
       ),
     );
     return {
-      isWell: async () => (await Promise.all(all.map((one) => one.isWell()))).every(Boolean),
+      isHealthy: async () => (await Promise.all(all.map((one) => one.isHealthy()))).every(Boolean),
     };
   }
 

@@ -1,4 +1,4 @@
-import { backoffMs, patientMs, SLOW_RESYNC_MS, slowResyncMs } from './backoff';
+import { backoffMs, pollIntervalMs, SLOW_RESYNC_MS, slowResyncMs } from './backoff';
 
 const least = () => 0;
 const most = () => 1;
@@ -18,14 +18,14 @@ test('the slow resync drifts by a fifth', () => {
 });
 
 test.each([
-  { name: 'news', wait: { beforeMs: 40_000, isNews: true }, between: [10_000, 10_000] },
-  { name: 'the first pass without', wait: { beforeMs: 0 }, between: [10_000, 10_000] },
-  { name: 'another one', wait: { beforeMs: 10_000 }, between: [10_000, 12_000] },
-  { name: 'many', wait: { beforeMs: 40_000 }, between: [40_000, 48_000] },
-  { name: 'very many', wait: { beforeMs: 60_000 }, between: [60_000, 60_000] },
-  { name: 'a deadline soon', wait: { beforeMs: 40_000, longestMs: 700 }, between: [700, 700] },
-  { name: 'news, and a deadline soon', wait: { isNews: true, longestMs: 700 }, between: [700, 700] },
-])('who waits is looked at again after $between ms: $name', ({ wait, between }) => {
-  const all = { soonestMs: 10_000, longestMs: 60_000, beforeMs: 0, isNews: false, ...wait };
-  expect([patientMs(all, least), patientMs(all, most)]).toEqual(between);
+  { name: 'a change', wait: { previousMs: 40_000, hasChanged: true }, between: [10_000, 10_000] },
+  { name: 'the first pass without', wait: { previousMs: 0 }, between: [10_000, 10_000] },
+  { name: 'another one', wait: { previousMs: 10_000 }, between: [10_000, 12_000] },
+  { name: 'many', wait: { previousMs: 40_000 }, between: [40_000, 48_000] },
+  { name: 'very many', wait: { previousMs: 60_000 }, between: [60_000, 60_000] },
+  { name: 'a deadline soon', wait: { previousMs: 40_000, longestMs: 700 }, between: [700, 700] },
+  { name: 'a change, and a deadline soon', wait: { hasChanged: true, longestMs: 700 }, between: [700, 700] },
+])('a waiting object is polled again after $between ms: $name', ({ wait, between }) => {
+  const all = { soonestMs: 10_000, longestMs: 60_000, previousMs: 0, hasChanged: false, ...wait };
+  expect([pollIntervalMs(all, least), pollIntervalMs(all, most)]).toEqual(between);
 });

@@ -27,16 +27,19 @@ export interface Wait {
   readonly soonestMs: number;
   readonly longestMs: number;
   /** How long the last wait was to be. */
-  readonly beforeMs: number;
+  readonly previousMs: number;
   /** The pass found something new, or did something. */
-  readonly isNews: boolean;
+  readonly hasChanged: boolean;
 }
 
 /**
  * Objects that wait for somebody else are looked at after about a tenth of the time that they have been as they are: each
  * wait is longer than the last by nothing to a fifth, so that those that began together part.
  */
-export function patientMs({ soonestMs, longestMs, beforeMs, isNews }: Wait, jitter: Jitter): number {
-  const grown = isNews ? 0 : beforeMs * (1 + 0.2 * jitter());
+export function pollIntervalMs(
+  { soonestMs, longestMs, previousMs, hasChanged }: Wait,
+  jitter: Jitter,
+): number {
+  const grown = hasChanged ? 0 : previousMs * (1 + 0.2 * jitter());
   return Math.round(Math.min(longestMs, Math.max(soonestMs, grown)));
 }

@@ -142,13 +142,13 @@ export class FairShare {
   }
 
   private armQuietTimer(): void {
-    this.quietTimer ??= setTimeout(() => this.lookWhetherQuiet(), this.quietMs);
+    this.quietTimer ??= setTimeout(() => this.checkQuiet(), this.quietMs);
   }
 
-  private lookWhetherQuiet(): void {
+  private checkQuiet(): void {
     const left = this.lastOfferAt + this.quietMs - performance.now();
     if (left > 0) {
-      this.quietTimer = setTimeout(() => this.lookWhetherQuiet(), Math.ceil(left));
+      this.quietTimer = setTimeout(() => this.checkQuiet(), Math.ceil(left));
       return;
     }
     this.quietTimer = undefined;

@@ -8,7 +8,7 @@ function idle() {
   let now = 0;
   const hinted = new Set<string>();
   const postponed: [string, number][] = [];
-  const passes: string[] = [];
+  const reconciles: string[] = [];
   const keys = {
     postpone: (leases: readonly Lease[], dueInMs: number) => {
       const free = leases.map((l) => l.key).filter((key) => !hinted.has(key));
@@ -16,22 +16,22 @@ function idle() {
       return Promise.resolve(free);
     },
   };
-  const queue = { hint: (more: readonly string[]) => Promise.resolve(void passes.push(...more)) };
+  const queue = { hint: (more: readonly string[]) => Promise.resolve(void reconciles.push(...more)) };
   const log = { debug() {}, info() {}, warn() {}, error() {} };
   const watch = new IdleWatch({ keys, queue, log, clock: () => now });
-  const ill = new Set<string>();
+  const unhealthy = new Set<string>();
   const keep = (key: string, forMs = 3_600_000) =>
-    watch.keep(lease(key), { isWell: () => Promise.resolve(!ill.has(key)) }, forMs);
+    watch.keep(lease(key), { isHealthy: () => Promise.resolve(!unhealthy.has(key)) }, forMs);
   const after = (ms: number) => {
     now += ms;
-    return watch.look();
+    return watch.probeDue();
   };
-  return { watch, keep, after, ill, hinted, postponed, passes };
+  return { watch, keep, after, unhealthy, hinted, postponed, reconciles };
 }
 
 describe('settled objects', () => {
-  test('that are well are looked at once a minute, and no pass comes', async () => {
-    const { keep, after, postponed, passes } = idle();
+  test('that are healthy are probed once a minute and not reconciled', async () => {
+    const { keep, after, postponed, reconciles } = idle();
     keep('a');
     await after(59_000);
     expect(postponed).toEqual([]);
@@ -42,36 +42,36 @@ describe('settled objects', () => {
       ['a', WATCHED_MS],
       ['a', WATCHED_MS],
     ]);
-    expect(passes).toEqual([]);
+    expect(reconciles).toEqual([]);
   });
 
-  test('that are not well have a pass within the minute, and are watched no more', async () => {
-    const { watch, keep, after, ill, passes } = idle();
+  test('that are unhealthy are reconciled within a minute and no longer watched', async () => {
+    const { watch, keep, after, unhealthy, reconciles } = idle();
     keep('a');
     keep('b');
-    ill.add('b');
+    unhealthy.add('b');
     await after(60_000);
-    expect(passes).toEqual(['b']);
+    expect(reconciles).toEqual(['b']);
     expect(watch.size).toBe(1);
   });
 
-  test('have a pass when their time is over, however well they are', async () => {
-    const { keep, after, passes } = idle();
+  test('are reconciled when their watch period ends, even if healthy', async () => {
+    const { keep, after, reconciles } = idle();
     keep('a', 100_000);
     await after(60_000);
-    expect(passes).toEqual([]);
+    expect(reconciles).toEqual([]);
     await after(60_000);
-    expect(passes).toEqual(['a']);
+    expect(reconciles).toEqual(['a']);
   });
 
-  test('that somebody else took in hand are left to them, well or not', async () => {
-    const { watch, keep, after, ill, hinted, passes } = idle();
+  test('that another reconcile took over are dropped, healthy or not', async () => {
+    const { watch, keep, after, unhealthy, hinted, reconciles } = idle();
     keep('a');
     keep('b');
-    ill.add('b');
+    unhealthy.add('b');
     hinted.add('a').add('b');
     await after(60_000);
-    expect(passes).toEqual([]);
+    expect(reconciles).toEqual([]);
     expect(watch.size).toBe(0);
   });
 });

@@ -12,7 +12,7 @@ import { reasonOf } from './reason-of';
 
 export interface ObjectWatch {
   /** Never throws: who does not answer is not well. */
-  isWell(): Promise<boolean>;
+  isHealthy(): Promise<boolean>;
 }
 
 export interface IdleKeys {
@@ -34,20 +34,20 @@ interface Parts {
 interface Entry {
   readonly lease: Lease;
   readonly watch: ObjectWatch;
-  readonly passAt: number;
-  lookAt: number;
+  readonly reconcileAt: number;
+  probeAt: number;
 }
 
-const LOOK_EVERY_MS = 60_000;
+const PROBE_INTERVAL_MS = 60_000;
 /** Two looks and a half: keys of a watcher that lives never fall due. */
 export const WATCHED_MS = 150_000;
 const TICK_MS = 5_000;
-const AT_ONCE = 16;
+const PROBE_CONCURRENCY = 16;
 
 export class IdleWatch {
   private readonly entries = new Map<string, Entry>();
   private timer: NodeJS.Timeout | undefined;
-  private looking: Promise<void> = Promise.resolve();
+  private probing: Promise<void> = Promise.resolve();
 
   constructor(private readonly parts: Parts) {}
 
@@ -57,40 +57,40 @@ export class IdleWatch {
 
   start(): void {
     this.timer = setTimeout(() => {
-      this.looking = this.look().finally(() => this.timer && this.start());
+      this.probing = this.probeDue().finally(() => this.timer && this.start());
     }, TICK_MS);
   }
 
   async stop(): Promise<void> {
     clearTimeout(this.timer);
     this.timer = undefined;
-    await this.looking;
+    await this.probing;
     this.entries.clear();
   }
 
   /** From the pass of that lease on, for so long; in place of what was watched of the key before. */
   keep(lease: Lease, watch: ObjectWatch, forMs: number): void {
     const now = this.parts.clock();
-    this.entries.set(lease.key, { lease, watch, lookAt: now + LOOK_EVERY_MS, passAt: now + forMs });
+    this.entries.set(lease.key, { lease, watch, probeAt: now + PROBE_INTERVAL_MS, reconcileAt: now + forMs });
   }
 
   /** One round: all whose turn it is. */
-  async look(): Promise<void> {
+  async probeDue(): Promise<void> {
     const now = this.parts.clock();
-    const turn = [...this.entries.values()].filter((entry) => entry.lookAt <= now);
-    const well: Entry[] = [];
+    const toProbe = [...this.entries.values()].filter((entry) => entry.probeAt <= now);
+    const healthy: Entry[] = [];
     const due: Entry[] = [];
-    const left = [...turn];
+    const left = [...toProbe];
     const work = async (): Promise<void> => {
       for (let entry = left.shift(); entry !== undefined; entry = left.shift()) {
-        entry.lookAt = now + LOOK_EVERY_MS;
-        (entry.passAt > now && (await entry.watch.isWell()) ? well : due).push(entry);
+        entry.probeAt = now + PROBE_INTERVAL_MS;
+        (entry.reconcileAt > now && (await entry.watch.isHealthy()) ? healthy : due).push(entry);
       }
     };
-    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    await Promise.all(Array.from({ length: PROBE_CONCURRENCY }, work));
     try {
-      const ours = new Set(await this.postpone(well, WATCHED_MS));
-      well.filter(({ lease }) => !ours.has(lease.key)).forEach((entry) => this.forget(entry));
+      const postponed = new Set(await this.postpone(healthy, WATCHED_MS));
+      healthy.filter(({ lease }) => !postponed.has(lease.key)).forEach((entry) => this.forget(entry));
       const hinted = await this.postpone(due, 0);
       due.forEach((entry) => this.forget(entry));
       await this.parts.queue.hint(hinted);

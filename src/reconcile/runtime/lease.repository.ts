@@ -44,7 +44,7 @@ export abstract class LeaseRepository {
    * whatever is still on its way from it writes nothing.
    * @returns keys that are due now: also those whose jobs it had taken and not begun.
    */
-  abstract bury(owner: string): Promise<string[]>;
+  abstract revokeAll(owner: string): Promise<string[]>;
   /** From the key's row; undefined when it has none. */
   abstract tenantOf(key: string): Promise<string | undefined>;
 }

@@ -2,11 +2,11 @@
 import type { Plan, Step } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
-import { backoffMs, patientMs, slowResyncMs, type Jitter, type Wait } from './backoff';
+import { backoffMs, pollIntervalMs, slowResyncMs, type Jitter, type Wait } from './backoff';
 import { WATCHED_MS, type IdleWatch, type ObjectWatch } from './idle-watch';
 import { FencedOut, type Lease } from './lease';
 import type { Acquisition, LeaseRepository } from './lease.repository';
-import type { PassResult, ReconcileLog, ReconcileMetrics } from './reconcile-metrics';
+import type { ReconcileResult, ReconcileLog, ReconcileMetrics } from './reconcile-metrics';
 import type { ReconcileQueue } from './reconcile-queue';
 import type { Reconciler } from './reconciler';
 import type { StepJournal } from './step-journal';
@@ -50,40 +50,40 @@ type Outcome =
   | { readonly is: 'gone' };
 
 /** The key gives its slot back, and goes on in another pass. */
-const NEXT_PASS_MS = 50;
+const REQUEUE_MS = 50;
 /** Steps that change nothing must not spin. */
 const UNSETTLED_PAUSE_MS = 1_000;
 /** In a row. Machines that boot refuse a call once or twice; that is nobody's concern. */
-const SHOWN_FAILURES = 3;
+const FAILURES_BEFORE_CONDITION = 3;
 /** Longer waits need no timer of their own: the sweep is late by seconds only. */
 const LONGEST_WAKE_MS = 600_000;
-const REMEMBERED = { maxEntries: 10_000, maxAgeMs: 600_000 };
+const FAILED_TARGETS_CACHE = { maxEntries: 10_000, maxAgeMs: 600_000 };
 
 export class ReconcileLoop<Snapshot, S extends Step> {
   /** By key, whose steps failed in its last pass. They go last in the next one: no machine keeps others from theirs. */
-  private readonly late: BoundedCache<ReadonlySet<string>>;
+  private readonly failedTargets: BoundedCache<ReadonlySet<string>>;
 
   constructor(
     private readonly parts: LoopParts<Snapshot, S>,
     private readonly options: LoopOptions,
   ) {
-    this.late = new BoundedCache({ ...REMEMBERED, now: () => parts.now().getTime() });
+    this.failedTargets = new BoundedCache({ ...FAILED_TARGETS_CACHE, now: () => parts.now().getTime() });
   }
 
   /** Never throws for what went wrong with one object: that is in its row. Throws when the database is away. */
-  async run(key: string): Promise<PassResult> {
+  async run(key: string): Promise<ReconcileResult> {
     const { leases, metrics, reconciler, now } = this.parts;
     const startedAt = now().getTime();
     const acquired = await leases.acquire(key, this.options.owner, this.options.leaseMs);
     if (acquired.is === 'not-due') {
       await this.wakeWhenDue(key, acquired.dueInMs);
     }
-    const result = acquired.is === 'acquired' ? await this.pass(acquired) : acquired.is;
-    metrics.passEnded(reconciler.kind, result, (now().getTime() - startedAt) / 1000);
+    const result = acquired.is === 'acquired' ? await this.reconcile(acquired) : acquired.is;
+    metrics.reconcileEnded(reconciler.kind, result, (now().getTime() - startedAt) / 1000);
     return result;
   }
 
-  private async pass(acquired: Acquired): Promise<PassResult> {
+  private async reconcile(acquired: Acquired): Promise<ReconcileResult> {
     const { lease } = acquired;
     const { leases, log } = this.parts;
     const heartbeat = setInterval(() => {
@@ -108,8 +108,8 @@ export class ReconcileLoop<Snapshot, S extends Step> {
   private async rounds(acquired: Acquired): Promise<Outcome> {
     const { lease } = acquired;
     const { reconciler, journal } = this.parts;
-    const late = this.late.get(lease.key) ?? new Set();
-    this.late.delete(lease.key);
+    const failedTargets = this.failedTargets.get(lease.key) ?? new Set();
+    this.failedTargets.delete(lease.key);
     let journalled = false;
     const taken: string[] = [];
     try {
@@ -122,25 +122,28 @@ export class ReconcileLoop<Snapshot, S extends Step> {
           return { is: 'gone' };
         }
         const plan = reconciler.plan(snapshot);
-        const isNews = await reconciler.writeStatus(snapshot, plan, lease);
+        const hasChanged = await reconciler.writeStatus(snapshot, plan, lease);
         if (plan.steps.length === 0) {
-          return await this.rest(plan, snapshot, {
-            beforeMs: acquired.waitedMs,
-            isNews: isNews || journalled,
+          return await this.scheduleNext(plan, snapshot, {
+            previousMs: acquired.waitedMs,
+            hasChanged: hasChanged || journalled,
           });
         }
         journalled = true;
         taken.push(plan.steps.map(({ type, target }) => `${type} ${target}`).join());
-        const isLate = ({ target }: S): boolean => late.has(target);
-        const steps = [...plan.steps.filter((step) => !isLate(step)), ...plan.steps.filter(isLate)];
+        const failedBefore = ({ target }: S): boolean => failedTargets.has(target);
+        const steps = [
+          ...plan.steps.filter((step) => !failedBefore(step)),
+          ...plan.steps.filter(failedBefore),
+        ];
         const stale = await this.take(steps, snapshot, lease);
         if (!stale && plan.steps.some((step) => step.disruptive)) {
           // One disruption per pass. What it did is for a new pass to see.
-          return { is: 'requeued', dueInMs: NEXT_PASS_MS };
+          return { is: 'requeued', dueInMs: REQUEUE_MS };
         }
       }
-      const isGoingOn = new Set(taken).size === taken.length;
-      return { is: 'requeued', dueInMs: isGoingOn ? NEXT_PASS_MS : UNSETTLED_PAUSE_MS };
+      const isProgressing = new Set(taken).size === taken.length;
+      return { is: 'requeued', dueInMs: isProgressing ? REQUEUE_MS : UNSETTLED_PAUSE_MS };
     } finally {
       if (journalled) {
         await journal.prune(lease, this.options.journalKeep).catch(() => undefined);
@@ -151,7 +154,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
   /** @returns true when a write found its row changed: nothing failed, the plan is old. */
   private async take(steps: readonly S[], snapshot: Snapshot, lease: Lease): Promise<boolean> {
     const failed = (target: string): void =>
-      this.late.set(lease.key, new Set([...(this.late.get(lease.key) ?? []), target]));
+      this.failedTargets.set(lease.key, new Set([...(this.failedTargets.get(lease.key) ?? []), target]));
     try {
       await takeSteps({ ...this.parts, failed }, steps, snapshot, lease, this.options.parallelSteps);
       return false;
@@ -163,10 +166,10 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
   }
 
-  private async rest(
+  private async scheduleNext(
     plan: Plan<S>,
     snapshot: Snapshot,
-    seen: Pick<Wait, 'beforeMs' | 'isNews'>,
+    seen: Pick<Wait, 'previousMs' | 'hasChanged'>,
   ): Promise<Outcome> {
     const { idle, reconciler } = this.parts;
     if (idle !== undefined && plan.watchedForMs !== undefined) {
@@ -182,13 +185,13 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     if (longestMs === undefined) {
       return { is: 'requeued', dueInMs: Math.max(soonestMs, 1) };
     }
-    const waitMs = patientMs({ soonestMs, longestMs, ...seen }, this.parts.jitter);
-    return { is: 'requeued', dueInMs: Math.max(reconciler.standsFor(plan, snapshot, waitMs), 1) };
+    const waitMs = pollIntervalMs({ soonestMs, longestMs, ...seen }, this.parts.jitter);
+    return { is: 'requeued', dueInMs: Math.max(reconciler.planValidForMs(plan, snapshot, waitMs), 1) };
   }
 
   private async failed(acquired: Acquired, error: unknown): Promise<Outcome> {
     const outcome = this.failure(acquired, error);
-    if (acquired.failures + 1 >= SHOWN_FAILURES) {
+    if (acquired.failures + 1 >= FAILURES_BEFORE_CONDITION) {
       await this.parts.reconciler.showFailure(error, acquired.lease).catch((cause: unknown) => {
         // What failed may be the database itself; the log has the failure.
         this.parts.log.warn({ key: acquired.lease.key, error: reasonOf(cause) }, 'cannot record failure');
@@ -203,8 +206,8 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
     const { lease, failures } = acquired;
     const reason = reasonOf(error);
-    const told = error instanceof DomainError ? error.options.retryAfterMs : undefined;
-    const dueInMs = told ?? backoffMs(failures, this.parts.jitter);
+    const retryAfterMs = error instanceof DomainError ? error.options.retryAfterMs : undefined;
+    const dueInMs = retryAfterMs ?? backoffMs(failures, this.parts.jitter);
     const facts = { key: lease.key, tenant: lease.tenantId, failures: failures + 1, dueInMs, error: reason };
     this.parts.log.warn(facts, 'reconcile failed');
     return { is: 'failed', dueInMs, error: reason };
@@ -228,7 +231,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
     if (dueInMs <= 0) {
       metrics.hinted('loop', 1);
-      await this.quietly(lease.key, queue.hint([lease.key]));
+      await this.enqueueOrLog(lease.key, queue.hint([lease.key]));
     } else if (outcome.is !== 'settled') {
       await this.wakeWhenDue(lease.key, dueInMs);
     }
@@ -237,12 +240,12 @@ export class ReconcileLoop<Snapshot, S extends Step> {
   private async wakeWhenDue(key: string, dueInMs: number): Promise<void> {
     if (dueInMs < LONGEST_WAKE_MS) {
       const at = new Date(this.parts.now().getTime() + Math.max(0, dueInMs));
-      await this.quietly(key, this.parts.queue.wake(key, at));
+      await this.enqueueOrLog(key, this.parts.queue.wake(key, at));
     }
   }
 
   /** The queue may be away: the sweep finds the key by its `due_at`. */
-  private async quietly(key: string, sent: Promise<void>): Promise<void> {
+  private async enqueueOrLog(key: string, sent: Promise<void>): Promise<void> {
     await sent.catch((error: unknown) => {
       this.parts.log.warn({ key, error: reasonOf(error) }, 'cannot enqueue a reconcile hint');
     });

@@ -1,4 +1,4 @@
-export const PASS_RESULTS = [
+export const RECONCILE_RESULTS = [
   'settled',
   'requeued',
   'failed',
@@ -8,11 +8,11 @@ export const PASS_RESULTS = [
   'not-due',
   'missing',
 ] as const;
-export type PassResult = (typeof PASS_RESULTS)[number];
+export type ReconcileResult = (typeof RECONCILE_RESULTS)[number];
 
 /** What the runtime counts. src/platform/metrics has the real one. */
 export abstract class ReconcileMetrics {
-  abstract passEnded(kind: string, result: PassResult, seconds: number): void;
+  abstract reconcileEnded(kind: string, result: ReconcileResult, seconds: number): void;
   abstract stepEnded(type: string, outcome: 'done' | 'failed', seconds: number): void;
   abstract hinted(source: 'relay' | 'sweep' | 'loop', count: number): void;
   /** Oldest change of a published batch: from its insert to its publication. */

@@ -6,7 +6,7 @@ export abstract class ReconcileQueue {
    */
   abstract hint(keys: readonly string[]): Promise<void>;
   /** Hints whose earlier job is in the hands of a dead worker: it would swallow them until the queue notices that. */
-  abstract hintAnew(keys: readonly string[]): Promise<void>;
+  abstract forceHint(keys: readonly string[]): Promise<void>;
   /** A hint at a later time, for when `due_at` comes; replaces the earlier wake-up of the key. */
   abstract wake(key: string, at: Date): Promise<void>;
   /** Starts to consume. */

@@ -2,20 +2,20 @@
 import { FairShare } from './fair-share';
 import type { LeaseRepository } from './lease.repository';
 import { reasonOf } from './reason-of';
-import type { ReconcileLog, PassResult } from './reconcile-metrics';
+import type { ReconcileLog, ReconcileResult } from './reconcile-metrics';
 import type { ReconcileQueue } from './reconcile-queue';
 import type { BurstLimit } from './burst-limit';
 
 interface Parts {
   readonly queue: ReconcileQueue;
-  readonly leases: Pick<LeaseRepository, 'tenantOf' | 'bury'>;
-  readonly loop: { run(key: string): Promise<PassResult> };
+  readonly leases: Pick<LeaseRepository, 'tenantOf' | 'revokeAll'>;
+  readonly loop: { run(key: string): Promise<ReconcileResult> };
   readonly log: ReconcileLog;
   readonly bursts?: BurstLimit;
 }
 
 /** A key's tenant never changes, so that what was read once holds. */
-const TENANTS_REMEMBERED = 50_000;
+const TENANT_CACHE_SIZE = 50_000;
 
 export class ReconcileWorker {
   private readonly shares: FairShare;
@@ -29,12 +29,12 @@ export class ReconcileWorker {
     this.shares = new FairShare(slots, (key) => this.run(key), quietMs, parts.bursts);
   }
 
-  /** `heirOf`: the owner whose earlier process has ended for certain; its work goes on at once. */
-  async start(heirOf?: string): Promise<void> {
+  /** `previousOwner`: the owner whose earlier process has ended for certain; its work goes on at once. */
+  async start(previousOwner?: string): Promise<void> {
     const { queue, leases } = this.parts;
-    const left = heirOf === undefined ? [] : await leases.bury(heirOf);
+    const left = previousOwner === undefined ? [] : await leases.revokeAll(previousOwner);
     await queue.start((key) => this.consume(key));
-    await queue.hintAnew(left);
+    await queue.forceHint(left);
   }
 
   /** Passes in flight come to their end; the queue is closed after them, because they send hints. */
@@ -64,7 +64,7 @@ export class ReconcileWorker {
     }
     const tenantId = await this.parts.leases.tenantOf(key);
     if (tenantId !== undefined) {
-      if (this.tenants.size >= TENANTS_REMEMBERED) {
+      if (this.tenants.size >= TENANT_CACHE_SIZE) {
         this.tenants.clear();
       }
       this.tenants.set(key, tenantId);

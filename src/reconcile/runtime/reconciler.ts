@@ -10,7 +10,7 @@ export interface Reconciler<Snapshot, S extends Step = Step> {
   /** Pure. */
   plan(snapshot: Snapshot): Plan<S>;
   /** Pure: for how many milliseconds, `limitMs` at most, time alone does not change this plan without steps. */
-  standsFor(plan: Plan<S>, snapshot: Snapshot, limitMs: number): number;
+  planValidForMs(plan: Plan<S>, snapshot: Snapshot, limitMs: number): number;
   /**
    * Before any step, so that people see why before they see what. Writes nothing when nothing changed.
    * @returns whether anything did.

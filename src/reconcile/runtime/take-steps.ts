@@ -43,7 +43,7 @@ export function batches<S extends Step>(steps: readonly S[], parallel: number): 
   const out: S[][] = [];
   for (const step of steps) {
     const last = out.at(-1);
-    const joins = together(step) && last !== undefined && last.length < parallel && last.every(together);
+    const joins = isParallel(step) && last !== undefined && last.length < parallel && last.every(isParallel);
     if (joins) {
       last.push(step);
     } else {
@@ -56,7 +56,7 @@ export function batches<S extends Step>(steps: readonly S[], parallel: number): 
   return out;
 }
 
-const together = (step: Step): boolean => step.parallel === true && !step.disruptive;
+const isParallel = (step: Step): boolean => step.parallel === true && !step.disruptive;
 
 async function takeStep<Snapshot, S extends Step>(
   { reconciler, journal, metrics, now }: Parts<Snapshot, S>,

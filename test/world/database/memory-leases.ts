@@ -72,7 +72,7 @@ export class MemoryLeases extends LeaseRepository {
     await this.database.transaction(async () => this.keys.remove(held(lease)));
   }
 
-  async bury(owner: string): Promise<string[]> {
+  async revokeAll(owner: string): Promise<string[]> {
     await this.database.transaction(async () =>
       this.keys.change({ owner }, { fence: { increment: 1 }, leaseExpiresAt: new Date(0) }),
     );

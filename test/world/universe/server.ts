@@ -27,7 +27,7 @@ export interface CrashRates {
 
 const FOR_EVER = new Promise<never>(() => undefined);
 const none = (): void => undefined;
-const UNCOUNTED = { passEnded: none, stepEnded: none, hinted: none, outboxLag: none };
+const UNCOUNTED = { reconcileEnded: none, stepEnded: none, hinted: none, outboxLag: none };
 
 export interface ServerTools {
   readonly world: Surroundings;

@@ -64,7 +64,7 @@ const FORGET = 'DELETE FROM reconcile_keys WHERE key = $1 AND owner = $2 AND fen
  * FOR UPDATE waits for a fenced write in progress. The owner stays in the row, so that the next worker sees a
  * takeover and closes the journal.
  */
-const BURY = `
+const REVOKE_ALL = `
   WITH held AS (SELECT key FROM reconcile_keys WHERE owner = $1 ORDER BY key FOR UPDATE)
   UPDATE reconcile_keys k SET fence = k.fence + 1, lease_expires_at = '-infinity'
   FROM held WHERE k.key = held.key`;
@@ -135,8 +135,8 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
     await this.changed('lease-forget', FORGET, held(lease));
   }
 
-  async bury(owner: string): Promise<string[]> {
-    await this.changed('lease-bury', BURY, [owner]);
+  async revokeAll(owner: string): Promise<string[]> {
+    await this.changed('lease-bury', REVOKE_ALL, [owner]);
     return dueKeys(this.pool);
   }
 
