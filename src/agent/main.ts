@@ -8,7 +8,7 @@ import type { InfraProvider } from './sdk/infra-provider';
 import { reportStartFailure, startAgent } from './sdk/run-agent';
 
 const SOFTWARE_VERSION = '0.1.0';
-/** Short, because listing one host is cheap and users wait for new machines. */
+/** Inventories are frequent, because listing one host is cheap and users wait for new machines. */
 const INVENTORY_MS = 10_000;
 
 const USAGE = `Usage: quorate-agent

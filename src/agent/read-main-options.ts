@@ -1,4 +1,3 @@
-/** The settings of the bundled agent. */
 import path from 'node:path';
 import { readKubeVirtOptions, type KubeVirtOptions } from './providers/kubevirt/kubevirt-options';
 import {

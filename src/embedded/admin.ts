@@ -66,7 +66,6 @@ async function run(args: readonly string[], dir: string): Promise<number> {
   }
 }
 
-/** Returns the exit code. */
 export async function runAdmin(args: readonly string[]): Promise<number> {
   if (isHelp(args)) {
     return spawnAdmin(args, process.env);

@@ -44,7 +44,7 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
         DISCOVERY_PORT: process.env.DISCOVERY_PORT || String(ports.discovery),
       };
 
-/** With LINK_URL, only its port and WireGuard's are open to other hosts. */
+/** With LINK_URL, only the link port and the WireGuard port are open to other hosts. */
 function linkEnv(host: string, dialerPort: number): Env {
   const { LINK_URL = '', LINK_PORT, LINK_LISTEN_HOST, LINK_DIALER_ADDRESS, IMAGE_FACTORY_URL } = process.env;
   return !URL.canParse(LINK_URL)

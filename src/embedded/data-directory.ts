@@ -47,7 +47,7 @@ function makeWritable(dir: string): void {
   }
 }
 
-/** Holds the lock until this process exits. */
+/** Locks the data directory until this process exits. */
 export function lockDataDirectory(dir: string): void {
   makeWritable(dir);
   const lock = path.join(dir, 'supervisor.pid');

@@ -17,7 +17,7 @@ async function run(supervisor: Supervisor): Promise<void> {
   try {
     await supervisor.start();
   } catch (error) {
-    // After a signal, its handler exits the process.
+    // After a signal, the signal handler exits the process.
     if (!supervisor.isStopping) {
       await supervisor.stop();
       throw error;

@@ -7,9 +7,7 @@ const STOP_MS = 15_000;
 export interface RunningAgent {
   /** How the agent exited; undefined while it runs, or if the check stopped it. */
   readonly ended: string | undefined;
-  /** Stops the agent immediately. */
   kill(): Promise<void>;
-  /** Stops the agent gracefully. */
   stop(): Promise<void>;
 }
 
@@ -53,7 +51,7 @@ export class AgentProcess implements RunningAgent {
     const late = setTimeout(() => this.sendSignal('SIGKILL'), STOP_MS);
     await this.exited;
     clearTimeout(late);
-    this.sendSignal('SIGKILL'); // leftover children of its shell
+    this.sendSignal('SIGKILL'); // also kill leftover children of the agent's shell
   }
 
   private sendSignal(signal: NodeJS.Signals): void {

@@ -8,7 +8,7 @@ import { isSameMachine, uuidAt } from './talos-probe';
 const TALOS_MS = 10_000;
 /** The real server's lease duration. */
 const LEASE_SECONDS = 60;
-/** A version that has no image. */
+/** A Talos version that has no image. */
 const NO_TALOS = '0.0.0';
 
 export async function provision(stage: CheckStage, requestId: string): Promise<string> {

@@ -25,7 +25,6 @@ export async function simulateOutage(stage: CheckStage): Promise<string> {
   return `after ${limits.outageMs / 1000} s`;
 }
 
-/** Removes all reported machines. */
 export async function removeAll(stage: CheckStage): Promise<string> {
   const { refs } = stage;
   for (const requestId of stage.ordered.filter((one) => stage.hasMachine(one))) {

@@ -32,7 +32,7 @@ export type StartAgent = (state: string) => RunningAgent;
 export class CheckStage {
   /** The latest reported machine of each request. */
   private readonly machines = new Map<string, Machine>();
-  /** Requests for machines. */
+  /** The IDs of the machine requests made so far. */
   readonly ordered: string[] = [];
   private agent: RunningAgent | undefined;
   private state = 'state';
@@ -84,7 +84,7 @@ export class CheckStage {
     return this.service.inventories.slice(this.earlier);
   }
 
-  /** @throws BrokenPromise on timeout. */
+  /** Waits until `is` holds. Throws BrokenPromise on timeout. */
   async until(what: string, is: () => boolean, ms: number): Promise<void> {
     const end = performance.now() + ms;
     while (!is()) {
@@ -143,7 +143,6 @@ export class CheckStage {
     return this.machines.has(requestId);
   }
 
-  /** References of all machines that the agent reported. */
   get refs(): string[] {
     return [...this.machines.values()].map(({ machineRef }) => machineRef);
   }
@@ -182,7 +181,6 @@ export class CheckStage {
     return isRight(first) ? first : await this.inventory(2).catch(() => first);
   }
 
-  /** The nth inventory of the current process. */
   async inventory(nth: number): Promise<readonly Machine[]> {
     const what = nth === 1 ? 'ReportInventory' : 'another ReportInventory';
     await this.until(what, () => this.inventories.length >= nth, this.limits.callMs);

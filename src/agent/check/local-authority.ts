@@ -7,7 +7,7 @@ x509.cryptoProvider.set(webcrypto);
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const LIFETIME_MS = 24 * 3_600_000;
-/** The clocks of containers differ a little. */
+/** Certificates are backdated by this much to allow for clock skew. */
 const LEEWAY_MS = 60_000;
 
 export interface ServerPair {
@@ -64,7 +64,7 @@ export class LocalAuthority {
     };
   }
 
-  /** Undefined if the request is malformed or not signed by its own key. */
+  /** Returns undefined if the CSR is malformed or not signed by its own key. */
   async signAgent(requestPem: string, ttlMs: number): Promise<SignedCertificate | undefined> {
     let request: x509.Pkcs10CertificateRequest;
     try {
@@ -88,7 +88,7 @@ export class LocalAuthority {
   ): Promise<x509.X509Certificate> {
     return x509.X509CertificateGenerator.create({
       serialNumber: newSerial(),
-      // Must differ from the CA's subject, or it counts as self-signed.
+      // The subject must differ from the CA's, or the certificate counts as self-signed.
       subject: 'CN=issued for the provider check',
       issuer: this.certificate.subjectName,
       // Certificate times are whole seconds, so a short-lived one must not be backdated.
@@ -109,5 +109,5 @@ export class LocalAuthority {
 const newKeys = (): Promise<webcrypto.CryptoKeyPair> =>
   webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 
-/** Positive and without a leading zero, which some parsers drop. */
+/** A positive serial number without a leading zero, which some parsers drop. */
 const newSerial = (): string => `01${randomBytes(14).toString('hex')}`;

@@ -1,4 +1,3 @@
-/** The power operations of the in-memory server. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type {
   PollPowerOperationsRequest,

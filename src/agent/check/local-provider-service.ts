@@ -71,7 +71,7 @@ export class LocalProviderService {
   lapsed: string[] = [];
   /** Messages of rejected calls. */
   refusals: string[] = [];
-  /** Offers work that it then refuses. */
+  /** Makes the server offer work, then refuse the claim. */
   refusesClaims = false;
   refusesLeaseRenewals = false;
   /** Simulates a newer server by adding an unknown field to each response. */
@@ -138,7 +138,6 @@ export class LocalProviderService {
     this.wake();
   }
 
-  /** Offers a failed request again. */
   offerAgain(requestId: string): void {
     this.find(requestId).outcome = undefined;
     this.wake();
@@ -148,7 +147,7 @@ export class LocalProviderService {
     return this.asked.get(requestId)?.outcome;
   }
 
-  /** How often it was claimed. */
+  /** How often the request was claimed. */
   attemptsOf(requestId: string): number {
     return this.asked.get(requestId)?.request.attempt ?? 0;
   }

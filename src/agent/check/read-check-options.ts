@@ -1,4 +1,3 @@
-/** The command line of the check. */
 import { parseArgs } from 'node:util';
 
 export const USAGE = `quorate-provider-check [options] -- COMMAND [ARGUMENT...]
@@ -29,10 +28,7 @@ export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
-/**
- * Undefined for --help.
- * @throws UsageError
- */
+/** Returns undefined for --help. Throws UsageError. */
 export function readCheckOptions(argv: readonly string[]): CheckOptions | undefined {
   const { values, positionals } = parse(argv);
   if (values.help) {

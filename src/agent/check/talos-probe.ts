@@ -13,7 +13,7 @@ const REQUEST = {
 // SNI must not be an IP address, and the maintenance certificate is not verified.
 const OPTIONS = { 'grpc.ssl_target_name_override': 'talos', 'grpc.enable_http_proxy': 0 };
 
-/** Shared, because loading the system CAs is slow and they are not used. */
+/** The TLS context is shared, because loading the unused system CAs is slow. */
 const unverifiedContext = createSecureContext({ minVersion: 'TLSv1.2' });
 
 /** The UUID of the machine at host:port. Rejects with a ServiceError on timeout. */

@@ -1,4 +1,3 @@
-/** The agent's client key and certificate. */
 import 'reflect-metadata'; // must come before @peculiar/x509, which throws without it
 import { createPrivateKey, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
@@ -25,7 +24,7 @@ export interface KeyWithRequest {
   readonly certificateRequestPem: string;
 }
 
-/** A new key each time; it never leaves this machine. */
+/** Generates a new key and its CSR. The key never leaves this host. */
 export async function createCertificateRequest(agentName: string): Promise<KeyWithRequest> {
   const keys = await webcrypto.subtle.generateKey(KEY, true, ['sign', 'verify']);
   const request = await x509.Pkcs10CertificateRequestGenerator.create({
@@ -64,7 +63,7 @@ export function identityProblem(identity: AgentIdentity, caPem: string, now: Dat
   }
 }
 
-/** Between 50 % and 70 % of the lifetime, so that agents that joined together do not renew together. */
+/** Renews at 50-70% of the lifetime, so that agents that joined together do not renew together. */
 export function renewalTime(certificatePem: string, now: Date, random: () => number = Math.random): Date {
   const certificate = new X509Certificate(certificatePem);
   const from = Date.parse(certificate.validFrom);

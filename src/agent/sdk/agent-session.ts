@@ -24,7 +24,7 @@ export interface SessionOptions {
   readonly softwareVersion: string;
   readonly store: IdentityStore;
   readonly log: AgentLog;
-  /** Ends everything, registration included. */
+  /** Ends the session, including any registration in progress. */
   readonly signal: AbortSignal;
 }
 
@@ -35,10 +35,10 @@ interface Standing {
 
 export class AgentSession {
   private standing: Promise<Standing> | undefined;
-  /** What `standing` resolved to, undefined while a registration is under way. */
+  /** The current identity and connection; undefined during a registration. */
   private live: Standing | undefined;
   private sound: { readonly standing: Standing; readonly until: number } | undefined;
-  /** Not reset by a registration, so that an immediately rejected certificate causes no busy loop. */
+  /** A successful registration does not reset the refusal backoff, so a rejected certificate causes no busy loop. */
   private readonly registration = new BackOff({ firstMs: 500, maxMs: 5_000 });
   private readonly refusal = new BackOff({ firstMs: 2_000, maxMs: 60_000 });
   private mustWaitMs = 0;
@@ -167,7 +167,7 @@ export class AgentSession {
         await store.save(identity);
         this.registration.reset();
         this.isUnreachable = false;
-        // Until a call succeeds, a further registration waits.
+        // Delay the next registration, unless a call succeeds first.
         this.mustWaitMs = this.refusal.nextMs();
         log.info('registered', { agentId: identity.agentId, providerId: identity.providerId });
         return identity;
@@ -249,7 +249,7 @@ export class AgentSession {
   private drop(identity: AgentIdentity, reason: string): void {
     const dropped = this.live;
     if (dropped?.identity.certificatePem !== identity.certificatePem) {
-      return; // a late answer to an older certificate
+      return; // a late rejection of an older certificate
     }
     this.refused = identity.certificatePem;
     this.options.log.warn('the certificate is no longer accepted, registering again', { reason });

@@ -100,7 +100,7 @@ export function isHttpUrl(value: string): boolean {
   return url !== undefined && /^https?:$/.test(url.protocol) && url.username + url.password === '';
 }
 
-/** Shared with the server, which knows more levels. */
+/** Maps a log level to the agent's. The setting is shared with the server, which has more levels. */
 function logLevelOf(value: string): LogLevel {
   if (value === '') {
     return 'info';

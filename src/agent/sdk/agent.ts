@@ -1,4 +1,4 @@
-/** An agent of a provider: claims the requests that the server offers, and works on several of them at once. */
+/** A provider's agent: claims the requests that the server offers, and works on several at once. */
 import { status } from '@grpc/grpc-js';
 import {
   ProviderServiceService,
@@ -24,7 +24,7 @@ const INVENTORY_MS = 60_000;
 const HEARTBEAT_SECONDS = 10;
 const DISK_SWEEP_MS = 10 * 60_000;
 const DRAIN_MS = 10_000;
-/** Longer than any successful provisioning. */
+/** The time limit per request, longer than any successful provisioning. */
 const WORK_LIMIT_MS = 2 * 3_600_000;
 const LIST_LIMIT_MS = 10 * 60_000;
 /** Grace period for aborted work. */
@@ -32,7 +32,7 @@ const ABORT_GRACE_MS = 1_000;
 
 export interface AgentOptions {
   readonly provider: InfraProvider;
-  /** host:port */
+  /** The server's host:port. */
   readonly endpoint: string;
   /** PEM file with the root of the server's certificate. */
   readonly caFile: string;
@@ -89,7 +89,7 @@ export class Agent {
     this.loops = [
       this.repeat(stopping, { firstMs: 500, maxMs: 5_000 }, () => this.poll()),
       this.repeat(stopping, { firstMs: 2_000, maxMs: 30_000 }, () => this.sendInventory()),
-      // Keep running during a drain, because the leases need a valid certificate.
+      // These loops keep running during a drain, because the leases need a valid certificate.
       this.repeat(ending, { firstMs: 1_000, maxMs: 5_000 }, () => this.sendHeartbeat()),
       this.session.keepCertificate(),
       this.repeat(stopping, { firstMs: 2_000, maxMs: 30_000 }, () => this.removeExpiredDisks()),

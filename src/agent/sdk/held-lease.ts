@@ -18,7 +18,7 @@ export class HeldLease {
   private durationMs: number;
   private lapse: NodeJS.Timeout | undefined;
 
-  /** `askedAtMs` (monotonic) from before the claim: the server's lease cannot have begun earlier. */
+  /** `askedAtMs` is the monotonic time before the claim; the server's lease cannot have begun earlier. */
   constructor(
     private readonly session: AgentSession,
     readonly requestId: string,
@@ -54,7 +54,7 @@ export class HeldLease {
     this.release();
   }
 
-  /** No more renewals; the work is over. */
+  /** Stops renewing the lease. */
   release(): void {
     clearTimeout(this.lapse);
     this.released.abort();

@@ -12,7 +12,7 @@ export class IdentityStore {
     this.file = path.join(stateDir, 'identity.json');
   }
 
-  /** Undefined when there is none, or none that can be read. */
+  /** Returns undefined if no identity is stored or it is unreadable. */
   async load(): Promise<AgentIdentity | undefined> {
     try {
       const stored: unknown = JSON.parse(await readFile(this.file, 'utf8'));

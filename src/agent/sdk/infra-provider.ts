@@ -28,7 +28,7 @@ export interface WorkRequest {
   readonly onlyIfStopped?: boolean;
   /** Deprovision: keep the disk for this long if you can. The machine itself must never run again. */
   readonly keepDiskSeconds?: number;
-  /** Provision: if Quorate cannot reach your machines, boot this one with it and report it as `linked`. */
+  /** Provision: if Quorate cannot reach your machines, boot with this configuration and report `linked`. */
   readonly join?: JoinConfiguration;
 }
 
@@ -53,21 +53,21 @@ export interface Work {
 }
 
 export interface InventoryMachine {
-  /** Unique for the provider, never reused. */
+  /** The machine's reference: unique within the provider, and never reused. */
   readonly machineRef: string;
   /** UUID that the machine itself reports (SMBIOS). */
   readonly machineId: string;
   /** IP addresses, without port. */
   readonly addresses: readonly string[];
-  /** host:port; when absent the first address and 50000. */
+  /** host:port; defaults to the first address and port 50000. */
   readonly talosEndpoint?: string;
-  /** host:port; when absent the first address and 6443. */
+  /** host:port; defaults to the first address and port 6443. */
   readonly kubernetesEndpoint?: string;
   /** A zone or a rack, when the provider has several. */
   readonly failureDomain?: string;
   /** The request for this machine; absent if it was not requested. */
   readonly requestId?: string;
-  /** It was booted with `WorkRequest.join`, and needs no address. */
+  /** The machine was booted with `WorkRequest.join`, and needs no address. */
   readonly linked?: boolean;
 }
 
@@ -129,7 +129,7 @@ export interface RetryAdvice {
   readonly retryAfterSeconds?: number;
 }
 
-/** A failure whose message may be shown to the provider's operators. Throw nothing secret in it. */
+/** A failure whose message may be shown to the provider's operators. It must contain no secrets. */
 export class ProviderError extends Error {
   override readonly name = 'ProviderError';
   readonly retryable: boolean;

@@ -31,7 +31,7 @@ export class PowerOperations {
     private readonly ending: AbortSignal,
   ) {}
 
-  /** Resolves to the wait before the next poll. */
+  /** Returns the delay before the next poll. */
   async poll(waitSeconds: number, signal: AbortSignal): Promise<number> {
     const maxOperations = MAX_IN_FLIGHT - this.inFlight.size;
     if (maxOperations <= 0) {

@@ -13,7 +13,6 @@ const OPTIONS: ChannelOptions = {
   'grpc.enable_http_proxy': 0,
 };
 
-/** A method of the generated service. */
 export interface Method<Req, Res> {
   readonly path: string;
   readonly requestSerialize: (value: Req) => Buffer;
@@ -120,7 +119,6 @@ export function messageOf(error: unknown): string {
   return cause?.message || cause?.code || error.message;
 }
 
-/** Whether the error is transient. */
 export function isTransient(error: unknown): boolean {
   switch (statusOf(error)) {
     case status.UNAVAILABLE:

@@ -1,8 +1,7 @@
-/** The condition of a deprovision with `onlyIfStopped`. */
 import { ProviderError, type InfraProvider, type PowerState, type Work } from './infra-provider';
 import { limitTime, unlessAborted } from './wait';
 
-/** The server cannot cancel the deprovision while we hold its lease. */
+/** The lookup has a timeout, because the server cannot cancel a deprovision while the agent holds its lease. */
 const LOOKUP_LIMIT_MS = 2 * 60_000;
 
 export const notStopped = (state: PowerState): ProviderError =>
@@ -28,6 +27,6 @@ async function stateOf(provider: InfraProvider, { request, signal }: Work): Prom
   if (provider.powerControl !== undefined) {
     return provider.powerControl.state({ requestId, machineRef }, signal);
   }
-  // Without power control the server went by the inventory. Check that this evidence still holds.
+  // Without power control, the server relied on the inventory. Check that the machine is still missing from it.
   return (await provider.list(signal)).some((one) => one.machineRef === machineRef) ? 'unknown' : 'absent';
 }

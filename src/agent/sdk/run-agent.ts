@@ -11,13 +11,13 @@ import {
 import { fetchCa } from './fetch-ca';
 import { ProviderError, type InfraProvider } from './infra-provider';
 
-/** Wrong configuration: sysexits' EX_CONFIG, so that a supervisor can tell it from a crash. */
+/** The exit code for invalid configuration (sysexits), so that a supervisor can distinguish it from a crash. */
 const EX_CONFIG = 78;
 
 export interface AgentDefinition {
   /** The kind of infrastructure, for the log. */
   readonly kind: string;
-  /** Shown to operators. */
+  /** The agent's version, shown to operators. */
   readonly softwareVersion: string;
   /** The interval between inventories. The default is one minute. */
   readonly inventoryMs?: number;
@@ -61,7 +61,7 @@ export async function startAgent(
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, stop);
   }
-  // The supervisor is gone, however it ended.
+  // Stop when the supervisor exits, for any reason.
   process.once('disconnect', stop);
   log.info('started', { provider: kind, endpoint, site });
   if (caUrl !== undefined) {

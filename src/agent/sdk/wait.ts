@@ -1,5 +1,3 @@
-/** Abortable waits. */
-
 /** Timers longer than this overflow in Node and fire at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
@@ -53,7 +51,6 @@ export function reasonOf(signal: AbortSignal): Error {
   return signal.reason instanceof Error ? signal.reason : new Error('aborted');
 }
 
-/** Throws the reason of an aborted signal. */
 export function throwIfAborted(signal: AbortSignal): void {
   if (signal.aborted) {
     throw reasonOf(signal);

@@ -18,7 +18,7 @@ export interface PostgresOptions {
   readonly dir: string;
   /** Distinguishes installations that have used the same `dir`. */
   readonly id?: string;
-  /** If it is in use, another free port is chosen. */
+  /** If the port is in use, a free one is chosen. */
   readonly port?: number;
   readonly flags?: readonly string[];
 }
@@ -36,7 +36,7 @@ export interface Postgres {
 interface Storage {
   readonly data: string;
   readonly passwordFile: string;
-  /** Written after initdb has succeeded. */
+  /** A file that is written after initdb has succeeded. */
   readonly marker: string;
   readonly user: SystemUser | undefined;
 }
@@ -142,7 +142,7 @@ async function launch(storage: Storage, options: PostgresOptions): Promise<{ pid
 
 async function stop(pid: number): Promise<void> {
   if (isAlive(pid)) {
-    process.kill(pid, 'SIGINT'); // Fast shutdown.
+    process.kill(pid, 'SIGINT'); // SIGINT is PostgreSQL's fast shutdown.
     await waitWhile(() => isAlive(pid), TIMEOUT_MS);
   }
 }

@@ -17,7 +17,7 @@ export function cliCommand(script: string, cwd: string, searchPath: string): str
   }
   const onPath = searchPath
     .split(path.delimiter)
-    .filter((dir) => !dir.endsWith('node_modules/.bin')) // Added by npm, for this process only.
+    .filter((dir) => !dir.endsWith('node_modules/.bin')) // npm adds these for this process only.
     .map((dir) => path.join(dir, 'quorate'))
     .find((file) => existsSync(file));
   return isScript(onPath) ? 'quorate' : shellQuote(script);

@@ -21,7 +21,7 @@ const READY_MS = 60_000;
 
 export class Supervisor {
   private readonly logs: string;
-  /** In start order. They are stopped in reverse. */
+  /** Children in start order; they are stopped in reverse. */
   private readonly children: Child[] = [];
   private readonly cancel = new AbortController();
   private postgres: Postgres | undefined;

@@ -1,4 +1,3 @@
-/** The provider's environment variables. */
 import { isIP } from 'node:net';
 
 export interface KubeVirtOptions {
@@ -9,7 +8,7 @@ export interface KubeVirtOptions {
   readonly ingressCidrs: readonly string[];
   readonly egressCidrs: readonly string[];
   readonly zones: readonly string[];
-  /** Empty for the default class. */
+  /** Empty means the default storage class. */
   readonly storageClass: string;
   /** `bridge`, or the name of a binding plugin. */
   readonly binding: string;

@@ -66,7 +66,7 @@ export class KubeVirtProvider implements InfraProvider {
       throw notStopped(state);
     }
     if (machine !== undefined) {
-      // Starting the machine changes its resource version.
+      // Starting the machine changes its resource version, which fails the conditional delete.
       const { uid, resourceVersion } = machine.metadata;
       await this.client.delete(
         'VirtualMachine',
@@ -100,7 +100,7 @@ export class KubeVirtProvider implements InfraProvider {
     }
   }
 
-  /** A disk that is already kept stays until it expires. */
+  /** Deletes the disk or marks it to be kept. One that is already marked stays until it expires. */
   private async releaseDisk(
     name: string,
     keepSeconds: number | undefined,

@@ -54,7 +54,7 @@ export function machineManifests(request: WorkRequest, options: MachineOptions):
   ];
 }
 
-/** The VirtualMachine does not own them, so that a disk can outlive it. */
+/** The machine's DataVolumes. The VirtualMachine does not own them, so that a disk can outlive it. */
 function volumes(
   request: WorkRequest,
   { site, storageClass, imageFactory, link }: MachineOptions,

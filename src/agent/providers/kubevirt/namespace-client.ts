@@ -15,7 +15,7 @@ import { throwIfAborted } from '../../sdk/wait';
 import { API_VERSIONS, type Kind, type Manifest, type Resource } from './resources';
 
 const TIMEOUT_MS = 30_000;
-/** For the client's positional options. */
+/** A placeholder for the client's unused positional arguments. */
 const _ = undefined;
 
 export class NamespaceClient {

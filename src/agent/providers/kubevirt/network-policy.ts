@@ -1,4 +1,4 @@
-/** A machine reaches its own cluster, Quorate, DNS and public addresses. */
+/** The NetworkPolicy that limits a machine to its own cluster, Quorate, DNS and public addresses. */
 import type { V1NetworkPolicyPeer, V1NetworkPolicySpec } from '@kubernetes/client-node';
 import type { KubeVirtOptions } from './kubevirt-options';
 import { LABELS } from './resources';

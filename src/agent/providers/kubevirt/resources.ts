@@ -1,4 +1,3 @@
-/** The kinds, names and fields that the provider uses. */
 export const API_VERSIONS = {
   VirtualMachine: 'kubevirt.io/v1',
   VirtualMachineInstance: 'kubevirt.io/v1',

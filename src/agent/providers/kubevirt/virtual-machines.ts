@@ -56,7 +56,7 @@ export class VirtualMachines implements PowerControl {
     return { name, machine, instance: await this.client.get('VirtualMachineInstance', name, signal) };
   }
 
-  /** Polls until `pending` no longer returns what it is waiting for. */
+  /** Polls until `pending` returns undefined. Otherwise it describes what is still awaited. */
   async wait(
     target: PowerTarget,
     signal: AbortSignal,

@@ -4,9 +4,9 @@ import { ProviderError, type MachineShape } from '../../sdk/infra-provider';
 export interface HostRoom {
   readonly cpus: number;
   readonly memoryBytes: number;
-  /** Allocated to all machines, including stopped ones. */
+  /** Memory allocated to all machines, including stopped ones. */
   readonly promisedMemoryBytes: number;
-  /** Not allocated to any machine. */
+  /** Disk space not allocated to any machine. */
   readonly freeDiskBytes: number;
 }
 

@@ -15,7 +15,7 @@ export class LibvirtPower implements PowerControl {
     try {
       return stateOf(await this.host.run(signal, 'dominfo', requestId));
     } catch (error) {
-      // virsh does not say why a lookup failed, so the list of domains must agree.
+      // virsh does not say why a lookup failed, so confirm with the list of domains.
       const isNotFound = error instanceof Error && error.message.includes('failed to get domain');
       if (!isNotFound || (await this.isListed(requestId, machineRef, signal))) {
         throw error;
@@ -43,7 +43,7 @@ export class LibvirtPower implements PowerControl {
     await this.host.run(signal, 'start', requestId);
   }
 
-  /** Also by name: a machine that was adopted after a platform restore has a new request ID. */
+  /** Matches by name too: a machine adopted after a platform restore has a new request ID. */
   private async isListed(id: string, name: string, signal: AbortSignal): Promise<boolean> {
     const domains = await this.host.domains(signal);
     return domains.has(id) || [...domains.values()].includes(name);

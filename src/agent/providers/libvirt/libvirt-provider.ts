@@ -36,7 +36,6 @@ export interface LibvirtProviderOptions {
   readonly site: string;
   /** A libvirt network with DHCP. */
   readonly network: string;
-  /** The directory for disks. */
   readonly directory: string;
   /** New machines connect by SideroLink. */
   readonly link?: boolean;
@@ -89,7 +88,7 @@ export class LibvirtProvider implements InfraProvider {
         await this.host.run(signal, 'destroy', id);
       }
       await this.host.run(signal, 'undefine', id, '--managed-save', '--snapshots-metadata');
-      // If it was started in between, it keeps running as a transient domain.
+      // A domain that was started meanwhile keeps running as a transient domain.
       if ((await this.host.domains(signal)).has(id)) {
         throw notStopped('running');
       }
@@ -140,7 +139,7 @@ export class LibvirtProvider implements InfraProvider {
       await this.host.run(signal, 'define', await this.files.writeDefinition(id, xml));
     }
     await this.files.removeDefinition(id);
-    // After an earlier attempt it may listen only in its tunnel. It has no config yet, so a restart undoes that.
+    // After an earlier attempt the machine may listen only in its tunnel. A restart undoes that: it has no config.
     if (this.options.link === true && (await this.host.isOn(id, signal))) {
       await this.host.run(signal, 'destroy', id);
     }

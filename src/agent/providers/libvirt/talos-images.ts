@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { ProviderError } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
 
-/** Enough for a few hundred megabytes on a slow link. */
+/** The download timeout allows for a few hundred megabytes on a slow link. */
 const LIMIT_MS = 20 * 60_000;
 
 export class TalosImages {

@@ -6,7 +6,7 @@ import { reasonOf, throwIfAborted } from '../../sdk/wait';
 const TIMEOUT_MS = 60_000;
 
 export interface Virsh {
-  /** Resolves to what the command prints. */
+  /** Returns the command's output. */
   run(args: readonly string[], signal: AbortSignal): Promise<string>;
 }
 

@@ -15,7 +15,7 @@ export class ControlApiClient {
     this.base = url.replace(/\/+$/, '');
   }
 
-  /** Undefined if the resource is not found. */
+  /** Returns undefined if the resource is not found. */
   async call<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T | undefined> {
     let response: Response;
     let text: string;

@@ -1,4 +1,3 @@
-/** Machines of the simulated cloud: a client of its control API. */
 import type {
   MachineList,
   MachineView,
@@ -82,7 +81,7 @@ export class SimulatedProvider implements InfraProvider {
   private async powerState({ requestId, machineRef }: PowerTarget, signal: AbortSignal): Promise<PowerState> {
     const machine = await this.api.call<MachineView>('GET', path(machineRef), signal);
     if (machine === undefined) {
-      // A wrong URL answers 404 too.
+      // A wrong URL also returns 404, so check that the API root responds.
       await this.api.expect('GET', '/', signal);
       return 'absent';
     }
@@ -122,7 +121,7 @@ export class SimulatedProvider implements InfraProvider {
     }
   }
 
-  /** Two providers may use the same name. */
+  /** Checks the site and request too, because two providers may use the same name. */
   private isOurs(machine: MachineView, request: Pick<WorkRequest, 'id'>): boolean {
     return (
       machine.site === this.options.site && (machine.requestId === '' || machine.requestId === request.id)
