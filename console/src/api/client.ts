@@ -12,7 +12,6 @@ export const setCsrfToken = (token: string): void => void (csrfToken = token);
 export const readCsrfToken = (): string => csrfToken;
 
 const listeners = new Set<() => void>();
-/** Subscribes to session expiry. */
 export function onSignedOut(listener: () => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);

@@ -38,7 +38,7 @@ export const machinesQuery = ({ tenant, cluster }: ClusterRef) =>
       ),
   });
 
-/** Newest first. */
+/** Lists operations, newest first. */
 export const operationsQuery = (tenant: string, query: { cluster?: string; state?: Operation['state'] }) =>
   queryOptions({
     queryKey: [tenant, 'Operation', query.state === undefined ? 'list' : 'some', query],

@@ -42,7 +42,6 @@ export const clusterSummaryQuery = (tenant: string) =>
     queryFn: ({ signal }) => unwrap(api.GET(`${PATH}:summary`, { params: { path: { tenant } }, signal })),
   });
 
-/** Searches clusters by name. */
 export const findClusters = (tenant: string, search: string) =>
   queryOptions({
     queryKey: [tenant, 'Cluster', 'found', search],

@@ -1,4 +1,3 @@
-/** Staged fleet upgrades, for platform operators. */
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { paths } from '../generated/api';
 import { unwrap, api, type Schemas } from './client';

@@ -1,7 +1,7 @@
 import { useMutation, useQueryClient, type UseMutationResult } from '@tanstack/react-query';
 import { asProblem } from './problem';
 
-/** A concurrent change made the cached data stale. */
+/** These statuses mean that a concurrent change made the cached data stale. */
 const CONFLICT_STATUSES = [409, 412];
 
 /** A mutation that refetches the tenant's queries, so it also works without live updates. */

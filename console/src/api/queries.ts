@@ -1,4 +1,3 @@
-/** The query cache. */
 import { QueryCache, QueryClient } from '@tanstack/react-query';
 import { ApiProblem } from './problem';
 

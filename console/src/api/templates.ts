@@ -3,7 +3,6 @@ import { unwrap, api, type Schemas } from './client';
 
 export type Preview = Schemas['SyncPreview'];
 
-/** A template being edited. */
 export interface Draft {
   readonly template: string;
   /** Contents of `file:` references, by relative path. */

@@ -1,4 +1,3 @@
-/** Tenant-level queries. */
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { paths } from '../generated/api';
 import { unwrap, api } from './client';

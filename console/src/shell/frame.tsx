@@ -13,10 +13,8 @@ import classes from './frame.module.css';
 import { Palette } from './palette';
 
 interface FrameProps {
-  /** The tenant name. */
   readonly account: string;
   readonly destinations: Destinations;
-  /** Shown above the page content. */
   readonly banner?: ReactNode;
 }
 

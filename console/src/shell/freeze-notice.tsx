@@ -4,7 +4,7 @@ import { Notice } from '../ui/notice';
 import { Moment } from '../ui/time';
 import classes from './live-notice.module.css';
 
-/** Shown on every page, so users see the freeze before they start editing. */
+/** The freeze notice is on every page, so users see it before they start editing. */
 export function FreezeNotice() {
   const { data } = useQuery(freezeQuery);
   return (

@@ -1,4 +1,4 @@
-/** Three voters in a ring, two of them in agreement: a quorum. */
+/** The logo: a ring of three voters, two of which form a quorum. */
 export function Mark({ size = 22 }: { size?: number }) {
   return (
     <svg

@@ -24,7 +24,7 @@ export interface Destination {
   readonly label: string;
   readonly to: string;
   readonly icon: Icon;
-  /** Matches exactly, because its path is a prefix of the others. */
+  /** Active only on an exact match, because its path is a prefix of the others. */
   readonly isHome?: boolean;
   /** Extra search keywords. */
   readonly also?: string;

@@ -21,7 +21,6 @@ export function refusalOf(
 interface ActionButtonProps extends Omit<ButtonProps, 'disabled'> {
   /** The reason the button is disabled, if any. */
   readonly refused: string | undefined;
-  /** Optional for submit buttons. */
   readonly onClick?: () => void;
   readonly type?: 'submit';
   readonly children: ReactNode;

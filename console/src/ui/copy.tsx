@@ -25,7 +25,6 @@ export function CopyText({ text, shown = text }: { text: string; shown?: string 
   );
 }
 
-/** A shell command with a copy button. */
 export function Command({ children }: { children: string }) {
   const { copy, copied } = useClipboard({ timeout: 1500 });
   return (

@@ -53,7 +53,7 @@ export const stageLabel = (name: string): string => STAGES[name] ?? name;
 /** Groups digits the same way in every locale: `12 000`. */
 export const grouped = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, '\u00a0');
 
-/** `1 machine`, `2 machines`. */
+/** Formats a count, such as `1 machine` or `2 machines`. */
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 const BYTES = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

@@ -19,7 +19,6 @@ interface ListQuery<T> {
 
 interface ListingProps<T> {
   readonly query: ListQuery<T>;
-  /** Shown when there are no rows. */
   readonly empty: ReactNode;
   /** Label of the next-page button. */
   readonly more?: string;

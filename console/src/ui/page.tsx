@@ -72,7 +72,6 @@ export function Empty({
   );
 }
 
-/** A loading skeleton. */
 export function Loading({ rows = 4 }: { rows?: number }) {
   return (
     <div className={classes.loading} aria-busy="true">

@@ -8,7 +8,7 @@ const STEP = 4;
 
 interface Rows {
   readonly first: number;
-  /** Exclusive. */
+  /** The end index, exclusive. */
   readonly end: number;
 }
 

@@ -72,7 +72,7 @@ interface YamlEditorProps {
   readonly label: string;
   readonly value: string;
   readonly onChange: (value: string) => void;
-  /** Shown at their lines. */
+  /** Violations are marked at their lines. */
   readonly violations: readonly Violation[];
   readonly warnings: readonly Violation[];
 }

@@ -9,7 +9,7 @@ import classes from './cluster.module.css';
 
 type Condition = Schemas['Condition'];
 
-/** Not probed yet, which is normal for a new cluster. */
+/** Whether the condition was not probed yet, which is normal for a new cluster. */
 const isEarly = ({ reason }: Condition): boolean => reason === 'NotSeenYet';
 
 /** Shows failing conditions and collapses the rest. */

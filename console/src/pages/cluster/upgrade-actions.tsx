@@ -22,7 +22,7 @@ const ASKED = {
 
 export type Hold = keyof typeof ASKED;
 
-/** Stays open with a notice if the upgrade ends before the user confirms. */
+/** The dialog stays open with a notice if the upgrade ends before the user confirms. */
 export function HoldUpgrade({ verb, isOver, close }: { verb: Hold; isOver: boolean; close: () => void }) {
   const { tenant, cluster } = useCluster();
   const hold = useTenantMutation(tenant, (reason: string) =>

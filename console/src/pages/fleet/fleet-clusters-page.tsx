@@ -64,7 +64,7 @@ const columns: readonly Column<FleetCluster>[] = [
   },
 ];
 
-/** The clusters behind the counts on the fleet page. */
+/** Lists the clusters that a count on the fleet page links to. */
 export function FleetClustersPage() {
   const [url, setUrl] = useUrlState([...FILTERS, 'order'] as const);
   const request = { order: 'waitsSince', ...url } as FleetListParams;

@@ -26,7 +26,7 @@ const columns: readonly Column<FleetOperation>[] = [
   { title: 'Ended', width: '110px', cell: ({ finishedAt }) => <Age at={finishedAt} ago /> },
 ];
 
-/** The operations behind the durations on the fleet page. */
+/** Lists the operations that a duration on the fleet page links to. */
 export function FleetOperationsPage() {
   const [{ kind }] = useUrlState(['kind']);
   const found = useInfiniteQuery(fleetOperationsQuery(kind));

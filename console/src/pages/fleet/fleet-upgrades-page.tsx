@@ -12,7 +12,7 @@ import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { NewFleetUpgrade } from './new-fleet-upgrade';
 
-/** `Talos 1.13.9, Kubernetes 1.36.4` */
+/** Formats the targets, such as `Talos 1.13.9, Kubernetes 1.36.4`. */
 export const versionsOf = ({ talosVersion, kubernetesVersion }: FleetUpgrade): string =>
   [talosVersion && `Talos ${talosVersion}`, kubernetesVersion && `Kubernetes ${kubernetesVersion}`]
     .filter(Boolean)

@@ -10,7 +10,7 @@ const color = (name: string) => (): string =>
   getComputedStyle(document.documentElement).getPropertyValue(name);
 const INK = color('--mantine-color-text');
 const DIM = color('--mantine-color-dimmed');
-/** Translucent, so that it suits both color schemes. */
+/** A translucent color that suits both color schemes. */
 const WASH = 'rgb(135 142 154 / 14%)';
 const AXIS = { stroke: DIM, font: '11px "Inter Variable", sans-serif', ticks: { show: false } };
 

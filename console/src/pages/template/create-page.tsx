@@ -27,7 +27,7 @@ const isOrigin = (url: Partial<Origin>): url is Origin => ORIGIN.every((name) =>
 
 const NAME = { kind: 'Cluster', path: ['name'] } as const;
 
-/** demo, demo-2, demo-3. */
+/** Increments a name's suffix: demo, demo-2, demo-3. */
 const nextName = (name: string): string =>
   name.replace(/(-(\d+))?$/, (_, __, count?: string) => `-${Number(count ?? 1) + 1}`);
 
