@@ -1,24 +1,24 @@
-/** When a failed pass is tried again: min(5 min, 1 s * 2^n) with jitter; any hint may run it earlier. */
+/** Delays between reconciles: exponential backoff after failures, slow resync, and polling while waiting. */
 
-/** In [0, 1). Injected, so that a test or a simulation has no chance in it. */
+/** Returns a random number in [0, 1). Injected, so that tests and simulations are deterministic. */
 export type Jitter = () => number;
 
 const FIRST_MS = 1_000;
 const LIMIT_MS = 300_000;
 
-/** Half of the delay is fixed and half is chance: replicas that failed together do not come back together. */
+/** min(5 min, 1 s * 2^failures), of which half is jitter, so that replicas do not retry at the same time. */
 export function backoffMs(failures: number, jitter: Jitter): number {
   const full = Math.min(LIMIT_MS, FIRST_MS * 2 ** Math.min(failures, 20));
   return Math.round(full / 2 + (full / 2) * jitter());
 }
 
 /**
- * Settled objects are looked at again after an hour, in case that something changed and nobody said so. Hints come in
- * the transaction that makes the change, so this is a safety net; at 2,000 idle clusters it costs one pass in 2 s.
+ * Fallback resync of settled objects, in case a change sent no hint. Normally the hint is written in the same
+ * transaction as the change. With 2,000 idle clusters this costs one reconcile every 2 s.
  */
 export const SLOW_RESYNC_MS = 3_600_000;
 
-/** 80 % to 120 %, so that clusters made together drift apart. */
+/** 80% to 120% of the resync period, to spread out clusters that were created together. */
 export function slowResyncMs(jitter: Jitter): number {
   return Math.round(SLOW_RESYNC_MS * (0.8 + 0.4 * jitter()));
 }
@@ -26,15 +26,15 @@ export function slowResyncMs(jitter: Jitter): number {
 export interface Wait {
   readonly soonestMs: number;
   readonly longestMs: number;
-  /** How long the last wait was to be. */
+  /** The previous poll interval. */
   readonly previousMs: number;
-  /** The pass found something new, or did something. */
+  /** The reconcile changed the status or executed a step. */
   readonly hasChanged: boolean;
 }
 
 /**
- * Objects that wait for somebody else are looked at after about a tenth of the time that they have been as they are: each
- * wait is longer than the last by nothing to a fifth, so that those that began together part.
+ * Poll interval of a waiting object: about a tenth of the time since its last change. Each interval grows by a random 0
+ * to 20%, to spread out objects that started together.
  */
 export function pollIntervalMs(
   { soonestMs, longestMs, previousMs, hasChanged }: Wait,

@@ -1,7 +1,7 @@
 /**
- * Slots do not share a processor: every round trip of one tenant's reconcile waits behind the work of all the others.
- * So while the process is busy and several tenants are active, each runs few reconciles at a time. One that is slow
- * is probably waiting for a machine, and stops counting.
+ * Limits concurrent reconciles per tenant while the process is busy and several tenants are active. All slots share one
+ * event loop, so one tenant's burst delays the others. A slow reconcile is probably waiting for a machine and stops
+ * counting against the limit.
  */
 const FRESH_PER_TENANT = 1;
 const FRESH_MS = 1_000;
@@ -11,7 +11,7 @@ const BUSY_UTILIZATION = 0.4;
 const SAMPLE_MS = 250;
 
 export interface LoadClock {
-  /** Both in milliseconds, from any starting point. */
+  /** `now` and `activeMs` are monotonic milliseconds. */
   readonly now: () => number;
   readonly activeMs: () => number;
 }
@@ -24,7 +24,7 @@ export const EVENT_LOOP: LoadClock = {
 export class BurstLimit {
   private readonly running = new Set<{ readonly tenantId: string; readonly startedAt: number }>();
   private latest = { tenantId: '', at: -Infinity };
-  /** The last start by a tenant other than that of `latest`. */
+  /** When a tenant other than `latest.tenantId` last started a reconcile. */
   private otherAt = -Infinity;
   private busyAt = -Infinity;
   private sample: { readonly at: number; readonly activeMs: number };

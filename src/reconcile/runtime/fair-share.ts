@@ -1,15 +1,14 @@
 /**
- * Slots of one worker, shared fairly: while anybody else may be waiting, a tenant has at most half of them.
+ * Shares a worker's slots fairly: while other tenants may be waiting, one tenant gets at most half of them.
  *
- * A key over its tenant's share is parked here and its queue job ends at once, so that the worker goes on to the jobs
- * behind it; a flood of one tenant holds up nobody. Parked keys run when their tenant is below its share, or when
- * nothing has come from the queue for a moment although slots were free. Parking is memory only: a process that dies with parked keys loses nothing, they are due in their
- * rows and the next sweep brings them back.
+ * A key over its tenant's share is parked and its queue job ends, so that the worker reaches the jobs behind it. Parked
+ * keys run when the tenant is below its share, or when the queue is briefly idle. They are held in memory only: after a
+ * crash they are still due in the database, and the next sweep enqueues them again.
  */
 import type { BurstLimit } from './burst-limit';
 
 const PARKED_LIMIT = 10_000;
-/** A worker with a free slot has its next job within a few milliseconds, if there is one; a busy database is slower. */
+/** The queue counts as idle after this long without a job. A waiting job normally arrives in a few milliseconds. */
 const QUIET_MS = 50;
 
 interface Entry {
@@ -20,7 +19,7 @@ interface Entry {
 export class FairShare {
   private readonly active = new Map<string, number>();
   private total = 0;
-  /** Tenants in the order of their next turn; keys of each in the order of their arrival. */
+  /** Parked keys by tenant. Tenants are in round-robin order, keys in arrival order. */
   private readonly parked = new Map<string, Set<string>>();
   private parkedCount = 0;
   private readonly waiters: { readonly entry: Entry; readonly go: () => void }[] = [];
@@ -63,7 +62,7 @@ export class FairShare {
     await this.runEntered(entry);
   }
 
-  /** Forgets what is parked and waits for what runs. */
+  /** Drops parked keys and waits for running reconciles. */
   async stop(): Promise<void> {
     this.stopped = true;
     clearTimeout(this.quietTimer);
@@ -156,7 +155,7 @@ export class FairShare {
     this.fill();
   }
 
-  /** The next key of the next tenant that may have a slot; that tenant goes to the end of the line. */
+  /** Takes the next parked key of the first eligible tenant, and moves that tenant to the back. */
   private unpark(): Entry | undefined {
     for (const [tenantId, keys] of this.parked) {
       const [key] = keys;

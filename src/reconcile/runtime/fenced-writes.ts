@@ -2,13 +2,13 @@ import type { Lease } from './lease';
 
 declare const brand: unique symbol;
 
-/** A transaction of the system role that holds the lease's row: only FencedWrites makes one. */
+/** A system-role transaction that has locked the lease's row. Only FencedWrites creates one. */
 export interface SystemTx {
   readonly lease: Lease;
   readonly [brand]: true;
 }
 
-/** The only way in which a reconciler writes: what it writes commits only while its lease is its own. */
+/** Reconcilers write only through this port: a write commits only while the caller still holds its lease. */
 export abstract class FencedWrites {
   /**
    * Runs `work` in one transaction that no takeover can overlap.

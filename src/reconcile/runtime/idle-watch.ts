@@ -1,9 +1,9 @@
 /**
- * Looks at settled objects between their passes, which are far apart: one cheap call for each machine, and one
- * statement for all of them. Whatever is not as it was gets a pass at once.
+ * Probes settled objects between reconciles, with one cheap call per machine and batched database updates. An object
+ * that fails its probe is reconciled immediately.
  *
- * The list is memory only, and `due_at` is its dead man's switch: it is put off as long as somebody looks. When this
- * process dies the keys fall due, and whoever takes the pass looks from then on.
+ * The watch list is in memory only. Each successful probe postpones `due_at`, so if this process dies the keys become
+ * due and the replica that reconciles them takes over the watch.
  */
 import type { Lease } from './lease';
 import type { ReconcileLog } from './reconcile-metrics';
@@ -11,14 +11,14 @@ import type { ReconcileQueue } from './reconcile-queue';
 import { reasonOf } from './reason-of';
 
 export interface ObjectWatch {
-  /** Never throws: who does not answer is not well. */
+  /** Never throws: an unreachable object counts as unhealthy. */
   isHealthy(): Promise<boolean>;
 }
 
 export interface IdleKeys {
   /**
-   * Makes keys due in so many milliseconds, if their last pass was that of the lease and nobody has hinted them since.
-   * @returns those.
+   * Sets keys to be due in `dueInMs`, except those reconciled or hinted since the given lease.
+   * @returns the keys that were updated.
    */
   postpone(leases: readonly Lease[], dueInMs: number): Promise<string[]>;
 }
@@ -27,7 +27,7 @@ interface Parts {
   readonly keys: IdleKeys;
   readonly queue: Pick<ReconcileQueue, 'hint'>;
   readonly log: ReconcileLog;
-  /** In milliseconds; only differences count. */
+  /** Monotonic time in milliseconds. */
   readonly clock: () => number;
 }
 
@@ -39,7 +39,7 @@ interface Entry {
 }
 
 const PROBE_INTERVAL_MS = 60_000;
-/** Two looks and a half: keys of a watcher that lives never fall due. */
+/** 2.5 probe intervals, so that a key never becomes due while its watcher is running. */
 export const WATCHED_MS = 150_000;
 const TICK_MS = 5_000;
 const PROBE_CONCURRENCY = 16;
@@ -68,13 +68,13 @@ export class IdleWatch {
     this.entries.clear();
   }
 
-  /** From the pass of that lease on, for so long; in place of what was watched of the key before. */
+  /** Watches the lease's object for `forMs`, replacing any earlier watch of the same key. */
   keep(lease: Lease, watch: ObjectWatch, forMs: number): void {
     const now = this.parts.clock();
     this.entries.set(lease.key, { lease, watch, probeAt: now + PROBE_INTERVAL_MS, reconcileAt: now + forMs });
   }
 
-  /** One round: all whose turn it is. */
+  /** Probes every object whose probe is due. */
   async probeDue(): Promise<void> {
     const now = this.parts.clock();
     const toProbe = [...this.entries.values()].filter((entry) => entry.probeAt <= now);
@@ -95,7 +95,7 @@ export class IdleWatch {
       due.forEach((entry) => this.forget(entry));
       await this.parts.queue.hint(hinted);
     } catch (error) {
-      // Keys that nobody puts off fall due by themselves.
+      // Safe to ignore: keys that are not postponed become due and are reconciled.
       this.parts.log.warn({ error: reasonOf(error) }, 'cannot postpone idle reconciles');
     }
   }
@@ -109,7 +109,7 @@ export class IdleWatch {
         );
   }
 
-  /** A pass may have put another in its place meanwhile. */
+  /** Removes the entry, unless a reconcile has replaced it meanwhile. */
   private forget(entry: Entry): void {
     if (this.entries.get(entry.lease.key) === entry) {
       this.entries.delete(entry.lease.key);

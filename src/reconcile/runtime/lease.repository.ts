@@ -4,47 +4,46 @@ export type Acquisition =
   | {
       readonly is: 'acquired';
       readonly lease: Lease;
-      /** Passes in a row that failed. */
+      /** Number of consecutive failed reconciles. */
       readonly failures: number;
-      /** The last owner did not release: it died, or lost its database; its journal may have open rows. */
+      /** The previous owner crashed or lost the database without releasing the lease. Journal rows may be open. */
       readonly takenOver: boolean;
-      /** For how long the last pass had put it off, in milliseconds; less when a hint came. */
+      /** The delay set by the previous reconcile, in milliseconds. A hint shortens it. */
       readonly waitedMs: number;
     }
-  /** Somebody alive has it; its release sees what came in meanwhile. */
+  /** Another worker holds the lease. On release it notices any hint that arrived meanwhile. */
   | { readonly is: 'busy' }
-  /** Another pass has been faster, or a timer is early. */
+  /** The key is not due: another reconcile already handled it, or a timer fired early. */
   | { readonly is: 'not-due'; readonly dueInMs: number }
   | { readonly is: 'missing' };
 
 export interface Release {
-  /** From now, in milliseconds. A hint that came in during the pass wins over it. */
+  /** Delay until the next reconcile. A hint received during this reconcile overrides it. */
   readonly dueInMs: number;
   readonly failures: number;
-  /** For operators; not a tenant's text. */
+  /** Error text for operators. Not shown to tenants. */
   readonly lastError: string | undefined;
 }
 
-/** The rows of `reconcile_keys`: what is due, who works on it. All times are the database's own. */
+/** The `reconcile_keys` table: when each key is due and who holds its lease. Uses the database clock. */
 export abstract class LeaseRepository {
-  /** Takes the lease, and a new fence with it, when the key is due and nobody alive has it. Never waits for a lock. */
+  /** Acquires the lease with a new fence if the key is due and not leased. Never waits for a lock. */
   abstract acquire(key: string, owner: string, leaseMs: number): Promise<Acquisition>;
-  /** @returns false when the lease went to somebody else. */
+  /** Renews the lease. @returns false if the lease was lost. */
   abstract extend(lease: Lease, leaseMs: number): Promise<boolean>;
   /**
-   * Gives the lease back.
-   * @returns in how many milliseconds the key is due; 0 or less = a hint came in during the pass.
+   * @returns milliseconds until the key is due; 0 or less if a hint arrived during the reconcile.
    * @throws FencedOut
    */
   abstract release(lease: Lease, release: Release): Promise<number>;
-  /** The object is gone: so is its key. */
+  /** Deletes the key of a deleted object. */
   abstract forget(lease: Lease): Promise<void>;
   /**
-   * What an earlier process held as `owner`, which has ended for certain: free at once, and the fence grows, so that
-   * whatever is still on its way from it writes nothing.
-   * @returns keys that are due now: also those whose jobs it had taken and not begun.
+   * Expires all leases of `owner`, whose process must have exited. Increments their fences, so that its in-flight
+   * writes are rejected.
+   * @returns all keys that are due now, including those whose jobs it had taken but not started.
    */
   abstract revokeAll(owner: string): Promise<string[]>;
-  /** From the key's row; undefined when it has none. */
+  /** The key's tenant ID, or undefined if the key does not exist. */
   abstract tenantOf(key: string): Promise<string | undefined>;
 }

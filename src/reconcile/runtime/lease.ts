@@ -1,19 +1,19 @@
-/** Who may act on a key, and how it is known that nobody else does: a lease with a growing fence. */
+/** A lease with a fencing token ensures that only one worker acts on a key at a time. */
 
 export interface Lease {
-  /** `cluster:<id>`. */
+  /** The reconcile key: `cluster:<id>`. */
   readonly key: string;
-  /** Id of the object behind the key. */
+  /** ID of the reconciled object. */
   readonly id: string;
-  /** From the key's row, never from a job's payload. */
+  /** The tenant is read from the key's database row, never from a job's payload. */
   readonly tenantId: string;
-  /** The loop that holds it; no other living process has the same. */
+  /** ID of the reconcile loop that holds the lease. Unique among running processes. */
   readonly owner: string;
-  /** Grows with each acquisition; a write that carries an older one is refused. */
+  /** Fencing token, incremented on each acquisition. Writes with an older token are rejected. */
   readonly fence: bigint;
 }
 
-/** The lease went to somebody else: stop at once and silently; the new owner observes what was done. */
+/** The lease was lost. The reconcile stops without reporting an error, and the new owner continues. */
 export class FencedOut extends Error {
   constructor(lease: Pick<Lease, 'key' | 'fence'>) {
     super(`the lease on ${lease.key} with fence ${lease.fence} was lost`);

@@ -2,10 +2,10 @@ import { DomainError } from '../../domain/shared/errors';
 
 const LIMIT = 300;
 
-/** One line for logs and the operators' columns: code and message of a refusal, name and message of anything else. */
+/** Formats an error as one line for logs and operators: its code (or class name) and message. */
 export function reasonOf(error: unknown): string {
   const text = error instanceof Error ? `${nameOf(error)}: ${error.message}` : String(error);
-  // PostgreSQL takes no NUL in a text, and the text may come from a machine.
+  // PostgreSQL rejects NUL in text columns, and the message may come from a machine.
   return text.replace(/[\s\p{Cc}]+/gu, ' ').slice(0, LIMIT);
 }
 

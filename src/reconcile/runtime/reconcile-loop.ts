@@ -1,4 +1,4 @@
-/** The only code that knows the order: acquire -> {observe, plan, status, steps}* -> release. One call is one pass. */
+/** Runs one reconcile: acquire the lease, repeat (observe, plan, write status, execute steps), release. */
 import type { Plan, Step } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
 import { BoundedCache } from '../../platform/bounded-cache';
@@ -14,13 +14,13 @@ import { reasonOf } from './reason-of';
 import { takeSteps } from './take-steps';
 
 export interface LoopOptions {
-  /** No other living process has it; goes into leases and the journal. */
+  /** ID of this loop in leases and the journal. Must be unique among running processes. */
   readonly owner: string;
-  /** After this a dead owner's keys are free; the heartbeat comes three times in it. */
+  /** Lease duration. The lease is renewed three times per duration. */
   readonly leaseMs: number;
-  /** Observations per pass, so that a planner that never settles gives the slot back. */
+  /** Maximum observe-and-plan rounds per reconcile, so that a plan that never converges frees its slot. */
   readonly maxRounds: number;
-  /** Free steps that say `parallel` and run together. */
+  /** Maximum number of non-disruptive `parallel` steps that run concurrently. */
   readonly parallelSteps: number;
   readonly journalKeep: number;
 }
@@ -34,10 +34,9 @@ export interface LoopParts<Snapshot, S extends Step> {
   readonly queue: Pick<ReconcileQueue, 'hint' | 'wake'>;
   readonly metrics: ReconcileMetrics;
   readonly log: ReconcileLog;
-  /** Wall clock. */
   readonly now: () => Date;
   readonly jitter: Jitter;
-  /** Absent: every look at a settled object is a pass. */
+  /** Probes settled objects. Without it, only a full reconcile checks them. */
   readonly idle?: Pick<IdleWatch, 'keep'>;
 }
 
@@ -49,18 +48,18 @@ type Outcome =
   | { readonly is: 'failed'; readonly dueInMs: number; readonly error: string }
   | { readonly is: 'gone' };
 
-/** The key gives its slot back, and goes on in another pass. */
+/** Delay before an unfinished reconcile continues. Requeueing frees the slot for other keys. */
 const REQUEUE_MS = 50;
-/** Steps that change nothing must not spin. */
+/** Delay when a reconcile repeats the same steps, to avoid a busy loop. */
 const UNSETTLED_PAUSE_MS = 1_000;
-/** In a row. Machines that boot refuse a call once or twice; that is nobody's concern. */
+/** Consecutive failures before a condition reports them. One or two are normal while machines boot. */
 const FAILURES_BEFORE_CONDITION = 3;
-/** Longer waits need no timer of their own: the sweep is late by seconds only. */
+/** Longer delays get no timer and rely on the periodic sweep, which is only seconds late. */
 const LONGEST_WAKE_MS = 600_000;
 const FAILED_TARGETS_CACHE = { maxEntries: 10_000, maxAgeMs: 600_000 };
 
 export class ReconcileLoop<Snapshot, S extends Step> {
-  /** By key, whose steps failed in its last pass. They go last in the next one: no machine keeps others from theirs. */
+  /** Per key, the targets whose steps failed last time. Their steps run last, so that they block no other machine. */
   private readonly failedTargets: BoundedCache<ReadonlySet<string>>;
 
   constructor(
@@ -70,7 +69,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     this.failedTargets = new BoundedCache({ ...FAILED_TARGETS_CACHE, now: () => parts.now().getTime() });
   }
 
-  /** Never throws for what went wrong with one object: that is in its row. Throws when the database is away. */
+  /** Reconciles one key. Failures are recorded in the key's row; throws only if the database is unavailable. */
   async run(key: string): Promise<ReconcileResult> {
     const { leases, metrics, reconciler, now } = this.parts;
     const startedAt = now().getTime();
@@ -138,7 +137,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
         ];
         const stale = await this.take(steps, snapshot, lease);
         if (!stale && plan.steps.some((step) => step.disruptive)) {
-          // One disruption per pass. What it did is for a new pass to see.
+          // At most one disruptive step per reconcile. The next reconcile observes its effect.
           return { is: 'requeued', dueInMs: REQUEUE_MS };
         }
       }
@@ -151,7 +150,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
   }
 
-  /** @returns true when a write found its row changed: nothing failed, the plan is old. */
+  /** Executes the steps. @returns true if a write conflict showed that the plan is stale. */
   private async take(steps: readonly S[], snapshot: Snapshot, lease: Lease): Promise<boolean> {
     const failed = (target: string): void =>
       this.failedTargets.set(lease.key, new Set([...(this.failedTargets.get(lease.key) ?? []), target]));
@@ -193,7 +192,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     const outcome = this.failure(acquired, error);
     if (acquired.failures + 1 >= FAILURES_BEFORE_CONDITION) {
       await this.parts.reconciler.showFailure(error, acquired.lease).catch((cause: unknown) => {
-        // What failed may be the database itself; the log has the failure.
+        // The database itself may be the cause. The original failure is already logged.
         this.parts.log.warn({ key: acquired.lease.key, error: reasonOf(cause) }, 'cannot record failure');
       });
     }
@@ -226,7 +225,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
       lastError: outcome.is === 'failed' ? outcome.error : undefined,
     });
     if (watched !== undefined) {
-      // Also when a hint came in meanwhile: the pass after this one puts another in its place.
+      // Start the watch even if a hint arrived meanwhile: the next reconcile replaces it.
       this.parts.idle?.keep(lease, watched.watch, watched.forMs);
     }
     if (dueInMs <= 0) {
@@ -244,7 +243,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
   }
 
-  /** The queue may be away: the sweep finds the key by its `due_at`. */
+  /** A queue failure is only logged, because the sweep still finds the key by its `due_at`. */
   private async enqueueOrLog(key: string, sent: Promise<void>): Promise<void> {
     await sent.catch((error: unknown) => {
       this.parts.log.warn({ key, error: reasonOf(error) }, 'cannot enqueue a reconcile hint');

@@ -10,16 +10,16 @@ export const RECONCILE_RESULTS = [
 ] as const;
 export type ReconcileResult = (typeof RECONCILE_RESULTS)[number];
 
-/** What the runtime counts. src/platform/metrics has the real one. */
+/** Metrics of the reconcile runtime. Implemented in src/platform/metrics. */
 export abstract class ReconcileMetrics {
   abstract reconcileEnded(kind: string, result: ReconcileResult, seconds: number): void;
   abstract stepEnded(type: string, outcome: 'done' | 'failed', seconds: number): void;
   abstract hinted(source: 'relay' | 'sweep' | 'loop', count: number): void;
-  /** Oldest change of a published batch: from its insert to its publication. */
+  /** Time from insert to publication of the oldest change in an outbox batch. */
   abstract outboxLag(seconds: number): void;
 }
 
-/** The part of a logger that the runtime uses; the message is a constant phrase, facts are fields. */
+/** The logger that the runtime uses. Messages are constant strings; variable data goes into `facts`. */
 export interface ReconcileLog {
   debug(facts: object, message: string): void;
   info(facts: object, message: string): void;

@@ -1,16 +1,15 @@
-/** Hands a key to one worker of one replica. It may lose everything: `reconcile_keys.due_at` is the truth. */
+/** Delivers each key to one worker. Jobs may be lost: `reconcile_keys.due_at` is the source of truth. */
 export abstract class ReconcileQueue {
   /**
-   * Says that the key may be due; while it waits, further hints are one. Not a command: a worker looks at `due_at`,
-   * which the relay has set before.
+   * Enqueues hints that the keys may be due. Pending hints for one key are deduplicated. A worker reconciles only if
+   * `due_at`, which the outbox relay sets first, has passed.
    */
   abstract hint(keys: readonly string[]): Promise<void>;
-  /** Hints whose earlier job is in the hands of a dead worker: it would swallow them until the queue notices that. */
+  /** Like `hint`, but bypasses deduplication: a job held by a crashed worker would suppress the hint. */
   abstract forceHint(keys: readonly string[]): Promise<void>;
-  /** A hint at a later time, for when `due_at` comes; replaces the earlier wake-up of the key. */
+  /** Schedules a hint for the time `at`, replacing the key's earlier scheduled hint. */
   abstract wake(key: string, at: Date): Promise<void>;
-  /** Starts to consume. */
   abstract start(consume: (key: string) => Promise<void>): Promise<void>;
-  /** Stops to consume, waits for what runs, closes the connections. */
+  /** Stops consuming, waits for running jobs and closes the connections. */
   abstract stop(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Runs what the queue hands out, through fair shares, until it is stopped. */
+/** Reconciles keys from the queue, sharing the worker's slots fairly between tenants. */
 import { FairShare } from './fair-share';
 import type { LeaseRepository } from './lease.repository';
 import { reasonOf } from './reason-of';
@@ -14,7 +14,7 @@ interface Parts {
   readonly bursts?: BurstLimit;
 }
 
-/** A key's tenant never changes, so that what was read once holds. */
+/** A key's tenant never changes, so cached entries need no invalidation. */
 const TENANT_CACHE_SIZE = 50_000;
 
 export class ReconcileWorker {
@@ -29,7 +29,7 @@ export class ReconcileWorker {
     this.shares = new FairShare(slots, (key) => this.run(key), quietMs, parts.bursts);
   }
 
-  /** `previousOwner`: the owner whose earlier process has ended for certain; its work goes on at once. */
+  /** `previousOwner` names a process known to have exited. Its leases are revoked, so that its work resumes now. */
   async start(previousOwner?: string): Promise<void> {
     const { queue, leases } = this.parts;
     const left = previousOwner === undefined ? [] : await leases.revokeAll(previousOwner);
@@ -37,7 +37,7 @@ export class ReconcileWorker {
     await queue.forceHint(left);
   }
 
-  /** Passes in flight come to their end; the queue is closed after them, because they send hints. */
+  /** Waits for running reconciles before closing the queue, because they still send hints. */
   async stop(): Promise<void> {
     await this.shares.stop();
     await this.parts.queue.stop();
@@ -52,7 +52,7 @@ export class ReconcileWorker {
 
   private async run(key: string): Promise<void> {
     await this.parts.loop.run(key).catch((error: unknown) => {
-      // Its row is still due, or its lease runs out: the sweep comes back to it.
+      // The key stays due or its lease expires, so the sweep retries it.
       this.parts.log.error({ key, error: reasonOf(error) }, 'reconcile aborted');
     });
   }

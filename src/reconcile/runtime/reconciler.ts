@@ -2,24 +2,24 @@ import type { Plan, Step } from '../../domain/planner/model/plan';
 import type { ObjectWatch } from './idle-watch';
 import type { Lease } from './lease';
 
-/** One kind of object that is reconciled: observe -> plan -> status -> execute, by the loop and in this order. */
+/** Reconciles one kind of object. The loop calls observe, plan, writeStatus and execute in that order. */
 export interface Reconciler<Snapshot, S extends Step = Step> {
   readonly kind: 'cluster';
-  /** Everything the plan needs, read at one point in time; undefined = the object is gone, nothing is left to do. */
+  /** Reads a snapshot of everything the planner needs. Returns undefined if the object was deleted. */
   observe(id: string, lease: Lease): Promise<Snapshot | undefined>;
-  /** Pure. */
+  /** Planning must be a pure function of the snapshot. */
   plan(snapshot: Snapshot): Plan<S>;
-  /** Pure: for how many milliseconds, `limitMs` at most, time alone does not change this plan without steps. */
+  /** Milliseconds, at most `limitMs`, until time alone would change a plan that has no steps. Pure. */
   planValidForMs(plan: Plan<S>, snapshot: Snapshot, limitMs: number): number;
   /**
-   * Before any step, so that people see why before they see what. Writes nothing when nothing changed.
-   * @returns whether anything did.
+   * Writes the status before any step runs, so that users see the reason before the action.
+   * @returns false if the status is unchanged and nothing was written.
    */
   writeStatus(snapshot: Snapshot, plan: Plan<S>, lease: Lease): Promise<boolean>;
-  /** Idempotent; makes no decision; every write through FencedWrites. A throw means back-off and a new observation. */
+  /** Executes a step idempotently, without decisions, writing only through FencedWrites. An error causes backoff. */
   execute(step: S, snapshot: Snapshot, lease: Lease): Promise<void>;
-  /** For the time between passes; undefined: it cannot be looked at without one. */
+  /** Creates the health probe used between reconciles. Returns undefined if only a reconcile can check the object. */
   watch?(snapshot: Snapshot): Promise<ObjectWatch | undefined>;
-  /** Passes fail one after another: shown until a plan needs no step any more. */
+  /** Reports repeated reconcile failures in the status, until a plan has no more steps. */
   showFailure(error: unknown, lease: Lease): Promise<void>;
 }

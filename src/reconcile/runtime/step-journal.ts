@@ -1,18 +1,17 @@
 import type { Step } from '../../domain/planner/model/plan';
 import type { Lease } from './lease';
 
-/** Write-ahead: a step has a row before its effect is sent, so that no effect is without a trace. */
+/** Write-ahead journal: each step is recorded before it is executed, so that every side effect is traceable. */
 export abstract class StepJournal {
   /**
-   * @returns the id of the row.
-   * @throws FencedOut when the lease is not held any more: the step must not be taken. DomainError `stale` when staff have
-   * frozen the installation since the plan was made.
+   * Records the start of a step and returns the row's ID. The step must not run if this throws.
+   * @throws FencedOut if the lease was lost; DomainError `stale` if an operator froze the installation after planning.
    */
   abstract begin(lease: Lease, step: Step): Promise<string>;
-  /** Leaves a row alone that a new owner has closed already. */
+  /** Records a step's outcome, unless a new lease owner has already closed the row. */
   abstract finish(entryId: string, outcome: 'done' | 'failed', error?: string): Promise<void>;
-  /** Closes what owners with an older fence left open; their effects are for `observe` to find out. */
+  /** Marks rows left open by earlier lease owners as abandoned. `observe` finds out what those steps did. */
   abstract abandonOlder(lease: Lease): Promise<void>;
-  /** Keeps the last `keep` rows of the object. */
+  /** Deletes all but the object's newest `keep` journal rows. */
   abstract prune(lease: Lease, keep: number): Promise<void>;
 }

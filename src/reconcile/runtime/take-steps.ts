@@ -1,4 +1,4 @@
-/** Takes the steps of one plan: free ones in order, and the first disruptive one as the last. Journal before effect. */
+/** Executes a plan's steps in order, up to and including the first disruptive one. Each is journaled first. */
 import type { Step } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
 import { within } from '../../platform/within';
@@ -13,11 +13,11 @@ interface Parts<Snapshot, S extends Step> {
   readonly journal: StepJournal;
   readonly metrics: ReconcileMetrics;
   readonly now: () => Date;
-  /** Hears whose steps threw. */
+  /** Called with the target of each failed step. */
   readonly failed: (target: string) => void;
 }
 
-/** @throws what the first failing step threw; later steps are not taken. */
+/** @throws the error of the first failed step. Later batches are not executed. */
 export async function takeSteps<Snapshot, S extends Step>(
   parts: Parts<Snapshot, S>,
   steps: readonly S[],
@@ -26,7 +26,7 @@ export async function takeSteps<Snapshot, S extends Step>(
   parallel: number,
 ): Promise<void> {
   for (const batch of batches(steps, parallel)) {
-    // All of a batch come to their end before a failure counts: nothing may run on after the lease is given back.
+    // Wait for the whole batch even if a step fails: no step may still run after the lease is released.
     const ends = await Promise.allSettled(batch.map((step) => takeStep(parts, step, snapshot, lease)));
     const failed = ends.filter((end) => end.status === 'rejected').map((end) => end.reason as unknown);
     batch
@@ -38,7 +38,7 @@ export async function takeSteps<Snapshot, S extends Step>(
   }
 }
 
-/** Neighbors that say `parallel` go together; nothing comes after a disruptive step. */
+/** Groups consecutive `parallel` steps into batches. Drops all steps after the first disruptive one. */
 export function batches<S extends Step>(steps: readonly S[], parallel: number): S[][] {
   const out: S[][] = [];
   for (const step of steps) {
@@ -72,7 +72,7 @@ async function takeStep<Snapshot, S extends Step>(
     await withDeadline(reconciler.execute(step, snapshot, lease), step);
   } catch (error) {
     ended('failed');
-    // A fenced-out owner closes nothing: the row belongs to the new owner's "abandoned".
+    // After losing the lease, leave the journal row open: the new owner marks it as abandoned.
     if (!(error instanceof FencedOut)) {
       await journal.finish(entry, 'failed', reasonOf(error)).catch(() => undefined);
     }
@@ -82,7 +82,7 @@ async function takeStep<Snapshot, S extends Step>(
   await journal.finish(entry, 'done');
 }
 
-/** What still runs after the deadline can write nothing more: the lease is given back, and FencedWrites refuses. */
+/** A step that outlives its deadline cannot write any more: the lease is released, so FencedWrites rejects it. */
 const withDeadline = (work: Promise<void>, { type, target, deadlineMs }: Step): Promise<void> =>
   within(deadlineMs, work, () => {
     const message = `step ${type} on ${target} timed out after ${deadlineMs} ms`;
