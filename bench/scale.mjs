@@ -1,6 +1,7 @@
 // Creates, idles, upgrades and deletes 1,000 three-machine clusters in 20 tenants, on one process per role, two workers,
 // PostgreSQL and Redis, with monitoring and backups on. A worker is killed during the create and during the upgrade.
-// The baseline is the same run with 100 clusters. It fails if a machine is duplicated, replaced or left over.
+// The baseline is the same run with 100 clusters. It fails if a machine is duplicated, replaced or left over, or if a
+// cluster is deleted without a final backup.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuShares, ratio, seconds } from './fleet/figures.mjs';
@@ -95,9 +96,10 @@ async function lifecycle(stack, count, { tenants, idleMs, killShare }) {
   const [{ backups }] = await stack.query(
     `SELECT count(DISTINCT cluster_id)::int AS backups FROM etcd_backups WHERE reason = 'deletion'`,
   );
+  assert.equal(backups, count, `only ${backups} of ${count} clusters have a final backup`);
   // An inventory that was listed just before a machine was destroyed can record it again, until the next ones miss it.
   const [{ records }] = await stack.query('SELECT count(*)::int AS records FROM machines');
-  return { count, phases, samples, backups, records, memory, emptyMb };
+  return { count, phases, samples, records, memory, emptyMb };
 }
 
 const cpuPerCluster = ({ count, phases }, name) =>
@@ -105,7 +107,7 @@ const cpuPerCluster = ({ count, phases }, name) =>
 const memoryPerCluster = ({ count, memory, emptyMb }) => (memory.quorate - emptyMb) / count;
 
 function reportsOf(result, baseline) {
-  const { count, phases, samples, backups, records, memory, emptyMb } = result;
+  const { count, phases, samples, records, memory, emptyMb } = result;
   const versus = (read) =>
     result === baseline ? 'baseline' : `${ratio(read(result), read(baseline))}; target <= 1.2x`;
   return [
@@ -127,7 +129,6 @@ function reportsOf(result, baseline) {
       versus(memoryPerCluster),
     ),
     report(`${count} clusters, metrics samples while idle`, String(samples)),
-    report(`${count} clusters, backed up before deletion`, String(backups)),
     report(`${count} clusters, machine records left`, String(records)),
   ];
 }

@@ -418,7 +418,7 @@ describe('what is said about it', () => {
 });
 
 describe('taking a cluster apart', () => {
-  const deleted = { deleteRequestedAt: T0 };
+  const deleted = { deleteRequestedAt: T0, teardownStartedAt: T0 };
   const workers = {
     id: 'workers',
     name: 'workers',

@@ -74,7 +74,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     given: living(1, 'ab')
       .leaving('b', leaving)
       .marked('b', { removal: { leaveAskedAt: ago(1000) } })
-      .with({ deleteRequestedAt: NOW }),
+      .with({ deleteRequestedAt: NOW, teardownStartedAt: NOW }),
     steps: ['ResetMachine a', 'ResetMachine b', 'RequestDeprovision a'],
   },
   {

@@ -35,6 +35,7 @@ test.each([
 });
 
 test('the end of a pause lets those steps begin that it holds', () => {
-  expect(textOf(previewResume(refused))).toBe('! ResetMachine cp-2\nApplyConfig cp-3');
-  expect(textOf(previewResume([]))).toBe('no change: no steps are pending');
+  expect(textOf(previewResume(refused, false))).toBe('! ResetMachine cp-2\nApplyConfig cp-3');
+  expect(textOf(previewResume([], false))).toBe('no change: no steps are pending');
+  expect(textOf(previewResume([], true))).toBe('! the pending deletion of the cluster continues');
 });

@@ -49,12 +49,15 @@ export function previewReplacement(machine: string, refused: readonly Refusal[])
 }
 
 /** Resuming starts the steps that the pause holds. */
-export function previewResume(refused: readonly Refusal[]): Consequence[] {
-  const held = refused.filter(({ reason }) => reason === 'Paused');
-  return held.length === 0
-    ? [harmless('no change: no steps are pending')]
-    : held.map(({ action, target }) => ({
-        what: `${action} ${target}`,
-        destructive: action === 'ResetMachine' || action === 'Remediate',
-      }));
+export function previewResume(refused: readonly Refusal[], isDeleting: boolean): Consequence[] {
+  const consequences = refused
+    .filter(({ reason }) => reason === 'Paused')
+    .map(({ action, target }) => ({
+      what: `${action} ${target}`,
+      destructive: action === 'ResetMachine' || action === 'Remediate',
+    }));
+  if (isDeleting) {
+    return [...consequences, { what: 'the pending deletion of the cluster continues', destructive: true }];
+  }
+  return consequences.length === 0 ? [harmless('no change: no steps are pending')] : consequences;
 }

@@ -70,6 +70,7 @@ export interface ClusterRow {
   readonly secretsRevision: number;
   readonly affiliatesCleaned: boolean;
   readonly deleteRequestedAt?: Date;
+  readonly teardownStartedAt?: Date;
   readonly bootstrapMachineId?: string;
   readonly bootstrapSentAt?: Date;
   readonly bootstrapBootId?: string;

@@ -148,6 +148,7 @@ export abstract class ClusterStateRepository {
   abstract recordConfigState(lease: Lease, machineId: string, state: ConfigState): Promise<void>;
   abstract recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void>;
   abstract recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void>;
+  abstract beginTeardown(lease: Lease, at: Date): Promise<void>;
   /** Writes only if the current pin is `insteadOf`. */
   abstract pinBootstrap(
     lease: Lease,

@@ -113,6 +113,8 @@ export async function executeStep(
       return store
         .withEvent(normal('AuthoritiesReplaced', 'certificates signed by the old CAs are now rejected'))
         .endCaRotation(lease, cluster.id);
+    case 'BeginTeardown':
+      return store.beginTeardown(lease, now());
     case 'RequestDeprovision':
       return store.requestDeprovision(lease, step.requestId, now());
     case 'MarkRemoval':

@@ -58,11 +58,14 @@ export class Backups {
   private take(row: Row): void {
     const clusterId = row['id'] as string;
     const etcd = this.center.etcds.get(identityOf(clusterId));
-    if (etcd?.isAvailable === true && row['restore'] === null && row['deleteRequestedAt'] === null) {
+    if (etcd?.isAvailable === true && row['restore'] === null && row['teardownStartedAt'] === null) {
       const id = `backup-${this.kept.length}`;
       this.kept.push({ id, clusterId, revision: etcd.revision });
       const newest = { id, takenAt: new Date(this.clock.now) };
       this.database.table('cluster').change({ id: clusterId }, { backup: { newest, failures: 0 } });
+    } else if (row['deleteRequestedAt'] !== null && row['backup'] !== null) {
+      const backup = { ...(row['backup'] as object), failures: 1 };
+      this.database.table('cluster').change({ id: clusterId }, { backup });
     }
   }
 

@@ -8,7 +8,10 @@ import { hasFreshBackup } from './backup-conditions';
 /** A requested backup that has not appeared by then is requested again. */
 const ASK_AGAIN_MS = 10 * 60_000;
 
-const FINAL_LIMIT_MS = 3 * 60_000;
+/** A backup that is not essential gets this long from its request. */
+const ATTEMPT_MS = 3 * 60_000;
+/** When many clusters are deleted at once, their final backups queue behind one another. */
+const DELETION_LIMIT_MS = 60 * 60_000;
 
 type BackupOccasion = 'upgrade' | 'deletion' | 'request';
 
@@ -18,21 +21,32 @@ export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | unde
     ? undefined
     : awaitBackup(snapshot, 'upgrade', new Date(snapshot.now.getTime() - ASK_AGAIN_MS));
 
-/** Waits a limited time for a last backup before the cluster is deleted. */
+/**
+ * Waits for a final backup before a managed cluster is deleted, until an attempt fails or the limit passes. A deletion
+ * that was paused past the limit still gets one attempt.
+ */
 export function awaitFinalBackup(snapshot: ClusterSnapshot): Contribution | undefined {
   const { cluster, machines, now } = snapshot;
   const since = cluster.deleteRequestedAt ?? now;
-  const canTell = machines.some((m) => !m.gone && m.facts?.etcd !== undefined);
-  const isTooLate = now.getTime() - since.getTime() >= FINAL_LIMIT_MS || (cluster.backup?.failures ?? 0) > 0;
-  return cluster.managed && canTell && !isTooLate ? awaitBackup(snapshot, 'deletion', since) : undefined;
+  const isIntact =
+    cluster.bootstrappedAt !== undefined &&
+    cluster.teardownStartedAt === undefined &&
+    machines.some((m) => !m.gone && m.facts?.etcd !== undefined);
+  const isOverdue = now.getTime() - since.getTime() >= DELETION_LIMIT_MS && hasTimedOut(snapshot, since);
+  return cluster.managed && isIntact && !isOverdue && !hasFailed(snapshot)
+    ? awaitBackup(snapshot, 'deletion', since)
+    : undefined;
 }
 
-/** Before the only etcd member is restarted, in case it does not come back. `since`: when it became unhealthy. */
-export function awaitLastSnapshot(snapshot: ClusterSnapshot, since: Date): Contribution | undefined {
-  const { askedAt, failures = 0 } = snapshot.cluster.backup ?? {};
-  const wasTried =
-    askedAt !== undefined && askedAt >= since && snapshot.now.getTime() - askedAt.getTime() >= FINAL_LIMIT_MS;
-  return wasTried || failures > 0 ? undefined : awaitBackup(snapshot, 'request', since);
+/** Waits briefly for a backup before etcd is disrupted. `since` is when the problem began. */
+export const awaitLastSnapshot = (snapshot: ClusterSnapshot, since: Date): Contribution | undefined =>
+  hasTimedOut(snapshot, since) || hasFailed(snapshot) ? undefined : awaitBackup(snapshot, 'request', since);
+
+const hasFailed = ({ cluster }: ClusterSnapshot): boolean => (cluster.backup?.failures ?? 0) > 0;
+
+function hasTimedOut({ cluster, now }: ClusterSnapshot, since: Date): boolean {
+  const askedAt = cluster.backup?.askedAt;
+  return askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() >= ATTEMPT_MS;
 }
 
 /** Only a backup taken after `since` counts. */

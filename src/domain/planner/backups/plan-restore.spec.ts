@@ -59,6 +59,28 @@ describe('the one machine of a control plane', () => {
     given.with(backedUp(0));
     expect(steps(given)).toContain('ResetMachine a');
   });
+
+  const deleted = (minutes: number, askedAt?: Date): SnapshotBuilder =>
+    served(1)
+      .with({ deleteRequestedAt: ago(minutes), backup: { failures: 0, askedAt } })
+      .machine('a', 'ready');
+
+  test.each([
+    ['is reconciled late', deleted(5), ['AskForBackup demo']],
+    ['has its backup in the queue', deleted(9, ago(8)), []],
+    ['was paused for hours', deleted(300), ['AskForBackup demo']],
+    ['was resumed a minute ago', deleted(300, ago(1)), []],
+  ])('a deletion that %s still gets its final backup', (_, given, expected) => {
+    expect(steps(given)).toEqual(expected);
+  });
+
+  test.each([
+    ['after an hour', deleted(60, ago(9))],
+    ['once machines are being wiped', deleted(1).with({ teardownStartedAt: NOW })],
+    ['while etcd is not bootstrapped', deleted(1).with({ bootstrappedAt: undefined })],
+  ])('a deletion continues without a final backup %s', (_, given) => {
+    expect(steps(given)).toContain('ResetMachine a');
+  });
 });
 
 describe('a restore', () => {

@@ -111,7 +111,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
   },
   {
     name: 'a whole cluster is taken apart without a drain',
-    given: living('a').with({ deleteRequestedAt: NOW }).leaving('a').leaving('w'),
+    given: living('a').with({ deleteRequestedAt: NOW, teardownStartedAt: NOW }).leaving('a').leaving('w'),
     steps: ['ResetMachine w'],
   },
   {

@@ -23,6 +23,8 @@ export interface ClusterView {
   readonly generation: number;
   readonly spec: ClusterSpec;
   readonly deleteRequestedAt?: Date;
+  /** When the deletion began to remove machines. A pause or the final backup can delay that. */
+  readonly teardownStartedAt?: Date;
   readonly bootstrapMachineId?: string;
   /** Written before the bootstrap call, so the pinned machine may or may not have received it. */
   readonly bootstrapSentAt?: Date;

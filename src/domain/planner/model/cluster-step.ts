@@ -180,6 +180,7 @@ export type ClusterStep =
   | Of<'LookAtAffiliates'>
   /** Deletes the discovery records of machines that no longer exist. */
   | Of<'DeleteAffiliates', { readonly affiliateIds: readonly string[] }>
+  | Of<'BeginTeardown'>
   | Of<'CleanAffiliates'>
   | Of<'DeleteCluster'>;
 
@@ -274,6 +275,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   SyncBootstrapManifests: 3 * MINUTE,
   LookAtAffiliates: 30 * SECOND,
   DeleteAffiliates: 30 * SECOND,
+  BeginTeardown: 10 * SECOND,
   CleanAffiliates: 30 * SECOND,
   DeleteCluster: 20 * SECOND,
 };

@@ -23,7 +23,7 @@ const living = (...names: string[]): SnapshotBuilder =>
 /** Of a cluster that is taken apart: handed to a provider that long ago. */
 const handedOver = (ms: number): SnapshotBuilder =>
   aCluster(1)
-    .with({ deleteRequestedAt: T0 })
+    .with({ deleteRequestedAt: T0, teardownStartedAt: T0 })
     .at(later(ms))
     .machine('a', 'gone')
     .leaving('a', { gateOpenedAt: T0 });
@@ -64,7 +64,7 @@ describe('what is stuck', () => {
     {
       name: 'a reset that is not confirmed',
       given: aCluster(1)
-        .with({ deleteRequestedAt: T0 })
+        .with({ deleteRequestedAt: T0, teardownStartedAt: T0 })
         .at(later(RESET_LIMIT_MS))
         .machine('a', 'down', { resetSentAt: T0 })
         .leaving('a'),
@@ -136,7 +136,7 @@ describe('what is stuck', () => {
 
   test('an end is not forced before its gate is open', () => {
     const given = aCluster(1)
-      .with({ deleteRequestedAt: T0 })
+      .with({ deleteRequestedAt: T0, teardownStartedAt: T0 })
       .machine('a', 'ready')
       .leaving('a', { providerHealth: 'Offline', endForced: word });
     expect(planCluster(given.build()).steps.map(({ type }) => type)).toEqual(['ResetMachine']);

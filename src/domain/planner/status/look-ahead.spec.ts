@@ -53,7 +53,7 @@ test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>
       .at(NOW)
       .machine('a', 'down', { resetSentAt: ago(RESET_DEADLINE_MS - 1_000) })
       .leaving('a')
-      .with({ deleteRequestedAt: ago(RESET_DEADLINE_MS) }),
+      .with({ deleteRequestedAt: ago(RESET_DEADLINE_MS), teardownStartedAt: ago(RESET_DEADLINE_MS) }),
     dueInMs: 1_000,
   },
   {

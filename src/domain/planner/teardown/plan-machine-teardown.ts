@@ -66,7 +66,7 @@ function mayStillInstall(now: Date, { configAppliedAt, resetSentAt }: MachineVie
   );
 }
 
-/** Deadlines count from `requestedAt`, when the machine's removal was requested. */
+/** Deadlines count from `requestedAt`, when the machine's removal or the cluster's teardown began. */
 export function planMachineTeardown(
   snapshot: ClusterSnapshot,
   machine: MachineView,

@@ -1,4 +1,4 @@
-import { aCluster, T0 } from '../../../../test/support/a-cluster';
+import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { planTeardown } from './plan-teardown';
 import { requeueDeletion } from '../status/requeue-timing';
 
@@ -17,4 +17,13 @@ it('polls every second only while a machine still has to be wiped', () => {
   expect(requeueDeletion(given.build(), false)).toBe(1_000);
   given.leaving('a', { gateOpenedAt: T0 });
   expect(requeueDeletion(given.build(), false)).toBe(10_000);
+});
+
+it('wipes the machines of a deletion that was delayed for a day', () => {
+  const DAY = 86_400_000;
+  const given = aCluster(1).with({ deleteRequestedAt: T0 }).at(later(DAY)).machine('a', 'ready');
+  const steps = (): string[] => planTeardown(given.build()).steps.map(({ type }) => type);
+  expect(steps()).toEqual(['BeginTeardown', 'ResetMachine', 'RequestDeprovision']);
+  given.with({ teardownStartedAt: later(DAY) });
+  expect(steps()).toEqual(['ResetMachine', 'RequestDeprovision']);
 });

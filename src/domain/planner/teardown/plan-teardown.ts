@@ -18,7 +18,7 @@ export function planTeardown(
 ): Contribution & { readonly progress: readonly ProgressStage[] } {
   const workers = snapshot.machines.filter((m) => m.role === 'worker');
   const controlPlanes = snapshot.machines.filter((m) => m.role === 'control-plane');
-  const since = snapshot.cluster.deleteRequestedAt ?? snapshot.now;
+  const since = snapshot.cluster.teardownStartedAt ?? snapshot.now;
   const isDone = (m: MachineView): boolean => isWiped(snapshot.now, m, since);
   const workersDone = workers.every(isDone);
   const requestOf = new Map(snapshot.requests.map((r) => [r.id, r]));
@@ -33,7 +33,7 @@ export function planTeardown(
   const waiting = [...parts, ...requests].flatMap((p) => p.waiting);
   const isEmpty = snapshot.machines.length === 0 && snapshot.requests.length === 0;
   return {
-    steps: isEmpty ? [finish(snapshot)] : steps,
+    steps: isEmpty ? [finish(snapshot)] : [...begin(snapshot), ...steps],
     waiting,
     progress: [
       stage('Workers reset', workersDone, `${counted(workers.length, 'machine')} left`),
@@ -59,6 +59,12 @@ const stage = (name: string, done: boolean, message: string): ProgressStage => (
   state: done ? 'done' : 'running',
   message: done ? '' : message,
 });
+
+/** Reset deadlines count from this step, so that a delayed deletion still wipes its machines. */
+const begin = ({ cluster }: ClusterSnapshot): ClusterStep[] =>
+  cluster.teardownStartedAt === undefined
+    ? [step('BeginTeardown', cluster.name, 'the cluster is being deleted', {})]
+    : [];
 
 function finish({ affiliatesCleaned, cluster }: ClusterSnapshot): ClusterStep {
   return affiliatesCleaned || !cluster.hasSecrets

@@ -244,6 +244,10 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.changeCluster(lease, lease.id, { revertedSets: sets });
   }
 
+  beginTeardown(lease: Lease, teardownStartedAt: Date): Promise<void> {
+    return this.changeCluster(lease, lease.id, { teardownStartedAt });
+  }
+
   recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void> {
     return this.changeCluster(lease, lease.id, { etcdUpkeep: round });
   }

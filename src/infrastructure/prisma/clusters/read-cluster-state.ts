@@ -154,6 +154,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     ...given('gatewayPortTriedAt', r.gatewayPortTriedAt),
     ...given('issuer', r.issuer),
     ...given('deleteRequestedAt', r.deleteRequestedAt),
+    ...given('teardownStartedAt', r.teardownStartedAt),
     ...given('bootstrapMachineId', r.bootstrapMachineId),
     ...given('bootstrapSentAt', r.bootstrapSentAt),
     ...given('bootstrapBootId', r.bootstrapBootId),

@@ -21,8 +21,8 @@ export class PreviewResumeHandler implements IQueryHandler<PreviewResume> {
 
   execute({ tenantId, cluster: name }: PreviewResume): Promise<readonly Consequence[]> {
     return this.work.run(tenantId, async (tx) => {
-      const { explain } = existing(await this.clusters.find(tx, name), name);
-      return previewResume(explain.refused ?? []);
+      const { explain, deleteRequestedAt } = existing(await this.clusters.find(tx, name), name);
+      return previewResume(explain.refused ?? [], deleteRequestedAt !== null);
     });
   }
 }

@@ -38,6 +38,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       ...availableSince(cluster),
       ...(needsGatewayPort(cluster, around.clusterPorts, now) && { needsGatewayPort: true }),
       ...(cluster.deleteRequestedAt && { deleteRequestedAt: cluster.deleteRequestedAt }),
+      ...(cluster.teardownStartedAt && { teardownStartedAt: cluster.teardownStartedAt }),
       ...(cluster.bootstrapMachineId !== undefined && { bootstrapMachineId: cluster.bootstrapMachineId }),
       ...(cluster.bootstrapSentAt && { bootstrapSentAt: cluster.bootstrapSentAt }),
       ...(cluster.bootstrapBootId !== undefined && { bootstrapBootId: cluster.bootstrapBootId }),
