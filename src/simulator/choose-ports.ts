@@ -6,7 +6,7 @@ import type { MachinePorts } from './machine/machine-record';
 const LOWEST = 16_000;
 const HIGHEST = 31_999;
 const ATTEMPTS = 2_000;
-/** Ports in a part; there are 64 parts. */
+/** The port range is split into 64 blocks of this size. */
 const PART = 250;
 const PARTS = 64;
 
@@ -80,7 +80,7 @@ export class PortChooser {
   }
 }
 
-/** Undefined if the port is in use. */
+/** Returns undefined if the port is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -6,7 +6,7 @@ async function main(): Promise<void> {
   const dataCenter = new SimulatedDataCenter({
     ...readOptions(process.env),
     log: (line) => console.log(`${new Date().toISOString()} ${line}`),
-    // `npm start` prints these on its terminal.
+    // `npm start` prints these notices on its terminal.
     notify: (notice) => console.log(JSON.stringify({ time: new Date(), notice })),
   });
   let stopping = false;

@@ -1,4 +1,3 @@
-/** Reads the simulator's environment variables. */
 import { readBinarySettings } from './binaries/binary-settings';
 import { ETCD_CHOICES, type EtcdChoice } from './etcd/choose-engine';
 import type { DataCenterOptions } from './simulated-data-center';

@@ -37,7 +37,7 @@ export interface DataCenterOptions {
   readonly stateDir: string;
   readonly token: string;
   readonly host?: string;
-  /** 0 or absent: any free one. */
+  /** 0 or absent picks a free port. */
   readonly port?: number;
   /** The only discovery service that machines connect to. */
   readonly discoveryUrl?: string | undefined;
@@ -47,14 +47,14 @@ export interface DataCenterOptions {
   readonly latencyMs?: number;
   /** Default: five times `latencyMs`. */
   readonly podSyncMs?: number;
-  /** Default: simulated. */
+  /** The Kubernetes backend; simulated by default. */
   readonly kubernetes?: MachineWorld['kubernetes'];
   /** The simulator has a network namespace of its own, so one of its machines may join by SideroLink. */
   readonly link?: boolean;
   readonly backendFor?: MachineWorld['backendFor'];
-  /** Default: only the user's cache. */
+  /** By default, binaries are taken only from the user's cache. */
   readonly binaries?: BinarySettings;
-  /** For all real control planes together. Default: what the host has available. */
+  /** The memory limit for all real control planes together. Defaults to the host's available memory. */
   readonly memoryBytes?: number;
   /** Messages for the user, as opposed to the log. */
   readonly notify?: (text: string) => void;
@@ -80,7 +80,7 @@ export class SimulatedDataCenter implements MachineWorld {
   private readonly machines = new Map<string, SimulatedMachine>();
   /** Saves a search of all machines on each call between peers. A reset changes a machine's node ID. */
   private readonly refsByNodeId = new Map<string, string>();
-  /** PUT and DELETE of one ref, one after the other. */
+  /** Serializes PUT and DELETE calls for each ref. */
   private readonly turns = new Map<string, Promise<unknown>>();
   private controlApi: RunningControlApi | undefined;
 
@@ -158,7 +158,6 @@ export class SimulatedDataCenter implements MachineWorld {
     return machine && viewOf(machine);
   }
 
-  /** The machine's running etcd member. */
   memberOf(ref: string): RunningEtcdMember {
     const member = this.machines.get(ref)?.etcd?.member;
     if (member === undefined) {
@@ -208,7 +207,7 @@ export class SimulatedDataCenter implements MachineWorld {
     });
   }
 
-  /** False when the terms forbid it. */
+  /** Returns false if `onlyIfStopped` forbids the removal. */
   remove(ref: string, { onlyIfStopped = false, keepDiskSeconds = 0 }: RemovalTerms = {}): Promise<boolean> {
     return this.inTurn(ref, async () => {
       const machine = this.machines.get(ref);
@@ -231,7 +230,7 @@ export class SimulatedDataCenter implements MachineWorld {
     });
   }
 
-  /** False when there is no such machine. */
+  /** Returns false if there is no such machine. */
   async setFault(ref: string | undefined, fault: Fault): Promise<boolean> {
     const machine = ref === undefined ? undefined : this.machines.get(ref);
     if (ref !== undefined && machine === undefined) {

@@ -36,7 +36,6 @@ export class BinaryResolver {
     return path.join(await this.resolve(ETCD_PACKAGE), 'etcd');
   }
 
-  /** Cancels installations in progress. */
   async close(): Promise<void> {
     this.closing.abort();
     await Promise.allSettled(this.results.values());
@@ -127,7 +126,7 @@ export class BinaryResolver {
 
 const remove = (target: string): Promise<void> => rm(target, { recursive: true, force: true });
 
-/** Also removes what killed installations left behind. */
+/** Creates a staging directory, and removes those left by killed installations. */
 async function createStaging(cacheDir: string): Promise<string> {
   await mkdir(cacheDir, { recursive: true, mode: 0o700 });
   for (const name of (await readdir(cacheDir)).filter((one) => one.startsWith(STAGING_PREFIX))) {

@@ -7,12 +7,12 @@ export interface BinarySettings {
   readonly cacheDir: string;
   /** KUBERNETES_BIN_PATH, then PATH. */
   readonly searchPath: readonly string[];
-  /** Undefined: no download. */
+  /** An undefined URL disables that download. */
   readonly downloadUrls: Readonly<Record<'kubernetes' | 'etcd', string | undefined>>;
-  /** In Go's notation, as release files are named. */
+  /** The OS name as Go and the release files spell it. */
   readonly os: string;
   readonly arch: string;
-  /** Passed to micromamba or conda. */
+  /** The environment for micromamba or conda. */
   readonly env: Environment;
 }
 

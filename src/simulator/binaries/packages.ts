@@ -1,4 +1,4 @@
-/** The two packages of a control plane: how to recognize their programs, and how their releases are laid out. */
+/** The etcd and Kubernetes packages: how to recognize their programs and download their releases. */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -10,10 +10,10 @@ export interface BinaryPackage {
   readonly project: 'kubernetes' | 'etcd';
   readonly title: string;
   readonly programs: readonly string[];
-  /** Cached too, if the source has them. */
+  /** Optional programs, cached if the source has them. */
   readonly tools: readonly string[];
   readonly condaSpec: string;
-  /** Takes the output of `--version`. */
+  /** Checks the output of `--version`. */
   accepts(output: string): boolean;
   /** Puts the Linux programs of the official release into `dir`. */
   download(baseUrl: string, arch: string, dir: string, transfer: Transfer): Promise<void>;

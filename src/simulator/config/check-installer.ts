@@ -6,7 +6,7 @@ import { checkConfig } from './validate-config';
 const INSTALLER =
   /^(?:[\w.-]+(?::\d+)?\/)?(?:[a-z0-9._-]+\/)*(?:[a-z0-9]+-)?installer(?:-secureboot)?(?:\/[0-9a-f]{64})?:v(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)(?:@sha256:[0-9a-f]{64})?$/;
 
-/** x.y.z of an installer image; undefined for any other image, and for one without a whole version in its tag. */
+/** The x.y.z version of an installer image; undefined for other images and incomplete tags. */
 export function versionOfInstaller(image: string): string | undefined {
   return INSTALLER.exec(image)?.[1];
 }
@@ -23,7 +23,7 @@ const HOSTS: Readonly<Record<number, readonly [number, number]>> = {
 };
 
 export interface Installation {
-  /** x.y.z */
+  /** The running Talos version, as x.y.z. */
   readonly host: string;
   readonly target: string;
   /** The config that the target would boot with. */

@@ -1,4 +1,4 @@
-/** Whether a running node can take a new config without a reboot: only these parts of the v1alpha1 document are live. */
+/** Decides whether a config change needs a reboot: only some parts of v1alpha1 apply live. */
 import { parseAllDocuments } from 'yaml';
 import { isDeepStrictEqual } from 'node:util';
 

@@ -3,9 +3,9 @@ import { anyMap, strings, struct, type Fields, type Shape } from './shape';
 
 export interface Kind {
   readonly since: number;
-  /** Several documents of this kind are told apart by name. */
+  /** Documents of this kind are distinguished by name. */
   readonly named: boolean;
-  /** Absent: the fields of this kind are not checked by the simulator. */
+  /** If absent, the simulator does not check this kind's fields. */
   readonly fields?: Fields;
 }
 
@@ -66,7 +66,6 @@ const DETAILED: Readonly<Record<string, Omit<Kind, 'named'> & { named?: boolean 
   Layer2VIPConfig: { since: 12, named: true, fields: { link } },
 };
 
-/** Kinds whose fields are not validated. */
 const UNCHECKED: Readonly<Record<number, readonly string[]>> = {
   8: ['VolumeConfig'],
   10: ['EthernetConfig', 'PCIDriverRebindConfig', 'UserVolumeConfig'],

@@ -1,26 +1,26 @@
-/** What a simulated machine needs to know of its own config, once that is known to be valid. */
+/** The parts of a validated config that a simulated machine uses. */
 
 export const STATIC_PODS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 export type StaticPod = (typeof STATIC_PODS)[number];
 
-/** x.y.z of each part of Kubernetes that the config names. */
+/** The x.y.z version of each Kubernetes component in the config. */
 export type ComponentVersions = Readonly<Record<StaticPod | 'kube-proxy' | 'kubelet', string>>;
 
 export interface NodeConfig {
-  /** As submitted, byte for byte. */
+  /** The config exactly as submitted. */
   readonly text: string;
   readonly role: 'controlplane' | 'worker';
   readonly token: string;
   readonly osCa: { readonly crt: string; readonly key?: string };
   readonly acceptedCas: readonly string[];
   readonly certSans: readonly string[];
-  /** Absent: made from the node's identity. */
+  /** If absent, it is derived from the node's identity. */
   readonly hostname?: string;
   readonly clusterId: string;
   readonly clusterSecret: string;
   readonly clusterName: string;
   readonly endpoint: URL;
-  /** Absent: discovery is off. */
+  /** Absent if discovery is off. */
   readonly discoveryEndpoint?: string;
   readonly kubernetesCa?: { readonly crt: string; readonly key: string };
   readonly acceptedKubernetesCas: readonly string[];
@@ -162,7 +162,7 @@ export function asText(value: Scalar): string {
   return String(value ?? '');
 }
 
-/** base64 of PEM text, as every certificate and key is written in a machine config. */
+/** Decodes a base64-encoded PEM certificate or key from a machine config. */
 export function decodePem(value: string | undefined): string {
   return Buffer.from(value ?? '', 'base64').toString('utf8');
 }
@@ -174,7 +174,7 @@ export function roleOf(type: string | undefined): 'controlplane' | 'worker' | un
   return type === 'worker' || type === 'join' ? 'worker' : undefined;
 }
 
-/** x.y.z of `repository:vX.Y.Z[-slim][@digest]`. */
+/** Extracts x.y.z from `repository:vX.Y.Z[-slim][@digest]`. */
 export function versionOfImage(image: string | undefined): string | undefined {
   return /:v(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)/.exec(image ?? '')?.[1];
 }

@@ -36,7 +36,7 @@ function readDocuments(text: string): Record<string, unknown>[] {
     const content = document.toJS() as unknown;
     if (content === null || content === undefined) {
       continue;
-    } // Talos skips them too
+    } // Talos skips empty documents too
     if (typeof content !== 'object' || Array.isArray(content)) {
       throw new ConfigRefused('machine configuration document is not a YAML mapping');
     }

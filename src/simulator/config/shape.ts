@@ -1,4 +1,4 @@
-/** A small language for what YAML a Talos machine decodes: unknown keys and wrong types are errors, as on the node. */
+/** A schema language for Talos config YAML. As in Talos, unknown keys and wrong types are errors. */
 
 export interface Minor {
   readonly major: number;
@@ -13,7 +13,7 @@ export type Shape =
   | { readonly list: Shape }
   | { readonly map: Shape }
   | { readonly fields: Fields }
-  /** Only decoded by this minor of Talos 1 and later. */
+  /** A field that exists only from this Talos 1.x minor. */
   | { readonly since: number; readonly shape: Shape };
 
 export type Fields = Readonly<Record<string, Shape>>;
@@ -31,7 +31,7 @@ export function since(minor: number, shape: Shape): Shape {
 }
 
 export interface ShapeProblems {
-  /** Dotted paths. */
+  /** The dotted paths of unknown keys. */
   readonly unknown: string[];
   readonly wrong: string[];
 }

@@ -1,9 +1,9 @@
-/** What Talos decodes under `machine` of the v1alpha1 document. */
+/** The schema of `machine` in the v1alpha1 document. */
 import { anyMap, since, stringMap, strings, struct, type Shape } from './shape';
 
 export const certificateAndKey = struct({ crt: 'string', key: 'string' });
 export const certificates: Shape = { list: struct({ crt: 'string' }) };
-/** A list repeats the flag. Talos supports that from 1.13, which is checked elsewhere. */
+/** A list value repeats the flag. Talos supports that from 1.13, which is checked elsewhere. */
 export const extraArgs: Shape = { map: 'any' };
 
 const deviceSelector = struct({

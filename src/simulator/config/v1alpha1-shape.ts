@@ -1,4 +1,4 @@
-/** What Talos decodes of the v1alpha1 document: the catalogue of Talos 1.8 to 1.14. */
+/** The schema of the v1alpha1 document in Talos 1.8 to 1.14. */
 import { anyMap, since, stringMap, strings, struct, type Shape } from './shape';
 import { certificateAndKey, certificates, extraArgs, machineShape } from './v1alpha1-machine-shape';
 

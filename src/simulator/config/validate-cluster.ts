@@ -1,4 +1,3 @@
-/** The rules for the `cluster` section. */
 import { keyParses } from '../pki/certificates';
 import { decodePem, roleOf, type V1Alpha1 } from './node-config';
 import { authorityProblems, isDnsName, subnetProblem, TOKEN } from './value-problems';

@@ -1,4 +1,4 @@
-/** Rules between documents: what one says must not contradict another. */
+/** Checks that config documents do not contradict each other. */
 import type { ParsedConfig } from './node-config';
 import { isDnsName } from './value-problems';
 

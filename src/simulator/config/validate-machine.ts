@@ -1,4 +1,3 @@
-/** The rules for the `machine` section. */
 import { isIP } from 'node:net';
 import { asText, roleOf, type ConfigDocument, type InterfaceConfig, type V1Alpha1 } from './node-config';
 import { authorityProblems, labelProblem, subnetProblem, taintProblem, TOKEN } from './value-problems';

@@ -1,4 +1,4 @@
-/** Forms of single values: tokens, certificates, labels, taints, subnets, DNS names. */
+/** Validates single values: tokens, certificates, labels, taints, subnets and DNS names. */
 import { isIP } from 'node:net';
 import { caProblem } from '../pki/certificates';
 import { decodePem } from './node-config';
@@ -26,7 +26,7 @@ export function labelProblem(where: string, key: string, value: string): string[
   return problems;
 }
 
-/** `value:Effect`, or only `Effect`. */
+/** A taint's text is `value:Effect` or `Effect`. */
 export function taintProblem(key: string, text: string): string[] {
   const at = text.indexOf(':');
   const value = at < 0 ? '' : text.slice(0, at);

@@ -3,15 +3,15 @@ import type { Fault } from '../machine/faults';
 import type { BackendChoice } from '../machine/kube-backend';
 
 export interface MachineDisk {
-  /** Without /dev/, such as `nvme0n1`. */
+  /** The device name without /dev/, such as `nvme0n1`. */
   readonly name: string;
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number;
   readonly transport?: string;
   readonly cdrom?: boolean;
   readonly readonly?: boolean;
   readonly symlinks?: readonly string[];
-  /** On the whole disk. A boot medium has `iso9660` and a label such as `TALOS_V1_13_9`. */
+  /** The whole disk's filesystem. A boot medium has `iso9660` and a label such as `TALOS_V1_13_9`. */
   readonly filesystem?: string;
   readonly label?: string;
   readonly partitions?: readonly { readonly label?: string; readonly filesystem?: string }[];
@@ -20,7 +20,7 @@ export interface MachineDisk {
 /** PUT /machines/{ref}. Idempotent: the same ref is the same machine. */
 export interface PutMachineBody {
   readonly requestId?: string;
-  /** SMBIOS UUID of the machine; drawn at random when absent. */
+  /** The machine's SMBIOS UUID; random if absent. */
   readonly machineId?: string;
   readonly site?: string;
   readonly cpus?: number;
@@ -28,7 +28,7 @@ export interface PutMachineBody {
   readonly diskBytes?: number;
   /** Default: an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
   readonly disks?: readonly MachineDisk[];
-  /** With or without a leading v. */
+  /** The `v` prefix is optional. */
   readonly talosVersion: string;
   readonly schematicId?: string;
   /** Only the SideroLink arguments have an effect. */
@@ -41,7 +41,7 @@ export type PowerSwitch = (typeof POWER_SWITCHES)[number];
 
 /** Query of DELETE /machines/{ref}. */
 export interface RemovalTerms {
-  /** A running machine answers 409. */
+  /** Responds with 409 if the machine is running. */
   readonly onlyIfStopped?: boolean;
   /** Its files move to `kept-disks` in the state directory. DELETE /expired-disks removes them after this time. */
   readonly keepDiskSeconds?: number;
@@ -56,7 +56,6 @@ export interface MachineView {
   readonly requestId: string;
   readonly site: string;
   readonly state: MachineState;
-  /** The Talos machine stage. */
   readonly stage: string;
   readonly hostname: string;
   readonly cpus: number;
@@ -69,23 +68,23 @@ export interface MachineView {
   readonly kubernetesEndpoint: string;
   /** Absent until the machine is part of a bootstrapped cluster. */
   readonly kubernetes?: BackendChoice;
-  /** It was booted with `siderolink.api`. */
+  /** The machine was booted with `siderolink.api`. */
   readonly linked?: boolean;
   readonly fault: Fault;
   readonly simulated: true;
 }
 
-/** GET /machines[?site=x]. */
+/** The response of GET /machines[?site=x]. */
 export interface MachineList {
   readonly machines: readonly MachineView[];
 }
 
-/** PUT /faults; without `machine` it concerns every machine. */
+/** PUT /faults. Without `machine`, the fault applies to every machine. */
 export interface PutFaultBody extends Fault {
   readonly machine?: string;
 }
 
-/** GET /. */
+/** The response of GET /. */
 export interface SimulatorInfo {
   readonly simulated: true;
   readonly etcd: 'real' | 'modelled';

@@ -1,4 +1,3 @@
-/** HTTP server of the control API. */
 import { timingSafeEqual, createHash } from 'node:crypto';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -9,7 +8,6 @@ import { POWER_SWITCHES } from './control-api-types';
 import { UnsupportedMachineError, type DataCenter } from './data-center';
 
 const MAX_BODY = 64 * 1024;
-/** The Image Factory has its endpoint here. */
 export const FACTORY_PATH = '/image-factory/';
 
 const text = z.string().min(1).max(256);

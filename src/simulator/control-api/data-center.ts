@@ -1,4 +1,3 @@
-/** What the control API needs from the simulator. */
 import type { ImageFactory } from '../image-factory/image-factory';
 import type { KeptDisks } from '../machine/kept-disks';
 import type {
@@ -22,5 +21,4 @@ export interface DataCenter {
   setFault(ref: string | undefined, fault: Fault): Promise<boolean>;
 }
 
-/** This simulator cannot run the requested machine. */
 export class UnsupportedMachineError extends Error {}

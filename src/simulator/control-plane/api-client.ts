@@ -24,7 +24,7 @@ export class ApiClient {
     return new ApiClient(port, new https.Agent({ keepAlive: true, ca: trustedCas(config), cert, key }));
   }
 
-  /** Undefined for 404; other failures throw. PATCH is a strategic merge patch. */
+  /** Returns undefined on 404, and throws on other failures. PATCH is a strategic merge patch. */
   async call<T = KubeObject>(method: string, path: string, body?: object): Promise<T | undefined> {
     const response = await this.send(method, path, body);
     const content = await text(response);
@@ -53,7 +53,7 @@ export class ApiClient {
   private send(method: string, path: string, body?: object): Promise<IncomingMessage> {
     const data = body === undefined ? '' : JSON.stringify(body);
     const headers = {
-      // The API server derives the field manager from it.
+      // The API server derives the field manager from the user agent.
       'user-agent': 'talos',
       'content-type': method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json',
       'content-length': Buffer.byteLength(data),

@@ -1,4 +1,4 @@
-/** Which `extraArgs` reach a process on this host: none that names a file, opens a port or selects the storage. */
+/** Filters the `extraArgs` for a host process: none may name a file, open a port or select the storage. */
 import { asText, type ClusterSection, type ComponentSection, type StaticPod } from '../config/node-config';
 
 const ALLOWED: Readonly<Record<StaticPod, readonly string[]>> = {
@@ -27,7 +27,7 @@ const SECTIONS = {
   'kube-scheduler': 'scheduler',
 } as const;
 
-/** A list repeats the flag. */
+/** A list value repeats the flag. */
 export type Flags = Readonly<Record<string, string | readonly string[]>>;
 
 export const sectionOf = (cluster: ClusterSection, name: StaticPod): ComponentSection =>

@@ -11,7 +11,7 @@ const WARM_UP_MS = 60_000;
 export class MemoryBudget {
   private readonly reservedAt = new Map<string, number>();
 
-  /** Without a limit, the available memory decides on Linux. Other systems count caches as used, so half the total does. */
+  /** The default limit is the available memory on Linux, and half the total on systems that count caches as used. */
   constructor(
     private readonly limitBytes: number | undefined,
     private readonly available: (() => number) | undefined = process.platform === 'linux'

@@ -9,7 +9,7 @@ import { issueClientCertificate, issueServingCertificate } from '../pki/kubernet
 import { filterExtraArgs, toArguments, type Flags } from './extra-args';
 
 export interface ComponentPlacement {
-  /** Receives its keys and configuration files. */
+  /** The directory for the component's keys and config files. */
   readonly dir: string;
   readonly port: number;
   /** etcd for the API server; the API server for the other components. */
@@ -23,7 +23,7 @@ interface Rendering extends ComponentPlacement {
 }
 
 const API_CONFIG = 'apiserver.config.k8s.io/v1';
-/** The other fields name files and servers. */
+/** The scheduler settings that are passed on. The others name files and servers. */
 const SCHEDULER_FIELDS = [
   'profiles',
   'percentageOfNodesToScore',
@@ -98,11 +98,11 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
   const aggregator = keyPairOf(cluster.aggregatorCA);
   const frontProxy = await issueClientCertificate(aggregator, 'front-proxy-client');
   return {
-    // It must be of the first service subnet's family. Nothing listens on it or publishes it.
+    // The address must be of the first service subnet's family. Nothing listens on it or publishes it.
     'advertise-address': serviceSubnets(cluster)[0]?.includes(':') ? '::1' : '127.0.0.1',
     'endpoint-reconciler-type': 'none',
     'egress-selector-config-file': file('egress.json', NO_CLUSTER_EGRESS),
-    // Without it, one open watch delays the shutdown by a minute.
+    // Without this flag, one open watch delays the shutdown by a minute.
     'shutdown-watch-termination-grace-period': '1s',
     'etcd-servers': upstreamUrl,
     'encryption-provider-config': file('encryption.json', encryption(cluster)),
@@ -117,7 +117,7 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
     'admission-control-config-file': file('admission.json', {
       apiVersion: API_CONFIG,
       kind: 'AdmissionConfiguration',
-      // The configuration of other plugins can name files.
+      // Only PodSecurity is passed on, because other plugins' settings can name files.
       plugins: (cluster.apiServer?.admissionControl ?? [])
         .filter(({ name }) => name === 'PodSecurity')
         .map(({ name, configuration }) => ({ name, configuration })),

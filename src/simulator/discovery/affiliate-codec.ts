@@ -10,18 +10,18 @@ export interface Affiliate {
   readonly nodename: string;
   readonly machineType: 'controlplane' | 'worker';
   readonly operatingSystem: string;
-  /** Control planes only. */
+  /** Set on control planes only. */
   readonly apiServerPort?: number;
 }
 
-/** nonce, ciphertext, tag: AES-256-GCM under the cluster's secret. */
+/** Encrypts with AES-256-GCM under the cluster's secret: nonce, ciphertext, tag. */
 export function seal(affiliate: Affiliate, clusterSecret: string): Buffer {
   const nonce = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', Buffer.from(clusterSecret, 'base64'), nonce);
   return Buffer.concat([nonce, cipher.update(encode(affiliate)), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** Undefined if it cannot be decrypted. */
+/** Returns undefined if the record cannot be decrypted. */
 export function unseal(data: Buffer, clusterSecret: string): Affiliate | undefined {
   if (data.length < 28) {
     return undefined;
@@ -39,7 +39,7 @@ export function unseal(data: Buffer, clusterSecret: string): Affiliate | undefin
   }
 }
 
-/** proto sidero.discovery.client.Affiliate. */
+/** Encodes the protobuf message sidero.discovery.client.Affiliate. */
 function encode(affiliate: Affiliate): Uint8Array {
   const writer = new BinaryWriter();
   writer.uint32(10).string(affiliate.nodeId);

@@ -45,7 +45,7 @@ export class ClusterSession {
     }
   }
 
-  /** Best effort: otherwise the record expires. */
+  /** Deletes the record on a best-effort basis; otherwise it expires. */
   withdraw(affiliateId: string): void {
     this.client.affiliateDelete({ clusterId: this.clusterId, affiliateId }, () => undefined);
   }

@@ -14,7 +14,7 @@ export interface EtcdMemberStatus {
   readonly version: string;
   readonly dbSize: bigint;
   readonly dbSizeInUse: bigint;
-  /** 0 without a leader. */
+  /** The leader's member ID, or 0 if there is none. */
   readonly leader: bigint;
   readonly raftIndex: bigint;
   readonly raftTerm: bigint;
@@ -34,7 +34,7 @@ export interface EtcdSeat {
   readonly dataDir: string;
   readonly clientPort: number;
   readonly peerPort: number;
-  /** From the machine config at boot. 0 or absent is etcd's default. */
+  /** The quota from the machine config at boot. 0 or absent means etcd's default. */
   readonly quotaBytes?: number;
 }
 
@@ -53,10 +53,10 @@ export interface RunningEtcdMember {
   listAlarms(): Promise<EtcdAlarmInfo[]>;
   disarm(alarm: EtcdAlarmInfo): Promise<void>;
   defragment(): Promise<void>;
-  /** All of its data, with the SHA-256 of what came before as the last 32 bytes. */
+  /** Streams all data, followed by its 32-byte SHA-256. */
   snapshot(): AsyncIterable<Buffer>;
   stop(how: 'graceful' | 'kill'): Promise<void>;
-  /** Resolves with the reason when the member has stopped, by itself or by order. */
+  /** Resolves with the reason when the member has stopped. */
   readonly ended: Promise<'stopped' | 'removed' | 'crashed'>;
 }
 
@@ -64,10 +64,10 @@ export interface EtcdEngine {
   readonly kind: 'real' | 'modelled';
   hasData(seat: EtcdSeat): boolean;
   bootstrap(seat: EtcdSeat): Promise<RunningEtcdMember>;
-  /** Adds the seat as a learner through `via`, then starts it. Promotion is the caller's business. */
+  /** Adds a learner through `via`, then starts it. The caller promotes it. */
   join(seat: EtcdSeat, via: RunningEtcdMember): Promise<RunningEtcdMember>;
   restart(seat: EtcdSeat): Promise<RunningEtcdMember>;
-  /** A new cluster of one member, on the data of a snapshot whose hash was checked. */
+  /** Creates a one-member cluster from a verified snapshot. */
   recover(seat: EtcdSeat, snapshotFile: string): Promise<RunningEtcdMember>;
   wipe(seat: EtcdSeat): Promise<void>;
   close(): Promise<void>;

@@ -1,4 +1,3 @@
-/** Starts one etcd process. */
 import { openSync, closeSync } from 'node:fs';
 import path from 'node:path';
 import { SupervisedProcess } from '../../platform/supervised-process';

@@ -9,7 +9,7 @@ export interface EtcdItem {
 export interface EtcdEvent {
   readonly type: 'put' | 'delete';
   readonly key: string;
-  /** Only for a put. */
+  /** Set only for a put event. */
   readonly value?: string;
   readonly modRevision: number;
 }

@@ -31,7 +31,7 @@ export class GatewayClient {
     throw asError(textOf(answer.error) || textOf(answer.message) || text);
   }
 
-  /** Messages of a server stream, until `end` is called or the connection is lost. */
+  /** Passes on a server stream's messages until it is cancelled or the connection is lost. */
   async stream(
     path: string,
     body: Json,
@@ -121,7 +121,7 @@ function asError(text: string): Error {
   return problem === undefined ? new EtcdUnavailableError(text) : new EtcdMembershipError(problem, text);
 }
 
-/** The gateway writes 64-bit numbers as texts, and leaves out what is zero or empty. */
+/** etcd's JSON gateway sends 64-bit numbers as strings, and omits zero and empty values. */
 export function textOf(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }

@@ -1,4 +1,4 @@
-/** The modelled etcd cluster: who is a member, who leads, and that nothing is written without a quorum. */
+/** The modelled etcd cluster: membership, leader election, and no writes without quorum. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,7 @@ interface Saved {
   term: number;
 }
 
-/** 63 bits: etcd's ids are unsigned, but a positive number is easier to compare. */
+/** A 63-bit ID: etcd's IDs are unsigned, but a positive number is easier to compare. */
 export function newEtcdId(): bigint {
   return randomBytes(8).readBigUInt64BE() >> 1n;
 }
@@ -69,7 +69,7 @@ export class ModelledCluster {
     return this.find(id)?.isLearner ?? false;
   }
 
-  /** The first member of a new cluster. */
+  /** Adds the first member of a new cluster. */
   found(id: bigint, peerUrl: string): void {
     this.members.push({ id: id.toString(), name: '', peerUrl, clientUrl: '', isLearner: false });
     this.save();
@@ -132,7 +132,7 @@ export class ModelledCluster {
     this.save();
   }
 
-  /** As etcd with strict reconfiguration checks: never below the quorum of what would be left. */
+  /** Like etcd with strict reconfiguration checks, refuses a removal that would lose quorum. */
   remove(id: bigint): void {
     this.requireQuorum();
     const member = this.find(id);

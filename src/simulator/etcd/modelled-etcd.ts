@@ -160,7 +160,7 @@ class ModelledMember implements RunningEtcdMember {
     this.requireService();
   }
 
-  /** The journal, filled up to whole blocks as etcd's file is. */
+  /** The journal, padded to whole blocks like etcd's database file. */
   async *snapshot(): AsyncIterable<Buffer> {
     this.requireService();
     const text = Buffer.from(this.cluster.history.snapshot());

@@ -8,7 +8,7 @@ const SLACK_LINES = 20_000;
 interface Line {
   readonly r: number;
   readonly k?: string;
-  /** Absent: deletion. */
+  /** The value; absent for a deletion. */
   readonly v?: string;
 }
 
@@ -17,7 +17,7 @@ export class ModelledHistory {
   bytes = 0;
   private readonly items = new Map<string, { value: string; modRevision: number }>();
   private readonly events: EtcdEvent[] = [];
-  /** Events up to here are no longer kept. */
+  /** Events up to this revision are no longer kept. */
   private compacted = 0;
   private readonly watchers = new Set<{ prefix: string; onEvent: (event: EtcdEvent) => void }>();
   private journal: number | undefined;
@@ -144,7 +144,7 @@ export class ModelledHistory {
       try {
         line = JSON.parse(text) as Line;
       } catch {
-        break; // the last line, cut off by a kill
+        break; // the last line was truncated by a kill
       }
       this.apply(line);
       this.lines += 1;
@@ -152,7 +152,7 @@ export class ModelledHistory {
     this.rewrite();
   }
 
-  /** A snapshot in the journal's own format. The events before it are forgotten by the next start. */
+  /** Replaces the journal with a snapshot. Earlier events are gone after the next start. */
   private rewrite(): void {
     this.close();
     writeFileSync(`${this.file}.next`, this.snapshot(), { mode: 0o600 });

@@ -181,7 +181,7 @@ class RealMember implements RunningEtcdMember {
     await this.change('remove', { ID: id.toString() });
   }
 
-  /** Only the leader accepts this. */
+  /** Only the leader accepts a leadership transfer. */
   async moveLeader(to: bigint): Promise<void> {
     await this.client.call('/v3/maintenance/transfer-leadership', { targetID: to.toString() });
   }

@@ -1,4 +1,4 @@
-/** An EtcdStore over whichever members of a cluster answer: how a worker reaches the store of its cluster. */
+/** An EtcdStore that uses any reachable member. Workers use it to reach their cluster's etcd. */
 import type { RunningEtcdMember } from './etcd-engine';
 import { EtcdConflictError, EtcdUnavailableError, type EtcdEvent, type EtcdStore } from './etcd-store';
 
@@ -43,7 +43,7 @@ export class StoreOfMembers implements EtcdStore {
       if (member === undefined) {
         throw new EtcdUnavailableError();
       }
-      // A revision is pinned first: events between the loss of one member and the next must not be missed.
+      // Pin a revision first, so that no event is missed during a failover.
       if (next === 0) {
         next = (await member.store.list(prefix)).revision + 1;
       }

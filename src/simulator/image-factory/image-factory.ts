@@ -28,7 +28,6 @@ export class ImageFactory {
     }
   }
 
-  /** @throws ZodError for an invalid schematic. */
   register(text: string): string {
     const { customization } = Schematic.parse(parse(text) ?? {});
     const { extraKernelArgs, systemExtensions } = customization;
@@ -50,7 +49,7 @@ export class ImageFactory {
     return id;
   }
 
-  /** Undefined if the schematic is not registered. */
+  /** Returns undefined if the schematic is not registered. */
   extensionsOf(id: string): readonly string[] | undefined {
     return this.schematics.get(id);
   }

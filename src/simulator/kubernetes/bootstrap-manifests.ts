@@ -52,7 +52,7 @@ const FLANNEL: KubeObject = {
   },
 };
 
-/** Each minor of Talos brings another CoreDNS; the number is made up. */
+/** Each Talos minor ships another CoreDNS version; this number is fictitious. */
 const coreDns = (talosMinor: number): KubeObject => ({
   apiVersion: 'apps/v1',
   kind: 'Deployment',
@@ -71,7 +71,7 @@ const coreDns = (talosMinor: number): KubeObject => ({
   status: {},
 });
 
-/** Keyed by their Talos names. */
+/** Manifests are keyed by their Talos names. */
 export const bootstrapManifests = (
   talosMinor: number,
   proxyVersion: string,

@@ -8,7 +8,7 @@ import { RESOURCE_KINDS, resourceKind, type ResourceKind } from './resource-kind
 import { conflict, StatusError } from './status-error';
 import { selectorOf } from './watch-objects';
 
-/** Namespaces without which no cluster works; Kubernetes refuses to delete them. */
+/** System namespaces. Kubernetes refuses to delete all but the node lease namespace. */
 export const SYSTEM_NAMESPACES: readonly string[] = [
   'default',
   'kube-system',

@@ -55,7 +55,7 @@ function resourceList(groupVersion: string): JsonObject {
   };
 }
 
-/** Undefined when the path is not one of discovery's. */
+/** Returns undefined if the path is not a discovery path. */
 export function discoveryDocument(pathname: string): JsonObject | undefined {
   const path = pathname.replace(/\/$/, '');
   const grouped = groupVersions().filter((gv) => gv.includes('/'));
@@ -78,7 +78,6 @@ export function discoveryDocument(pathname: string): JsonObject | undefined {
     : { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(named) };
 }
 
-/** The version document that `kubectl version` shows. */
 export function versionDocument(kubernetesVersion: string): JsonObject {
   const [major, minor] = kubernetesVersion.split('.');
   return {

@@ -1,4 +1,4 @@
-/** Evictions: a pod goes only while every disruption budget that selects it can spare one. */
+/** Evicts a pod only if every matching PodDisruptionBudget allows it. */
 import { readBody, type KubeCall } from './kube-call';
 import { fieldAt, isJsonObject, textAt, type JsonObject, type KubeObject } from './kube-object';
 import type { ResourceRequest } from './parse-request-path';
@@ -6,7 +6,7 @@ import type { Registry } from './registry';
 import { resourceKind } from './resource-kinds';
 import { StatusError } from './status-error';
 
-/** Nothing ends a pod gracefully here: it is gone at once. */
+/** An evicted pod is deleted at once, without a grace period. */
 export async function evictPod(
   call: KubeCall,
   { kind, namespace, name = '' }: ResourceRequest,
@@ -32,7 +32,7 @@ function selects(budget: KubeObject, pod: KubeObject): boolean {
   );
 }
 
-/** All pods count as healthy; shares are rounded as Kubernetes does, in favor of those that stay. */
+/** Whether the budget allows an eviction. All pods count as healthy; percentages round up, as in Kubernetes. */
 function canSpare(budget: KubeObject, pods: readonly KubeObject[]): boolean {
   const count = pods.filter((pod) => selects(budget, pod)).length;
   const away = textAt(budget, 'spec.maxUnavailable');

@@ -1,4 +1,3 @@
-/** Dispatches an HTTP request to its Kubernetes verb. */
 import { authorize, isAllowed, type Verb } from './authorize';
 import { evictPod } from './evict-pod';
 import { deleteCollection, deleteObject } from './delete-objects';

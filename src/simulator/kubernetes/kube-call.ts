@@ -1,4 +1,3 @@
-/** One API server request, with helpers to respond. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
@@ -103,7 +102,7 @@ export function sendObject(
   sendJson(call.response, code, table ? renderTable([object], options) : object);
 }
 
-/** Settable slowness of the whole server. */
+/** Simulates a slow API server. */
 export function latency(ms: number | undefined): Promise<void> {
   return ms === undefined || ms <= 0 ? Promise.resolve() : delay(ms);
 }

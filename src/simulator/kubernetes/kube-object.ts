@@ -38,7 +38,7 @@ export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Reads `status.nodeInfo.kubeletVersion` and the like; absent anywhere on the way is undefined. */
+/** Reads a dotted path such as `status.nodeInfo.kubeletVersion`; undefined if any part is missing. */
 export function fieldAt(value: unknown, path: string): unknown {
   return path.split('.').reduce<unknown>((at, key) => (isJsonObject(at) ? at[key] : undefined), value);
 }

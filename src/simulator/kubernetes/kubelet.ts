@@ -70,7 +70,7 @@ class SimulatedKubelet implements Kubelet {
     this.proxyImage = proxyImage;
   }
 
-  /** A Node that somebody deletes stays deleted until the kubelet starts again; so does its lease. */
+  /** Like a deleted Node, a deleted lease stays deleted until the kubelet restarts. */
   private async renewLease(): Promise<void> {
     const kind = resourceKind('leases');
     const lease = leaseObject(this.options.node, this.registry.now());

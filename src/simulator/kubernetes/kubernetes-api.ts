@@ -18,20 +18,20 @@ import { RequestMetrics } from './request-metrics';
 
 export interface KubernetesApiOptions {
   readonly host: string;
-  /** 0: any free one; see `KubernetesApi.port`. */
+  /** 0 picks a free port; see `KubernetesApi.port`. */
   readonly port: number;
   readonly store: EtcdStore;
   readonly clusterName: string;
-  /** Without a leading v. */
+  /** The version without the `v` prefix. */
   readonly kubernetesVersion: string;
   readonly caCertPem: string;
-  /** ECDSA P-256, PKCS#8 or SEC1. */
+  /** An ECDSA P-256 key, in PKCS#8 or SEC1. */
   readonly caKeyPem: string;
-  /** Other CAs whose clients it serves, PEM. */
+  /** Further CAs for client certificates, in PEM. */
   readonly acceptedCas?: readonly string[];
   /** The bootstrap manifests, created if missing. */
   readonly manifests: readonly KubeObject[];
-  /** Besides the names that every API server carries. */
+  /** Certificate names in addition to the standard ones. */
   readonly certSans: readonly string[];
   /** Sent with every response; kubectl and helm print it. */
   readonly warning?: string;
@@ -57,7 +57,7 @@ function statusOf(error: unknown): StatusError {
   return new StatusError('InternalError', `Internal error occurred: ${String(error)}`);
 }
 
-/** Alive means that the process answers; ready and healthy mean that etcd does, too. */
+/** /livez checks only that the process responds; /readyz and /healthz also check etcd. */
 async function sendHealth(response: ServerResponse, path: string, registry: Registry): Promise<void> {
   try {
     if (path !== '/livez') {

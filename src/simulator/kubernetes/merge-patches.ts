@@ -18,7 +18,7 @@ const MERGE_KEYS: Readonly<Record<string, string>> = {
   ownerReferences: 'uid',
 };
 
-/** RFC 7386. */
+/** Applies a JSON merge patch (RFC 7386). */
 export function mergePatch(target: unknown, patch: unknown): unknown {
   if (!isJsonObject(patch)) {
     return patch;
@@ -122,7 +122,7 @@ function applyStep(root: JsonObject, step: JsonPatchStep): void {
   }
 }
 
-/** RFC 6902 without move and copy, which no client here sends. */
+/** Applies a JSON patch (RFC 6902) without move and copy, which no client here sends. */
 export function jsonPatch(target: JsonObject, patch: unknown): JsonObject {
   if (!Array.isArray(patch)) {
     throw new StatusError('BadRequest', 'a JSON patch is a list of operations');

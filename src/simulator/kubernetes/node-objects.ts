@@ -11,7 +11,7 @@ export interface SimulatedNode {
   readonly allowScheduling?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
   readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
-  /** Without a leading v, like the next one. */
+  /** This version and the next have no `v` prefix. */
   readonly kubernetesVersion: string;
   /** Static pod versions by name; the kubelet's by default. */
   readonly podVersions?: Readonly<Record<string, string>>;
@@ -58,7 +58,7 @@ function nodeInfo(node: SimulatedNode): JsonObject {
   };
 }
 
-/** The unit in which a kubelet reports. */
+/** Formats bytes in KiB, as a kubelet reports them. */
 const kibibytes = (bytes: number): string => `${Math.floor(bytes / 1024)}Ki`;
 
 function nodeStatus(node: SimulatedNode, at: string): JsonObject {

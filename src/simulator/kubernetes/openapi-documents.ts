@@ -55,7 +55,7 @@ function schemaOf(kind: ResourceKind): [string, JsonObject] {
   ];
 }
 
-/** Undefined when the path is not one of OpenAPI v3. */
+/** Returns undefined if the path is not an OpenAPI v3 path. */
 export function openApiDocument(pathname: string): JsonObject | undefined {
   const groupVersions = [...new Set(RESOURCE_KINDS.map(groupVersionOf))];
   if (pathname === '/openapi/v3') {

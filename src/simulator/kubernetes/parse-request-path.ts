@@ -1,4 +1,3 @@
-/** Which object, or collection of objects, a URL of the Kubernetes API names. */
 import { findResourceKind, type ResourceKind } from './resource-kinds';
 
 export interface ResourceRequest {
@@ -7,7 +6,7 @@ export interface ResourceRequest {
   readonly namespace: string | undefined;
   /** Absent for a collection. */
   readonly name: string | undefined;
-  /** `status` and the like. */
+  /** A subresource, such as `status`. */
   readonly subresource: string | undefined;
 }
 

@@ -11,7 +11,7 @@ interface PodDraft {
   readonly image: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Its DaemonSet would recreate it: a drain leaves it alone. */
+  /** A drain skips the pod, because its DaemonSet would recreate it. */
   readonly ownedByDaemonSet?: true;
   /** Absent for pods on the host's network. */
   readonly podIp?: string;
@@ -122,7 +122,7 @@ function addOns(node: SimulatedNode, proxyImage: string): PodDraft[] {
   ];
 }
 
-/** Two for the whole cluster: whichever control plane comes first runs them. */
+/** The cluster's two CoreDNS pods, which run on the first control plane to register. */
 function coreDns(): PodDraft[] {
   return [1, 2].map((replica) => ({
     name: `coredns-7d9f8c5b6d-${suffix(`coredns${replica}`)}`,

@@ -1,4 +1,4 @@
-/** Kubernetes objects in etcd: the keys, the revision as resourceVersion, and reads that know which nodes are alive. */
+/** Stores Kubernetes objects in etcd, with the revision as resourceVersion. Reads reflect node liveness. */
 import { randomUUID } from 'node:crypto';
 import { EtcdConflictError, type EtcdEvent, type EtcdStore } from '../etcd/etcd-store';
 import type { KubeObject } from './kube-object';
@@ -11,7 +11,7 @@ export interface ObjectList {
   readonly revision: number;
 }
 
-/** Kubernetes keeps whole seconds. */
+/** Kubernetes timestamps have whole seconds. */
 export const timestamp = (at: number): string => new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
 
 const ATTEMPTS = 10;

@@ -3,7 +3,7 @@ import { isJsonObject, type JsonObject, type KubeObject, type ManagedFields } fr
 import { mergePatch } from './merge-patches';
 import { StatusError } from './status-error';
 
-/** Fields that name the object, or that the server keeps; nobody owns them. */
+/** Identity and server-managed fields, which no field manager owns. */
 const UNOWNED = [
   ...['apiVersion', 'kind', 'status', 'metadata.name', 'metadata.namespace', 'metadata.managedFields'],
   ...['metadata.uid', 'metadata.resourceVersion', 'metadata.creationTimestamp', 'metadata.generation'],

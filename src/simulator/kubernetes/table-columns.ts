@@ -5,7 +5,7 @@ import { isReady } from './node-health';
 
 export interface Column {
   readonly name: string;
-  /** Only with `-o wide`. */
+  /** Shown only with `-o wide`. */
   readonly wide?: true;
   readonly cell: (object: KubeObject, now: number) => string | number;
 }

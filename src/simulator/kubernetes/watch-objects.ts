@@ -133,7 +133,7 @@ async function open(stream: WatchStream, call: KubeCall, target: ResourceRequest
   const check = (): void => {
     registry.list(target.kind).then(
       ({ items: nodes }) => nodes.forEach((node) => stream.readinessChanged(node)),
-      () => undefined, // etcd without a quorum: the next check may do better
+      () => undefined, // etcd has no quorum; retry at the next check
     );
   };
   const timer = isNode ? setInterval(check, NODE_CHECK_MS) : undefined;
@@ -150,7 +150,7 @@ export async function watchObjects(
 ): Promise<void> {
   const { response, url } = call;
   if (url.searchParams.get('sendInitialEvents') !== null) {
-    // Clients fall back to list and watch.
+    // After this error, clients fall back to list and watch.
     throw new StatusError(
       'Invalid',
       'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled',

@@ -1,4 +1,3 @@
-/** The gRPC calls that a machine makes. */
 import { Client, credentials, Metadata, type ChannelCredentials, type MethodDefinition } from '@grpc/grpc-js';
 import type { Machine } from '../machine/machine-world';
 import { pause, unlessAborted } from '../machine/notifier';

@@ -12,7 +12,7 @@ import { WireGuardInterface } from './wireguard-interface';
 
 const META_UUID_OVERRIDE = 0x0f;
 const META_UNIQUE_TOKEN = 0x10;
-/** The two intervals of Talos. */
+/** Talos's intervals for checking the tunnel and for declaring its peer down. */
 const CHECK_MS = 30_000;
 const PEER_DOWN_MS = 275_000;
 const INPUT_POLL_MS = 250;
@@ -41,7 +41,7 @@ export class MachineLink {
     }
     this.publicKey = await this.device.start(path.join(world.files.dir(record.ref), 'wireguard.key'), alive);
     await retry(machine, 'siderolink', () => this.provision(alive));
-    // These reject only when the machine goes down.
+    // These tasks reject only when the machine goes down.
     Promise.all([retry(machine, 'siderolink', () => this.maintain(alive)), sendReports(machine)]).catch(
       () => undefined,
     );
@@ -94,7 +94,7 @@ export class MachineLink {
     this.provisionedWith = JSON.stringify(inputs);
   }
 
-  /** The response decides, whatever the machine asked for. */
+  /** Uses the transport that the server chose, whatever the machine requested. */
   private async openTransport(
     api: URL,
     { serverEndpoint, grpcPeerAddrPort }: ProvisionResponse,

@@ -35,7 +35,7 @@ export class WireGuardInterface {
     return Number(await run('wg', 'show', NAME, 'listen-port'));
   }
 
-  /** Counted from the epoch if there was none. */
+  /** Without a handshake, the age counts from the Unix epoch. */
   async handshakeAgeMs(): Promise<number> {
     const [, seconds = '0'] = (await run('wg', 'show', NAME, 'latest-handshakes')).split(/\s/);
     return Date.now() - Number(seconds) * 1000;

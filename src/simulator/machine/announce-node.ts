@@ -1,4 +1,3 @@
-/** What a node publishes about itself in the discovery service. */
 import type { Machine } from './machine-world';
 
 export function announceNode({ config, record, hostname, talosVersion, world }: Machine): void {

@@ -16,14 +16,14 @@ export interface ProxyKeys extends KeyPairPem {
 
 interface Listener {
   readonly tls: TlsServer;
-  /** A new one for each start, because draining closes all its connections after a delay. */
+  /** Each start needs a new injector, because draining closes all its connections after a delay. */
   readonly injector: ReturnType<Server['createConnectionInjector']>;
 }
 
 export class Apid {
   private listener: Listener | undefined;
   private readonly sockets = new Set<TLSSocket>();
-  /** By the client's `address:port`. Reading a certificate costs more than answering a call. */
+  /** Cached by the client's `address:port`, because reading a certificate costs more than answering a call. */
   private readonly certificates = new Map<string, PeerCertificate>();
 
   constructor(
@@ -60,12 +60,12 @@ export class Apid {
     this.listener = { tls, injector };
   }
 
-  /** New keys for new connections; those that are open stay. */
+  /** Uses the new keys for new connections. Open ones are unaffected. */
   renew(keys: ProxyKeys): void {
     this.listener?.tls.setSecureContext(secureContext(keys));
   }
 
-  /** Graceful: calls that are being answered get their answer first, for a moment. */
+  /** A graceful close briefly waits for calls in progress. */
   async close(how: 'graceful' | 'kill'): Promise<void> {
     const { listener } = this;
     this.listener = undefined;
@@ -88,7 +88,6 @@ export class Apid {
     injector.destroy();
   }
 
-  /** Closes permanently. */
   async dispose(): Promise<void> {
     await this.close('kill');
     this.server.forceShutdown();

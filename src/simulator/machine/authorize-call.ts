@@ -1,4 +1,4 @@
-/** Who may call what: the roles in the client certificate's organizations, or what maintenance mode allows. */
+/** Authorizes a call by the roles in the client certificate, or by what maintenance mode allows. */
 import { status, type Metadata } from '@grpc/grpc-js';
 import type { PeerCertificate } from 'node:tls';
 import { TalosError, unimplemented } from './talos-error';
@@ -7,7 +7,7 @@ const READERS = ['os:admin', 'os:operator', 'os:reader'];
 const OPERATORS = ['os:admin', 'os:operator'];
 const BACKUP = [...READERS, 'os:etcd:backup'];
 
-/** What is not listed needs os:admin. */
+/** Methods that are not listed need os:admin. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   Version: READERS,
   Hostname: READERS,
@@ -31,7 +31,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   Shutdown: OPERATORS,
 };
 
-/** In maintenance mode up to 1.12 nothing else exists. */
+/** The only methods of maintenance mode up to Talos 1.12. */
 const OLD_MAINTENANCE = ['ApplyConfiguration', 'Get', 'List'];
 
 /** A caller in the SideroLink tunnel is an administrator. */

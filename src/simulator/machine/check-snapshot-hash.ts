@@ -1,4 +1,4 @@
-/** A snapshot ends with the SHA-256 of what comes before; etcd restores none that was changed or cut. */
+/** Verifies the SHA-256 at the end of a snapshot. etcd refuses a modified or truncated one. */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { open, stat } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** cosi.resource.State of one machine: Get and List. Nobody may write. */
+/** A machine's read-only cosi.resource.State service: Get and List. */
 import { status, type Server } from '@grpc/grpc-js';
 import { stringify } from 'yaml';
 import { StateService, type Resource, type StateServer } from '../../generated/proto/talos/cosi/state';

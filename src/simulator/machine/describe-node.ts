@@ -1,4 +1,3 @@
-/** Translates between a machine and its Kubernetes Node. */
 import type { NodeConfig } from '../config/node-config';
 import { fieldAt, type KubeObject } from '../kubernetes/kube-object';
 import { isNodeReady, type SimulatedNode } from '../kubernetes/node-objects';
@@ -35,7 +34,7 @@ export const nodeStateOf = (node: KubeObject): NodeState => ({
   annotations: node.metadata.annotations ?? {},
 });
 
-/** `value:Effect`, or only `Effect`. */
+/** A taint's text is `value:Effect` or `Effect`. */
 function taint(key: string, text: string): { key: string; value?: string; effect: string } {
   const at = text.lastIndexOf(':');
   return at < 0 ? { key, effect: text } : { key, value: text.slice(0, at), effect: text.slice(at + 1) };

@@ -18,7 +18,7 @@ const disksOf = ({ disks, diskBytes }: MachineRecord): readonly MachineDisk[] =>
     { name: 'vdb', size: 10e9, transport: 'virtio' },
   ];
 
-/** Records from before disks could be chosen name none. */
+/** Older machine records have no system disk; they used `vda`. */
 export const systemDiskOf = (record: MachineRecord): string | undefined =>
   record.installedVersion === undefined ? undefined : (record.systemDisk ?? 'vda');
 

@@ -1,4 +1,4 @@
-/** The calls about etcd: control planes only. */
+/** The Talos API's etcd calls, which only control planes serve. */
 import { status } from '@grpc/grpc-js';
 import {
   type EtcdStatusResponse,

@@ -80,7 +80,7 @@ export class EtcdService {
     );
   }
 
-  /** As etcd: without its hash a snapshot is refused, and so is one that was changed. */
+  /** Like etcd, refuses a snapshot with a missing or wrong hash. */
   async recover(skipHashCheck: boolean): Promise<void> {
     if (!existsSync(this.snapshotFile)) {
       throw failedPrecondition('no snapshot was uploaded');
@@ -99,7 +99,7 @@ export class EtcdService {
     return this.member;
   }
 
-  /** Leaves for good: the data is deleted. The service would join again at the next boot. */
+  /** Leaves the etcd cluster and deletes the data. The service would join again at the next boot. */
   async leave(): Promise<void> {
     const member = this.requireMember();
     await this.removeItself(member);
@@ -124,7 +124,7 @@ export class EtcdService {
         await member.remove(member.memberId);
         return;
       } catch (error) {
-        // An etcd that has removed itself ends, and may do so before it has answered.
+        // A member that has removed itself stops, possibly before it responds.
         const refusal = error instanceof EtcdMembershipError ? error : undefined;
         if (refusal?.problem === 'unavailable' && refusal.message.endsWith('server stopped')) {
           return;

@@ -1,5 +1,3 @@
-/** Faults that can be injected into a machine. */
-
 export const FAULT_KINDS = [
   'unreachable',
   'hang',

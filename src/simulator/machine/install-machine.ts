@@ -1,4 +1,4 @@
-/** The first config of a machine in maintenance mode. */
+/** Applies the first config to a machine in maintenance mode. */
 import { versionOfImage, type NodeConfig } from '../config/node-config';
 import { reserveMemory } from './choose-backend';
 import { findInstallDisk } from './disks';

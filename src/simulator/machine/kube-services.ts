@@ -19,7 +19,7 @@ import { TalosError } from './talos-error';
 export class KubeServices {
   /** Unknown until the cluster's etcd is up. */
   backend: KubeBackend | undefined;
-  /** What the config asks for. The kubelet follows later. */
+  /** The static pods that the config asks for. The kubelet applies them later. */
   wantedPods: readonly StaticPodSpec[] = [];
   kubeletHealthy = true;
   /** When the kubelet last became healthy. */
@@ -81,7 +81,7 @@ export class KubeServices {
     });
   }
 
-  /** When the kubelet refuses it, Talos keeps the statuses that it read last. */
+  /** If the kubelet refuses Talos's request, Talos keeps the statuses that it read last. */
   staticPods(): StaticPodState[] {
     if (Date.now() < this.statusesFrom) {
       this.lastStatuses = [];
@@ -117,7 +117,6 @@ export class KubeServices {
     return this.pods.get(name)?.output ?? [];
   }
 
-  /** Renders the current bootstrap manifests. */
   manifests(): Manifests {
     return this.backend?.manifests(this.config) ?? {};
   }

@@ -1,4 +1,4 @@
-/** machine.ImageService and machine.LifecycleService, which came with Talos 1.13: each does one thing and leaves the rest to the caller. */
+/** machine.ImageService and machine.LifecycleService (Talos 1.13): pull, install and reboot are separate calls. */
 import type { Server } from '@grpc/grpc-js';
 import {
   ImageServiceService,

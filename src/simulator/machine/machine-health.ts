@@ -6,7 +6,7 @@ export interface ServiceReport {
   readonly state: 'Running' | 'Preparing' | 'Waiting' | 'Finished' | 'Failed';
   readonly healthy: boolean;
   readonly message: string;
-  /** When its health changed last. */
+  /** When the service's health last changed. */
   readonly since?: Date;
 }
 

@@ -21,7 +21,7 @@ export interface MachineRecord {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
-  /** Absent: the default disks. */
+  /** If absent, the machine has the default disks. */
   readonly disks?: readonly MachineDisk[];
   /** The disk that Talos was installed to. */
   systemDisk?: string;
@@ -40,7 +40,7 @@ export interface MachineRecord {
   /** The system that the next boot will start. */
   written?: { readonly version: string; readonly schematic: string };
   power: 'on' | 'off';
-  /** No operating system left on the disk: it does not come back. */
+  /** The OS was wiped from the disk, so the machine cannot boot. */
   diskWiped: boolean;
   /** The META partition, by key. */
   meta?: Readonly<Record<number, string>>;

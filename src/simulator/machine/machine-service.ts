@@ -1,4 +1,3 @@
-/** machine.MachineService of one machine. */
 import { randomUUID } from 'node:crypto';
 import { status, type Server } from '@grpc/grpc-js';
 import { ContainerDriver } from '../../generated/proto/talos/common/common';
@@ -69,7 +68,7 @@ const line = (text: string): { metadata: undefined; bytes: Buffer } => ({
   bytes: Buffer.from(`${text}\n`),
 });
 
-/** The one file that this product reads. */
+/** Serves only the boot ID, the one file that Quorate reads. */
 function readFile(machine: Machine, path: string): Buffer {
   if (path !== '/proc/sys/kernel/random/boot_id') {
     throw new TalosError(status.NOT_FOUND, `stat ${path}: no such file or directory`);
@@ -134,7 +133,7 @@ function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number])
     lastChange: report.since,
   };
   const { since: ts, message: msg, state } = report;
-  const events = ts === undefined ? [] : [{ msg, state, ts }]; // talosctl crashes without a list
+  const events = ts === undefined ? [] : [{ msg, state, ts }]; // talosctl crashes without an event list
   return { id: report.id, state: report.state, events: { events }, health };
 }
 

@@ -1,4 +1,3 @@
-/** The simulator's services that a machine uses. */
 import type { DiscoveryClients } from '../discovery/discovery-clients';
 import type { EtcdEngine } from '../etcd/etcd-engine';
 import type { NodeConfig } from '../config/node-config';

@@ -5,7 +5,7 @@ import type { ProxyKeys } from './apid';
 import { clusterTopic, type Machine } from './machine-world';
 import { requestCertificate } from '../link/trustd-client';
 
-/** Waits, on a worker, until a control plane of its cluster is up. */
+/** On a worker, waits until a control plane of its cluster is up. */
 export async function obtainProxyKeys(
   machine: Machine,
   config: NodeConfig,

@@ -1,7 +1,7 @@
-/** Wakes what waits for something in a cluster to change, so that nothing here needs to poll. */
+/** Notifies waiters of changes in a cluster, so that they need not poll. */
 import { EventEmitter, once } from 'node:events';
 
-/** In case a change comes from outside (another process, real etcd) and is not announced here. */
+/** Fallback poll, for unannounced changes from another process or real etcd. */
 const FALLBACK_MS = 5_000;
 
 export class Notifier {

@@ -102,7 +102,7 @@ export class RealBackend implements KubeBackend {
   }
 
   private async startController(program: string, request: ContainerRequest): Promise<Container> {
-    // Without an API server it would only crash, and take CPU time from the one that is starting.
+    // Without an API server the component would only crash, and take CPU time from the one that is starting.
     while (this.apiServers().length === 0) {
       await pause(PROBE_MS, request.signal);
     }

@@ -1,4 +1,4 @@
-/** Reset: what is wiped decides whether the machine comes back as a node, in maintenance mode, or not at all. */
+/** Reset. Depending on what is wiped, the machine returns as a node, in maintenance mode, or not at all. */
 import { status } from '@grpc/grpc-js';
 import semver from 'semver';
 import { rmSync } from 'node:fs';

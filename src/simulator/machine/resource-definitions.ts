@@ -1,4 +1,4 @@
-/** What `talosctl get` reads first: which resources there are, under which names, and what to print of them. */
+/** The resource definitions that `talosctl get` reads first: types, aliases and print columns. */
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import type { Machine } from './machine-world';
 
@@ -51,9 +51,9 @@ export interface ResourceView {
 export interface ResourceType {
   readonly namespace: string;
   readonly sensitive?: boolean;
-  /** The first Talos minor that has it. */
+  /** The first Talos minor with this resource type. */
   readonly since?: number;
-  /** What `talosctl get` prints of its spec: titles, and where each is as a JSONPath. */
+  /** The columns of `talosctl get`: a JSONPath into the spec for each title. */
   readonly columns?: Readonly<Record<string, string>>;
   readonly view: (machine: Machine) => Promise<ResourceView[]>;
 }

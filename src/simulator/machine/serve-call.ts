@@ -1,4 +1,4 @@
-/** Around every call: faults, authorization, and errors as gRPC statuses. */
+/** Wraps every call with fault injection, authorization and gRPC error mapping. */
 import {
   status,
   type sendUnaryData,

@@ -25,7 +25,7 @@ export class SimulatedBackend implements KubeBackend {
 
   async startContainer({ name, config, output }: ContainerRequest): Promise<Container> {
     const gates = extraArgs(config.cluster, name)['feature-gates']?.join() ?? '';
-    // There is no list of real gates here: this prefix stands for every unknown one.
+    // The simulator has no list of feature gates: the prefix `NoSuch` stands for any unknown one.
     const unknown = /(?:^|[,:\s])(NoSuch\w*)/.exec(gates)?.[1];
     if (unknown !== undefined) {
       throw new Error(`unrecognized feature gate: ${unknown}`);

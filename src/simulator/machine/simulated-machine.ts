@@ -1,4 +1,4 @@
-/** One simulated machine: from maintenance mode over installation to a node, and back. */
+/** One simulated machine: maintenance mode, installation, running as a node, and reset. */
 import { Server } from '@grpc/grpc-js';
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
@@ -35,7 +35,7 @@ export class SimulatedMachine implements Machine {
   fault: Fault = NO_FAULT;
   /** Changes on every boot. */
   bootId = randomUUID();
-  /** The config it runs on; absent in maintenance mode. */
+  /** The active config; absent in maintenance mode. */
   config: NodeConfig | undefined;
   etcd: EtcdService | undefined;
   kube: KubeServices | undefined;
@@ -44,7 +44,7 @@ export class SimulatedMachine implements Machine {
   bootBlocker: BootBlocker | undefined;
   /** Pulled images. A LifecycleService upgrade needs its image here. */
   readonly images = new Set<string>();
-  /** A transition that takes the machine down is under way: it accepts no other. */
+  /** The machine is going down, and accepts no other transition. */
   leaving = false;
   private listenerStarted = false;
   readonly apid: Apid;
@@ -67,7 +67,7 @@ export class SimulatedMachine implements Machine {
     this.apid = new Apid(record.ports.talos, server);
   }
 
-  /** Ends when the machine goes down. */
+  /** Aborted when the machine goes down. */
   get alive(): AbortSignal {
     return this.life.signal;
   }
@@ -76,7 +76,7 @@ export class SimulatedMachine implements Machine {
     return this.record.installedVersion ?? this.record.talosVersion;
   }
 
-  /** '' when no Image Factory made the image that it runs. */
+  /** Empty if the running image is not from an Image Factory. */
   get schematicId(): string {
     return this.record.installedSchematic ?? this.record.schematicId;
   }
@@ -93,7 +93,7 @@ export class SimulatedMachine implements Machine {
     return this.fault.kind === 'unreachable';
   }
 
-  /** Its own cluster sees it even when the outside does not. */
+  /** Cluster peers still reach the machine during an `unreachable` fault. */
   get isReachableByPeers(): boolean {
     return (
       this.record.power === 'on' &&
@@ -208,12 +208,11 @@ export class SimulatedMachine implements Machine {
   /** The simulator is stopping, so nothing restarts. */
   disposed = false;
 
-  /** First config: installs what is not on the disk yet, and reboots into it. */
+  /** Installs Talos with the first config, if it is not on the disk yet, and reboots. */
   install(config: NodeConfig): void {
     installMachine(this, config);
   }
 
-  /** Whether the change needs a reboot. */
   wantsReboot(next: NodeConfig): boolean {
     return this.config === undefined || needsReboot(this.config.text, next.text);
   }
@@ -239,7 +238,7 @@ export class SimulatedMachine implements Machine {
     this.world.notifier.notify(clusterTopic(next));
   }
 
-  /** The call is answered at once; the parts restart when they get to it. */
+  /** Returns at once; the Kubernetes components restart later. */
   changeKubernetes(change: (kube: KubeServices, signal: AbortSignal) => Promise<void>): void {
     const { signal } = this.life;
     this.work = this.work

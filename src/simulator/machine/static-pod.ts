@@ -22,7 +22,7 @@ export interface StaticPodState {
   readonly status: JsonObject;
 }
 
-/** As the container runtime writes it, and Talos returns it. */
+/** Formats a log line as the container runtime writes it and Talos returns it. */
 function criLine(text: string): string {
   const ms = performance.timeOrigin + performance.now();
   const micros = String(Math.floor((ms % 1) * 1000)).padStart(3, '0');

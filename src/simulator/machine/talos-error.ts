@@ -1,4 +1,4 @@
-/** A call that the machine refuses, with its gRPC status and Talos's own words. */
+/** A refused call, with its gRPC status and Talos's error message. */
 import { status } from '@grpc/grpc-js';
 
 export class TalosError extends Error {

@@ -1,4 +1,4 @@
-/** Certificates that a Talos node makes for itself: throw-away ones in maintenance, later ones from the cluster's CA. */
+/** A Talos node's certificates: self-signed in maintenance mode, and later from the cluster's CA. */
 import 'reflect-metadata'; // @peculiar/x509 needs it before its own import
 import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
@@ -70,7 +70,7 @@ export async function apidCertificate(
   return { certPem: certificate.toString('pem'), keyPem: await exportKey(keys.privateKey) };
 }
 
-/** What a worker sends to trustd. */
+/** Creates the CSR that a worker sends to trustd. */
 export async function apidCertificateRequest(
   commonName: string,
   names: readonly string[],
@@ -110,7 +110,7 @@ async function exportKey(key: webcrypto.CryptoKey): Promise<string> {
 
 type Algorithm = { name: string; hash?: string; namedCurve?: string };
 
-/** Talos makes Ed25519 CAs; it accepts others since 1.10.3. */
+/** Talos generates Ed25519 CAs, and accepts other key types since 1.10.3. */
 async function importKey(pem: string): Promise<{ key: webcrypto.CryptoKey; algorithm: Algorithm }> {
   const parsed = createPrivateKey(relabel(pem));
   const der = parsed.export({ format: 'der', type: 'pkcs8' });
