@@ -7,7 +7,7 @@ x509.cryptoProvider.set(webcrypto);
 const KEY = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const SIGNATURE = { name: 'ECDSA', hash: 'SHA-256' } as const;
 
-/** Certificates without a gap of at least this are renewed at the same moment that they are issued. */
+/** The minimum delay before a renewal, so that a short-lived certificate causes no busy loop. */
 const SHORTEST_RENEWAL_MS = 500;
 
 export interface AgentIdentity {
