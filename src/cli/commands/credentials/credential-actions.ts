@@ -13,7 +13,7 @@ export interface CredentialFlags extends SessionFlags {
 }
 
 const LONGEST = '24h';
-/** The shortest credential lifetime that the server allows. */
+/** The shortest lifetime that the server allows, for a certificate that `--exec` discards. */
 const UNUSED_SECONDS = 60;
 
 const FILES = {
