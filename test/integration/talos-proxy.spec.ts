@@ -43,6 +43,17 @@ describe('the Talos API proxy', () => {
     }
   });
 
+  test('finds a machine by the hostname and Node name that a patch gave it', async () => {
+    await world.api.sql.query('UPDATE machines SET history = $2 WHERE id = $1', [
+      world.ids['worker-2'],
+      { hostname: 'storage-1', nodeName: 'storage-1.example.org' },
+    ]);
+    const client = world.client(await world.talosconfig('acme', 'operator'));
+    for (const node of ['storage-1', 'storage-1.example.org', 'worker-2']) {
+      expect(await versions({ node }, client)).toEqual(['v-of-worker-2']);
+    }
+  });
+
   test('leads to a machine that took its config though the answer was lost, and to none without one', async () => {
     const call = async (contact: string) => {
       await world.api.sql.query(

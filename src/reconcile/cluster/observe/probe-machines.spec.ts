@@ -1,5 +1,9 @@
+import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import { remember } from '../../../domain/machine/machine-history';
+import { planRemediation } from '../../../domain/planner/remediation/plan-remediation';
+import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/remediation/unhealthy-machines';
 import type { ClusterRows } from '../cluster-rows';
-import { probeMachines } from './probe-machines';
+import { probeMachines, type ProbeTerms } from './probe-machines';
 
 const NOW = new Date('2026-01-01T00:00:00Z');
 
@@ -44,4 +48,35 @@ test('members that were asked at different moments of a change are asked once mo
     ['a', 3],
     ['b', 3],
   ]);
+});
+
+test.each([
+  ['spared while its Node is Ready', true, { steps: [], refused: [{ reason: 'NodeStillReady' }] }],
+  ['replaced once its Node is NotReady', false, { steps: [{ type: 'Remediate', target: 'w' }] }],
+])('an unreachable worker whose hostname comes from a patch is %s', async (_, isNodeReady, plan) => {
+  const now = later(UNHEALTHY_LIMIT_MS);
+  const names = { hostname: 'storage-1', nodeName: 'storage-1' };
+  const running = { contact: 'configured', stage: 'running', ready: true, ...names } as const;
+  const history = { ...remember({ history: {} }, running, 'worker', T0), unhealthySince: T0 };
+  const cluster = aCluster(1)
+    .at(now)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready', { history: { healthyAt: T0, memberId: 'a' } })
+    .set({ id: 'workers', name: 'workers', role: 'worker', sourceKind: 'class', replicas: 1 })
+    .machine('w', 'down', { setId: 'workers', history, factsAt: later(UNHEALTHY_LIMIT_MS - 60_000) });
+  const rows = { ...cluster.build(), operations: [] } as unknown as ClusterRows;
+  const tools = {
+    talos: { probe: () => Promise.resolve({ contact: 'unreachable' }) },
+    nodes: {
+      isReady: (_via: unknown, name: string) =>
+        Promise.resolve(name === 'storage-1' ? isNodeReady : undefined),
+    },
+  } as unknown as Parameters<typeof probeMachines>[0];
+
+  const seen = await probeMachines(tools, rows, { now: () => now, secrets: {} as ProbeTerms['secrets'] });
+
+  for (const { machineId, facts, history: remembered, at } of seen) {
+    cluster.marked(machineId, { facts, history: remembered, factsAt: at });
+  }
+  expect(planRemediation(cluster.build())).toMatchObject(plan);
 });
