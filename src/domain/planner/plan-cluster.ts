@@ -76,7 +76,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
   const conditions = clusterConditions(snapshot);
   const state = stateOf(snapshot, conditions);
   const complete = state === 'Ready' && steps.length === 0 && isConverged(snapshot, conditions);
-  // A machine that halted an upgrade may still come back.
+  // Not idle while an upgrade is halted: the failed machine may still recover.
   const isIdle =
     complete && !hasHalted(conditions) && waiting.length === 0 && isTrue(conditions, 'DiscoveryClean');
   return {

@@ -1,4 +1,4 @@
-/** The age of a cluster's newest backup, its conditions, and the actions that it permits. */
+/** Backup age, and the conditions and rules that depend on it. */
 import {
   coversLoss,
   evaluateBackupAge,
@@ -25,8 +25,8 @@ function ageOf({ now, cluster }: ClusterSnapshot): BackupAge {
 export const hasFreshBackup = (snapshot: ClusterSnapshot): boolean => coversLoss(ageOf(snapshot));
 
 /**
- * The backup for an automatic rebuild of a one-machine control plane. For a machine that no longer exists, the newest
- * one. For a stopped machine, only one that was fresh when the machine became unreachable.
+ * Chooses the backup for an automatic rebuild of a one-machine control plane: the newest. If the machine is only
+ * stopped, that backup must have been fresh when the machine became unreachable.
  */
 export function rebuildSource(
   snapshot: ClusterSnapshot,
@@ -44,7 +44,7 @@ const REASONS: Readonly<
   Missed: ['False', 'BackupMissed'],
 };
 
-/** Empty when backups are off. These conditions do not affect Ready. */
+/** Backup conditions do not affect Ready, and are omitted when backups are off. */
 export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const standing = evaluateBackupAge(ageOf(snapshot));
   if (standing === 'Off' || snapshot.cluster.bootstrappedAt === undefined) {
@@ -62,7 +62,6 @@ export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   ];
 }
 
-/** Empty until a restore drill has run. */
 function drillConditions({ cluster: { backup } }: ClusterSnapshot): ConditionDraft[] {
   const { drill } = backup ?? {};
   if (drill === undefined) {

@@ -5,10 +5,10 @@ import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasFreshBackup } from './backup-conditions';
 
-/** A requested backup that has not appeared by then is requested again. */
+/** A backup request with no result after this time is repeated. */
 const ASK_AGAIN_MS = 10 * 60_000;
 
-/** A backup that is not essential gets this long from its request. */
+/** How long to wait for an optional backup. */
 const ATTEMPT_MS = 3 * 60_000;
 /** When many clusters are deleted at once, their final backups queue behind one another. */
 const DELETION_LIMIT_MS = 60 * 60_000;
@@ -49,7 +49,7 @@ function hasTimedOut({ cluster, now }: ClusterSnapshot, since: Date): boolean {
   return askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() >= ATTEMPT_MS;
 }
 
-/** Only a backup taken after `since` counts. */
+/** Waits for a backup taken after `since`. */
 export function awaitBackup(
   { cluster, now }: ClusterSnapshot,
   occasion: BackupOccasion,

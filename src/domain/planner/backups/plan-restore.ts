@@ -11,13 +11,13 @@ import { hasConfig } from '../observe/machine-health';
 import { stayingMachines } from '../observe/observe-departures';
 import { nodeNameOf } from '../../machine/reported-names';
 
-/** `by` of a restore that remediation started. */
+/** The actor recorded for a restore that remediation started. */
 export const REBUILD_ACTOR = 'platform';
 
 /** If a machine is still up this long after its reset, the call is considered lost. */
 const RESET_AGAIN_MS = 5 * 60_000;
 
-/** Has the highest priority: other plans for the old etcd no longer apply. */
+/** Starting a restore has top priority: it makes all plans for the old etcd obsolete. */
 export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decision {
   const { restore, name } = cluster;
   if (restore === undefined || restore.begunAt !== undefined) {
@@ -66,7 +66,7 @@ export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonl
       );
 }
 
-/** Wipes the control-plane machines that stay. The others are already being removed. */
+/** Wipes the control-plane machines that are not already being removed. */
 export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
   const { cluster, now } = snapshot;
   const { restore, bootstrappedAt } = cluster;

@@ -26,7 +26,7 @@ export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryVi
   ];
 }
 
-/** Work that was in progress at backup time, whose outcome is unknown. */
+/** Lists operations that were in progress when the platform backup was taken. */
 function intentions({ cluster, requests, machines }: ClusterSnapshot): string[] {
   const there = new Set(machines.filter((m) => !m.gone).map((m) => m.requestId));
   return [

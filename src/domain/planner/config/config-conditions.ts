@@ -13,7 +13,7 @@ import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrad
 import { awaitsUpgrade, observeRollout } from '../observe/observe-talos-versions';
 import type { ConditionReason } from '../../shared/condition-names';
 
-/** Reasons of a rollout that waits for a corrected template, or for a request to retry. */
+/** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];
 
 type Cause = Pick<ConditionDraft, 'reason' | 'message'>;
@@ -76,7 +76,7 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   };
 }
 
-/** A machine that waits for a Talos upgrade is reported by TalosUpToDate. */
+/** Excludes machines waiting for a Talos upgrade: TalosUpToDate reports those. */
 function applying(snapshot: ClusterSnapshot): Cause | undefined {
   const isDue = (m: MachineView): boolean =>
     m.configAppliedAt !== undefined &&

@@ -1,4 +1,4 @@
-/** Where each machine stands with the config that it should have. */
+/** Compares each machine's applied config with its desired config. */
 import { oncePer } from '../../shared/once-per';
 import {
   livingMachines,
@@ -11,12 +11,12 @@ import { awaitsUpgrade } from '../observe/observe-talos-versions';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;
-/** A rejected config is sent again after this time, in case the machine has changed. A different one is sent at once. */
+/** Retry delay for a rejected config, in case the machine has changed. A different config is sent at once. */
 export const REJECTED_RETRY_MS = 10 * 60_000;
-/** Fewer failed installations are retried at once. From this many on, the config counts as rejected. */
+/** After this many failed installations, the config counts as rejected. */
 export const INSTALL_ATTEMPTS = 3;
 
-/** The rejection of the desired config. That of an older config no longer matters. */
+/** The machine's rejection of its desired config. Rejections of older configs are ignored. */
 export function currentRejection({
   configRejection,
   configHash,
@@ -29,7 +29,7 @@ export function currentRejection({
   return needsReboot === true || failedInstalls < INSTALL_ATTEMPTS ? undefined : configRejection;
 }
 
-/** Someone has asked for another attempt since the rejection. */
+/** A user requested a retry after the config was rejected. */
 export const isRetried = (
   { at, needsReboot }: ConfigRejection,
   { upgradeRetriedAt }: Pick<ClusterView, 'upgradeRetriedAt'>,
@@ -65,7 +65,7 @@ export const haltedRollouts = oncePer(
     ),
 );
 
-/** A lock holds back changes, but not the first config. */
+/** A machine lock blocks config changes, but not the first config. */
 export const isHeldByLock = ({
   locked,
   configAppliedAt,
@@ -73,13 +73,12 @@ export const isHeldByLock = ({
   desiredConfigHash,
 }: MachineView): boolean => locked && configAppliedAt !== undefined && configHash !== desiredConfigHash;
 
-/** The desired config needs a reboot, for which the machine waits. */
 export const waitsForReboot = ({ configRejection, configHash, desiredConfigHash }: MachineView): boolean =>
   configRejection?.needsReboot === true &&
   configRejection.hash === desiredConfigHash &&
   configHash !== desiredConfigHash;
 
-/** It is installing, or has just accepted a config and has not been wiped since. */
+/** The machine is installing, or has just accepted a config and has not been wiped since. */
 export const isSettling = (
   { now }: ClusterSnapshot,
   { configAppliedAt, resetSentAt, facts }: MachineView,

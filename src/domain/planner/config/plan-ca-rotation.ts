@@ -30,7 +30,7 @@ const RESTART_RETRY_MS = 5_000;
 const graceText = (until: Date): string =>
   `the new CAs start signing at ${saidAt(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
 
-/** Machines that have not finished the phase. Departing machines count, because they must trust us until wiped. */
+/** Machines that have not finished the rotation phase. Departing machines count: we must reach them to wipe them. */
 function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
   const living = new Set(livingMachines(snapshot));
   return snapshot.machines
@@ -76,8 +76,8 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
 }
 
 /**
- * Talos publishes only the signing CA to pods, so a restart helps only once the control plane signs with the new one.
- * It does not wait for workers: their readiness may depend on these very pods.
+ * Restarts kube-system workloads once the control plane signs with the new CA, because Talos gives pods only the
+ * signing CA. Does not wait for workers, whose readiness may depend on these pods.
  */
 function planWorkloadRestart(snapshot: ClusterSnapshot): Contribution | undefined {
   const { name, caRotation } = snapshot.cluster;
@@ -100,7 +100,6 @@ function planWorkloadRestart(snapshot: ClusterSnapshot): Contribution | undefine
   return { steps: [step('RestartSystemWorkloads', name, because, { viaMachineId: via.id })], waiting: [] };
 }
 
-/** The condition is present only during a rotation. */
 export function caRotationConditions(snapshot: ClusterSnapshot): readonly ConditionDraft[] {
   const { caRotation } = snapshot.cluster;
   if (caRotation === undefined) {

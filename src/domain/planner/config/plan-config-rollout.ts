@@ -49,7 +49,7 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
   };
 }
 
-/** Only when the patches are all that differs between the failed config and the one that was put back. One set at a time. */
+/** Reverts one set to its last good patches, if only the patches differ between the failed and the restored config. */
 function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const machine = [...haltedRollouts(snapshot).values()].find(
     (m) => m.goodConfigHash !== undefined && m.goodConfigHash === m.configHash,
@@ -102,7 +102,7 @@ function planControlPlane(
   return joinContributions([first, ...queued]);
 }
 
-/** Its API server is already down or restarting, so a new config disrupts nothing more and may fix it. */
+/** The machine's API server is already down or restarting, so a new config adds no disruption and may fix it. */
 const isDisrupted = ({ facts, kubernetes: { sent }, configChange }: MachineView): boolean =>
   facts?.kubernetesReady !== true ||
   configChange !== undefined ||
@@ -120,7 +120,8 @@ function planWorkers(
   }
   const able = awaitsNewIssuers(snapshot, all) ? [] : candidates(snapshot, outdated);
   const changing = livingMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
-  // A config that cuts a machine off cannot be rolled back. Its replacement must come up before a healthy machine is risked.
+  // A config that makes a machine unreachable cannot be rolled back, so no healthy machine gets it during a
+  // replacement.
   const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
   const fresh = able.filter((m) => m.configChange === undefined && !(isRepairing && isMachineReady(m)));
   const next = new Set([
@@ -139,13 +140,13 @@ const awaitsNewIssuers = (snapshot: ClusterSnapshot, outdated: readonly MachineV
     (m) => m.role === 'control-plane' && (outdated.includes(m) || m.configChange !== undefined),
   );
 
-/** Unhealthy machines first. In a halted set only the machine that halted it tries again. */
+/** Machines to update, unhealthy first. In a halted set, only the machine that caused the halt is retried. */
 const candidates = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): MachineView[] =>
   outdated
     .filter((m) => (haltedRollouts(snapshot).get(m.setId) ?? m) === m && maySend(snapshot, m))
     .sort((a, b) => Number(isMachineReady(a)) - Number(isMachineReady(b)) || byHostname(a, b));
 
-/** Overlapping changes cannot be told apart, so a second one waits unless the first is lost or clearly failing. */
+/** While a config change is unverified, only resend it, or supersede it if the machine stays unhealthy. */
 function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { configChange: change, desiredConfigHash } = machine;
   if (change === undefined) {

@@ -25,9 +25,9 @@ import { awaitsUpgrade } from '../observe/observe-talos-versions';
 import { installStep, whyNotInstall } from '../provision/plan-install';
 import { isUnfenced } from '../backups/plan-restore';
 
-/** A boot that has not started the machine's main service after this time is taken to be stuck. */
+/** A machine counts as stuck if its main service has not started after booting this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;
-/** Longer than an install or a reboot takes. */
+/** Upper bound on the duration of an install or reboot. */
 const RESTART_MS = 15 * 60_000;
 
 export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
@@ -100,7 +100,7 @@ function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     : { steps: [], waiting: waitingFor(snapshot, machine) };
 }
 
-/** It runs no etcd, or as a worker no kubelet, so a reboot disrupts nothing. */
+/** The machine is stuck booting without etcd (or, on a worker, the kubelet), so a reboot disrupts nothing. */
 export function isStuckBooting({ now }: ClusterSnapshot, { facts, history, role }: MachineView): boolean {
   const { unhealthySince = now, returnedAt = unhealthySince } = history;
   return (

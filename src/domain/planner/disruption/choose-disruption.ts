@@ -7,7 +7,7 @@ import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { Refusal } from '../model/plan';
 
 export interface DisruptionRow {
-  /** A stable CamelCase name, shown as `by` in the refusals of waiting planners. */
+  /** The planner's stable CamelCase name, reported as the blocker of other planners. */
   readonly name: string;
   readonly decide: (snapshot: ClusterSnapshot) => Decision;
 }

@@ -78,7 +78,7 @@ export const unhealthyFirst =
   (a: MachineView, b: MachineView): number =>
     Number(isRemediable(snapshot, b)) - Number(isRemediable(snapshot, a));
 
-/** Gives every reconcile the same machine order. */
+/** Sorts by hostname, so that every reconcile uses the same order. */
 export const byHostname = (a: MachineView, b: MachineView): number => (a.hostname < b.hostname ? -1 : 1);
 
 export const leaderLast = (a: MachineView, b: MachineView): number =>

@@ -11,14 +11,14 @@ import { upgradeHoldOf } from '../upgrades/hold-upgrades';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
 import { haltedRollouts, waitsForReboot } from '../config/config-status';
 
-/** After this, the machine goes down with its remaining pods. */
+/** Drain timeout. The machine then goes down with its remaining pods. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
 /** Delay between eviction attempts. A disruption budget recovers when other pods become ready. */
 export const DRAIN_RETRY_MS = 5_000;
 /** How long a drain waits for an available API server. */
 export const NO_API_LIMIT_MS = 60_000;
 
-/** Undefined when the machine needs no more draining. `since` is when it was first due to go down. */
+/** Plans a drain; undefined once it is done. `since` is when the machine was first due to go down. */
 export function drainFirst(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -102,7 +102,7 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   );
 }
 
-/** False after an upgrade halts, so that the machine is uncordoned. */
+/** False after an upgrade halts, so that a drained machine is uncordoned. */
 function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { behind, failed } = observeRollout(snapshot);
   return failed.length === 0 && behind.includes(machine);

@@ -23,7 +23,7 @@ export function withholdPlan(plan: ClusterPlan, { by, at, reason }: Hold): Clust
   };
 }
 
-/** Tenants read the message, so it omits the operator's name. A plan without steps is unchanged. */
+/** Holds a plan's steps during a freeze. Tenants read the message, so it omits the operator's name. */
 export function freezePlan(plan: ClusterPlan, { at, reason }: Hold): ClusterPlan {
   const since = at.toISOString();
   return plan.steps.length === 0

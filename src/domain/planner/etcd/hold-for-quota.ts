@@ -1,4 +1,4 @@
-/** Holds a resize whose tier has less quota than etcd's data needs: its first member would make etcd read-only. */
+/** Blocks a resize to a tier whose quota is smaller than etcd's data: etcd would become read-only. */
 import { etcdQuotaOf } from '../../tiers/size-tiers';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';

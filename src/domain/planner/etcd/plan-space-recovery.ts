@@ -20,7 +20,7 @@ import {
   waitForEtcd,
 } from './upkeep-round';
 
-/** With less room than this, the alarm would return at once. */
+/** If etcd still fills this share of its quota, the NOSPACE alarm would return at once. */
 const FULL_SHARE = 0.95;
 const RETRY_MS = { done: 60_000, full: 15 * 60_000 } as const;
 const BECAUSE = 'etcd reached its quota and rejects writes';

@@ -1,4 +1,4 @@
-/** The parts that NOSPACE recovery and routine defragmentation share. */
+/** Helpers shared by etcd NOSPACE recovery and routine defragmentation. */
 import { leaderLast } from '../disruption/disruption-safety';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
@@ -8,9 +8,9 @@ import { type ServingMember, servingMembers } from '../observe/observe-etcd-spac
 
 /** An unconfirmed defragmentation blocks other disruptions at most this long. */
 const DEFRAGMENT_LIMIT_MS = 10 * 60_000;
-/** A call whose response was lost has reached etcd by then, so a member that answers later has finished. */
+/** Maximum time for a call to reach etcd. A member that answers a later probe has finished defragmenting. */
 const DELIVERY_MS = 60_000;
-/** A round that was interrupted for this long is dropped, because its backup and compaction are outdated. */
+/** A maintenance round idle for this long is dropped, because its backup and compaction are outdated. */
 const ABANDON_AFTER_MS = 60 * 60_000;
 
 export function openRound(
@@ -27,7 +27,7 @@ export const ageMs = ({ updatedAt }: EtcdUpkeep, now: Date): number => now.getTi
 
 export const waitForEtcd = (message: string): Decision => ({ steps: [], waiting: [{ on: 'etcd', message }] });
 
-/** Waits until the result of the round's latest action is visible. Undefined once it is. */
+/** Waits until probes show the result of the latest maintenance action; then returns undefined. */
 export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision | undefined {
   const members = servingMembers(snapshot);
   const probedAfter = ({ factsAt }: MachineView, ms: number): boolean =>
@@ -40,7 +40,7 @@ export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decis
   return members.every((m) => probedAfter(m, 0)) ? undefined : waitForEtcd('checking the etcd members');
 }
 
-/** Followers first, so that the leader blocks only once. */
+/** Defragments followers first and the leader last. */
 export const nextMember = (members: readonly ServingMember[], round: EtcdUpkeep): ServingMember | undefined =>
   members.filter(({ etcd }) => !round.attempted.includes(etcd.memberId)).sort(leaderLast)[0];
 

@@ -27,7 +27,7 @@ function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }:
   return bootstrappedAt !== undefined && !isSame;
 }
 
-/** False while the upgrade is paused or aborted. */
+/** Bootstrap manifests are not updated while the upgrade is paused or aborted. */
 export const awaitsManifests = (snapshot: ClusterSnapshot): boolean =>
   areOld(snapshot) && upgradeHoldOf(snapshot) === undefined;
 
@@ -56,7 +56,7 @@ export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution 
   };
 }
 
-/** The config must be current too, because Talos renders the manifests from it. */
+/** The machine config must be current too, because Talos renders the bootstrap manifests from it. */
 function isUpToDate(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { kubernetes, facts, configHash, desiredConfigHash } = machine;
   const { talosVersion, kubernetesVersion } = snapshot.cluster.spec;
@@ -71,7 +71,7 @@ function isUpToDate(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   );
 }
 
-/** Does not affect Ready: the old objects keep running. */
+/** Outdated bootstrap manifests keep running, so they do not affect Ready. */
 export function bootstrapManifestConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const { bootstrappedAt, bootstrapManifests: made, spec } = snapshot.cluster;
   const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft[] => [

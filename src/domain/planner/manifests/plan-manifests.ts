@@ -29,7 +29,10 @@ function pauseOf({ failure }: ManifestView): number {
   return Math.min(longest, Math.max(MANIFEST_RETRY_MS, at.getTime() - since.getTime()));
 }
 
-/** An API server without konnectivity overwrites the endpoints, and one with it still needs the agents. */
+/**
+ * Konnectivity manifests wait for the control plane: an API server without konnectivity overwrites the Service
+ * endpoints, and one with it still needs the agents.
+ */
 function awaitsControlPlane(snapshot: ClusterSnapshot, { name, need }: ManifestView): boolean {
   return (
     ((name === ENDPOINTS_MANIFEST && need !== 'nothing') ||
@@ -68,7 +71,6 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
   };
 }
 
-/** Empty for a template without manifests. */
 export function manifestConditions({ manifests }: ClusterSnapshot): ConditionDraft[] {
   const type = 'ManifestsApplied';
   const failing = manifests.filter(isFailing);

@@ -5,10 +5,10 @@ import type { ClusterSnapshot, MachineView, MembershipChange } from '../model/cl
 import { isLeader } from '../observe/machine-health';
 import type { Refusal } from '../model/plan';
 
-/** A change that the member list does not show by then is considered lost and planned again. */
+/** A membership change that etcd does not show within this time is considered lost and planned again. */
 export const CHANGE_LIMIT_MS = 60_000;
 
-/** The change that was sent but is not confirmed. With no member list, it stays pending until its time limit. */
+/** The membership change that was sent but not confirmed. Without a member list, it is pending until it times out. */
 export function pendingChange(
   { cluster, now }: ClusterSnapshot,
   membership: Membership,

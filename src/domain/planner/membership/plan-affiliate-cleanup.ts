@@ -34,7 +34,7 @@ export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {
   return { steps: [step('DeleteAffiliates', cluster.name, because, { affiliateIds })], waiting: [] };
 }
 
-/** Blocks nothing, because stale records expire within 30 minutes. */
+/** This condition blocks nothing: stale discovery records expire within 30 minutes. */
 export function discoveryCondition({ cluster: { discovery } }: ClusterSnapshot): ConditionDraft {
   const draft = (
     status: ConditionDraft['status'],

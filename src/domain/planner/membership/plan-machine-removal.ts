@@ -98,7 +98,7 @@ function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequ
 
 type Candidate = Departure & { readonly memberId: string; readonly verdict: Verdict };
 
-/** Picks a departure that keeps quorum: a dead member may have to go before a healthy one. */
+/** Picks the next member to remove without losing quorum. A dead member may have to go before a healthy one. */
 function nextToLeave(
   snapshot: ClusterSnapshot,
   membership: Membership,

@@ -13,7 +13,7 @@ import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membershi
 import { knownMemberId, observeMembership } from '../observe/observe-membership';
 import { CONFIG_SETTLE_MS } from '../config/config-status';
 
-/** A member is a stray only after having been seen without a machine for this long. */
+/** How long an etcd member must be seen without a machine to count as a stray. */
 export const STRAY_AFTER_MS = 60_000;
 /** Until this age, an unstarted member may belong to a machine that is joining. */
 export const UNSTARTED_AFTER_MS = 5 * 60_000;
@@ -36,7 +36,7 @@ export function planMembershipRepair(snapshot: ClusterSnapshot): Decision {
     : { ...removal(snapshot, membership, first), followUps };
 }
 
-/** Unstarted members come first: they cannot vote, and they block other changes. */
+/** Lists stray members, unstarted ones first: those cannot vote, and they block other changes. */
 function straysOf(
   snapshot: ClusterSnapshot,
   membership: Extract<Membership, { known: true }>,
@@ -117,7 +117,7 @@ const withoutMember = (
     (m) => m.role === 'control-plane' && hasConfig(m) && !members.some(({ id }) => id === knownMemberId(m)),
   );
 
-/** An unreachable machine might own a named member under another hostname. Unstarted members have timed out. */
+/** Finds an unreachable machine that might own this member under another hostname. Not for unstarted members. */
 const unaccounted = ({ name }: EtcdMember, memberless: readonly MachineView[]): MachineView | undefined =>
   name === ''
     ? undefined

@@ -105,7 +105,7 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
   );
 }
 
-/** `unready` lists the replacement machines that are not ready yet. */
+/** Removes surplus machines, non-members first. `unready` lists replacements that are not ready yet. */
 function give(
   snapshot: ClusterSnapshot,
   membership: Membership,
@@ -114,7 +114,7 @@ function give(
   unready: readonly string[],
 ): Decision {
   const { bootstrappedAt, bootstrapMachineId } = snapshot.cluster;
-  // The pinned machine holds all of etcd once it is bootstrapped, which may happen in this reconcile.
+  // The bootstrap machine counts as an etcd member, because this reconcile may bootstrap it.
   const isInEtcd = ({ machine }: Surplus): boolean =>
     machine !== undefined &&
     hasConfig(machine) &&
@@ -148,7 +148,7 @@ function give(
       };
 }
 
-/** Undefined if the machine is not an etcd member. */
+/** Checks quorum for the removal. Undefined if the machine is not an etcd member. */
 function checkRemoval(
   { now }: ClusterSnapshot,
   membership: Membership,

@@ -22,7 +22,6 @@ function rank(request: MachineRequestView, machine: MachineView | undefined): nu
   return machine.facts.ready === true ? 4 : 3;
 }
 
-/** A comparator that sorts the first request to drop first. */
 export function scaleDownOrder(
   snapshot: ClusterSnapshot,
 ): (a: MachineRequestView, b: MachineRequestView) => number {

@@ -1,11 +1,10 @@
 import type { Hold } from '../../shared/hold';
 
 export interface CaRotationView extends Hold {
-  /** Phases left of `ROTATION_PHASES`; absent before the start. */
+  /** How many `ROTATION_PHASES` remain. Absent until the rotation starts. */
   readonly turnsLeft?: number;
   /** End of the grace period, in which users can fetch kubeconfigs that trust both CAs. */
   readonly issueAfter?: Date;
-  /** Absent until the first attempt. */
   readonly restart?: WorkloadRestart;
 }
 
@@ -13,7 +12,7 @@ export interface CaRotationView extends Hold {
 export interface WorkloadRestart {
   readonly since: Date;
   readonly triedAt: Date;
-  /** Succeeded, or was given up. */
+  /** The restart succeeded or was abandoned. */
   readonly done: boolean;
   readonly failure?: string;
 }

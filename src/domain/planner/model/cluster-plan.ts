@@ -37,13 +37,12 @@ export interface MachineProjection {
   readonly kubernetesVersion?: string;
   /** Describes the machine's problem; empty if there is none. */
   readonly message: string;
-  /** The checks behind the machine's health. */
   readonly conditions: readonly ConditionDraft[];
 }
 
 export interface ClusterPlan extends Plan<ClusterStep> {
   readonly state: ClusterState;
-  /** All requested work that is possible is done, except for what a user holds. */
+  /** All requested work is done, except for work that is blocked or held by a user. */
   readonly complete: boolean;
   readonly progress: readonly ProgressStage[];
   readonly machines: readonly MachineProjection[];
@@ -73,7 +72,7 @@ export interface StuckObject {
   readonly waitsFor: string;
   readonly since: Date;
   readonly message: string;
-  /** The suggested fix, including any data loss it causes. */
+  /** The suggested fix for the stuck object, including any data loss. */
   readonly action: string;
   /** Deletion can be forced without waiting for the provider. */
   readonly forceable: boolean;

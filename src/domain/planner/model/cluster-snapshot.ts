@@ -1,4 +1,4 @@
-/** The planner's input: one cluster and everything in it, at one moment, as plain data. */
+/** The planner's input: a point-in-time view of one cluster, as plain data. */
 import type { CaRotationView } from './ca-rotation-view';
 import type { ManifestView } from './manifest-view';
 import type { ClusterSpec } from '../../cluster/cluster-spec';
@@ -26,9 +26,9 @@ export interface ClusterView {
   /** When the deletion began to remove machines. A pause or the final backup can delay that. */
   readonly teardownStartedAt?: Date;
   readonly bootstrapMachineId?: string;
-  /** Written before the bootstrap call, so the pinned machine may or may not have received it. */
+  /** Recorded before the Bootstrap call, so the machine may not have received it. */
   readonly bootstrapSentAt?: Date;
-  /** The boot in which the pinned machine accepted that call. Absent until it has answered. */
+  /** Boot ID of the machine when it accepted the Bootstrap call. */
   readonly bootstrapBootId?: string;
   readonly bootstrappedAt?: Date;
   readonly hasSecrets: boolean;
@@ -37,7 +37,7 @@ export interface ClusterView {
   readonly unprotectedUpgrade: boolean;
   /** When a user last retried the upgrade. Earlier failures are ignored. */
   readonly upgradeRetriedAt?: Date;
-  /** No steps run until the cluster is resumed. */
+  /** While the cluster is paused, no steps run. */
   readonly pause?: Hold;
   /** An operator froze the whole installation. */
   readonly freeze?: Hold;
@@ -52,14 +52,13 @@ export interface ClusterView {
   readonly strays: readonly StrayMember[];
   /** The latest check of the cluster's discovery records. */
   readonly discovery?: DiscoveryCheck;
-  /** Absent until the first backup attempt, since the installation may have no backup store. */
+  /** Backup status. Absent until the first attempt, as the installation may have no backup store. */
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
   readonly etcdUpkeep?: EtcdUpkeep;
   /** Set from a platform restore until an operator releases the cluster. */
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
-  /** Absent when the manifests' versions are unknown. */
   readonly bootstrapManifests?: BootstrapManifests;
   readonly healthChecks?: HealthCheckRound | undefined;
 }
@@ -67,15 +66,14 @@ export interface ClusterView {
 export interface BackupView {
   /** The newest verified backup. */
   readonly newest?: { readonly id: string; readonly takenAt: Date };
-  /** Consecutive failures since the newest backup. */
+  /** Failed attempts since the newest backup. */
   readonly failures: number;
-  /** A backup newer than this was requested. */
+  /** When a backup was requested. Only a newer backup satisfies the request. */
   readonly askedAt?: Date;
   /** The latest restore drill, and the number of consecutive failed drills. */
   readonly drill?: { readonly at: Date; readonly failures: number };
 }
 
-/** An etcd restore that is requested or running. */
 export interface RestoreView extends Hold {
   readonly backupId: string;
   /** The cluster that the backup was taken from. */
@@ -86,9 +84,9 @@ export interface RestoreView extends Hold {
   readonly begunAt?: Date;
   /** Hostnames of the old control plane, whose Nodes are still in the backup. */
   readonly formerNodes: readonly string[];
-  /** The request of the lost machine in an automatic rebuild. It is fenced before the restore begins. */
+  /** In an automatic rebuild, the lost machine's request. That machine is fenced before the restore begins. */
   readonly replaces?: string;
-  /** The automatic rebuild that this restore took over from, as stored. It resumes if this one is refused. */
+  /** The automatic rebuild that this restore replaced. It resumes if this restore is refused. */
   readonly superseded?: object;
 }
 
@@ -106,7 +104,7 @@ export interface BootstrapManifests {
 
 export interface DiscoveryCheck {
   readonly lookedAt: Date;
-  /** Records that belong to no machine. A failed check keeps the previous list. */
+  /** Discovery records that belong to no machine. A failed check keeps the previous list. */
   readonly stale: readonly StaleAffiliate[];
   /** Why the discovery service could not be queried. */
   readonly failure?: string;
@@ -117,7 +115,7 @@ export interface StaleAffiliate {
   readonly since: Date;
 }
 
-/** No further machine is upgraded or rebooted into a config; the one in flight finishes. */
+/** A paused or aborted upgrade: the current machine finishes, and no other is upgraded or rebooted. */
 export interface UpgradeHold extends Hold {
   /** A pause applies to any target version; an abort only to the versions below. */
   readonly kind: 'paused' | 'aborted';
@@ -151,10 +149,10 @@ export interface MachineSetView {
   readonly replicas: number;
   /** The set was removed from the template, and is deleted with its last machine. */
   readonly retired: boolean;
-  /** Absent for named machines, and when the class or the alias it names does not exist (any more). */
+  /** Absent if the set lists its machines by ID, or its machine class or provider alias does not exist. */
   readonly supply?: SetSupply;
   readonly requestSet?: RequestSetView;
-  /** Why it uses its last good patches, not the template's. */
+  /** The config rejection that reverted this set to its last good patches. */
   readonly revert?: ConfigRejection;
   /** How many of the set's machines may upgrade at once. */
   readonly upgradeParallelism: number;
@@ -164,7 +162,7 @@ export interface MachineSetView {
   readonly schematicId?: string;
   /** The set's image is not available from the Image Factory yet. */
   readonly awaitsImage?: true;
-  /** sourceKind `machines`: the ids that the template names. */
+  /** The machine IDs that the template lists, if `sourceKind` is `machines`. */
   readonly wantedMachineIds: readonly string[];
 }
 
@@ -198,9 +196,8 @@ export interface MachineRequestView {
   readonly machineId?: string;
   readonly deprovisionRequestedAt?: Date;
   readonly gateOpenedAt?: Date;
-  /** Its provider refuses to destroy the machine while it may be running. */
+  /** The provider must not destroy the machine while it may be running. */
   readonly onlyIfStopped?: true;
-  /** The health of the request's provider. */
   readonly providerHealth?: ProviderHealth;
   /** A user forced deletion without waiting for the offline provider. */
   readonly endForced?: Hold;
@@ -219,7 +216,7 @@ export interface MachineView extends Presence {
   readonly requestId?: string;
   /** Set only by providers that have failure domains. */
   readonly failureDomain?: string;
-  /** It no longer exists; see `isGone`. */
+  /** The machine no longer exists; see `isGone`. */
   readonly gone: boolean;
   readonly facts?: MachineFacts;
   readonly factsAt?: Date;
@@ -230,7 +227,7 @@ export interface MachineView extends Presence {
   readonly configSent?: true;
   /** Hash of the inputs of the desired config. */
   readonly desiredConfigHash: string;
-  /** After a rollback: the same with the last good patches. */
+  /** After a rollback: the desired config's hash, computed with the last good patches. */
   readonly goodConfigHash?: string;
   /** The image that the template asks for. If absent, the machine keeps its current image. */
   readonly wantedSchematic?: string;
@@ -249,9 +246,9 @@ export interface MachineView extends Presence {
   readonly kubernetes: MachineKubernetes;
   readonly firstSeenAt: Date;
   readonly repair?: Repair;
-  /** An open circuit breaker covers it. */
+  /** An open circuit breaker pauses this machine's remediation. */
   readonly remediationPaused?: true;
-  /** It is reached through SideroLink. */
+  /** The machine is connected through SideroLink. */
   readonly linked?: true;
   readonly removal?: Removal;
   readonly drain?: Drain;
@@ -279,7 +276,6 @@ export interface MachineKubernetes {
 }
 
 export interface PulledImages {
-  /** Without the `v` prefix. */
   readonly version: string;
   readonly at: Date;
   /** Why the images could not be pulled. */
@@ -290,10 +286,9 @@ export interface PulledImages {
 
 export interface SentComponent {
   readonly component: KubernetesComponent;
-  /** The target version, without the `v` prefix. */
   readonly target: string;
   readonly sentAt: Date;
-  /** When the old kubelet became healthy, to tell it from the new one. Absent if it does not restart. */
+  /** When the old kubelet process became healthy, which identifies it. Absent if the kubelet is not restarted. */
   readonly replaces?: string;
   readonly failure?: ComponentFailure;
 }
@@ -302,7 +297,7 @@ export type ComponentFailure = 'ComponentTimedOut' | 'ComponentRefused';
 
 /** Recorded milestones of a control-plane machine's removal. The rest is derived from observation. */
 export interface Removal {
-  /** Set for named machines only. Other machines use the time their request was dropped. */
+  /** When removal was requested. Only for machines listed by ID; others use their request's deprovision time. */
   readonly requestedAt?: Date;
   /** When the machine was first told to leave etcd. After a timeout, a peer removes it. */
   readonly leaveAskedAt?: Date;
@@ -313,7 +308,6 @@ export interface Removal {
 /** A Talos upgrade or config reboot in progress. Written before the call, and removed when the machine is back. */
 export interface SentUpgrade {
   readonly kind: 'upgrade' | 'config';
-  /** The target version, without the `v` prefix. */
   readonly target: string;
   readonly sentAt: Date;
   /** The target image, if the template names one. */
@@ -331,9 +325,9 @@ export interface ConfigRejection {
   readonly at: Date;
   /** The config is valid, but waits for a scheduled reboot. */
   readonly needsReboot?: true;
-  /** It accepted the config, became unhealthy, and was given its previous one. */
+  /** The machine became unhealthy with this config and was rolled back. */
   readonly rolledBack?: true;
-  /** How often it has returned to maintenance mode after accepting this config. */
+  /** How often the machine returned to maintenance mode after accepting this config. */
   readonly failedInstalls?: number;
 }
 
@@ -345,7 +339,7 @@ export interface RemediationView {
   readonly requestId: string;
   readonly hostname: string;
   readonly replacementRequestId?: string;
-  /** Counts consecutive replacements for the same slot, from 1. */
+  /** The number of consecutive replacements of this machine, from 1. */
   readonly attempt: number;
   readonly startedAt: Date;
   readonly endedAt?: Date;
@@ -362,14 +356,14 @@ export interface WantedMachineView {
 export interface ClusterSnapshot {
   readonly now: Date;
   readonly cluster: ClusterView;
-  /** In the spec's order: the control plane first. */
+  /** Machine sets in spec order, control plane first. */
   readonly sets: readonly MachineSetView[];
   readonly requests: readonly MachineRequestView[];
   readonly machines: readonly MachineView[];
   readonly wanted: readonly WantedMachineView[];
   readonly unregistered: readonly UnregisteredSchematic[];
   readonly manifests: readonly ManifestView[];
-  /** Oldest first. Includes finished replacements while they count toward the retry limit. */
+  /** Remediations, oldest first. Finished ones are included while they count toward the retry limit. */
   readonly remediations: readonly RemediationView[];
   /** During deletion: the discovery records were removed, or the attempt timed out. */
   readonly affiliatesCleaned: boolean;

@@ -20,7 +20,7 @@ export type ClusterStep =
         readonly setId: string;
         readonly requestSetId: string;
         readonly replicas: number;
-        /** Applies to new machine requests only. */
+        /** The machine shape for new requests; existing ones keep theirs. */
         readonly shape: MachineShape;
       }
     >
@@ -38,9 +38,9 @@ export type ClusterStep =
       }
     >
   | Of<'EndConfigChange', { readonly machineId: string }>
-  /** `component`: the one whose log may name the cause. */
+  /** `component` is the Kubernetes component whose log may show the cause. */
   | Of<'RollBackConfig', { readonly machineId: string; readonly component?: string }>
-  /** The set falls back to its last good patches. */
+  /** Reverts a machine set to its last good patches. */
   | Of<'RevertPatches', { readonly setId: string }>
   /** The machine is back in maintenance mode after accepting a config, for the `count`th time. */
   | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
@@ -53,7 +53,7 @@ export type ClusterStep =
   /** Clears the recorded state of the old etcd. */
   | Of<'BeginRestore'>
   | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>
-  /** Records how many phases the rotation has. */
+  /** Starts a CA rotation and records its number of phases. */
   | Of<'BeginCaRotation'>
   /** Runs the next phase of `rotateCas`. */
   | Of<'TurnAuthorities'>
@@ -76,12 +76,12 @@ export type ClusterStep =
   /** Discards etcd's history before the current revision. */
   | Of<'CompactEtcd', { readonly machineId: string }>
   | Of<'DefragmentEtcd', { readonly machineId: string; readonly memberId: string }>
-  /** Also ends the round. */
+  /** Clears the NOSPACE alarm and ends the maintenance round. */
   | Of<'DisarmEtcdAlarm', { readonly machineId: string }>
   | Of<'EndEtcdUpkeep', { readonly outcome: NonNullable<EtcdUpkeep['outcome']> }>
   | Of<'CheckPower', { readonly requestId: string }>
   | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction }>
-  /** The lost machine is back before its provider destroyed it. */
+  /** Cancels a rebuild because the lost machine returned before it was destroyed. */
   | Of<'CancelRebuild'>
   /** Drops an unhealthy machine and requests a replacement, in one transaction. */
   | Of<
@@ -95,7 +95,7 @@ export type ClusterStep =
         readonly arithmetic: Readonly<Record<string, unknown>>;
         /** Set when the machine was the only etcd member: its replacement restores this backup. */
         readonly restoreFrom?: { readonly id: string; readonly takenAt: Date };
-        /** Someone asked for this rebuild, so it goes on even if the machine returns. */
+        /** A user requested this rebuild, so it continues even if the machine returns. */
         readonly isRequested?: true;
       }
     >
@@ -190,7 +190,7 @@ export type ClusterStepType = ClusterStep['type'];
 export const REMEDIATION_OUTCOMES = ['Replaced', 'Failed', 'Dropped'] as const;
 export type RemediationOutcome = (typeof REMEDIATION_OUTCOMES)[number];
 
-/** Why the provider may destroy a machine; kept with the request. */
+/** Reasons that allow the provider to destroy a machine. Stored with the request. */
 export const GATE_REASONS = [
   'NeverProvisioned',
   'NeverConfigured',
@@ -204,7 +204,7 @@ type Fields<T extends ClusterStepType> = Omit<Extract<ClusterStep, { type: T }>,
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
-/** A step that calls Talos outlasts the deadlines of its calls, so that none is still running when the lease is released. */
+/** Step deadlines. Each exceeds the deadlines of its Talos calls, so that no call outlives the lease. */
 const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   CreateSecrets: 60 * SECOND,
   AssignGatewayPort: 30 * SECOND,
@@ -224,7 +224,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   Recover: 30 * MINUTE,
   RecordBootstrapped: 10 * SECOND,
   AskForBackup: 10 * SECOND,
-  // Reads and verifies the whole backup first.
+  // This step first reads and verifies the whole backup.
   BeginRestore: 30 * MINUTE,
   EndRestore: 60 * SECOND,
   BeginCaRotation: 10 * SECOND,
@@ -234,7 +234,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RequestDeprovision: 10 * SECOND,
   MarkRemoval: 10 * SECOND,
   MarkStrays: 10 * SECOND,
-  // Transfers leadership before leaving.
+  // Includes the transfer of etcd leadership.
   LeaveEtcd: 5 * MINUTE,
   RemoveMember: 2 * MINUTE,
   RecordLeft: 10 * SECOND,
@@ -255,7 +255,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RestartKubelet: 4 * MINUTE,
   RemoveTraces: 30 * SECOND,
   ResetMachine: 2 * MINUTE,
-  // The machine pulls the image before it answers.
+  // The machine pulls the installer image before it answers.
   UpgradeTalos: 15 * MINUTE,
   RebootIntoConfig: 5 * MINUTE,
   EndUpgrade: 10 * SECOND,
@@ -268,10 +268,10 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   ForgetRequest: 10 * SECOND,
   ReleaseMachine: 10 * SECOND,
   ForgetMachineSet: 10 * SECOND,
-  // Makes one API call per object.
+  // A manifest needs one API call per object.
   ApplyManifest: 60 * SECOND,
   RemoveManifest: 60 * SECOND,
-  // About thirty objects, with a few API calls each.
+  // The bootstrap manifests have about thirty objects, with a few API calls each.
   SyncBootstrapManifests: 3 * MINUTE,
   LookAtAffiliates: 30 * SECOND,
   DeleteAffiliates: 30 * SECOND,

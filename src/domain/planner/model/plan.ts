@@ -3,9 +3,9 @@ import type { ConditionDraft } from '../../shared/condition';
 
 /** One action on one target. A planner extends it with what the action needs; `execute` decides nothing. */
 export interface Step {
-  /** A stable CamelCase name, such as `ApplyConfig`. */
+  /** The step's stable CamelCase name, such as `ApplyConfig`. */
   readonly type: string;
-  /** The object acted on, by a name that is safe to show the tenant. */
+  /** The name of the object acted on. Must be safe to show to the tenant. */
   readonly target: string;
   /** Why the step is needed, for `cluster explain`. */
   readonly because: string;
@@ -25,7 +25,7 @@ export interface Refusal {
   readonly arithmetic?: Readonly<Record<string, unknown>>;
 }
 
-/** Answers "why does my cluster do (not do) this?" without reading a log. */
+/** The output of `cluster explain`: what happens next, what waits and what is refused. */
 export interface Explain {
   readonly summary: string;
   readonly next: readonly Pick<Step, 'type' | 'target' | 'because'>[];
@@ -34,15 +34,15 @@ export interface Explain {
 }
 
 export interface Plan<S extends Step = Step> {
-  /** In execution order. */
+  /** The steps, in execution order. */
   readonly steps: readonly S[];
   readonly conditions: readonly ConditionDraft[];
   readonly state: string;
   readonly explain: Explain;
   /** Delay until the next reconcile. If undefined, only a change or the periodic resync triggers one. */
   readonly requeueAfterMs: number | undefined;
-  /** The delay may back off to this while reconciles find nothing new. If absent, there is no backoff. */
+  /** Upper limit of the requeue delay, which backs off while nothing changes. Absent means no backoff. */
   readonly longestWaitMs?: number;
-  /** How long cheap health probes may replace full reconciles. If absent, they may not. */
+  /** How long cheap health probes may replace full reconciles. Absent means never. */
   readonly watchedForMs?: number;
 }

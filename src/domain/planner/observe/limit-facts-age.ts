@@ -5,7 +5,7 @@
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import type { MachineView } from '../model/cluster-snapshot';
 
-/** Short, because the next machine waits for the one that reboots. */
+/** A rebooting machine is probed often, because the next machine waits for it. */
 const REBOOTING_MS = 50;
 const MOVING_MS = 500;
 const STEADY_MS = 5_000;
@@ -24,7 +24,6 @@ interface Terms {
   readonly isSettled: boolean;
 }
 
-/** Returns the maximum age in milliseconds. */
 export function limitFactsAge(machine: Known, { role, isSettled }: Terms): number {
   // Verify the provider's report against the machine at once.
   if (machine.unlisted === true && machine.history.silentSince === undefined) {
@@ -44,7 +43,7 @@ export function limitFactsAge(machine: Known, { role, isSettled }: Terms): numbe
   return role === 'worker' ? STEADY_MS : MOVING_MS;
 }
 
-/** The machine is healthy and has no recent change that could break it. */
+/** The machine is healthy and was not changed recently. */
 function isSteady({ facts, ...machine }: Known, role: MachineView['role']): boolean {
   const isTouched = [
     machine.kubernetes?.sent,

@@ -1,4 +1,4 @@
-/** Decides what becomes of an unverified config change: wait for it, accept it, or roll it back. */
+/** Decides whether to wait for, accept or roll back an unverified config change. */
 import {
   findChangeProblem,
   NO_EVIDENCE_WAIT_MS,
@@ -13,11 +13,11 @@ import { isUpgrading } from './observe-talos-versions';
 export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
 
 export interface ChangeVerdict extends ChangeProblem {
-  /** `stalled`: it cannot be decided now, and must not hold up repairs. */
+  /** `stalled`: the change cannot be verified now, and must not block repairs. */
   readonly outcome: 'pending' | 'stalled' | 'over' | 'roll-back';
 }
 
-/** Undefined: the machine has no unverified change. */
+/** Returns undefined if the machine has no unverified config change. */
 export function observeConfigChange(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -67,7 +67,7 @@ function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigC
   return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };
 }
 
-/** Time spent rebooting, or without a control plane, does not count. For an old change the clock restarts only briefly. */
+/** The verification timeout restarts after a reboot or control-plane outage. An old change gets a shorter timeout. */
 function isOverdue(
   { now, cluster }: ClusterSnapshot,
   { history }: MachineView,
@@ -94,7 +94,7 @@ export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView)
     (m) => m.role === 'control-plane' && m !== except && m.facts?.kubernetesReady !== true,
   );
 
-/** The change is still being watched or undone. Remediation and other disruptions wait for it. */
+/** The config change is being verified or rolled back. Remediation and other disruptions wait for it. */
 export function isChangeInFlight(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const outcome = observeConfigChange(snapshot, machine)?.outcome;
   return outcome !== undefined && outcome !== 'stalled';

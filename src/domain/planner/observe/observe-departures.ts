@@ -12,14 +12,14 @@ import {
 
 export interface Departure {
   readonly machine: MachineView;
-  /** Absent for named machines. */
+  /** Absent for machines that the template lists by ID. */
   readonly request?: MachineRequestView;
   readonly requestedAt: Date;
   /** Only the provider's deprovisioning remains. */
   readonly handedOver: boolean;
 }
 
-/** Departures, oldest request first. */
+/** Control-plane machines being removed, oldest request first. */
 export const observeDepartures = oncePer((snapshot: ClusterSnapshot): readonly Departure[] => {
   const requests = new Map(snapshot.requests.map((r) => [r.id, r]));
   return snapshot.machines
@@ -39,8 +39,8 @@ export const observeDepartures = oncePer((snapshot: ClusterSnapshot): readonly D
 });
 
 /**
- * The departure would break quorum while another voter is down. It waits, but must not block that voter's repair, or
- * the two would deadlock.
+ * The removal would break quorum while another voter is down. It must not block that voter's repair, or the two would
+ * deadlock.
  */
 export function isStuck(snapshot: ClusterSnapshot, membership: Membership, { machine }: Departure): boolean {
   const member = memberOf(membership, machine.id);
@@ -62,7 +62,7 @@ const makesRoom = (snapshot: ClusterSnapshot, membership: Membership, { machine 
   machine.removal?.leftAt !== undefined &&
   machine.facts?.contact === 'unreachable';
 
-/** A departure that still blocks other disruptions. */
+/** A machine removal that still blocks other disruptions. */
 export function departureUnderWay(snapshot: ClusterSnapshot, membership: Membership): Departure | undefined {
   return observeDepartures(snapshot).find(
     (d) => !d.handedOver && !isStuck(snapshot, membership, d) && !makesRoom(snapshot, membership, d),

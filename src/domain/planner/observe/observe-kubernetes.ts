@@ -18,7 +18,7 @@ export interface KubernetesRollout {
   readonly open: readonly OpenComponent[];
   /** Machines with a component upgrade whose outcome is not known yet. */
   readonly inFlight: readonly MachineView[];
-  /** Any failed machine halts the upgrade. */
+  /** Machines whose component upgrade failed. Any of them halts the upgrade. */
   readonly failed: readonly MachineView[];
   /** Machines with a component newer than the target, which is not downgraded. */
   readonly ahead: readonly MachineView[];

@@ -50,7 +50,6 @@ function reportersOf<M extends Reporter>(machines: readonly M[]): readonly M[] {
   return led.length > 0 ? led : reporting;
 }
 
-/** The etcd member ID that the machine reported most recently. */
 export const knownMemberId = (machine: MachineView): string | undefined =>
   etcdOf(machine)?.memberId ?? machine.history.memberId;
 

@@ -1,7 +1,7 @@
 /**
- * Bootstraps etcd once, on one machine. The machine is pinned in the database before the call, so that no crash leads
- * to a second one. The pin moves only when no machine shows an etcd member, and the pinned machine is destroyed, or
- * is gone and was never called: if it returned, it could start a second etcd.
+ * Bootstraps etcd once, on one machine. That machine is recorded (pinned) before the call, so that a crash cannot
+ * bootstrap a second one. The pin moves only if no machine reports an etcd member and the pinned machine is destroyed,
+ * or is gone and was never called. Otherwise it could return and start a second etcd.
  */
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import {
@@ -15,12 +15,12 @@ import { unwipedMachines } from '../backups/plan-restore';
 import { whyKeepData } from '../remediation/last-copy';
 import { LOST_AFTER_MS } from '../remediation/quorum-loss';
 
-/** The shortest time between two calls. */
+/** Minimum time between two Bootstrap calls. */
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
 /** Bootstrapping from a snapshot takes longer. */
 const RECOVERY_SETTLE_MS = 5 * 60_000;
 
-/** Machine booted with our config and its etcd waits to be bootstrapped or to join. */
+/** The machine is configured, and its etcd waits to be bootstrapped or to join. */
 export function awaitsBootstrap({ facts }: MachineView): boolean {
   return (
     facts?.contact === 'configured' && facts.etcd === undefined && facts.services?.['etcd'] !== undefined
@@ -28,8 +28,8 @@ export function awaitsBootstrap({ facts }: MachineView): boolean {
 }
 
 /**
- * The bootstrap call has produced no etcd that a machine could leave: the pinned machine has long been unreachable and
- * holds no data to keep, no machine shows a member, and another one has found nothing to join.
+ * Bootstrap produced no etcd: the pinned machine has long been unreachable and holds no data, no machine reports a
+ * member, and another machine has found nothing to join.
  */
 export function isBootstrapAbandoned(snapshot: ClusterSnapshot): boolean {
   const { cluster, machines, now } = snapshot;
@@ -113,7 +113,7 @@ function isStarting({ now, cluster }: ClusterSnapshot, { facts }: MachineView): 
   );
 }
 
-/** Any machine would do. Choosing by hostname gives every reconcile the same result. */
+/** Pins the bootstrap machine. Choosing by hostname gives every reconcile the same result. */
 function pin(machines: readonly MachineView[], insteadOf: string | null): Contribution {
   const [first] = machines.filter(awaitsBootstrap).sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
   if (first === undefined) {

@@ -1,7 +1,4 @@
-/**
- * Supplies each machine set: one request per replica, or an allocation for each named machine. An oversized worker
- * set drops its least valuable requests first.
- */
+/** Supplies machines to each set: one request per replica, or one allocation per listed machine. */
 import { counted } from '../../shared/counted';
 import { scaleDownOrder } from '../membership/scale-down-order';
 import { step, type ClusterStep } from '../model/cluster-step';
@@ -108,7 +105,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
   return { steps: [...steps, ...planSurplus(snapshot, set, alive)], waiting: waitingForProvider(alive) };
 }
 
-/** Updates the replica count and shape. Both stay unchanged if the machine class was deleted. */
+/** Updates a request set's replica count and shape, unless the machine class was deleted. */
 function resize(
   { id: setId, name, replicas, supply }: MachineSetView,
   requestSet: NonNullable<MachineSetView['requestSet']>,

@@ -7,10 +7,10 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { ClusterStep } from '../model/cluster-step';
 import { LOST_AFTER_MS } from './quorum-loss';
 
-/** An older report of the provider is no evidence. */
+/** A provider's power report is ignored after this age. */
 export const EVIDENCE_MAX_AGE_MS = 3 * 60_000;
 
-/** Why the machine's data must be kept. Undefined: another member has the data, or it is lost already. */
+/** Why the machine's etcd data must be kept. Undefined if another member has it, or it is already lost. */
 export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   if (machine.destroyed === true || !holdsLastCopy(snapshot, machine)) {
     return undefined;
@@ -22,7 +22,7 @@ export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): st
       : 'its Talos API still responds';
   }
   const ageOf = (at: Date): number => snapshot.now.getTime() - at.getTime();
-  // Without power operations the inventory is the only evidence. It counts after a long outage, like a user's request.
+  // Without power operations, trust the provider's inventory or a user's request, but only after a long outage.
   const isAttested = replacementAsked !== undefined || (power === undefined && unlisted === true);
   if (isAttested && ageOf(history.silentSince) >= LOST_AFTER_MS) {
     return undefined;
@@ -37,13 +37,13 @@ export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): st
     : 'its provider has not confirmed that it is stopped';
 }
 
-/** It may have acknowledged writes, and no other voter that follows a leader answers. */
+/** The machine may hold acknowledged etcd writes, and no other voter with a leader is reachable. */
 export function holdsLastCopy({ cluster, machines }: ClusterSnapshot, machine: MachineView): boolean {
   const { id, role, history, removal, facts } = machine;
   const isFounder = id === cluster.bootstrapMachineId && cluster.bootstrapSentAt !== undefined;
   const hasData =
     cluster.bootstrappedAt === undefined
-      ? // A restored etcd serves existing clients before we have seen it start.
+      ? // A restored etcd may accept writes before a probe has seen it start.
         cluster.restore !== undefined && isFounder && facts?.contact === 'unreachable'
       : isFounder || history.memberId !== undefined || history.healthyAt !== undefined;
   return (
@@ -56,7 +56,7 @@ export function holdsLastCopy({ cluster, machines }: ClusterSnapshot, machine: M
   );
 }
 
-/** Applies the rule to a whole plan, whichever planner a step came from. */
+/** Drops steps that would discard the last copy of etcd's data, whichever planner made them. */
 export function withoutDataLoss(
   snapshot: ClusterSnapshot,
   steps: readonly ClusterStep[],

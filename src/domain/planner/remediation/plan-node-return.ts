@@ -6,11 +6,11 @@ import type { Contribution } from '../model/cluster-plan';
 import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 
-/** A restart that had no effect is repeated after this time. */
+/** Delay before an ineffective kubelet restart is repeated. */
 export const RESTART_RETRY_MS = 60_000;
-/** Time for a new kubelet process to register. It is shorter than the time after which a machine is replaced. */
+/** Time for a new kubelet to register. Must be shorter than the limit after which a machine is replaced. */
 export const REGISTRATION_GRACE_MS = 3 * 60_000;
-/** For a machine never seen with a Node, which may have lost one between two probes. Shorter than the startup limit. */
+/** Time to register for a machine never seen with a Node. Must be shorter than the startup limit. */
 export const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
 
 export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
@@ -19,7 +19,7 @@ export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
   const wasJustRestarted = ({ kubernetes: { kubeletRestartedAt: at } }: MachineView): boolean =>
     at !== undefined && snapshot.now.getTime() - at.getTime() < RESTART_RETRY_MS;
   const isControlPlane = ({ role }: MachineView): boolean => role === 'control-plane';
-  // One control-plane kubelet at a time.
+  // Restart one control-plane kubelet at a time.
   const next = missing.filter(isControlPlane).some(wasJustRestarted) ? undefined : lost.find(isControlPlane);
   const peer = snapshot.machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
   const steps = lost
@@ -39,7 +39,7 @@ const lacksOnlyNode = ({ facts }: MachineView): boolean =>
   facts.nodeReady === undefined &&
   facts.unmetConditions?.join() === 'nodeReady';
 
-/** Talos stops the service and then starts it. If the call is cancelled in between, the kubelet stays stopped. */
+/** Talos restarts the kubelet by stopping and starting it. A call cancelled in between leaves it stopped. */
 const wasLeftStopped = ({ facts, kubernetes }: MachineView): boolean =>
   kubernetes.kubeletRestartedAt !== undefined &&
   facts?.stage === 'running' &&

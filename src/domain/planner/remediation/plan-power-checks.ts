@@ -1,12 +1,12 @@
-/** Asks the provider about machines that answer on neither API. */
+/** Asks the provider for the power state of machines whose Talos and Kubernetes APIs are unreachable. */
 import { POWER_REQUEST_TTL_MS } from '../../provider/power';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 
-/** A shorter silence is usually a reboot. */
+/** A machine unreachable for less than this is usually rebooting. */
 export const BRIEF_SILENCE_MS = 2 * 60_000;
-/** Long enough not to displace an operation that still waits for an agent. */
+/** Interval between power checks. Long enough not to overwrite a power operation that still waits for an agent. */
 const CHECK_PERIOD_MS = 2 * POWER_REQUEST_TTL_MS;
 
 export function planPowerChecks({ machines, now }: ClusterSnapshot): Contribution {

@@ -1,6 +1,6 @@
 /**
- * Repairs unhealthy machines, and replaces those that stay unhealthy. `replacement-rules.ts` says when a machine may be
- * replaced. A replacement that fails too is retried a few times, later each time, and then left to people.
+ * Repairs unhealthy machines, and replaces those that stay unhealthy if `replacement-rules.ts` allows it. Failed
+ * replacements are retried a few times with backoff, and then need manual action.
  */
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
@@ -82,7 +82,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
   };
 }
 
-/** Refuses a requested replacement at once, so that it cannot happen unexpectedly hours later. */
+/** Refuses a blocked replacement request at once, so that it cannot run unexpectedly hours later. */
 function answerTo(
   { now }: ClusterSnapshot,
   machine: MachineView,

@@ -1,4 +1,4 @@
-/** Escalates on an unhealthy machine before it is replaced: restart the kubelet, reboot, power-cycle. None of them loses data. */
+/** Repairs tried before a machine is replaced: restart the kubelet, reboot, power-cycle. None loses data. */
 import { confirmedPower } from '../../machine/machine-presence';
 import { REPAIR_ACTIONS, type Repair, type RepairAction } from '../../machine/repair';
 import { mayDisrupt } from '../../quorum/check-membership-change';
@@ -13,14 +13,14 @@ import { waitingFor } from '../upgrades/prepare-component';
 import type { HealthProblem } from './unhealthy-machines';
 
 const MINUTE = 60_000;
-/** How long each action gets to work before the next one. */
+/** How long to wait after each repair action before trying the next. */
 export const REPAIR_WAIT_MS: Readonly<Record<RepairAction, number>> = {
   RestartKubelet: 2 * MINUTE,
   Reboot: 5 * MINUTE,
   PowerCycle: 5 * MINUTE,
   PowerOn: 5 * MINUTE,
 };
-/** A machine that fails again within this time continues with the next action. */
+/** A machine that fails again within this time gets the next repair action, not the first. */
 export const RELAPSE_MS = 60 * MINUTE;
 
 const WORDS: Readonly<Record<RepairAction, string>> = {
@@ -30,13 +30,13 @@ const WORDS: Readonly<Record<RepairAction, string>> = {
   PowerOn: 'powering it on',
 };
 
-/** Reasons not to replace a machine that also mean: leave it alone. */
+/** Refusal reasons that block repairs as well as replacement. */
 const HANDS_OFF: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'NodeStillReady', 'RemediationPaused'];
-/** Reasons not to replace the only control-plane machine, for which a repair is all that is left. */
+/** Refusal reasons for replacing the only control-plane machine. It can still be repaired. */
 const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
 
 /**
- * The next action, or the wait for the last one. Undefined: nothing is left to try.
+ * Plans the next repair action or waits for the previous one. Undefined if none is left.
  * @param refusal why the machine may not be replaced now.
  */
 export function planRepair(
@@ -77,11 +77,11 @@ export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | unde
       !gone &&
       (repair?.action === 'Reboot' || repair?.action === 'PowerCycle') &&
       isUnderWay(snapshot, repair) &&
-      // It may recover by itself while the operation is still on its way.
+      // The machine may look healthy while the reboot is still pending.
       (history.unhealthySince !== undefined || snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE),
   );
 
-/** A machine that never worked, or that is wiped for a restore anyway, is simply replaced. */
+/** No repair for a machine that was never healthy or that a restore wipes anyway: it is replaced. */
 const isRepairable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   !machine.gone &&
   machine.replacementAsked === undefined &&
@@ -130,7 +130,7 @@ function isSafe(
     return true;
   }
   if (refusal !== undefined) {
-    // Users of a control plane that still serves would pay for the attempt with an outage.
+    // Do not reboot the only control-plane machine while it serves: that would cause an outage.
     const serves = machine.facts?.kubernetesReady === true || machine.facts?.kubernetesAnswers === true;
     return ONLY_MACHINE.includes(refusal) && (action === 'RestartKubelet' || !serves);
   }

@@ -1,4 +1,4 @@
-/** When an unhealthy machine may be replaced. The conditions are tested in order, and the first that fails is the reason given. */
+/** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
@@ -20,11 +20,11 @@ import { REBUILD_ACTOR } from '../backups/plan-restore';
 import { healthProblems, type HealthProblem } from './unhealthy-machines';
 import { hasConfig } from '../observe/machine-health';
 
-/** Further replacements allowed for a slot after the first, while each fails within `MIN_HEALTHY_MS`. */
+/** How often a replacement that fails within `MIN_HEALTHY_MS` is replaced again. */
 export const MAX_RETRIES = 3;
 /** A replacement that lasts this long resets the retry count. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
-/** Delay between consecutive replacements for a slot. It doubles each time. */
+/** Delay between consecutive replacements of a machine. It doubles each time. */
 export const RETRY_PERIOD_MS = 10 * 60_000;
 /** A larger unhealthy share of a worker set suggests a common cause, so replacement stops. */
 const MAX_UNHEALTHY_WORKERS = 0.4;
@@ -72,7 +72,7 @@ export function refuseReplacement(
     return no('NodeStillReady', 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  // A person may override the limit for workers. For a control plane it protects quorum.
+  // A user may override the unhealthy limit for workers only. For a control plane it protects quorum.
   if (unhealthy > max && !(set.role === 'worker' && isRequested(snapshot, machine))) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
     return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
@@ -92,7 +92,7 @@ export function refuseReplacement(
   return refuseRetry(snapshot, request, no) ?? refuseLoss(snapshot, set, membership, machine, no);
 }
 
-/** A person asked for the replacement, or for a restore that needs it. */
+/** A user requested the replacement, or a restore that needs it. */
 const isRequested = (
   { cluster: { restore } }: ClusterSnapshot,
   { replacementAsked, role }: MachineView,
@@ -111,8 +111,8 @@ function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: s
 }
 
 /**
- * Another open remediation that the machine must wait for. A worker whose replacement was requested, or that is itself a
- * failed replacement, does not wait for one that has failed too: neither would ever finish.
+ * Finds another open remediation that must finish first. A requested or repeated worker replacement does not wait for
+ * one that also failed, which would deadlock.
  */
 function unfinished(
   snapshot: ClusterSnapshot,

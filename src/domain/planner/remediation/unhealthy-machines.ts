@@ -17,13 +17,12 @@ export const STARTUP_LIMIT_MS = 20 * 60_000;
 export interface HealthProblem {
   readonly machine: MachineView;
   readonly since: Date;
-  /** The machine has been unhealthy for longer than its limit. */
   readonly overdue: boolean;
   readonly reason: ConditionReason;
   readonly message: string;
 }
 
-/** Includes machines that a user asked to replace. Excludes those being removed or upgraded. */
+/** A set's unhealthy machines, and those a user asked to replace. Excludes machines being removed or upgraded. */
 export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): readonly HealthProblem[] {
   const leaving = new Set(
     snapshot.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id),
@@ -61,7 +60,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
   const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
   if (machine.gone) {
-    // An inventory alone may be wrong about a machine that is rebooting.
+    // A provider's inventory may wrongly omit a rebooting machine.
     const { silentSince } = history;
     const overdue =
       machine.power !== undefined ||

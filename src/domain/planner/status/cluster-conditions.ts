@@ -69,7 +69,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   ];
 }
 
-/** Takes its status and reason from the first condition that is not True. */
+/** Ready takes its status and reason from the first condition that is not True. */
 function readyCondition(parts: readonly ConditionDraft[]): ConditionDraft {
   const blocking = parts.find((c) => c.status !== 'True');
   return blocking === undefined
@@ -107,7 +107,7 @@ function configuredCondition(snapshot: ClusterSnapshot): ConditionDraft {
     : draft('ConfigApplied', 'False', 'WaitingForConfig', message);
 }
 
-/** Does not affect Ready: the control plane serves during a rolling upgrade. */
+/** TalosUpToDate does not affect Ready: the control plane serves during a rolling upgrade. */
 function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'TalosUpToDate';
   const { target, ahead, behind, failed, inFlight: away } = observeRollout(snapshot);
@@ -210,7 +210,7 @@ function controlPlaneCondition(snapshot: ClusterSnapshot): ConditionDraft {
     : draft('ControlPlaneReady', 'False', 'WaitingForMachines', message);
 }
 
-/** Does not wait for named machines that were never seen or belong to another cluster. */
+/** Ignores listed workers that were never seen or belong to another cluster. */
 export function areWorkersComplete(snapshot: ClusterSnapshot): boolean {
   const workerSets = new Set(snapshot.sets.filter((set) => set.role === 'worker').map((set) => set.id));
   const wanted = snapshot.sets.reduce((sum, set) => sum + (workerSets.has(set.id) ? set.replicas : 0), 0);

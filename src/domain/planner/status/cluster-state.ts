@@ -16,7 +16,7 @@ export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
     ({ gone, kubernetes: { sent } }) => !gone && sent !== undefined && sent.failure === undefined,
   );
 
-/** Only a machine whose config is being verified is not ready: its components are restarting. */
+/** The only unready control-plane machines are those restarting components for a config change. */
 function isReconfiguring(snapshot: ClusterSnapshot): boolean {
   const unready = snapshot.machines.filter((m) => m.role === 'control-plane' && !isMachineReady(m));
   return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending');

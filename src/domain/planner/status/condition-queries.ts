@@ -6,7 +6,7 @@ import type { ConditionType, ConditionReason } from '../../shared/condition-name
 export const isTrue = (conditions: readonly ConditionDraft[], type: ConditionType): boolean =>
   conditions.some((c) => c.type === type && c.status === 'True');
 
-/** Reasons that halt an upgrade until a user retries it. */
+/** Condition reasons that halt an upgrade until a user retries it. */
 export const HALTS: readonly ConditionReason[] = [
   'RolledBack',
   'UpgradeTimedOut',
@@ -17,7 +17,7 @@ export const HALTS: readonly ConditionReason[] = [
 export const hasHalted = (conditions: readonly ConditionDraft[]): boolean =>
   conditions.some(({ reason }) => HALTS.includes(reason));
 
-/** Reasons for which the remaining work waits for a user. */
+/** Condition reasons that mean the remaining work needs a user action. */
 const HELD: readonly ConditionReason[] = ['Aborted', 'Paused', 'Locked', ...CONFIG_HALTS];
 export const isDone = (conditions: readonly ConditionDraft[], type: ConditionType): boolean =>
   conditions.some((c) => c.type === type && (c.status === 'True' || HELD.includes(c.reason)));

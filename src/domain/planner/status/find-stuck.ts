@@ -22,7 +22,6 @@ export const RESET_LIMIT_MS = 2 * 60_000;
 
 type Draft = Omit<StuckObject, 'forceable'>;
 
-/** Returns the longest-waiting objects first. */
 export function findStuck(
   snapshot: ClusterSnapshot,
   conditions: readonly ConditionDraft[],
@@ -188,7 +187,7 @@ function reverted({ sets, cluster: { name } }: ClusterSnapshot): Draft[] {
     }));
 }
 
-/** A slow reset needs no action, because its deadline follows soon. */
+/** Reports slow machine resets. They need no action, because they time out soon. */
 function resetting({ now, machines, requests }: ClusterSnapshot): Draft[] {
   const open = new Set(requests.filter((r) => r.gateOpenedAt !== undefined).map((r) => r.id));
   return machines.flatMap(({ hostname, requestId = '', resetSentAt, gone }) =>

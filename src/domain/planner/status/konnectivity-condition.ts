@@ -10,7 +10,6 @@ const REMEDY =
   `logs, exec and webhooks can fail. Check DaemonSet ${AGENT.namespace}/${AGENT.name}, the path from the workers to ` +
   "the SideroLink tunnel or the cluster's gateway port, and TCP 8132 from Quorate to the control plane";
 
-/** Empty for a cluster without konnectivity. */
 export function konnectivityConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   if (snapshot.cluster.konnectivity !== true) {
     return [];

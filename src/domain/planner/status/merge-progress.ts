@@ -1,4 +1,4 @@
-/** Keeps the times of a progress's stages while their states move on. Times are ISO 8601. */
+/** Updates an operation's progress stages and keeps their ISO 8601 timestamps. */
 import type { ProgressStage } from '../model/cluster-plan';
 
 export interface TimedStage extends ProgressStage {

@@ -1,10 +1,10 @@
-/** Names the network path that keeps a machine from working. docs/networking.md describes each path. */
+/** Reports which network path of a machine is broken. See docs/networking.md. */
 import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
 import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { konnectivityConditions } from './konnectivity-condition';
 
-/** A shorter failure is usually an installation or a reboot. */
+/** A shorter network failure is usually an installation or a reboot. */
 const SETTLE_MS = 3 * 60_000;
 
 const LINK_PROBLEMS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, string>> = {

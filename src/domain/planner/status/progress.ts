@@ -8,7 +8,7 @@ import type { ConditionType } from '../../shared/condition-names';
 import { isTrue } from './condition-queries';
 
 export const KUBERNETES_STAGE = 'Kubernetes at its version';
-/** Shown only in the CA rotation operation. */
+/** This stage is shown only for a CA rotation. */
 export const CA_STAGE = 'Certificate authorities replaced';
 
 const STAGES = [
@@ -23,7 +23,7 @@ const STAGES = [
   [KUBERNETES_STAGE, 'KubernetesUpToDate'],
 ] as const;
 
-/** Vacuously true with no machines, so they count only after bootstrap. */
+/** These conditions are trivially true with no machines, so they count only after bootstrap. */
 const VACUOUS: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate'];
 
 /** A stage is done when its condition is true. The first unfinished stage is the running one. */

@@ -57,7 +57,7 @@ function fromMachine(
   };
 }
 
-/** Present on the etcd leader only, and not part of machine health. */
+/** Marks the etcd leader. This condition does not affect machine health. */
 const LEADS: ConditionDraft = {
   type: 'EtcdLeader',
   status: 'True',

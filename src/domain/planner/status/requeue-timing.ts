@@ -9,7 +9,7 @@ import type { ConditionDraft } from '../../shared/condition';
 import { isTrue } from './condition-queries';
 import { isRestarting } from './cluster-state';
 
-/** Machines send no notifications while they boot. */
+/** Booting machines are polled, because they send no notifications. */
 const BOOT_POLL_MS = 1_000;
 /** Poll a rebooting machine after this share of its downtime so far, because the next machine waits for it. */
 const SHARE_OF_REBOOT = 0.1;
@@ -18,7 +18,7 @@ const MIN_POLL_MS = 100;
 const PROVIDER_POLL_MS = 10_000;
 /** Fallback poll, in case the end of a backup is missed. */
 const BACKUP_POLL_MS = 30_000;
-/** Longer than a machine takes to install and boot. */
+/** Upper bound on the time a machine takes to install and boot. */
 const BOOT_LIMIT_MS = 15 * 60_000;
 /** The longest time between probes of any cluster. */
 const MAX_POLL_MS = 60_000;
@@ -64,7 +64,7 @@ function msSinceReboot({ machines, now }: ClusterSnapshot): number | undefined {
   return sent.length === 0 ? undefined : now.getTime() - Math.max(...sent);
 }
 
-/** Limited in time, so that a machine that stays down is not probed every second forever. */
+/** A machine counts as booting only for a limited time, so that fast polling ends if it stays down. */
 function isBooting({ now }: ClusterSnapshot, machine: MachineView): boolean {
   const { configAppliedAt } = machine;
   const isRecent = configAppliedAt === undefined || now.getTime() - configAppliedAt.getTime() < BOOT_LIMIT_MS;

@@ -65,7 +65,7 @@ export function isScaling(snapshot: ClusterSnapshot): boolean {
   );
 }
 
-/** Does not affect Ready: a control plane can serve while machines are replaced. */
+/** MachinesHealthy does not affect Ready: a control plane can serve while machines are replaced. */
 export function machinesCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'MachinesHealthy';
   const unhealthy = snapshot.sets.flatMap((set) => healthProblems(snapshot, set)).filter((a) => a.overdue);

@@ -1,6 +1,6 @@
 /**
- * Tears down one machine and its request: reset, open the deprovision gate, wait for the provider, delete the record.
- * An unreachable machine blocks only until its deadline, and a skipped reset is recorded.
+ * Tears down one machine: reset it, allow deprovisioning, wait for the provider, delete its record. An unreachable
+ * machine blocks only until its deadline, and the skipped reset is recorded.
  */
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
@@ -10,10 +10,10 @@ import { CONFIG_SETTLE_MS } from '../config/config-status';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
 export const RESET_DEADLINE_MS = 5 * 60_000;
-/** A reachable machine gets longer: in a cluster deletion it may first wait two deadlines for the workers. */
+/** Reset deadline of a reachable machine. In a cluster deletion it may first wait two deadlines for the workers. */
 export const ASKING_LIMIT_MS = 3 * RESET_DEADLINE_MS;
 
-/** A resetting machine changes stage at once. One still running after this lost the call, as in a power cut. */
+/** A machine still running this long after a reset call has lost the call, for example in a power cut. */
 const RESET_FORGOTTEN_MS = 60_000;
 
 const WAITING = 'waiting' as const;

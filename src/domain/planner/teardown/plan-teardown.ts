@@ -48,7 +48,7 @@ export function planTeardown(
   };
 }
 
-/** Requested again during deletion, a deprovision no longer depends on the machine being stopped. */
+/** Deleting the cluster lifts the rule that the provider destroys this machine only if it is stopped. */
 const liftCondition = ({ id: requestId, name }: MachineRequestView): Contribution => ({
   steps: [step('RequestDeprovision', name, 'the cluster is being deleted', { requestId })],
   waiting: [],

@@ -6,7 +6,10 @@ import { findApiServer } from '../observe/find-api-server';
 import { isMachineReady } from '../observe/machine-health';
 
 const POLL_MS = 3_000;
-/** A pass this much older than the start of the latest run, or than now once all have passed, is repeated. */
+/**
+ * A passed health check is repeated once its result is this old, measured from the latest run's start while one is
+ * open.
+ */
 const FRESH_MS = 5 * 60_000;
 const GATED: readonly string[] = ['DrainNode', 'UpgradeTalos', 'RebootIntoConfig', 'UpgradeComponent'];
 
@@ -56,7 +59,7 @@ export const afterHealthChecks =
     };
   };
 
-/** A machine that is drained or unhealthy may be why a check fails, so it goes ahead. */
+/** Drained or unhealthy machines skip the health checks, because they may be why a check fails. */
 function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: ClusterStep): boolean {
   const machine = GATED.includes(type) ? machines.find(({ hostname }) => hostname === target) : undefined;
   return (

@@ -7,7 +7,7 @@ import { saidAt } from '../../shared/said-at';
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, ClusterView, UpgradeHold } from '../model/cluster-snapshot';
 
-/** The hold in effect. An abort of other target versions no longer applies. */
+/** The pause or abort in effect. An abort ends when the target versions change. */
 export function upgradeHoldOf({
   cluster: { upgradeHold: hold, spec },
 }: {
@@ -20,7 +20,6 @@ export function upgradeHoldOf({
   return hold?.kind === 'paused' || isSame ? hold : undefined;
 }
 
-/** The condition reason for a held upgrade. */
 export const heldReason = ({ kind }: UpgradeHold): 'Paused' | 'Aborted' =>
   kind === 'paused' ? 'Paused' : 'Aborted';
 
@@ -50,7 +49,7 @@ function withoutBeginning(
     reason: `Upgrade${heldReason(hold)}`,
     arithmetic: { by, at: at.toISOString(), why },
   }));
-  // Drop the other waits: the hold would block those machines anyway.
+  // Keep the wait messages of locked or upgrading machines. The others now wait for the pause or abort.
   const staysTrue = ({ on }: { readonly on: string }): boolean =>
     machines.some(
       (m) => m.hostname === on && (m.locked || m.upgrade !== undefined || m.kubernetes.sent !== undefined),

@@ -37,7 +37,7 @@ const waitingFor = (on: string, message: string): Contribution => ({ steps: [], 
 
 export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeRollout(snapshot);
-  // A machine whose upgrade failed may still come back.
+  // Also track machines whose upgrade failed, because they may still recover.
   const followed = livingMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
   const sent = joinContributions(followed.map((machine) => followUp(snapshot, machine)));
   // A failed machine halts the upgrade until a retry or a new target version.
@@ -70,7 +70,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   }
   const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
   const hasRebooted = facts?.bootId !== upgrade.bootId;
-  // Clear a lost call. If the change were reverted, a failure weeks later would otherwise be blamed on it.
+  // Clear a lost upgrade call, so that an unrelated failure weeks later is not blamed on it.
   if (isMachineReady(machine) && !hasRebooted && sentForMs >= UPGRADE_LOST_MS) {
     return end('the machine did not reboot', null);
   }

@@ -36,7 +36,7 @@ export const waitingFor = (on: string, message: string): Contribution => ({
   waiting: [{ on, message }],
 });
 
-/** Undefined once the images are pulled. */
+/** Plans the image pull. Undefined once the images are present. */
 export function pullImages(
   snapshot: ClusterSnapshot,
   machine: MachineView,
