@@ -14,7 +14,6 @@ export interface BackupName {
 export interface StoredSnapshot {
   readonly snapshotBytes: number;
   readonly storedBytes: number;
-  /** Hex. */
   readonly sha256: string;
 }
 
@@ -43,7 +42,7 @@ async function* gather(source: Bytes): Bytes {
 export class BackupArchive {
   constructor(private readonly store: BackupStore) {}
 
-  /** Atomic: a corrupt or truncated snapshot is not stored. */
+  /** Stores a snapshot atomically: a corrupt or truncated one is not stored. */
   async write(
     name: BackupName,
     key: Uint8Array,
@@ -92,11 +91,11 @@ export class BackupArchive {
     }
   }
 
-  /** Reads all of it back and checks that it holds Kubernetes data. @returns its hash. */
+  /** Reads the whole backup and checks that it holds Kubernetes data. @returns its hash. */
   async verify(name: BackupName, key: Uint8Array, signal?: AbortSignal): Promise<string> {
     const seen: SeenSnapshot = { bytes: 0, sha256: '' };
     for await (const _ of requireKubernetesData(this.read(name, key, seen))) {
-      // Only check that it can be read.
+      // Read to the end and discard the data.
       signal?.throwIfAborted();
     }
     return seen.sha256;

@@ -12,7 +12,7 @@ const POLL_MS = 60_000;
 export type InspectionOutcome = 'whole' | 'broken' | 'unread' | 'restores' | 'does-not-restore';
 
 export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | 'archive' | 'keys' | 'now'> {
-  /** Absent: this host has no etcd. */
+  /** Absent if this host has no etcd binary. */
   readonly drill?: RestoreDrill;
   readonly log: ReconcileLog;
   readonly ended: (outcome: InspectionOutcome) => void;
@@ -41,14 +41,14 @@ export class BackupInspector {
     await this.looking;
   }
 
-  /** Runs all due checks. */
+  /** Runs all due verifications and restore drills. */
   async look(): Promise<void> {
     const { signal } = this.ending;
     while (!signal.aborted && (await this.readOne())) {
-      // the next one
+      // Repeat until no verification is due.
     }
     while (!signal.aborted && this.parts.drill !== undefined && (await this.drillOne(this.parts.drill))) {
-      // the next one
+      // Repeat until no drill is due.
     }
   }
 
@@ -75,7 +75,7 @@ export class BackupInspector {
       if (broken === undefined) {
         return this.unread(backup, error);
       }
-      // Recheck soon, in case the store was only unmounted.
+      // Recheck a broken backup soon, in case the store was only unmounted.
       await repository.endReading(backup, now(), this.later(AGAIN_MS), broken);
       ended('broken');
     }
@@ -122,7 +122,7 @@ export class BackupInspector {
     }
   }
 
-  /** Lets the claim expire. The result stops further reads for now. */
+  /** Logs a failed read and lets the claim expire. Returns false to end this round of checks. */
   private unread(backup: StoredBackup, error: unknown): false {
     const { log, ended } = this.parts;
     log.warn({ backup: backup.id, error: reasonOf(error) }, 'a stored backup could not be read');

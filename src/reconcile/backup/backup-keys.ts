@@ -9,7 +9,7 @@ import type { InheritedSecrets } from '../ports/cluster-secrets';
 import type { SecretRepository } from '../ports/secret.repository';
 
 interface Stored extends InheritedSecrets {
-  /** 32 bytes, base64. */
+  /** The backup encryption key: 32 bytes in base64. */
   readonly dataKey: string;
 }
 
@@ -18,7 +18,7 @@ const nameOf = (clusterId: string): string => `backup:${clusterId}`;
 export class BackupKeys {
   constructor(private readonly secrets: SecretRepository) {}
 
-  /** Made with the first backup. */
+  /** Returns the cluster's backup key, creating it on first use. */
   async ensure(clusterId: string, bundle: SecretsBundle): Promise<Uint8Array> {
     const stored = (await this.secrets.get(nameOf(clusterId))) ?? (await this.make(clusterId, bundle));
     return keyOf(stored);
@@ -33,7 +33,7 @@ export class BackupKeys {
     return { secretboxEncryptionSecret, k8sServiceAccountKey };
   }
 
-  /** Makes the cluster's backups unreadable. */
+  /** Deletes the key, which makes the cluster's backups unreadable. */
   destroy(clusterId: string): Promise<void> {
     return this.secrets.delete(nameOf(clusterId));
   }

@@ -9,7 +9,7 @@ export const BACKUP_REASONS = ['schedule', 'request', 'upgrade', 'deletion'] as 
 export type BackupReason = (typeof BACKUP_REASONS)[number];
 
 export interface DueTurn extends DueBackup {
-  /** It goes to a tenant's bucket, which may be slow or hang. */
+  /** The backup goes to a tenant's bucket, which may be slow or hang. */
   readonly away: boolean;
 }
 
@@ -18,15 +18,14 @@ export interface BackupTask {
   readonly clusterId: string;
   readonly tenantId: string;
   readonly clusterName: string;
-  /** The control plane is managed. */
   readonly managed: boolean;
-  /** Changes with each claim, which fences out the previous holder. */
+  /** A fencing token. It changes with each claim, so the previous holder cannot write. */
   readonly claim: string;
   readonly reason: BackupReason;
   readonly failures: number;
-  /** 0: only on request. */
+  /** 0 disables scheduled backups. */
   readonly intervalMs: number;
-  /** Without v. */
+  /** Versions have no `v` prefix. */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
   readonly machines: readonly (BackupSource & {
@@ -43,36 +42,31 @@ export interface TakenBackup extends StoredSnapshot {
 }
 
 export interface FailedBackup {
-  /** For operators: may name addresses. */
+  /** Error text for operators; may contain addresses. */
   readonly error: string;
   /** Consecutive failures, including this one. Interruptions do not count. */
   readonly failures: number;
   readonly dueAt: Date;
 }
 
-/** A stored backup to verify. */
 export interface StoredBackup extends BackupName {
   readonly tenantId: string;
   readonly takenAt: Date;
-  /** Hex. */
   readonly sha256: string;
 }
 
 export abstract class BackupScheduleRepository {
   /** Creates schedules for bootstrapped clusters, and marks deleted ones. */
   abstract keepSchedules(now: Date): Promise<void>;
-  /** Most overdue first, with a limit per tenant. */
+  /** Lists due backups, most overdue first, with a limit per tenant. */
   abstract listDue(now: Date): Promise<DueTurn[]>;
-  /** Undefined: another process was faster. */
+  /** Returns undefined if another process claimed the backup first. */
   abstract claim(clusterId: string, now: Date, until: Date): Promise<BackupTask | undefined>;
   /** @returns false if the claim was lost. */
   abstract extend(task: BackupTask, until: Date): Promise<boolean>;
-  /** Before the first byte is written. Retires what an earlier attempt may have left in the store. */
+  /** Call before writing a backup. Schedules the deletion of anything an earlier attempt left in the store. */
   abstract begin(task: BackupTask, backupId: string): Promise<void>;
-  /**
-   * Lists the backup.
-   * @returns false, without writing, if the claim was lost.
-   */
+  /** Records the finished backup. @returns false, without writing, if the claim was lost. */
   abstract succeed(task: BackupTask, backup: TakenBackup, dueAt: Date | undefined): Promise<boolean>;
   abstract fail(task: BackupTask, failure: FailedBackup): Promise<void>;
 
@@ -81,15 +75,15 @@ export abstract class BackupScheduleRepository {
    * may hang.
    */
   abstract claimReading(now: Date, again: Date): Promise<StoredBackup | undefined>;
-  /** `broken` says why it cannot be restored. A successful read clears an earlier mark. */
+  /** Records a verification. `broken` says why the backup is unusable; a successful read clears it. */
   abstract endReading(backup: StoredBackup, at: Date, next: Date, broken?: string): Promise<void>;
-  /** The newest good one of the cluster that has waited longest for its drill. */
+  /** Claims the newest intact backup of the cluster that has waited longest for a restore drill. */
   abstract claimDrill(now: Date, again: Date): Promise<StoredBackup | undefined>;
   /** `found` is the restored etcd's content; undefined if the drill failed. */
   abstract endDrill(backup: StoredBackup, at: Date, next: Date, found?: DrilledContent): Promise<void>;
 
   abstract listKept(clusterId: string): Promise<KeptBackup[]>;
-  /** Unlists the backups and schedules their deletion. */
+  /** Hides the backups from listings and schedules their deletion. */
   abstract retire(ids: readonly string[], at: Date): Promise<void>;
   /** Backups due for deletion that no restore needs. */
   abstract listRetired(now: Date): Promise<BackupName[]>;

@@ -14,11 +14,10 @@ export interface BackupWorkerOptions {
   readonly limits: BackupLimits;
   /** Separate slots for tenant buckets, which may hang. */
   readonly awayLimits: BackupLimits;
-  /** The poll interval. */
   readonly everyMs: number;
   /** The claim duration, after which another worker takes over. Renewed three times per period. */
   readonly claimMs: number;
-  /** A backup that takes longer is given up. */
+  /** Timeout of one backup. */
   readonly limitMs: number;
 }
 
@@ -45,7 +44,7 @@ export class BackupWorker {
   private timer: NodeJS.Timeout | undefined;
   private looking: Promise<void> = Promise.resolve();
   private claiming: Promise<void> = Promise.resolve();
-  /** More backups are due than there are slots. Each one that ends then starts the next, without waiting for a poll. */
+  /** More backups are due than there are slots, so a freed slot is refilled without waiting for a poll. */
   private hasBacklog = false;
 
   constructor(
@@ -80,7 +79,7 @@ export class BackupWorker {
     await this.sweep();
   }
 
-  /** One call runs at a time, so that two never take the same slot. */
+  /** Calls are serialized, so that two never take the same slot. */
   private fillSlots(cause: 'poll' | 'free-slot'): Promise<void> {
     const filled = this.claiming.then(() =>
       cause === 'poll' || this.hasBacklog ? this.claimDue() : undefined,
@@ -128,7 +127,7 @@ export class BackupWorker {
     const heartbeat = setInterval(() => {
       repository.extend(task, this.claimedUntil()).then(
         (mine) => (mine ? undefined : lost.abort(new Error('another worker claimed the backup'))),
-        () => undefined, // the claim lasts for two more attempts
+        () => undefined, // the claim outlasts two more renewal attempts
       );
     }, this.options.claimMs / 3);
     try {
@@ -168,7 +167,7 @@ export class BackupWorker {
       try {
         await archive.delete(name);
       } catch (error) {
-        // Postpone the cluster's others too, and stop: a store that hangs must not delay due backups again.
+        // Postpone the cluster's other deletions too, and stop: a hanging store must not delay due backups.
         const others = retired.filter(({ clusterId }) => clusterId === name.clusterId);
         await repository.retire(
           others.map(({ id }) => id),

@@ -57,7 +57,10 @@ export function decodeMeta(page: Buffer): BoltMeta {
   };
 }
 
-/** Drops any stored freelist. bbolt then treats every unreachable page as free, which is how etcd runs on Linux. */
+/**
+ * Writes a new root into a meta page and drops the freelist. bbolt then treats unreachable pages as free, as etcd
+ * expects on Linux.
+ */
 export function withRoot(original: Buffer, root: number, pageCount: number): Buffer {
   const page = Buffer.from(original);
   page.writeBigUInt64LE(BigInt(root), META.root);

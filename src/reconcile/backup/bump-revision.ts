@@ -22,7 +22,7 @@ import { SnapshotEditor, type OpenSnapshot, type SnapshotEdit } from './snapshot
 
 const META_BUCKET = Buffer.from('meta');
 const COMPACTION_KEYS: readonly string[] = ['finishedCompactRev', 'scheduledCompactRev'];
-/** Used if the snapshot is ahead of the clock. */
+/** Revision increment used if the snapshot's revision is already ahead of the clock. */
 const FALLBACK_BUMP = 1_000_000_000n;
 /** Snapshots also come from tenants' machines. These limits are far above what etcd writes. */
 const MAX_NODE_BYTES = 256 * 1024;
@@ -30,7 +30,7 @@ const MAX_DEPTH = 3;
 
 export interface PreparedSnapshot {
   readonly snapshot: AsyncIterable<Uint8Array>;
-  /** Why a bbolt database is passed on unchanged. */
+  /** Why the revision of a bbolt database was not bumped. */
   readonly skipped?: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Platform database backups, in the backup store. Each is compressed and encrypted with its own key, wrapped by SECRETS_KEY.
- * They name that key but never contain it.
+ * Stores backups of the platform database. Each is compressed and encrypted with its own key, which SECRETS_KEY wraps.
+ * A backup names SECRETS_KEY by ID but never contains it.
  */
 import { randomBytes } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
@@ -23,11 +23,11 @@ export interface PlatformBackup {
 
 type Bytes = AsyncIterable<Uint8Array>;
 
-/** First line of what is stored; the rest is encrypted. */
+/** The plaintext first line of a stored backup. The rest is encrypted. */
 interface Cover {
   readonly quorate: 'platform-backup-1';
   readonly keyId: string;
-  /** base64 */
+  /** The wrapped backup key, in base64. */
   readonly key: string;
 }
 
@@ -36,7 +36,7 @@ const COVER_LIMIT = 4096;
 const LINE_FEED = 10;
 
 const contextOf = (id: string): string => `quorate/platform/1/${id}`;
-/** Ids are UUIDv7: they begin with the time. */
+/** Backup IDs are UUIDv7, which begin with a timestamp. */
 const timeOf = (id: string): Date => new Date(parseInt(id.replace('-', '').slice(0, 12), 16));
 
 export class PlatformArchive {
@@ -90,15 +90,15 @@ export class PlatformArchive {
     }
   }
 
-  /** Reads it to its end. */
+  /** Checks a backup by reading it to the end. */
   async verify(id: string, signal?: AbortSignal): Promise<void> {
     for await (const _ of this.read(id)) {
-      // Only check that it can be read.
+      // Read to the end and discard the data.
       signal?.throwIfAborted();
     }
   }
 
-  /** Newest first. */
+  /** Lists the backups, newest first. */
   async list(): Promise<PlatformBackup[]> {
     const ids = await this.store.list(FOLDER);
     return ids.reverse().map((id) => ({ id, takenAt: timeOf(id) }));

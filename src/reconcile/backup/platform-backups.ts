@@ -15,10 +15,7 @@ export interface PlatformBackupParts {
   readonly newId: () => string;
 }
 
-/**
- * Verifies the backup before listing it.
- * @returns its ID.
- */
+/** Takes and verifies a platform backup. @returns its ID. */
 export async function backUpPlatform(
   { records, archive, newId }: PlatformBackupParts,
   signal: AbortSignal = new AbortController().signal,
@@ -59,7 +56,7 @@ export class PlatformBackupWorker {
     await this.looking;
   }
 
-  /** The store's contents decide if a backup is due. A duplicate from two workers soon expires. */
+  /** Takes a backup if the store has no recent one. A duplicate from another worker soon expires. */
   async look(): Promise<void> {
     const { archive, now, seen } = this.parts;
     const known = await archive.list();

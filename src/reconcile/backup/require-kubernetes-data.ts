@@ -2,7 +2,7 @@ import { DomainError } from '../../domain/shared/errors';
 
 /** kube-apiserver creates this key at startup, and it cannot be deleted. Keys are never encrypted; the prefix may vary. */
 const SYSTEM_NAMESPACE_KEY = '/namespaces/kube-system';
-/** An unused etcd has about six pages. Anything larger than this holds data, and is never rejected. */
+/** An empty etcd has about six pages. A snapshot larger than this always counts as holding data. */
 const MAX_EMPTY_BYTES = 64 * 1024;
 
 /** @throws DomainError SNAPSHOT_EMPTY after the last byte, if restoring the snapshot would give an empty cluster. */

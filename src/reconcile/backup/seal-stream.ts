@@ -33,7 +33,7 @@ export async function* unseal(
   context: string,
 ): AsyncGenerator<Uint8Array> {
   let decipher: ReturnType<typeof openWith> | undefined;
-  // Held back until more comes: the last bytes are the tag.
+  // Buffer the last bytes, which may be the authentication tag.
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of source) {
     rest = rest.length === 0 ? Buffer.from(chunk) : Buffer.concat([rest, chunk]);

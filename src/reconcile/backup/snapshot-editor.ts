@@ -18,7 +18,7 @@ export interface SnapshotEdit {
 }
 
 export class SnapshotEditor {
-  /** A partial read is not authenticated, so `write` compares it with the full stream, which is. */
+  /** Partial reads are unauthenticated, so `write` compares them with the full, authenticated stream. */
   private readonly reads: Range[] = [];
 
   constructor(private readonly open: OpenSnapshot) {}

@@ -1,4 +1,4 @@
-/** Takes one backup of a cluster. An interrupted backup is never listed. */
+/** Takes one backup of a cluster. An interrupted backup never appears in listings. */
 import { orderSources } from '../../domain/backup/order-sources';
 import { nextBackupAt } from '../../domain/backup/schedule-backup';
 import { DomainError } from '../../domain/shared/errors';
@@ -19,7 +19,7 @@ export interface BackupTools {
   readonly newId: () => string;
 }
 
-/** Reason of a signal that ends backups because their worker stops. */
+/** The abort reason when the worker shuts down. */
 export const INTERRUPTED = new Error('the worker is stopping');
 
 export type BackupOutcome = 'taken' | 'failed' | 'lost';
@@ -54,7 +54,7 @@ export async function takeBackup(
     const intervalMs = task.intervalMs === 0 ? ASKED_AGAIN_MS : task.intervalMs;
     const next = isInterrupted ? undefined : nextBackupAt({ ...turn, intervalMs, now: now(), failures });
     if (!mayBeListed) {
-      // If this fails, the next attempt retires it: the schedule holds its ID.
+      // If this delete fails, the next attempt cleans up: the schedule holds the backup's ID.
       await archive.delete(name).catch(() => undefined);
     }
     await repository.fail(task, { error: reasonOf(error), failures, dueAt: next ?? now() });
@@ -90,5 +90,5 @@ async function store(
   throw failure;
 }
 
-/** Always the same for a cluster: the last digits of its id are random. */
+/** A stable jitter in [0, 1] per cluster, from the random last digits of its ID. */
 const spreadOf = (clusterId: string): number => parseInt(clusterId.slice(-4), 16) / 0xffff;

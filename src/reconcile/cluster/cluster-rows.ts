@@ -45,7 +45,7 @@ export interface ClusterRow {
   readonly hiddenNodes: boolean;
   readonly konnectivityDefault: boolean;
   readonly embeddedDiscovery: boolean;
-  /** Without the `v` prefix. */
+  /** The Talos version at creation, without the `v` prefix. */
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
   readonly upgradeRetriedAt?: Date;
@@ -63,7 +63,7 @@ export interface ClusterRow {
   readonly endpointHost: string;
   readonly gatewayPort?: number;
   readonly gatewayPortTriedAt?: Date;
-  /** The issuer of its service-account tokens. */
+  /** The issuer of the cluster's service-account tokens. */
   readonly issuer?: string;
   readonly hasSecrets: boolean;
   /** How many times the secrets bundle was replaced. */
@@ -87,11 +87,10 @@ export interface ClusterRow {
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;
   readonly healthChecks?: HealthCheckRound | undefined;
-  /** The tenant's patches before its last change. */
+  /** The tenant's patches before their last change, kept for rollbacks. */
   readonly goodPatches?: readonly PatchRow[];
-  /** By set id. `hash` is of the patches that failed. */
+  /** Sets reverted to `goodPatches`, by set ID. `hash` identifies the patches that failed. */
   readonly revertedSets?: Readonly<Record<string, ConfigRejection>>;
-  /** Keyed by manifest name. */
   readonly manifests: Readonly<Record<string, ManifestRecord>>;
 }
 
@@ -119,15 +118,15 @@ export interface MachineRow extends Presence {
   readonly configAppliedAt?: Date;
   readonly resetSentAt?: Date;
   readonly upgrade?: SentUpgrade;
-  /** Absent until the machine's first config. */
+  /** Kubernetes versions and upgrade state. Absent until the machine's first config. */
   readonly kubernetes?: MachineKubernetes;
   readonly firstSeenAt: Date;
   readonly repair?: Repair;
   readonly remediationPaused?: true;
   readonly linked?: true;
-  /** The kernel arguments that keep it linked without a config. Set by `withImages`. */
+  /** Kernel arguments that connect the machine to SideroLink without a config. Set by `withImages`. */
   readonly linkArgs?: readonly string[];
-  /** When it last reported a status change. */
+  /** When the machine last reported a status change. */
   readonly eventAt?: Date;
   readonly removal?: Removal;
   readonly drain?: Drain;
@@ -148,7 +147,7 @@ export interface PatchRow extends WeightedPatch {
   readonly machineId?: string;
 }
 
-/** Identifies the machine by the ID that the tenant sees. */
+/** A user's lock or other mark on a machine, by the machine ID that the tenant sees. */
 export interface MarkRow extends MachineMark {
   readonly machineId: string;
 }
@@ -184,7 +183,7 @@ export interface ManifestRecord {
   /** Replaces `hash` when a restore has undone the last apply. */
   readonly revertedHash?: string;
   readonly appliedAt?: Date;
-  /** The YAML version that the content with `hash` was read by. Absent in records of release 0.1, which used 1.2. */
+  /** The YAML version used to parse the applied content. Absent in records of release 0.1, which used 1.2. */
   readonly yaml?: YamlVersion;
   /** The objects that the manifest created. In `full` mode they are deleted with it. */
   readonly objects: readonly ObjectRef[];

@@ -35,7 +35,7 @@ import type {
 import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 
-/** An event for the tenant's timeline. It must not name hidden objects. */
+/** An event for the tenant's timeline. It must not name objects hidden from the tenant. */
 export interface ClusterEvent {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
@@ -73,14 +73,13 @@ export interface RemediationStart {
   readonly at: Date;
   /** Set when the machine was the only etcd member: its replacement restores this backup. */
   readonly restoreFrom?: KnownBackup;
-  /** Someone asked for this rebuild, so it goes on even if the machine returns. */
+  /** A user requested this rebuild, so it continues even if the machine returns. */
   readonly isRequested?: boolean;
 }
 
 export type KnownBackup = NonNullable<BackupView['newest']>;
 
 export interface RestoreRefusal {
-  /** What is wrong with the backup. */
   readonly broken: string;
   /** The error for the user who requested the restore. */
   readonly message: string;
@@ -93,7 +92,7 @@ export type KubernetesChange = Partial<
   readonly sent?: SentComponent | null;
 };
 
-/** Each given field replaces the stored one. */
+/** A partial update of a machine's config state. */
 export interface ConfigState {
   /** null: the machine's config is unknown, so it will be sent the desired one. */
   readonly hash?: string | null;
@@ -120,7 +119,7 @@ export abstract class ClusterStateRepository {
   abstract putCondition(lease: Lease, draft: ConditionDraft, at: Date): Promise<void>;
   abstract writeStatus(lease: Lease, status: StatusWrite): Promise<void>;
 
-  /** Stores the issuer and takes a free port. When the range is full, the cluster gets none and a warning event. */
+  /** Stores the token issuer and assigns a free gateway port. If none is free, records a warning event. */
   abstract assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void>;
   /** Creates the request set and its first requests in one transaction. */
   abstract createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void>;
@@ -149,7 +148,7 @@ export abstract class ClusterStateRepository {
   abstract recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void>;
   abstract recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void>;
   abstract beginTeardown(lease: Lease, at: Date): Promise<void>;
-  /** Writes only if the current pin is `insteadOf`. */
+  /** Records the bootstrap machine, only if the recorded one is still `insteadOf`. */
   abstract pinBootstrap(
     lease: Lease,
     clusterId: string,
@@ -171,7 +170,6 @@ export abstract class ClusterStateRepository {
     at: Date,
     made?: BootstrapManifests,
   ): Promise<void>;
-  /** Makes a backup due now. Keeps the time of the first request. */
   abstract askForBackup(lease: Lease, cluster: ClusterRow, reason: BackupReason, at: Date): Promise<void>;
   /** Marks the cluster's etcd as not bootstrapped. */
   abstract beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void>;
@@ -185,7 +183,7 @@ export abstract class ClusterStateRepository {
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, clusterId: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date): Promise<void>;
-  /** Starts the removal of a named machine. Keeps the time of the first request. */
+  /** Starts removing a machine that the template listed by ID. Keeps the time of the first request. */
   abstract markRemoval(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Stray members that were already recorded keep their first-seen time. */
   abstract markStrays(lease: Lease, clusterId: string, memberIds: readonly string[], at: Date): Promise<void>;
@@ -199,18 +197,18 @@ export abstract class ClusterStateRepository {
   abstract recordLeft(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Asks the provider for the power state of the request's machine. */
   abstract checkPower(lease: Lease, requestId: string, at: Date): Promise<void>;
-  /** A power action is handed to the provider in the same transaction. */
+  /** Records a repair. A power action is queued for the provider in the same transaction. */
   abstract recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void>;
-  /** @throws DomainError `unavailable` while an agent holds the lost machine's request. */
+  /** @throws DomainError `unavailable` while a provider agent is working on the lost machine's request. */
   abstract cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void>;
-  /** Drops the request, creates its replacement and records why. Does nothing if it was already dropped. */
+  /** Replaces a machine request with a new one and records why. Does nothing if it was already dropped. */
   abstract remediate(
     lease: Lease,
     cluster: ClusterRow,
     set: MachineSetView,
     start: RemediationStart,
   ): Promise<void>;
-  /** Removes the replacement request, and fails its operation with the message. */
+  /** Clears a user's request to replace a machine, and fails its operation with the message. */
   abstract refuseReplacement(
     lease: Lease,
     cluster: ClusterRow,
@@ -224,16 +222,15 @@ export abstract class ClusterStateRepository {
     at: Date,
   ): Promise<void>;
   abstract recordDiscoveryCheck(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void>;
-  /** Also deletes the outdated schematic records. */
+  /** Stores the Image Factory's response and deletes outdated schematic records. */
   abstract recordSchematic(
     lease: Lease,
     clusterId: string,
     answer: ClusterRow['schematics'],
     outdated: readonly string[],
   ): Promise<void>;
-  /** Null clears the drain. */
   abstract recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void>;
-  /** Undefined deletes the manifest's record. */
+  /** An undefined record deletes the manifest's entry. */
   abstract recordManifest(
     lease: Lease,
     clusterId: string,
@@ -264,7 +261,7 @@ export abstract class ClusterStateRepository {
   abstract openGate(lease: Lease, requestId: string, reason: GateReason, at: Date): Promise<void>;
   /** Deletes a request that has no machine any more, and the machine's row. `forced` skips that check. */
   abstract forgetRequest(lease: Lease, requestId: string, forced: boolean): Promise<void>;
-  /** Gives a named machine back to its owner. */
+  /** Returns a machine that the template listed by ID to its owner. */
   abstract releaseMachine(lease: Lease, machineId: string): Promise<void>;
   /** Deletes an empty set and its dependent rows. */
   abstract forgetMachineSet(lease: Lease, setId: string): Promise<void>;

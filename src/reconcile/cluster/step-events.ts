@@ -1,4 +1,3 @@
-/** Helpers for the events that steps record. */
 import type { ClusterEvent } from './cluster-state.repository';
 
 export const normal = (reason: string, message: string): ClusterEvent => ({

@@ -1,6 +1,6 @@
 /** Stores encrypted backups as `<cluster id>/<backup id>` and `platform/<backup id>`. */
 export abstract class BackupStore {
-  /** Appears under its name when it is complete, or not at all. */
+  /** Stores an object atomically: it is visible only once complete. */
   abstract put(name: string, content: AsyncIterable<Uint8Array>): Promise<void>;
   /** @throws DomainError `not-found` BACKUP_MISSING. */
   abstract get(name: string): AsyncIterable<Uint8Array>;

@@ -8,7 +8,7 @@ export abstract class ClusterNodes {
   /** Whether the Node is Ready; undefined if it does not exist. */
   abstract isReady(via: ConfiguredTarget, name: string): Promise<boolean | undefined>;
 
-  /** Names of Nodes registered before that time. */
+  /** Names of the Nodes registered before `than`. */
   abstract listOlder(via: ConfiguredTarget, than: Date): Promise<readonly string[]>;
 
   /**
@@ -20,7 +20,7 @@ export abstract class ClusterNodes {
   /** Uncordons the Node, unless someone else cordoned it. */
   abstract uncordon(via: ConfiguredTarget, name: string): Promise<void>;
 
-  /** Ignores a missing Node. */
+  /** Deletes the Node if it exists. */
   abstract delete(via: ConfiguredTarget, name: string): Promise<void>;
 
   /** The API server's metric of that name, in Prometheus text format; empty if unavailable. */

@@ -19,7 +19,7 @@ export abstract class ClusterSecrets {
    * @throws DomainError `not-found` CLUSTER_SECRETS_MISSING; `stale` CLUSTER_SECRETS_REPLACED.
    */
   abstract load(clusterId: string, revision?: number): Promise<SecretsBundle>;
-  /** Advances `rotateCas` from that revision, if `isUnderstood` accepts the resulting bundle. Idempotent. */
+  /** Advances the CA rotation from `revision`, if `isUnderstood` accepts the new bundle. Idempotent. */
   abstract turn(
     clusterId: string,
     revision: number,

@@ -13,6 +13,6 @@ export abstract class Discovery {
    * @throws DomainError `unavailable` DISCOVERY_UNAVAILABLE.
    */
   abstract list(discoveryClusterId: string, secret: string): Promise<readonly Affiliate[]>;
-  /** Idempotent. A running machine republishes its record within 15 minutes. */
+  /** Deletes a discovery record. Idempotent. A running machine republishes its record within 15 minutes. */
   abstract delete(discoveryClusterId: string, affiliateId: string): Promise<void>;
 }

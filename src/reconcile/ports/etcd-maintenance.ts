@@ -7,7 +7,7 @@ export abstract class EtcdMaintenance {
   abstract readQuota(target: ConfiguredTarget, facts: MachineFacts | undefined): Promise<number>;
   /** Discards the history of all members up to the current revision. Current values are kept. */
   abstract compact(target: ConfiguredTarget, facts: MachineFacts | undefined): Promise<void>;
-  /** The member serves no requests meanwhile. */
+  /** The member serves no requests during defragmentation. */
   abstract defragment(target: ConfiguredTarget): Promise<void>;
   /** Clears the alarms of all members. Refuses if one of them is not NOSPACE. */
   abstract disarm(target: ConfiguredTarget): Promise<void>;

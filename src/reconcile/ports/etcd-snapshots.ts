@@ -1,6 +1,6 @@
 import type { ConfiguredTarget } from './talos-machines';
 
-/** Whole etcd databases, streamed from and to machines. A stream is read no faster than it is used. */
+/** Streams etcd snapshots from and to machines, with backpressure. */
 export abstract class EtcdSnapshots {
   /**
    * Streams the member's snapshot. The last 32 bytes are the SHA-256 of the rest.

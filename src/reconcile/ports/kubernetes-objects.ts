@@ -3,7 +3,7 @@ import type { ConfiguredTarget } from './talos-machines';
 
 /** The result of updating Talos's bootstrap objects, by kind and name. */
 export interface Renewal {
-  /** Fields kept for other managers. */
+  /** Fields left unchanged because other field managers own them. */
   readonly kept: readonly string[];
   /** The API server's error messages. */
   readonly failures: readonly string[];
@@ -11,7 +11,7 @@ export interface Renewal {
 
 export type JobState = 'running' | 'passed' | 'failed';
 
-/** Objects in the Kubernetes of a cluster, through the API of one of its control-plane machines. */
+/** Manages a cluster's Kubernetes objects through one of its API servers. */
 export abstract class KubernetesObjects {
   /**
    * `full` force-applies each object; `one-time` creates only missing ones.
@@ -39,10 +39,7 @@ export abstract class KubernetesObjects {
    */
   abstract restartSystemWorkloads(via: ConfiguredTarget, stamp: Date): Promise<readonly string[]>;
 
-  /**
-   * Ignores missing objects, and skips those in `kept`.
-   * @throws as `apply`.
-   */
+  /** Deletes the objects, except missing ones and those in `kept`. @throws as `apply`. */
   abstract delete(
     via: ConfiguredTarget,
     refs: readonly ObjectRef[],

@@ -6,7 +6,7 @@ export interface WatchTerms {
   readonly etcdAlarms: boolean;
 }
 
-/** Cheap yes-or-no health checks of recently healthy machines, over kept connections. */
+/** Cheap health checks of recently healthy machines, over persistent connections. */
 export abstract class MachineWatches {
   abstract watch(target: ConfiguredTarget, terms: WatchTerms): Promise<ObjectWatch>;
 }

@@ -1,9 +1,6 @@
 /** Exports the platform database as a stream of lines. */
 export abstract class PlatformRecords {
-  /**
-   * A consistent online snapshot.
-   * @throws DomainError `refused` if this login cannot read a table.
-   */
+  /** Streams a consistent snapshot. @throws DomainError `refused` if the database user cannot read a table. */
   abstract export(): AsyncIterable<Uint8Array>;
 }
 

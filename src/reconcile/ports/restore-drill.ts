@@ -1,4 +1,4 @@
-/** Tests that etcd can start from a snapshot. */
+/** What a restore drill found in the restored etcd. */
 export interface DrilledContent {
   readonly keys: number;
   /** The revision of the last write. */

@@ -4,18 +4,17 @@ import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 
 export interface TalosTarget {
-  /** host:port */
+  /** Both endpoints are `host:port`. */
   readonly talosEndpoint: string;
-  /** host:port */
   readonly kubernetesEndpoint: string;
   readonly role: 'control-plane' | 'worker';
   /** The UUID that a machine in maintenance mode must report to get a config. */
   readonly machineId?: string;
-  /** Absent: the cluster has none yet, so the machine can only be waiting in maintenance mode. */
+  /** Absent until the cluster has secrets. The machine can then only be in maintenance mode. */
   readonly secrets?: SecretsBundle;
-  /** A probe also counts the konnectivity agents. */
+  /** Whether a probe also counts the konnectivity agents. */
   readonly konnectivity?: boolean;
-  /** A hint that makes a probe cheaper when it is right. */
+  /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */
   readonly expectsMaintenance?: boolean;
 }
 
@@ -40,12 +39,11 @@ export interface ResetOptions {
 }
 
 export interface TalosUpgrade {
-  /** The running version, without v. The client refuses to downgrade a managed machine. */
+  /** The running version, without `v`. The client refuses to downgrade a managed machine. */
   readonly observed: string;
-  /** Without v. */
   readonly target: string;
   readonly managed: boolean;
-  /** Installer image of the target. */
+  /** Installer image of the target version. */
   readonly image: string;
   /**
    * A final check between installation and reboot, for Talos versions that do not check etcd. If it throws, the machine
@@ -76,7 +74,7 @@ export abstract class TalosMachines {
   abstract probe(target: TalosTarget): Promise<MachineFacts>;
 
   /**
-   * The disks that it shows, in its order. `maintenance`: asked without authentication.
+   * Lists the machine's disks in Talos's order. `maintenance` mode needs no authentication.
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly MachineDisk[]>;
@@ -101,7 +99,7 @@ export abstract class TalosMachines {
   abstract readLog(target: ConfiguredTarget, source: LogSource): Promise<string>;
 
   /**
-   * Starts etcd on the one machine chosen for it; `recover` on the snapshot that was uploaded there. `not-yet`: Talos waits for its own preconditions, ask again.
+   * Bootstraps etcd; with `recover`, from the uploaded snapshot. On `not-yet`, Talos is not ready: retry.
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract bootstrap(
@@ -143,26 +141,25 @@ export abstract class TalosMachines {
   abstract reboot(target: ConfiguredTarget): Promise<void>;
 
   /**
-   * Moves etcd's leadership to another member; nothing when this machine does not lead.
+   * Transfers etcd leadership to another member, if this machine is the leader.
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract forfeitLeadership(target: ConfiguredTarget): Promise<void>;
 
   /**
-   * Takes this machine's own member out of etcd and deletes its data. It would join again at its next boot: it is reset
-   * afterwards.
-   * @throws DomainError `unavailable` when the machine does not answer; `refused` when Talos or etcd will not do it.
+   * Removes this machine's etcd member and its data. Reset the machine afterwards, or it rejoins on boot.
+   * @throws DomainError `unavailable` when the machine does not answer; `refused` if Talos or etcd rejects it.
    */
   abstract leaveEtcd(target: ConfiguredTarget): Promise<void>;
 
   /**
-   * Removes another machine's member by its id, 16 hex digits, through this one; one that is not there is no failure.
-   * @throws DomainError `unavailable` when the machine does not answer; `refused` when etcd will not do it.
+   * Removes another etcd member by ID (16 hex digits). Succeeds if the member is already gone.
+   * @throws DomainError `unavailable` when the machine does not answer; `refused` if etcd rejects it.
    */
   abstract removeMember(via: ConfiguredTarget, memberId: string): Promise<void>;
 
   /**
-   * Wipes without leaving etcd: for machines whose membership has ended or whose whole cluster goes.
+   * Wipes the machine without leaving etcd. Use after it has left, or when the cluster is deleted.
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract reset(target: ConfiguredTarget, options: ResetOptions): Promise<void>;

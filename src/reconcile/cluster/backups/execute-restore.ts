@@ -32,7 +32,7 @@ export async function beginRestore(
   const { archive, keys } = requireBackups(tools.backups);
   try {
     const name = { clusterId: restore.clusterId, id: restore.backupId };
-    // A rebuild has nothing left to protect, and falls back to an older backup later.
+    // An automatic rebuild skips verification: it has no data left to lose, and can fall back to an older backup.
     if (restore.by !== REBUILD_ACTOR) {
       await archive.verify(name, await keys.load(restore.clusterId));
     }
@@ -133,8 +133,8 @@ async function findOlder(
 }
 
 /**
- * Nodes in the backup whose machines have left. From another cluster's backup, that is every Node registered before
- * it. From the cluster's own, only Nodes named like its machines: a user's own Node would not register again.
+ * Restored Nodes whose machines are gone. For another cluster's backup: every Node in it. For the cluster's own: only
+ * Nodes with Quorate hostnames, because a user's own Node would not register again.
  */
 async function departedNodes(
   nodes: StepTools['nodes'],
@@ -151,7 +151,7 @@ async function departedNodes(
   );
 }
 
-/** Node cleanup gives up after this: a restored webhook without its pods may reject every Node change. */
+/** Timeout of the Node cleanup: a restored webhook without its pods may reject every Node change. */
 const NODES_LIMIT_MS = 60 * 60_000;
 
 /** The event reports the lost period, from the backup to the start of the restore. */

@@ -11,8 +11,8 @@ import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 
 /**
- * Stored config hashes are not enough, because a machine without the next CAs would become unreachable for good. So
- * each machine is called with the next credentials first, and gets its config again if that fails.
+ * Advances the CA rotation. A machine without the next CAs would become permanently unreachable, so stored config
+ * hashes are not trusted: each machine is first called with the next credentials, and reconfigured if that fails.
  */
 export async function advanceCaRotation(
   { secrets, store, ...tools }: StepTools,
@@ -42,7 +42,7 @@ async function understands(
   return facts.contact === 'configured' && (role === 'worker' || facts.kubernetesReady === true);
 }
 
-/** An admission webhook must not be able to keep a leaked CA trusted. */
+/** Timeout of the workload restart, so that an admission webhook cannot keep a leaked CA trusted. */
 const RESTART_TIMEOUT_MS = 5 * 60_000;
 
 export async function restartSystemWorkloads(

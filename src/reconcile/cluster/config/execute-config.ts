@@ -39,7 +39,7 @@ export async function applyConfig(
   } else if (machine.configChange !== undefined) {
     await store.recordConfigState(lease, machineId, { change: null });
   }
-  // A process that was suspended here would put the cluster's secrets back on a machine that has been wiped since.
+  // The lease may have expired during a process pause. Sending now could put cluster secrets on a wiped machine.
   if (mode === 'maintenance' && now().getTime() - fencedAt.getTime() > LEASE_CERTAIN_MS) {
     throw new DomainError(
       'unavailable',
@@ -111,7 +111,7 @@ async function beginChange(
   await store.recordConfigState(lease, id, { hash: null, change });
 }
 
-/** The machine kept its config. This does not fail the reconcile, which goes on with the other machines. */
+/** Records that a machine rejected a config. The reconcile continues with the other machines. */
 function recordRejection(
   { store, now }: StepTools,
   lease: Lease,

@@ -1,4 +1,4 @@
-/** Puts the last good config back on a machine that failed with a new one, and records why. */
+/** Rolls a machine back to its last good config, and records why. */
 import { findFatalError } from '../../../domain/kubernetes/find-fatal-error';
 import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
@@ -14,7 +14,7 @@ import { findMachine, targetOf } from '../step-target';
 
 type RollBack = Extract<ClusterStep, { type: 'RollBackConfig' }>;
 
-/** The halt is recorded first. The step is planned again until the machine acknowledges the previous config. */
+/** Records the rollout's halt first. The step repeats until the machine acknowledges the previous config. */
 export async function rollBackConfig(
   tools: StepTools,
   step: RollBack,
@@ -73,7 +73,7 @@ async function describeCause(
   };
   try {
     const [log, config] = await Promise.all([
-      // A stale status names a container that is gone. Without an ID, Talos picks one of the pod's current ones.
+      // The container ID may be stale. Without an ID, Talos picks a current container of the pod.
       talos.readLog(target, source).catch(() => talos.readLog(target, { ...source, containerId: undefined })),
       talos.readConfig(target),
     ]);

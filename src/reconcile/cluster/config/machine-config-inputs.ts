@@ -18,20 +18,20 @@ import { memoizeText } from '../../../domain/shared/memoize-text';
 import { BoundedCache } from '../../../platform/bounded-cache';
 
 export interface ConfigSurroundings {
-  /** The port that all clusters share, routed by SNI. */
+  /** The gateway port that all clusters share, routed by SNI. */
   readonly gatewayPort: number;
   readonly clusterPorts: PortRange;
   readonly discoveryUrl: string;
   readonly embeddedDiscoveryUrl?: string | undefined;
   readonly linkUrl?: string | undefined;
-  /** For the images of linked machines. Absent without an Image Factory. */
+  /** SideroLink kernel arguments for machine images. Absent without an Image Factory. */
   readonly linkArgs?: readonly string[];
   /** The Image Factory's host[:port]; absent for the public one. */
   readonly imageFactory?: string;
 }
 
 export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
-  /** Evaluated when the config is sent. Until then the default disk is a placeholder. */
+  /** The selector is evaluated when the config is sent. Until then the default disk is a placeholder. */
   readonly installDiskSelector?: string;
   /** Absent until the cluster's secrets are first replaced. */
   readonly secretsRevision?: number;
@@ -43,7 +43,7 @@ export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string 
 const discoveryUrlOf = ({ embeddedDiscovery }: ClusterRow, around: ConfigSurroundings): string =>
   (embeddedDiscovery ? around.embeddedDiscoveryUrl : undefined) ?? around.discoveryUrl;
 
-/** In a reverted set, only a machine that already runs with the template's patches keeps them. */
+/** A reverted set uses its last good patches, except on machines that already run the template's. */
 export function machineConfigInput(
   rows: ClusterRows,
   set: MachineSetView,
@@ -57,7 +57,7 @@ export function machineConfigInput(
   return usesTemplate ? input : goodInput(rows, set, machine, around);
 }
 
-/** With the last good patches in place of the template's. */
+/** The config input with the last good patches instead of the template's. */
 export const goodInput = (
   rows: ClusterRows,
   set: MachineSetView,
@@ -88,7 +88,7 @@ function inputFrom(
     talosVersion,
     contractVersion: cluster.createdWithTalos,
     ...configVersions(kubernetesOf(rows, set.role, machine).versions, kubernetesVersion),
-    // The disk is chosen when the config is sent. In the hash, the default stands for that choice.
+    // The install disk is chosen when the config is sent. The hash uses the default as a placeholder.
     installDisk: own?.installDisk ?? DEFAULT_INSTALL_DISK,
     ...(own?.installDiskSelector !== undefined && { installDiskSelector: own.installDiskSelector }),
     schematicId: schematicIdFor(rows, around.imageFactory, machine),
@@ -132,13 +132,13 @@ function patchesFor(
   );
 }
 
-/** Tenant patches keep their template order, because all from the hundredth on share a weight. */
+/** Sorts patches of equal weight by name. Tenant patches keep their template order. */
 const byName = (a: WeightedPatch, b: WeightedPatch): number =>
   a.origin === 'tenant' || a.name === b.name ? 0 : a.name < b.name ? -1 : 1;
 
 /**
- * Equal hashes mean equal configs; secrets count by their revision. A changed hash triggers a rollout, so it ignores
- * patch names and field order.
+ * Hashes a config's inputs, with secrets represented by their revision. Ignores patch names and field order, because a
+ * changed hash triggers a rollout.
  */
 export function inputHash({ patches, ...input }: SecretlessInput): string {
   const hashWith = (texts: readonly string[]): string =>
@@ -147,7 +147,7 @@ export function inputHash({ patches, ...input }: SecretlessInput): string {
   if (contents.every(({ length }) => length < LARGE_PATCH)) {
     return hashWith(contents);
   }
-  // Otherwise every reconcile would hash a shared patch of megabytes once per machine.
+  // Cached, or every reconcile would hash a shared patch of megabytes once per machine.
   const key = hashWith(contents.map(digestOf));
   const hash = largeHashes.get(key) ?? hashWith(contents);
   largeHashes.set(key, hash);

@@ -46,7 +46,7 @@ export async function renderForMachine(
     ...(patched !== undefined && { installDisk: patched }),
     ...own,
   });
-  // The Machine document wins over patches.
+  // The Machine document's install disk overrides patches.
   const patches = patched === undefined ? input.patches : [...input.patches, installDiskPatch(disk.path)];
   const text = renderMachineConfig({ ...complete, patches, installDisk: disk.path });
   const faults = validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`);
@@ -54,7 +54,7 @@ export async function renderForMachine(
   if (hasDiskSelector(text)) {
     return { ...config, installDisk: 'the disk that machine.install.diskSelector matches' };
   }
-  // A running machine is installed already.
+  // Disk problems matter only in maintenance mode: a running machine is already installed.
   return disk.fault !== undefined && mode === 'maintenance'
     ? { ...config, faults: [...faults, disk.fault] }
     : config;

@@ -7,7 +7,6 @@ import type { ConfigRejection } from '../../../domain/planner/model/cluster-snap
 import { isRetried } from '../../../domain/planner/config/config-status';
 import type { ClusterRows, PatchRow } from '../cluster-rows';
 
-/** Identifies the template's patches for one set. */
 export function patchesHash({ patches }: ClusterRows, setId: string): string {
   const own = patches.filter(
     ({ origin, machineSetId = setId }) => origin === 'tenant' && machineSetId === setId,
@@ -17,7 +16,7 @@ export function patchesHash({ patches }: ClusterRows, setId: string): string {
     .digest('hex');
 }
 
-/** Why the set does not use the template's patches; undefined when it does. */
+/** The config rejection that reverted the set's patches, if it still applies. */
 export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
   const revert = rows.cluster.revertedSets?.[setId];
   return revert !== undefined && revert.hash === patchesHash(rows, setId) && !isRetried(revert, rows.cluster)
@@ -25,7 +24,7 @@ export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | un
     : undefined;
 }
 
-/** A machine that had no patches of its own keeps those that the template gives it now, such as its address. */
+/** The last good patches. A machine that had none of its own then keeps its current ones, such as its address. */
 export function goodPatchesOf({ cluster: { goodPatches }, patches }: ClusterRows): readonly PatchRow[] {
   if (goodPatches === undefined) {
     return patches;

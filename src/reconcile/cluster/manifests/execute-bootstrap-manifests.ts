@@ -8,7 +8,7 @@ import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 
-/** The maximum number of user-owned fields to record. */
+/** How many fields of other field managers are recorded at most. */
 const MOST_KEPT = 20;
 
 /** Records the bootstrapped machine's versions, since the spec may already ask for newer ones. */
@@ -28,7 +28,7 @@ export function recordBootstrapped(
   return store.recordBootstrapped(lease, cluster.id, at, made);
 }
 
-/** Apply errors are recorded, not thrown. */
+/** Errors from applying the manifests are recorded, not thrown. */
 export async function syncBootstrapManifests(
   tools: StepTools,
   { viaMachineId }: Extract<ClusterStep, { type: 'SyncBootstrapManifests' }>,
@@ -46,7 +46,7 @@ export async function syncBootstrapManifests(
         via,
         made.filter(({ kind }) => kind !== 'Secret'),
       ),
-    // Throwing would end every reconcile before its later steps, which may replace machines.
+    // Do not throw: that would skip the reconcile's later steps, which may replace machines.
     (error: unknown) => ({ kept: [], failures: [reasonOf(error)] }),
   );
   const at = now();

@@ -10,7 +10,7 @@ import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
 
 export const hashOf = (content: string): string => createHash('sha256').update(content).digest('hex');
 
-/** Applied content keeps its meaning until it is edited: an unquoted `yes` that was a string stays one. */
+/** Unchanged manifests keep the YAML version they were applied with, so that an unquoted `yes` keeps its type. */
 export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string): YamlVersion =>
   (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
 

@@ -29,7 +29,7 @@ export async function leaveEtcd(
   await talos.leaveEtcd(target);
 }
 
-/** Best effort: transferring leadership first only avoids the pause of an election. */
+/** Transfers etcd leadership. Best effort: it only avoids the pause of an election. */
 async function forfeit(tools: StepTools, rows: ClusterRows, machine: MachineRow): Promise<void> {
   try {
     await tools.talos.forfeitLeadership(await targetOf(tools, rows, machine));
@@ -124,7 +124,7 @@ export async function removeTraces(
   }
 }
 
-/** By node identity where it is known: a patch may give its replacement the same hostname. */
+/** Matches a discovery record by node ID if known: a patch may give a replacement machine the same hostname. */
 function isOf(machine: MachineRow, affiliate: { nodeId: string; hostname?: string }): boolean {
   const { nodeId } = machine.facts ?? {};
   return nodeId === undefined

@@ -65,7 +65,7 @@ export async function probeMachines(
   return withNodeReadiness(nodes, withFacts(rows, seen), seen, terms);
 }
 
-/** The machine has not been configured yet, or was reset. One that is unreachable gets no extra timeout. */
+/** The machine is probably in maintenance mode: new or reset. False if unreachable, to avoid a second timeout. */
 const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow): boolean =>
   resetSentAt === undefined
     ? configAppliedAt === undefined && (facts === undefined || facts.contact === 'maintenance')
@@ -95,7 +95,7 @@ function withNodeReadiness(
   );
 }
 
-/** A wiped machine of a deleted cluster, which its provider may now destroy. No step depends on its facts any more. */
+/** A wiped machine of a deleted cluster. It needs no more probes: its provider may now destroy it. */
 const isHandedOver = (
   { cluster, requests }: ClusterRows,
   { facts, requestId, resetSentAt }: MachineRow,

@@ -5,8 +5,8 @@ import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 
 /**
- * The call is recorded before it is sent, because etcd may exist from then on. `not-yet` says nothing about an earlier call
- * whose answer was lost, so the earlier record is put back.
+ * Records the Bootstrap call before sending it, because etcd may exist from then on. On `not-yet` the previous record
+ * is restored, since an earlier call may have succeeded without a response.
  */
 export async function bootstrap(
   tools: StepTools,

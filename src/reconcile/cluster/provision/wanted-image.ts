@@ -15,9 +15,9 @@ import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { withLinkArgs } from '../../../domain/link/join-configuration';
 
 export interface WantedImage {
-  /** Absent if the template names no image, in which case the machine keeps its own. */
+  /** The template's image. If absent, the machine keeps its current one. */
   readonly wanted?: string;
-  /** Used for installations and upgrades, but no reason for an upgrade. */
+  /** An image used for installs and upgrades. Unlike `wanted`, it triggers no upgrade. */
   readonly preferred?: string;
   /** Set until the Image Factory has registered the schematic. */
   readonly missing?: UnregisteredSchematic;
@@ -33,7 +33,7 @@ export function wantedImage(
 ): WantedImage {
   const schematic = withLinkArgs(wantedSchematic(spec, setName, machine?.id), machine?.linkArgs, spec);
   if (schematic === undefined) {
-    // A plain image has no link arguments, so the machine would not come back after a reset.
+    // The plain image lacks SideroLink arguments, so the machine would not reconnect after a reset.
     if (machine?.linkArgs === undefined || ownSchematic(machine) !== PLAIN_SCHEMATIC) {
       return {};
     }
@@ -96,8 +96,8 @@ export function withImages(
 }
 
 /**
- * A private factory serves only the schematics posted to it, the plain one included. Its ID is fixed and the factory may
- * have it already, so a failed registration holds back no machine.
+ * Registers the plain schematic, because a private factory serves only posted schematics. A failure blocks no machine:
+ * the ID is fixed, and the factory may have it already.
  */
 function plainImage({ cluster, sets, machines }: ClusterRows, factory: string): WantedImage {
   const image = registration(cluster.schematics, factory, { extensions: [], kernelArgs: [] });

@@ -1,4 +1,4 @@
-/** Carries out one repair action. It is recorded first, so that an action that fails or hangs leads to the next one. */
+/** Executes one repair action. It is recorded first, so that a failed or hanging action is followed by the next. */
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';

@@ -12,7 +12,7 @@ import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
-  // Keep the failing condition until a plan has no steps, which shows that the step succeeded.
+  // Keep the reconcile-failure condition until a plan has no steps, which shows that the failing step succeeded.
   const failing = plan.steps.length === 0 ? [] : cluster.conditions.filter((c) => c.type === FAILING);
   const conditions = mergeConditions(cluster.conditions, [...plan.conditions, ...failing], now);
   const kinds = rows.operations.map(({ kind }) => kind);
@@ -50,7 +50,7 @@ function withFailure(plan: ClusterPlan, cause: string): ClusterPlan {
   return { ...plan, progress };
 }
 
-/** Operations that end only when the whole template is applied, so they stay open while paused. */
+/** Operation kinds that end only when the whole template is applied, so they stay open while paused. */
 const OF_TEMPLATE: readonly string[] = ['update', 'upgrade', 'upgrade-kubernetes'];
 
 type Turn = Pick<ClusterPlan, 'progress' | 'complete' | 'conditions' | 'explain'> & {
@@ -92,7 +92,7 @@ function advance(
     return [{ ...operation, state: 'Superseded', message: 'the cluster is being deleted' }];
   }
   const failure = abortOf(operation, plan, cluster) ?? failureOf(operation, plan, cluster);
-  // A completed operation omits the stages that a user is holding.
+  // A completed operation omits the stages that a user paused or locked.
   const progress = plan.complete ? plan.progress.filter((stage) => stage.state === 'done') : plan.progress;
   const steps = mergeProgress(operation.steps, progress, now);
   const open = plan.begun ? 'Running' : 'Pending';
@@ -111,7 +111,7 @@ const UPGRADE_FAILURES: Readonly<Record<string, string>> = {
   ComponentRefused: 'COMPONENT_REFUSED',
 };
 
-/** An abort fails the operations created before it. Later ones do not wait for the aborted upgrade. */
+/** Aborting an upgrade fails the operations created before the abort, but not later ones. */
 function abortOf(
   { createdAt }: OperationRow,
   { conditions }: Turn,
@@ -140,7 +140,7 @@ function failureOf({ kind }: OperationRow, plan: Turn, before: ClusterRow): Oper
   }
   const isOld = ({ type, reason }: ConditionDraft): boolean =>
     before.conditions.some((c) => c.type === type && c.reason === reason);
-  // A halt fails the operations running at that time, but not later ones such as a restore.
+  // A halted upgrade fails the operations running at that time, but not later ones such as a restore.
   const hadHalted = (c: ConditionDraft): boolean => HALTS.includes(c.reason) && isOld(c);
   const broken = plan.conditions.find(
     (c) => c.status === 'False' && c.reason in UPGRADE_FAILURES && (UPGRADES.includes(kind) || !hadHalted(c)),
@@ -177,7 +177,7 @@ function difference(
   return { put, remove };
 }
 
-/** States in which condition changes become events. During creation the operation shows them instead. */
+/** Cluster states in which condition changes become events. During creation the operation shows them instead. */
 const LIVING: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
 
 /** One event for each condition whose status changed. */

@@ -21,7 +21,6 @@ import { findMachine, findSet, targetOf } from '../step-target';
 
 type StepOf<T extends ClusterStep['type']> = Extract<ClusterStep, { type: T }>;
 
-/** A copy of the machine row with other component versions. */
 const withVersions = (machine: MachineRow, versions: ComponentVersions): MachineRow => ({
   ...machine,
   kubernetes: { ...machine.kubernetes, versions },
@@ -30,7 +29,7 @@ const withVersions = (machine: MachineRow, versions: ComponentVersions): Machine
 const current = (rows: ClusterRows, machine: MachineRow): MachineKubernetes =>
   kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
 
-/** A failed pull is recorded, not thrown. Nothing has changed on the machine yet. */
+/** A failed image pull is recorded, not thrown. Nothing has changed on the machine yet. */
 export async function pullImages(
   tools: StepTools,
   { machineId, version }: StepOf<'PullImages'>,
@@ -62,7 +61,7 @@ export async function pullImages(
   await tools.store.recordKubernetes(lease, machineId, { images: pulled });
 }
 
-/** The API server reports any use since it started. The first-seen time is kept so that a retry can override it. */
+/** Finds removed APIs used since the API server started. Keeps the first-seen time, so that a retry can override it. */
 async function findDropped(
   { nodes, now, ...tools }: StepTools,
   rows: ClusterRows,
@@ -116,7 +115,7 @@ export async function upgradeComponent(
     .recordKubernetes(lease, machineId, { versions: before, sent: { ...sent, failure } });
 }
 
-/** Only records the version. The normal config rollout sends it, and nothing restarts. */
+/** Only records the kube-proxy version. The normal config rollout sends it, and nothing restarts. */
 export function upgradeKubeProxy(
   { store }: StepTools,
   { machineId, version }: StepOf<'UpgradeKubeProxy'>,

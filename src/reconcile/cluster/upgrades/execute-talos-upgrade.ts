@@ -51,7 +51,7 @@ export async function upgradeTalos(
   const beforeReboot = async (): Promise<void> => {
     await refuseUnfit(tools, rows, machine);
     await handOver();
-    // Restart the timer for the machine to go down.
+    // Restart the timeout within which the machine must go down.
     await store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
   };
   const call = { observed: from, target: to, managed: rows.cluster.managed, image, beforeReboot };

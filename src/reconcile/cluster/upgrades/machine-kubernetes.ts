@@ -24,7 +24,7 @@ export function kubernetesOf(rows: ClusterRows, role: Role, machine: MachineRow)
   return isJoining ? { versions: allAt(role, versionToJoin(rows, machine)) } : kubernetes;
 }
 
-/** Once a machine may have a config, all others start with its version. A newer one in the spec follows as an upgrade. */
+/** The Kubernetes version before bootstrap. Once any machine may have a config, the others start with its version. */
 function versionToStart({ cluster: { restore, spec }, machines }: ClusterRows): string {
   const former = machines
     .filter(
