@@ -17,12 +17,12 @@ export interface AccessRow {
 
 const everyone = { viewer: 'own', operator: 'own', admin: 'own' } as const;
 const operators = { operator: 'own', admin: 'own' } as const;
-/** For cluster resources. The database limits a cluster-scoped token to its own clusters. */
+/** Roles for cluster resources. The database limits a cluster-scoped token to its own clusters. */
 const clusterReaders = { ...everyone, 'cluster-viewer': 'own', 'cluster-operator': 'own' } as const;
 const clusterOperators = { ...operators, 'cluster-operator': 'own' } as const;
-/** Adds support sessions, for their clusters. */
+/** Cluster readers, plus support sessions on that cluster. */
 const readers = { ...clusterReaders, 'support-viewer': 'own', 'support-operator': 'own' } as const;
-/** Adds elevated support sessions. */
+/** Cluster operators, plus elevated support sessions. */
 const handlers = { ...clusterOperators, 'support-operator': 'own' } as const;
 const support = { 'support-viewer': 'own', 'support-operator': 'own' } as const;
 const admins = { admin: 'own' } as const;
@@ -42,12 +42,12 @@ export const ACCESS_MATRIX = [
   { resource: 'quota', verb: 'write', reach: { 'platform-admin': 'any' } },
 
   { resource: 'token', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
-  // The platform makes the first admin of a tenant, and no other token there: see create-token.handler.ts
+  // Platform admins create only admin tokens in another tenant: see admit-token.ts.
   { resource: 'token', verb: 'create', reach: { ...admins, 'platform-admin': 'any' } },
   { resource: 'token', verb: 'rotate', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'token', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
 
-  // A link signs in its creator.
+  // Any role may create a sign-in link, because it signs in only its creator.
   {
     resource: 'sign-in-link',
     verb: 'create',
@@ -64,7 +64,7 @@ export const ACCESS_MATRIX = [
   { resource: 'role-binding', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'role-binding', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
 
-  // All members see support sessions. Operators open them; only platform admins elevate them.
+  // All tenant members see support sessions. Platform operators open them; only platform admins elevate them.
   { resource: 'support-session', verb: 'list', reach: { ...everyone, ...staff, ...auditors } },
   { resource: 'support-session', verb: 'open', reach: staff },
   { resource: 'support-session', verb: 'elevate', reach: { 'platform-admin': 'any' } },
@@ -75,15 +75,15 @@ export const ACCESS_MATRIX = [
 
   { resource: 'template', verb: 'validate', reach: clusterReaders },
   { resource: 'template', verb: 'render', reach: clusterReaders },
-  // Not for viewers, because a preview shows the cluster's patches.
+  // Viewers cannot preview, because a preview shows the cluster's patches.
   { resource: 'template', verb: 'preview', reach: clusterOperators },
   { resource: 'template', verb: 'status', reach: clusterReaders },
-  // Patches may hold secrets, and an export shows them as they were written.
+  // Viewers cannot export: patches may hold secrets, and an export does not redact them.
   { resource: 'template', verb: 'export', reach: clusterOperators },
   { resource: 'template', verb: 'sync', reach: clusterOperators },
   { resource: 'template', verb: 'delete', reach: clusterOperators },
 
-  // Creating is syncing a new name. Cluster-scoped tokens can only update.
+  // Checked when a template sync names a new cluster. Cluster-scoped tokens can only update.
   { resource: 'cluster', verb: 'create', reach: operators },
   { resource: 'cluster', verb: 'list', reach: readers },
   { resource: 'cluster', verb: 'get', reach: readers },
@@ -112,7 +112,7 @@ export const ACCESS_MATRIX = [
   { resource: 'talosconfig', verb: 'create', reach: clusterReaders },
   { resource: 'support-talosconfig', verb: 'create', reach: support },
   { resource: 'support-kubeconfig', verb: 'create', reach: { 'support-operator': 'own' } },
-  // At the Talos API proxy. Only a support session reaches managed machines, and it only reads.
+  // Checked by the API proxies. Only support sessions reach managed machines, and read-only.
   { resource: 'kubernetes-api', verb: 'read', reach: { 'support-operator': 'own' } },
   { resource: 'talos-api', verb: 'read', reach: clusterReaders, managed: support },
   { resource: 'talos-api', verb: 'operate', reach: clusterOperators, managed: {} },
@@ -127,7 +127,7 @@ export const ACCESS_MATRIX = [
   { resource: 'backup', verb: 'create', reach: clusterOperators },
   // A restore causes downtime and data loss.
   { resource: 'backup', verb: 'restore', reach: clusterOperators },
-  // A snapshot bypasses Kubernetes RBAC. Those of managed control planes are never downloadable.
+  // A snapshot bypasses Kubernetes RBAC. Snapshots of managed control planes are never downloadable.
   { resource: 'backup', verb: 'download', reach: admins, managed: {} },
   { resource: 'backup-bucket', verb: 'get', reach: admins },
   { resource: 'backup-bucket', verb: 'set', reach: admins },
@@ -156,14 +156,14 @@ export const ACCESS_MATRIX = [
   { resource: 'stuck-object', verb: 'list-all', reach: operatorsOwn },
   // Names, states and reasons of all tenants' clusters, without their contents.
   { resource: 'fleet', verb: 'get', reach: operatorsOwn },
-  // Affects all tenants' clusters, under each tenant's rules.
+  // A fleet upgrade affects all tenants' clusters, within each tenant's policy.
   { resource: 'fleet-upgrade', verb: 'start', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'pause', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'resume', reach: { 'platform-admin': 'own' } },
   { resource: 'fleet-upgrade', verb: 'abort', reach: { 'platform-admin': 'own' } },
   { resource: 'remediation-breaker', verb: 'release', reach: { 'platform-admin': 'own' } },
   { resource: 'installation', verb: 'get', reach: operatorsOwn },
-  // Blocked users can read the reason.
+  // Users blocked by a freeze can read its reason.
   { resource: 'freeze', verb: 'get', reach: { ...readers, ...operatorsOwn, 'platform-auditor': 'own' } },
   { resource: 'freeze', verb: 'set', reach: { 'platform-admin': 'own' } },
   { resource: 'freeze', verb: 'end', reach: { 'platform-admin': 'own' } },

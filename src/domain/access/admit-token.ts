@@ -2,7 +2,7 @@
 import { DomainError } from '../shared/errors';
 import { isPlatformRole, type TokenRole } from './roles';
 
-/** `visitor`: an operator in another tenant, who may create only its admin token. */
+/** `visitor`: a platform operator acting in another tenant, who may create only an admin token. */
 export type TokenMaker = 'tenant' | 'platform' | 'visitor';
 
 export interface TokenRequest {
@@ -28,7 +28,7 @@ export function admitTokenRole({ maker, role, forClusters }: Omit<TokenRequest, 
 }
 
 /**
- * When the token begins to work; undefined = at once.
+ * Returns when the new token becomes valid; undefined means immediately.
  * @throws TENANT_HAS_ADMIN
  */
 export function admitTokenMaker(

@@ -12,14 +12,13 @@ export interface Binding {
   readonly issuer: string;
   readonly group: string;
   readonly role: TokenRole;
-  /** null = the whole tenant. */
+  /** The clusters in scope; null means the whole tenant. */
   readonly clusters: readonly NamedCluster[] | null;
 }
 
 export interface Grant<B extends Binding = Binding> {
   readonly role: TokenRole;
   readonly clusters: readonly NamedCluster[] | null;
-  /** The bindings that this grant depends on. */
   readonly restsOn: readonly B[];
 }
 

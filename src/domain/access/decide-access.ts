@@ -1,4 +1,4 @@
-/** Decides access: forbidden if the caller may see the object but not act, hidden if it may not know of it. */
+/** Decides access: `forbidden` if the caller may see the object but not act on it, `hidden` if it may not see it. */
 import { findAccessRow, type AccessKey } from './access-matrix';
 import { isPlatformRole, type AccessRole } from './roles';
 
@@ -6,10 +6,10 @@ export type AccessDecision = 'allowed' | 'forbidden' | 'hidden';
 
 export interface AccessQuestion {
   readonly role: AccessRole;
-  /** The object lives in the tenant that the caller's token belongs to (or in no tenant at all). */
+  /** The object belongs to the caller's tenant, or to no tenant. */
   readonly ownTenant: boolean;
   readonly access: AccessKey;
-  /** Whether the object is the platform's; unknown to the route guard, which admits callers with access to either. */
+  /** Whether the platform owns the object. Absent in the route guard, which admits callers allowed in either case. */
   readonly managed?: boolean;
 }
 

@@ -13,13 +13,12 @@ export interface AccessRefusal {
   readonly role: AccessRole;
   readonly access: AccessKey;
   readonly tenantName: string;
-  /** The object lives in the tenant that the caller's token belongs to. */
+  /** The object belongs to the caller's tenant. */
   readonly ownTenant: boolean;
 }
 
 export interface Explained {
   readonly message: string;
-  /** The suggested fix. */
   readonly help: string;
 }
 

@@ -19,12 +19,12 @@ export interface Principal {
 }
 
 export interface NamedCluster {
-  /** Distinguishes clusters that reuse a name. */
+  /** The cluster ID, which distinguishes clusters that reuse a name. */
   readonly id: string;
   readonly name: string;
 }
 
-/** The same caller may be allowed more on one cluster than on another. */
+/** The caller's role on one cluster. A support session may be elevated on some clusters only. */
 export const roleOn = ({ role, support }: Principal, cluster: ClusterRef): AccessRole =>
   support === undefined ? role : supportRoleOn(support, cluster);
 
@@ -42,7 +42,7 @@ export function scopeOf(
   if (support !== undefined) {
     return { of: 'support', ...supportReach(support, { reading }) };
   }
-  // Reads that may expose secrets are audited.
+  // Not read-only even for reads, because those that may expose secrets write an audit entry.
   return clusters && { of: 'token', clusterIds: clusters.map(({ id }) => id), readOnly: false };
 }
 

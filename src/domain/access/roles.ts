@@ -2,9 +2,9 @@
 
 export const TENANT_ROLES = ['viewer', 'operator', 'admin'] as const;
 export const PLATFORM_ROLES = ['platform-support', 'platform-admin', 'platform-auditor'] as const;
-/** Roles of support sessions, never of tokens. The second applies to elevated clusters. */
+/** Roles of support sessions, never of tokens. `support-operator` applies to elevated clusters. */
 export const SUPPORT_ROLES = ['support-viewer', 'support-operator'] as const;
-/** What `viewer` and `operator` are in a token for single clusters. */
+/** The effective roles of `viewer` and `operator` in a cluster-scoped token. */
 export const CLUSTER_ROLES = ['cluster-viewer', 'cluster-operator'] as const;
 export const TOKEN_ROLES = [...TENANT_ROLES, ...PLATFORM_ROLES] as const;
 export const ROLES = [...TOKEN_ROLES, ...CLUSTER_ROLES, ...SUPPORT_ROLES] as const;

@@ -7,21 +7,20 @@ import { compareVersions, minorOf, minorsUp } from '../version/parse-version';
 export interface RestoreQuestion {
   readonly backup: {
     readonly clusterId: string;
-    /** Why it cannot be read; absent while nothing is wrong with it. */
+    /** Why the backup is unreadable, if it is. */
     readonly broken?: string | undefined;
-    /** It was read back and its hash verified. */
+    /** The backup was read back and its hash verified. */
     readonly verified: boolean;
-    /** The cluster's version at backup time, without v. */
+    /** Versions at backup time, without `v`. */
     readonly talosVersion: string;
     readonly kubernetesVersion: string;
   };
   readonly target: {
     readonly clusterId: string;
-    /** Without v. */
     readonly talosVersion: string;
     readonly kubernetesVersion: string;
   };
-  /** The caller explicitly named the other cluster. */
+  /** The caller explicitly named the other cluster that the backup is from. */
   readonly foreignNamed: boolean;
 }
 
@@ -36,7 +35,6 @@ export interface RestoreRefusal {
   readonly remedy: string;
 }
 
-/** Help text for choosing another backup. */
 export const CHOOSE_BACKUP = 'List the backups with their cluster IDs: quorate backup list -o yaml.';
 
 /** The etcd minor of each Talos version. An older etcd cannot open newer data. */

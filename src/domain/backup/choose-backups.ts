@@ -1,7 +1,4 @@
-/**
- * Chooses due backups, longest waiting first, within a total and a per-tenant limit. Hanging backups use only their tenant's
- * share.
- */
+/** Chooses due backups, longest waiting first. A per-tenant limit keeps hanging backups from using all slots. */
 
 export interface BackupLimits {
   /** Concurrent backups per process. */

@@ -5,7 +5,7 @@
 
 export interface BackupAge {
   readonly now: Date;
-  /** 0: scheduled backups are off. */
+  /** 0 disables scheduled backups. */
   readonly intervalMs: number;
   /** Time of the newest verified backup, if any. */
   readonly newestAt?: Date;
@@ -15,9 +15,9 @@ export interface BackupAge {
 
 export type BackupStanding = 'Fresh' | 'Due' | 'Missed' | 'Off';
 
-/** Two intervals, plus jitter and the backup's duration. */
+/** Backup age, in intervals, that raises an alert: two, plus jitter and the backup's duration. */
 const ALERT_AFTER = 2.2;
-/** One interval plus jitter, so that scheduled backups always keep a healthy cluster covered. */
+/** Backup age, in intervals, that counts as fresh: one, plus jitter. */
 const COVERED_FOR = 1.2;
 
 const ageOf = ({ now, newestAt, since }: BackupAge): number => now.getTime() - (newestAt ?? since).getTime();

@@ -19,7 +19,7 @@ export interface KeptBackup {
   readonly id: string;
   readonly takenAt: Date;
   readonly verified: boolean;
-  /** It passed a restore drill. */
+  /** The backup passed a restore drill. */
   readonly proven?: boolean;
 }
 
@@ -33,7 +33,7 @@ const bucket =
   ({ takenAt }: KeptBackup): number =>
     Math.floor((takenAt.getTime() + shift) / ms);
 
-/** @returns the ids of those that are not kept. */
+/** @returns the IDs of the backups to delete. */
 export function expiredBackups(backups: readonly KeptBackup[], retention: Retention): string[] {
   const newestFirst = [...backups].sort(
     (a, b) => b.takenAt.getTime() - a.takenAt.getTime() || (a.id < b.id ? 1 : -1),

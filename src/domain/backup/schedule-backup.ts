@@ -3,9 +3,7 @@
  * backoff.
  */
 
-/** Jitter, as a share of the interval. */
 const SPREAD = 0.1;
-/** For the platform database. */
 export const PLATFORM_BACKUP_INTERVAL_MS = 3_600_000;
 const FIRST_RETRY_MS = 60_000;
 /** The maximum retry delay. */
@@ -13,15 +11,15 @@ const LAST_RETRY_MS = 15 * 60_000;
 
 export interface BackupTurn {
   readonly now: Date;
-  /** 0: scheduled backups are off. */
+  /** 0 disables scheduled backups. */
   readonly intervalMs: number;
-  /** 0 to 1, the same for a cluster's whole life. */
+  /** The cluster's stable jitter, from 0 to 1. */
   readonly spread: number;
   /** Consecutive failures, including the latest. */
   readonly failures: number;
 }
 
-/** Counts from now, so that several missed runs cause only one backup. */
+/** The next backup time counts from now, so that several missed runs cause only one backup. */
 export function nextBackupAt({ now, intervalMs, spread, failures }: BackupTurn): Date | undefined {
   if (intervalMs === 0) {
     return undefined;

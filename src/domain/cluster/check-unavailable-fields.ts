@@ -11,7 +11,7 @@ export interface FieldVerdict {
   readonly warnings: readonly Violation[];
 }
 
-/** @param hasKms the installation has the link role and an Image Factory. */
+/** @param hasKms the installation has SideroLink and an Image Factory, which disk encryption needs. */
 export function checkUnavailableFields(spec: ClusterSpec, hasKms = false): FieldVerdict {
   const encryption = refused(
     'Cluster.features.diskEncryption',
@@ -38,7 +38,7 @@ const kept = (path: string): Violation => ({
   remedy: 'You can keep or remove it.',
 });
 
-/** For a set whose machine class has a provider. */
+/** Rejects `size: unlimited` for a set whose machine class has a provider. */
 export function refuseUnlimited(set: MachineSetSpec): Violation[] {
   const path = setPath(set);
   const isUnlimited = set.source.kind === 'class' && set.source.size === 'unlimited';

@@ -1,12 +1,12 @@
-/** What a tenant asked for: the parsed cluster template in one value. Stored as `clusters.spec`. */
+/** The desired state of a cluster: its parsed template. Stored as `clusters.spec`. */
 
 export interface PatchSpec {
-  /** Name as written (`name`, else the file's), unique in its scope. */
+  /** The patch's `name`, or else its file name. Unique in its scope. */
   readonly name: string;
   readonly idOverride?: string;
   /** YAML text, possibly several documents. */
   readonly content: string;
-  /** A cluster-wide machine patch of a managed cluster: it skips the control plane. */
+  /** Set on a cluster-wide patch that skips the managed control plane. */
   readonly workersOnly?: true;
 }
 
@@ -27,7 +27,7 @@ export interface MachineSetSpec {
   readonly patches: readonly PatchSpec[];
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  /** undefined inherits, [] clears: both are kept apart. */
+  /** Undefined inherits the extensions; an empty list clears them. */
   readonly systemExtensions?: readonly string[];
   readonly kernelArgs?: readonly string[];
   readonly updateStrategy?: RollingStrategy;
@@ -66,10 +66,10 @@ export interface ClusterFeatures {
   readonly enableWorkloadProxy: boolean;
   readonly useEmbeddedDiscoveryService: boolean;
   readonly disablePublicDiscoveryService?: boolean;
-  /** Absent: the default that the cluster got at creation. */
+  /** If absent, the default from the cluster's creation applies. */
   readonly konnectivity?: boolean;
   readonly enableNodeAuditSkip: boolean;
-  /** Seconds; 0 = no backups. */
+  /** 0 disables scheduled backups. */
   readonly backupIntervalSeconds: number;
 }
 
@@ -77,9 +77,8 @@ export interface ClusterSpec {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  /** Without the leading v. */
+  /** Both versions have no `v` prefix. */
   readonly talosVersion: string;
-  /** Without the leading v. */
   readonly kubernetesVersion: string;
   readonly features: ClusterFeatures;
   readonly patches: readonly PatchSpec[];
@@ -92,7 +91,6 @@ export interface ClusterSpec {
   readonly machines: readonly MachineSpec[];
 }
 
-/** Name of the control-plane machine set of every cluster. */
 export const CONTROL_PLANE_SET = 'control-planes';
 
 export function isManaged(spec: ClusterSpec): boolean {

@@ -1,4 +1,4 @@
-/** What a sync would change, field by field. Contents of patches and manifests are named and never shown. */
+/** Lists the fields that a sync would change. Patches and manifests appear by name, without content. */
 import type { ClusterSpec } from './cluster-spec';
 
 export interface SpecChange {
@@ -36,7 +36,7 @@ function diff(path: string, before: unknown, after: unknown, isHidden: boolean):
   return [{ path, change: 'changed', ...shown(before, after, isHidden) }];
 }
 
-/** Lists of named things are compared by name, so that a new first one does not change all others. */
+/** Lists of named items are compared by name, so that an insertion does not change all later items. */
 function comparable(value: unknown): unknown {
   if (!Array.isArray(value) || value.length === 0) {
     return Array.isArray(value) ? {} : value;
@@ -45,7 +45,7 @@ function comparable(value: unknown): unknown {
   return Object.fromEntries(entries);
 }
 
-/** Order has a meaning: patches weigh by it. */
+/** Reports a changed order, because it decides the weight of patches. */
 function reordered(
   path: string,
   left: Record<string, unknown>,

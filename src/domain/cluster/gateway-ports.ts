@@ -1,6 +1,6 @@
 /** Each cluster gets its own port on the kube-gateway, because connections through KubePrism carry no SNI. */
 
-/** Both ends included. */
+/** An inclusive port range. */
 export interface PortRange {
   readonly first: number;
   readonly last: number;

@@ -1,4 +1,4 @@
-/** The machine sets of a spec as rows: how many machines each wants, and where it gets them. */
+/** Lists a spec's machine sets with their replica counts and machine sources. */
 import { assertNever } from '../shared/assert-never';
 import { findSizeTier } from '../tiers/size-tiers';
 import type { ClusterSpec, MachineSetSpec, MachineSource } from './cluster-spec';
@@ -28,7 +28,7 @@ function replicasOf(source: MachineSource): number {
     case 'machines':
       return source.machineIds.length;
     case 'class':
-      // unlimited: as many as there are, so no number is wanted
+      // An unlimited set has no target replica count.
       return source.size === 'unlimited' ? 0 : source.size;
     default:
       return assertNever(source);

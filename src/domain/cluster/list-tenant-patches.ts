@@ -1,4 +1,4 @@
-/** The tenant's patches of a spec with their weights: cluster 100.., machine set 200.., machine 400... */
+/** Lists a spec's tenant patches with their weights: from 100 for the cluster, 200 for sets, 400 for machines. */
 import type { ClusterSpec, PatchSpec } from './cluster-spec';
 
 export interface TenantPatchDraft {
@@ -11,7 +11,7 @@ export interface TenantPatchDraft {
 
 type Scope = Pick<TenantPatchDraft, 'setName' | 'machineId'>;
 
-/** A patch never leaves the band of its scope; within the band the template's order decides. */
+/** Weights follow the template's order, capped at `base + 99` so that scopes never overlap. */
 function weigh(patches: readonly PatchSpec[], base: number, scope: Scope): TenantPatchDraft[] {
   return patches.map(({ name, content }, index) => ({
     ...scope,

@@ -3,13 +3,13 @@
 const MAX_STEM = 48;
 const TAIL = 12;
 
-/** `names`: the cluster and the machine's set. They may begin with - or _; a DNS label may not. */
+/** `names` are the cluster and set names. They may begin with - or _, which a DNS label may not. */
 export function machineHostname(names: readonly string[], id: string): string {
   const tail = id.replaceAll('-', '').slice(-TAIL);
   return `${stemOf(names) || 'm'}-${tail}`;
 }
 
-/** Whether it is, or was, the name of a machine of this cluster. */
+/** Whether the hostname has the form that Quorate gives this cluster's machines. */
 export function isMachineHostname(clusterName: string, hostname: string): boolean {
   const stem = hostname.replace(/-[0-9a-f]{12}$/, '');
   const ofCluster = stemOf([clusterName]);

@@ -19,7 +19,7 @@ interface Etcd {
 
 export interface EtcdContext {
   readonly catalogue: ReleaseCatalogue;
-  /** Without v. */
+  /** The Talos version at creation, without `v`. */
   readonly createdWithTalos: string;
 }
 
@@ -76,7 +76,7 @@ interface Pin {
   readonly image: string;
 }
 
-/** The last patch wins, even if it removes the image. */
+/** The etcd version that patches pin. The last patch wins, even if it removes the image. */
 function pinnedBy(patches: readonly PlacedPatch[], base: () => ConfigMap[]): Pin | undefined {
   if (!patches.some(({ content }) => content.includes('etcd'))) {
     return undefined;
@@ -92,7 +92,7 @@ function pinnedBy(patches: readonly PlacedPatch[], base: () => ConfigMap[]): Pin
   return pin;
 }
 
-/** Invalid patches are reported elsewhere. */
+/** Ignores an invalid patch, which template validation reports. */
 function applied(documents: ConfigMap[], content: string): ConfigMap[] {
   try {
     return readPatch(content)(documents);

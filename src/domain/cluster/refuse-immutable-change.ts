@@ -18,7 +18,7 @@ export function refuseImmutableChange({ before, after, occupiedSets }: Immutable
   const was = before.controlPlane.source;
   const is = after.controlPlane.source;
   const moved = was.kind === 'managed' && is.kind === 'managed' && was.provider !== is.provider;
-  // A Set, because a template may have thousands of machine sets.
+  // A Set for fast lookups: a template may have thousands of machine sets.
   const occupied = new Set(occupiedSets);
   const sets = new Map([before.controlPlane, ...before.workers].map((set) => [set.name, set.source]));
   const sources = [after.controlPlane, ...after.workers].flatMap((set) =>

@@ -1,5 +1,5 @@
 import type { MachineSetSpec } from './cluster-spec';
 
-/** A set's path in violations: its template document. */
+/** The path of a set's template document, for error messages. */
 export const setPath = ({ role, name }: Pick<MachineSetSpec, 'role' | 'name'>): string =>
   role === 'control-plane' ? 'ControlPlane' : `Workers[${name}]`;

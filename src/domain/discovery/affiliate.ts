@@ -17,9 +17,9 @@ export interface StoredAffiliate {
 
 export interface AffiliateUpdate {
   readonly id: string;
-  /** Undefined when a peer only reports endpoints at which it reached the machine. */
+  /** The encrypted record. Undefined when a peer only reports the machine's endpoints. */
   readonly data: Uint8Array | undefined;
-  /** In hex. */
+  /** Encrypted endpoints, in hex. */
   readonly endpoints: readonly string[];
   readonly ttlMs: number;
 }
@@ -58,7 +58,7 @@ export function updatedAffiliate(
     .filter(([, until]) => until > now.getTime())
     .sort(([, a], [, b]) => b - a)
     .slice(0, MAX_ENDPOINTS);
-  // Only the machine itself keeps its record alive.
+  // Only an update from the machine itself extends its record's expiry.
   const record =
     update.data === undefined && before !== undefined && before.data.length > 0
       ? before

@@ -1,10 +1,10 @@
-/** Which discovery service a cluster uses. Only its creation or a change of its template decides that. */
+/** Chooses a cluster's discovery service. The choice changes only at creation or with the template. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import type { Violation } from '../shared/errors';
 
 export interface DiscoveryOptions {
   readonly hasEmbedded: boolean;
-  /** The other service is Sidero's public one. */
+  /** The external discovery service is Sidero's public one. */
   readonly isPublic: boolean;
 }
 

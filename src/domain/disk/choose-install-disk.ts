@@ -6,13 +6,13 @@ import { chooseDisk, type Disk } from './disk-selector';
 
 /** Preferred among empty disks: hypervisors boot from the first virtio disk. */
 export const DEFAULT_INSTALL_DISK = '/dev/vda';
-/** Talos's own minimum. */
+/** The smallest install disk that Talos accepts. */
 const MIN_BYTES = 6 * 2 ** 30;
 const VIRTUAL = /^\/dev\/(?:loop|ram|zram|nbd|dm-|md|mmcblk\d+(?:boot|rpmb))/;
 const EXTERNAL = ['usb', 'iscsi'];
 
 export interface MachineDisk extends Disk {
-  /** `unknown`: Talos has not probed it. */
+  /** `unknown` means Talos has not probed the disk's content. */
   readonly content: 'empty' | 'talos' | 'boot medium' | 'data' | 'unknown';
 }
 
@@ -47,7 +47,7 @@ export async function chooseInstallDisk(
       : { path: chosen.dev_path };
   }
   if (installDisk !== undefined) {
-    // Older Talos versions report no symlinks. An installed Talos ignores the field.
+    // A /dev/disk/ path cannot be checked if Talos is too old to report symlinks. An installed Talos ignores the path.
     const isUnverifiable =
       installDisk.startsWith('/dev/disk/') && disks.every((d) => d.symlinks.length === 0);
     const exists = usable.some((d) => d.dev_path === installDisk || d.symlinks.includes(installDisk));
@@ -63,7 +63,7 @@ export async function chooseInstallDisk(
     : { path: chosen.dev_path };
 }
 
-/** The smallest, which leaves the large disks for data. */
+/** Picks the smallest empty disk, which leaves the large ones for data. */
 function firstEmpty(disks: readonly MachineDisk[]): MachineDisk | undefined {
   const empty = disks.filter(
     (d) => d.content === 'empty' && !VIRTUAL.test(d.dev_path) && !EXTERNAL.includes(d.transport),

@@ -3,10 +3,10 @@
  * match.
  */
 
-/** As Talos's Disks resource has it. */
+/** A disk, with the fields of Talos's Disks resource. */
 export interface Disk {
   readonly dev_path: string;
-  /** Bytes. */
+  /** The disk size in bytes. */
   readonly size: number;
   readonly model: string;
   readonly serial: string;
@@ -35,7 +35,7 @@ const SAMPLE: Disk = {
 };
 
 const MAX_LENGTH = 1000;
-/** Nested loops multiply: a short expression could run for years. */
+/** Finds CEL loops. Only one is allowed: nested loops could run for years. */
 const LOOPS = /\.\s*(?:all|exists|exists_one|filter|map)\s*\(/g;
 
 /** Why the selector is invalid; undefined if it is a boolean expression over a disk. */

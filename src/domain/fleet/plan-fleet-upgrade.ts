@@ -25,7 +25,7 @@ export const TRANSITIONS: Readonly<
 export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
 export type MemberState = (typeof MEMBER_STATES)[number];
 
-/** Without v; at least one of them. */
+/** The target versions, without `v`. At least one is set. */
 export interface AskedVersions {
   readonly talosVersion?: string;
   readonly kubernetesVersion?: string;
@@ -34,7 +34,7 @@ export interface AskedVersions {
 export interface FleetUpgradeTerms extends AskedVersions {
   /** Cumulative cluster limit of each stage, `3` or `10%`. The rest follow the last stage. */
   readonly stages: readonly string[];
-  /** The wait between stages. */
+  /** The wait between rollout stages. */
   readonly soakMs: number;
   /** Number of concurrent cluster upgrades. */
   readonly atOnce: number;
@@ -46,7 +46,7 @@ export interface FleetUpgradeView extends FleetUpgradeTerms {
   readonly state: FleetUpgradeState;
   /** Failures that an operator acknowledged by resuming. */
   readonly forgiven: number;
-  /** In rollout order. */
+  /** The clusters, in rollout order. */
   readonly members: readonly FleetMember[];
 }
 
@@ -64,9 +64,9 @@ export interface FleetMember {
 export interface MemberCluster extends Required<AskedVersions> {
   readonly state: string;
   readonly isDeleting: boolean;
-  /** Its status reflects its current spec. */
+  /** The cluster's status reflects its current spec. */
   readonly isObserved: boolean;
-  /** Why the tenant or the platform holds the cluster. */
+  /** Why the tenant or the platform has put the cluster on hold. */
   readonly held?: string;
   readonly conditions: readonly Condition[];
 }
@@ -81,9 +81,7 @@ type Outcome = Omit<MemberChange, 'clusterId'>;
 
 export interface FleetUpgradePlan {
   readonly state: FleetUpgradeState;
-  /** The run has finished. */
   readonly isOver: boolean;
-  /** A status message for users. */
   readonly message: string;
   readonly changes: readonly MemberChange[];
   /** Clusters to start upgrading now. */
@@ -96,7 +94,6 @@ export const DEGRADED_LIMIT_MS = 5 * 60_000;
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const members = run.members.map((member): FleetMember => {
     const outcome = evaluateMember(run, member, now);
-    // Record the end time when the state changes.
     return { ...member, ...outcome, ...(outcome.state !== member.state && { endedAt: now }) };
   });
   const changes = members
@@ -140,9 +137,9 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
 }
 
 interface Stage {
-  /** 1-based. */
+  /** The stage number, from 1. */
   readonly number: number;
-  /** Cumulative cluster limit. */
+  /** How many clusters may be upgraded up to and including this stage. */
   readonly limit: number;
   /** The stage has ended; the next one starts at this time. */
   readonly until?: Date;
@@ -247,7 +244,7 @@ const hasVersions = ({ talosVersion, kubernetesVersion }: AskedVersions, cluster
   (kubernetesVersion ?? cluster.kubernetesVersion) === cluster.kubernetesVersion;
 
 const wordsFor = (state = 'gone'): string => `it is ${state}`;
-const DEGRADED = wordsFor('Degraded'); // Compared with stored messages: do not reword.
+const DEGRADED = wordsFor('Degraded'); // This text is compared with stored messages: do not reword it.
 
 /** Only Ready clusters without a hold are upgraded. */
 function whyNotNow(cluster: MemberCluster | undefined): string | undefined {

@@ -5,7 +5,7 @@
 
 export const MIN_FAILING_CLUSTERS = 3;
 const MIN_FAILING_SHARE = 0.3;
-/** Machines need time to become healthy after an outage. */
+/** How long a breaker stays open after an outage, so that machines can become healthy. */
 export const COOL_DOWN_MS = 10 * 60_000;
 
 export interface Placement {
@@ -16,13 +16,13 @@ export interface Placement {
 export interface MachineFailure {
   readonly clusterId: string;
   readonly since: Date;
-  /** Its Talos API answers and its provider lists it, but it is unhealthy. */
+  /** The machine is unhealthy, but its Talos API answers and its provider lists it. */
   readonly isReachable: boolean;
 }
 
-/** The machines in one place that were healthy once and are meant to run. */
+/** The machines of one provider and failure domain that were healthy once and should be running. */
 export interface MachineGroup extends Placement {
-  /** `tenant/provider` */
+  /** The provider's name, as `tenant/provider`. */
   readonly providerName: string;
   /** The provider belongs to the platform, not to a tenant. */
   readonly ofPlatform: boolean;
@@ -56,7 +56,7 @@ export const breakerIdsOf = ({ providerId, failureDomain }: Placement): readonly
   ...(failureDomain === null ? [] : [`${providerId}/${failureDomain}`]),
 ];
 
-/** All breakers that exist from now on. One that is not in the result is closed. */
+/** Computes the next state of the circuit breakers. A breaker missing from the result is closed. */
 export function nextBreakers(
   groups: readonly MachineGroup[],
   known: readonly Breaker[],

@@ -1,4 +1,4 @@
-/** The in-cluster half: an agent and a proxy on every node, and the endpoints of the `kubernetes` Service. */
+/** Konnectivity's in-cluster manifests: an agent and a proxy per node, and the `kubernetes` Service's endpoints. */
 import type { ManifestSpec } from '../cluster/cluster-spec';
 import {
   AGENT,
@@ -117,12 +117,12 @@ const agent = (role: Role): object => ({
     'alpn-proto': KONNECTIVITY_ALPN,
     'ca-cert': '/credentials/ca.crt',
     'service-account-token-path': '/credentials/token',
-    // A control-plane node may have no route to the workers' pods.
+    // Only workers take the default route: a control-plane node may have no route to their pods.
     'agent-identifiers': `host=$(NODE_IP)${role === 'worker' ? '&default-route=true' : ''}`,
     // Each connection goes to a random server. Redialing finds new servers without a count in the machine config.
     'sync-forever': true,
     'sync-interval': '3s',
-    // The default logs every packet.
+    // The default verbosity logs every packet.
     v: 1,
     'keepalive-time': '1m',
     'health-server-host': '127.0.0.1',

@@ -1,18 +1,18 @@
-/** Shared by the konnectivity server, its agents and the gateways between them. See ADR 31. */
+/** Constants shared by the konnectivity server, its agents and the gateways. See ADR 31. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 
 /** Changing an image rolls it out to every cluster that uses konnectivity. */
 export const KONNECTIVITY_IMAGES = {
   server: 'registry.k8s.io/kas-network-proxy/proxy-server:v0.36.0',
   agent: 'registry.k8s.io/kas-network-proxy/proxy-agent:v0.36.0',
-  /** Also provides the shell that the other two lack. */
+  /** This image also provides the shell that the konnectivity images lack. */
   haproxy: 'docker.io/library/haproxy:3.2.4-alpine',
 } as const;
 
 /** Agents connect to the cluster's API endpoint. This ALPN protocol routes them to the server's port instead. */
 export const KONNECTIVITY_ALPN = 'konnectivity';
 
-/** All are on the host network, and a registered control-plane node uses all. Only `server` accepts other hosts. */
+/** Host-network ports; a registered control-plane node uses all of them. Only `server` accepts remote connections. */
 export const KONNECTIVITY_PORTS = {
   server: 8132,
   serverHealth: 8133,
@@ -32,7 +32,7 @@ export const AGENT = {
 /** Marks a workload that a CA rotation must not restart. */
 export const RELOADS_CA = 'quorate/reloads-ca';
 
-/** The user of the API server in Talos. */
+/** The user ID that Talos runs the API server as. */
 export const NOBODY = 65_534;
 
 export function usesKonnectivity(cluster: {

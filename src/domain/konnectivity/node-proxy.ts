@@ -5,7 +5,7 @@ import { KONNECTIVITY_PORTS as PORTS } from './konnectivity';
 /** The endpoints of the `kubernetes` Service, local to every node. Kubernetes refuses loopback and link-local ones. */
 export const NODE_LOCAL_API = { IPv4: '240.81.0.1', IPv6: 'fd71:756f:7261:7405::1' } as const;
 
-/** Routes, because Talos would take interface addresses for addresses of the node and announce them to KubeSpan. */
+/** Adds local routes, not interface addresses, which Talos would announce to KubeSpan as node addresses. */
 export const ADD_ROUTES = `ip route replace local ${NODE_LOCAL_API.IPv4}/32 dev lo
 ip -6 route replace local ${NODE_LOCAL_API.IPv6}/128 dev lo
 `;

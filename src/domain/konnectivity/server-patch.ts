@@ -1,4 +1,4 @@
-/** The control-plane half: the konnectivity server as a static pod, and an API server that dials the cluster through it. */
+/** Konnectivity on the control plane: the server as a static pod, and the API server's egress through it. */
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { MANAGED_PATCH_WEIGHT } from '../patch/managed-patches';
 import {
@@ -81,13 +81,13 @@ const SERVER = {
     'authentication-audience': AGENT.audience,
     // A kubelet is reached through the agent on its own node, and anything else through any worker.
     'proxy-strategies': 'destHost,defaultRoute',
-    // The default logs every redial.
+    // The default verbosity logs every redial.
     v: 0,
     'keepalive-time': '15s',
   }),
   resources: { requests: { cpu: '10m', memory: '32Mi' } },
   securityContext: securityContext(),
-  // Read-only, because a helper with more privileges writes to the credentials.
+  // Credentials are mounted read-only, because a more privileged container writes them.
   volumeMounts: SHARED_MOUNTS.map((mount) => ({ ...mount, readOnly: mount.name === 'credentials' })),
 };
 

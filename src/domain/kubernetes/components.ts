@@ -4,11 +4,11 @@
  */
 import { compareVersions } from '../version/parse-version';
 
-/** In the order in which they are upgraded. `proxy` is the image in the config; its pods belong to the cluster. */
+/** Kubernetes components in upgrade order. `proxy` is only the kube-proxy image in the machine config. */
 export const COMPONENTS = ['apiServer', 'controllerManager', 'scheduler', 'proxy', 'kubelet'] as const;
 export type KubernetesComponent = (typeof COMPONENTS)[number];
 
-/** Without v. A worker has a kubelet alone. */
+/** Component versions, without `v`. A worker has only a kubelet. */
 export type ComponentVersions = Readonly<Partial<Record<KubernetesComponent, string>>>;
 
 /** The names used in messages and images. */
@@ -26,7 +26,6 @@ export const componentsOf = (role: 'control-plane' | 'worker'): readonly Kuberne
 export const allAt = (role: 'control-plane' | 'worker', version: string): ComponentVersions =>
   Object.fromEntries(componentsOf(role).map((component) => [component, version]));
 
-/** Undefined for an empty list. */
 export const lowestOf = (versions: readonly string[]): string | undefined =>
   [...versions].sort(compareVersions)[0];
 

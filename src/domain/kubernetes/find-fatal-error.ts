@@ -10,7 +10,7 @@ export function findFatalError(log: string): string | undefined {
   return error === undefined ? undefined : hideIpAddresses(error);
 }
 
-/** Flags that parse and then fail validation. Other late errors, such as an etcd timeout, may be temporary. */
+/** Errors of flags that parse but fail validation. Other errors, such as an etcd timeout, may be temporary. */
 const INVALID_FLAG = /feature gate|(?:^|[\s["'])--[a-z]|plugin .* is unknown/;
 
 /** Whether the component exited on a bad flag, which it will do on every start. */

@@ -10,8 +10,8 @@ const LINE = new RegExp(`^${DEPRECATED_APIS}\\{([^}]*)\\} 1(?:\\.0)?$`, 'gm');
 const LABEL = /(\w+)="([^"]*)"/g;
 
 /**
- * @param metrics in the text format of Prometheus.
- * @returns `flowschemas.flowcontrol.apiserver.k8s.io/v1beta3`, in order.
+ * @param metrics API server metrics in Prometheus text format.
+ * @returns sorted names such as `flowschemas.flowcontrol.apiserver.k8s.io/v1beta3`.
  */
 export function findRemovedApis(metrics: string, target: string): string[] {
   const names = [...metrics.matchAll(LINE)].flatMap(([, labels = '']) => {

@@ -1,8 +1,8 @@
-/** What to do with a caller that has a valid token but no identity. Its UUID is only a claim. */
+/** Decides whether a machine with a valid token but no identity may join. Its UUID is unverified. */
 
 export interface JoinClaim {
   readonly publicKey: string;
-  /** Null for the token of a machine request, which only that request's machine has. */
+  /** Null if the machine presents the token of its machine request instead of a join token. */
   readonly joinTokenId: string | null;
   /** The tenant's machine with the claimed UUID, or the request's machine. */
   readonly machine: { readonly inCluster: boolean; readonly hasConfig: boolean } | undefined;
@@ -17,13 +17,13 @@ export interface JoinClaim {
 }
 
 /**
- * `repeat`: the same boot of the same machine asks again.
- * `rejoin`: a machine that is not installed loses its identity when it reboots. It starts over and inherits nothing.
+ * `repeat`: the machine asks again during the same boot. `rejoin`: a machine without an installed Talos lost its
+ * identity in a reboot, and joins as new.
  */
 export type JoinDecision = 'join' | 'repeat' | 'rejoin' | 'conflict';
 
 export function decideJoin({ publicKey, joinTokenId, machine, link }: JoinClaim): JoinDecision {
-  // A public key is no secret, so it counts only until the machine has an identity.
+  // A public key is not secret, so it identifies the machine only until the machine has an identity.
   if (link?.publicKey === publicKey && link.joinTokenId === joinTokenId && !link.identified) {
     return 'repeat';
   }

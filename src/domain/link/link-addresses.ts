@@ -7,7 +7,7 @@ const RELAY_PREFIX = 'fd71:756f:7261:7404';
 export const LINK_NETWORK = `${PREFIX}::/64`;
 export const LINK_SERVER = `${PREFIX}::1`;
 
-/** All that a machine can reach through the tunnel. Talos fixes the port of trustd. */
+/** The only ports that a machine can reach through the tunnel. Talos fixes the port of trustd. */
 export const LINK_PORTS = {
   kubernetes: 10_000,
   events: 10_001,
@@ -28,10 +28,10 @@ const hostPart = (uuid: string): string =>
 /** The tunnel address for a UUID that the server generated. */
 export const linkAddressOf = (uuid: string): string => `${PREFIX}:${hostPart(uuid)}`;
 
-/** The made-up endpoint that identifies a WireGuard-over-gRPC stream. */
+/** A synthetic endpoint that identifies a WireGuard-over-gRPC stream. */
 export const relayAddressOf = (uuid: string): string => `[${RELAY_PREFIX}:${hostPart(uuid)}]:50888`;
 
-/** Takes an address or `[address]:port`. */
+/** Whether an address or `[address]:port` is inside the SideroLink tunnel. */
 export const isLinked = (endpoint: string): boolean =>
   endpoint.startsWith(`${PREFIX}:`, endpoint[0] === '[' ? 1 : 0);
 

@@ -10,7 +10,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** The time of the last line read from each machine. Machines have their own clocks, so one time would not do. */
+/** The time of the last log line read, per machine, because machine clocks differ. */
 export type LogPositions = ReadonlyMap<string, string>;
 
 /** The CRI format: time, stream, F for a full or P for a partial line, text. Talos runs in UTC. */
@@ -30,10 +30,10 @@ export function parseContainerLog(machine: string, log: string): LogLine[] {
 }
 
 export interface MergedLogs {
-  /** Oldest first. */
+  /** Log lines, oldest first. */
   readonly lines: LogLine[];
   readonly positions: LogPositions;
-  /** Machines whose log no longer reaches back to their position. */
+  /** Machines with missed lines: their log no longer reaches back to the last line read. */
   readonly gaps: string[];
 }
 

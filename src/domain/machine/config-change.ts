@@ -9,17 +9,17 @@ import type { MachineFacts } from './machine-facts';
 
 /** Time for Talos to derive the component specs from a new config. */
 export const SPEC_DELAY_MS = 5_000;
-/** The wait when there is no evidence, for example because Talos cannot read pod statuses from the kubelet. */
+/** How long to wait when a change cannot be verified, for example because Talos cannot read pod statuses. */
 export const NO_EVIDENCE_WAIT_MS = 90_000;
 
 const API_SERVER = 'kube-apiserver';
 const API_CHECK = 'APIServerReady';
 const API_SERVER_CRASHES = 2;
-/** The controller manager and scheduler also exit a few times while their API server restarts. */
+/** Restart limit of the controller manager and scheduler, which exit a few times during an API server restart. */
 const CLIENT_CRASHES = 5;
 
 interface Component {
-  /** Digest of what Talos wants to run. */
+  /** Digest of the component's desired spec. */
   readonly spec: string;
   /** Identifies the running process. */
   readonly instance: string;
@@ -32,7 +32,7 @@ export interface Baseline {
   /** Types of the checks that passed. */
   readonly passing: readonly string[];
   readonly components: Readonly<Record<string, Component>>;
-  /** Known before pod statuses are, for example just after a reboot. */
+  /** Static pod spec digests. Available before pod statuses, for example just after a reboot. */
   readonly podSpecs?: MachineFacts['staticPodSpecs'];
 }
 
@@ -43,14 +43,14 @@ export interface ConfigChange {
   readonly baseline: Baseline;
   /** The last good config, encrypted. Absent when going back would downgrade Kubernetes. */
   readonly previous?: { readonly hash: string; readonly sealed: string };
-  /** This change puts `previous` back. */
+  /** This change is a rollback to `previous`. */
   readonly isRollback?: true;
 }
 
 export interface ChangeProblem {
   readonly message: string;
   readonly component?: string;
-  /** Waiting longer will not help. */
+  /** The problem is permanent: waiting longer will not help. */
   readonly isFinal?: true;
 }
 
@@ -121,7 +121,7 @@ function apiServerOutage(
   if (!isDown || !hasChanged) {
     return undefined;
   }
-  // Any sooner, the log may be that of the config which this one corrects.
+  // Wait first, because the log may still show the errors of the previous config.
   if (facts.apiServerRejectsFlags === true && ageMs >= NO_EVIDENCE_WAIT_MS) {
     return { component: API_SERVER, message: `${API_SERVER} keeps crashing`, isFinal: true };
   }
@@ -132,12 +132,12 @@ function apiServerOutage(
 
 function describeUnready(component: string, facts: MachineFacts, { bootId }: Baseline): ChangeProblem {
   const { restarts = 0, waiting } = facts.containers?.[component] ?? {};
-  // Crashes count only while the component's own dependency works.
+  // Crashes count only while the component's dependency (etcd or the API server) works.
   const keepsCrashing =
     component === API_SERVER
       ? restarts >= API_SERVER_CRASHES && facts.etcd?.leaderId !== undefined
       : restarts >= CLIENT_CRASHES && facts.kubernetesReady === true;
-  // The kubelet carries restart counts over a reboot.
+  // Restart counts survive a reboot, so they count only within the same boot.
   return keepsCrashing && waiting === 'CrashLoopBackOff' && facts.bootId === bootId
     ? { component, message: `${component} keeps crashing`, isFinal: true }
     : { component, message: `${component} is not ready${waiting === undefined ? '' : ` (${waiting})`}` };

@@ -8,7 +8,6 @@ export type MachineRole = 'control-plane' | 'worker';
 
 export interface HealthVerdict {
   readonly status: ConditionStatus;
-  /** CamelCase, stable. */
   readonly reason: ConditionReason;
   readonly message: string;
 }
@@ -33,7 +32,7 @@ interface Check {
 const EVERY: readonly MachineRole[] = ['control-plane', 'worker'];
 const CONTROL_PLANE: readonly MachineRole[] = ['control-plane'];
 
-/** Ordered by dependency: the first failing check gives the reason. */
+/** Health checks in dependency order: the first failing one gives the reason. */
 const CHECKS: readonly Check[] = [
   { type: 'TalosAnswers', of: EVERY, evaluate: evaluateContact },
   { type: 'Running', of: EVERY, evaluate: evaluateStage },
@@ -141,7 +140,7 @@ function evaluateStaticPods(facts: MachineFacts): HealthVerdict {
     : unreported(facts, 'the static pods');
 }
 
-/** A machine that does not register has no Node status. */
+/** A machine that does not register as a Node has no Node status. */
 function evaluateNode(facts: MachineFacts): HealthVerdict {
   if (facts.nodeReady === undefined) {
     return unreported(facts, 'the Kubernetes Node');

@@ -17,7 +17,7 @@ export const MACHINE_STAGES = [
 export type MachineStage = (typeof MACHINE_STAGES)[number];
 
 export interface EtcdMemberFact {
-  /** 16 hex digits, as etcd and talosctl print it. */
+  /** The etcd member ID: 16 hex digits, as talosctl prints it. */
   readonly id: string;
   /** etcd member name = Talos hostname; empty while the member has not started. */
   readonly hostname: string;
@@ -26,12 +26,12 @@ export interface EtcdMemberFact {
 
 export interface EtcdFacts {
   readonly memberId: string;
-  /** The whole list as this member reports it. */
+  /** The etcd member list as this member reports it. */
   readonly members: readonly EtcdMemberFact[];
   /** Member id of the leader; absent when this member knows none. */
   readonly leaderId?: string;
   readonly isLearner: boolean;
-  /** For instance NOSPACE, CORRUPT, or etcd's own error texts. */
+  /** etcd alarms such as NOSPACE or CORRUPT, or etcd's error messages. */
   readonly alarms: readonly string[];
   /** The size of the database file, which counts against the quota. */
   readonly sizeBytes?: number;
@@ -44,15 +44,15 @@ export interface EtcdFacts {
 export interface ServiceFact {
   readonly state: string;
   readonly healthy: boolean | 'unknown';
-  /** When its health changed last, by the machine's clock: another time means that it was restarted. */
+  /** When the service's health last changed, by the machine's clock. A new value indicates a restart. */
   readonly since?: string;
 }
 
 export interface ContainerFact {
-  /** The first 12 characters, as Talos prints them. Absent until the container is created. */
+  /** The first 12 characters of the container ID. Absent until the container is created. */
   readonly id?: string;
   readonly restarts: number;
-  /** Why it is not running, for example `CrashLoopBackOff`. */
+  /** Why the container is not running, such as `CrashLoopBackOff`. */
   readonly waiting?: string;
 }
 
@@ -66,33 +66,32 @@ export interface MachineFacts {
   readonly stage?: MachineStage;
   readonly ready?: boolean;
   readonly unmetConditions?: readonly string[];
-  /** Without the leading v. */
+  /** The running Talos version, without `v`. */
   readonly talosVersion?: string;
-  /** A lower bound, for a machine in maintenance mode that does not report its version. */
+  /** The lowest possible Talos version of a machine in maintenance mode that does not report its own. */
   readonly minTalosVersion?: string;
-  /** Talos is installed on its disk. Reported in maintenance mode only. */
+  /** Talos is installed on disk. Reported in maintenance mode only. */
   readonly isInstalled?: boolean;
   /** The image's schematic: '' if not from an Image Factory, absent if unknown. */
   readonly schematicId?: string;
-  /** Changes with every boot of the machine. */
   readonly bootId?: string;
   readonly hostname?: string;
-  /** The name under which its kubelet registers. */
+  /** The name of the machine's Kubernetes Node. */
   readonly nodeName?: string;
-  /** The hardware UUID that it reports. */
+  /** The machine's hardware UUID. */
   readonly uuid?: string;
   /** The UUID of another machine that now has this address. */
   readonly answeredBy?: string;
-  /** The tunnel of a linked machine that is unreachable. */
+  /** The state of the SideroLink tunnel, if the machine is unreachable. */
   readonly link?: ObservedLink;
   /** Discovery identity; equals the affiliate id. */
   readonly nodeId?: string;
   readonly services?: Readonly<Record<string, ServiceFact>>;
-  /** Absent: not a control plane, or etcd does not answer. */
+  /** Absent on workers, or if etcd does not answer. */
   readonly etcd?: EtcdFacts;
-  /** Readiness of each control-plane component, such as `kube-apiserver`. Needs no Node. */
+  /** Readiness of each static pod, such as `kube-apiserver`. Available without a Node. */
   readonly staticPods?: Readonly<Record<string, boolean>>;
-  /** The containers of those pods. Talos refreshes them every 15 seconds. */
+  /** The containers of the static pods. Talos refreshes them every 15 seconds. */
   readonly containers?: Readonly<Record<string, ContainerFact>>;
   /** Digests of the pod specs that Talos offers to the kubelet. The running pods follow later. */
   readonly staticPodSpecs?: Readonly<Record<string, string>>;
@@ -104,12 +103,12 @@ export interface MachineFacts {
   readonly konnectivityAgents?: number;
   /** The API server is not ready, and its log shows that it exited on a bad flag. */
   readonly apiServerRejectsFlags?: true;
-  /** Its Talos API does not answer, but its API server does, ready or not. */
+  /** The Talos API is unreachable, but the API server answers, ready or not. */
   readonly kubernetesAnswers?: true;
-  /** The running versions, which may differ from the config. Needs no Node. */
+  /** The running Kubernetes versions, which may differ from the config. Available without a Node. */
   readonly kubernetesVersions?: ComponentVersions;
   /** Kubernetes says that the Node is Ready; absent when it does not register. */
   readonly nodeReady?: boolean;
-  /** Why the contact failed; for operators, may name addresses. */
+  /** Why the probe failed. For operators only; may contain addresses. */
   readonly error?: string;
 }

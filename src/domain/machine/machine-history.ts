@@ -7,34 +7,33 @@ export interface MachineHistory {
   readonly memberId?: string;
   /** The last reported schematic, so that the config stays stable while the machine is unreachable. */
   readonly schematicId?: string;
-  /** The names that it reported last. A patch may replace the hostname that Quorate assigned. */
+  /** The last reported names. A patch may replace the hostname that Quorate assigned. */
   readonly hostname?: string;
   readonly nodeName?: string;
   /** The kubelet process that was last seen with a Node, identified by `ServiceFact.since`. */
   readonly registeredKubelet?: string;
-  /** When it was first seen healthy; absent: it never was. */
+  /** When the machine was first seen healthy, if ever. */
   readonly healthyAt?: Date;
-  /** When its Talos API last came back after a failed probe. */
+  /** When the Talos API last recovered after a failed probe. */
   readonly returnedAt?: Date;
-  /** Since when neither its Talos API nor its Kubernetes API has answered. */
+  /** Since when both the Talos API and the Kubernetes API have been unreachable. */
   readonly silentSince?: Date;
-  /** When it became unhealthy; absent while healthy or unknown. */
+  /** When the machine became unhealthy; absent while healthy or unknown. */
   readonly unhealthySince?: Date;
-  /** When a probe last failed because of the link role. No earlier time counts against the machine. */
+  /** When a probe last failed because the SideroLink server was down. Health timeouts restart from here. */
   readonly linkOutageAt?: Date;
 }
 
 /** Unhealthy machines are probed every minute. A longer gap is unobserved time, or a clock change. */
 const MAX_PROBE_GAP_MS = 90_000;
 
-/** The previous state and its time. */
 export interface Known {
   readonly history: MachineHistory;
   readonly facts?: MachineFacts;
   readonly factsAt?: Date;
 }
 
-/** A missed probe only starts a timer; callers apply their own thresholds. */
+/** Updates a machine's history from a probe. A failed probe only starts a timer; callers set the thresholds. */
 export function remember(
   { history, factsAt, facts: previous }: Known,
   facts: MachineFacts,
@@ -66,7 +65,7 @@ export function remember(
   };
 }
 
-/** A machine of another cluster at its address is no answer. */
+/** The machine is unreachable. An answer from another cluster's machine at its address does not count. */
 const isSilent = ({ contact, kubernetesAnswers }: MachineFacts): boolean =>
   (contact === 'unreachable' || contact === 'foreign') && kubernetesAnswers !== true;
 
@@ -84,7 +83,7 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
   };
 }
 
-/** Excludes platform downtime, during which the machine may have been healthy. */
+/** Moves `since` forward by the platform's downtime, during which the machine may have been healthy. */
 function leaveOutUnseen(since: Date, lookedAt: Date | undefined, at: Date): Date {
   const unseenMs = Math.max(0, at.getTime() - (lookedAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
   return new Date(Math.min(at.getTime(), since.getTime() + unseenMs));

@@ -4,15 +4,15 @@ import type { MachineHistory } from './machine-history';
 
 export interface Presence {
   readonly history: MachineHistory;
-  /** Its provider has destroyed it at our request. */
+  /** The provider destroyed the machine at our request. */
   readonly destroyed?: true;
-  /** Its provider's inventory has stopped listing it. */
+  /** The provider's inventory no longer lists the machine. */
   readonly unlisted?: true;
-  /** Absent when its provider cannot be asked about single machines. */
+  /** Absent if the provider does not support power operations. */
   readonly power?: MachinePower;
 }
 
-/** What the provider has reported about this machine since both of its APIs stopped answering. */
+/** The power state that the provider reported after the machine became unreachable. */
 export function confirmedPower({ history: { silentSince }, power }: Presence): PowerState | undefined {
   const { report } = power ?? {};
   return silentSince !== undefined && report !== undefined && report.at >= silentSince

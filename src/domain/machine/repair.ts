@@ -2,7 +2,7 @@
 export const REPAIR_ACTIONS = ['RestartKubelet', 'Reboot', 'PowerCycle', 'PowerOn'] as const;
 export type RepairAction = (typeof REPAIR_ACTIONS)[number];
 
-/** Recorded before it is sent. */
+/** A repair action, recorded before it is sent. */
 export interface Repair {
   readonly action: RepairAction;
   readonly at: Date;

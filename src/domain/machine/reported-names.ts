@@ -7,7 +7,7 @@ interface Named {
   readonly history: MachineHistory;
 }
 
-/** The name of its etcd member and its discovery record. */
+/** The name of the machine's etcd member and discovery record. */
 export const reportedHostname = ({ hostname, history }: Named): string => history.hostname ?? hostname;
 
 export const nodeNameOf = (machine: Named): string => machine.history.nodeName ?? reportedHostname(machine);

@@ -8,8 +8,8 @@ export interface LabelledMachine {
 }
 
 /**
- * Members stay when their labels change, because leaving wipes them. A set that shrinks first drops those that no longer
- * match. The order depends on nothing that a removal changes, so every reconcile drops the same machines.
+ * A machine stays in its set when its labels change, because leaving wipes it. A shrinking set first drops machines
+ * that no longer match. The order is stable, so every reconcile drops the same machines.
  */
 export function selectMachines(
   selector: Labels,

@@ -19,7 +19,7 @@ const MAX_CAUSE_LENGTH = 1_000;
 const APPLY_SCHEMA_ERROR =
   /^failed to (?:create typed patch object|convert new object) \([^)]*\)(?: to proper version)?: (?:errors:\s*|unable to convert unstructured object to [^:]*: )?/;
 const CREATE_SCHEMA_ERROR = /^\w+ in version "\w+" cannot be handled as a \w+: /;
-/** Admission reports these as Forbidden, although they end without a change to the object. */
+/** Admission reports these as Forbidden, but they can resolve without a change to the object. */
 const MISSING_DEPENDENCY =
   /error looking up service account|because it is being terminated|no PriorityClass with name|RuntimeClass "[^"]{1,253}" not found|status unknown for quota|custom resource definition is terminating|not yet ready to handle request/;
 
@@ -28,7 +28,7 @@ export function interpretStatus(ref: ObjectRef, code: number, body: unknown): Ob
   const fields = (details?.causes ?? []).filter(({ field }) => field !== '').slice(0, MAX_CAUSES);
   const lines =
     fields.length > 0
-      ? // Further lines hold a diff of the object.
+      ? // Keep the first line only: the rest is a diff of the object.
         fields.map((cause) => `${cause.field}: ${withoutInvalidValue(cause.message).split('\n', 1).join()}`)
       : messageLines(message);
   const causes = lines.map((line) => line.trim().slice(0, MAX_CAUSE_LENGTH)).filter((line) => line !== '');
@@ -79,7 +79,7 @@ function withoutInvalidValue(message: string): string {
   return prefix;
 }
 
-/** An allow-list: a webhook or policy can quote a Secret in any encoding, so searching for its values is not enough. */
+/** Messages that are safe to show for Secrets. An allow-list, because a webhook can quote a Secret in any encoding. */
 const SAFE_FOR_SECRETS: readonly RegExp[] = [
   /^\.[\w./-]+: (?:expected (?:string \(put the value in quotes\)|map|list|boolean)|field not declared in schema)/,
   /^[\w.]+(?:\[[\w./-]+\])?: (?:Required value|Invalid value|Too long|Forbidden)(?:: field is immutable)?/,

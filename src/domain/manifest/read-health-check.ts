@@ -1,4 +1,4 @@
-/** The Job of a `kubernetes.healthchecks` entry. */
+/** Parses the Job of a `kubernetes.healthchecks` entry. */
 import { z } from 'zod';
 import { readYaml } from '../yaml/read-yaml';
 import { Report } from '../yaml/report';

@@ -7,7 +7,7 @@ import { splitDocuments } from '../yaml/split-documents';
 import { checkTextSize } from '../yaml/yaml-limits';
 import type { YamlNode } from '../yaml/yaml-tree';
 
-/** Enough to find an object again. */
+/** Identifies a Kubernetes object. */
 export interface ObjectRef {
   readonly apiVersion: string;
   readonly kind: string;
@@ -17,7 +17,6 @@ export interface ObjectRef {
 }
 
 export interface KubernetesObject extends ObjectRef {
-  /** The whole object, as JSON. */
   readonly body: Readonly<Record<string, unknown>>;
 }
 
@@ -60,7 +59,7 @@ function objectsOf(
 ): KubernetesObject[] {
   return nodes.flatMap((node, index) => {
     const body = toManifestJson(node, version);
-    // Renderers emit comment-only documents.
+    // Tools such as Helm emit documents that contain only comments.
     const found = body === null ? [] : toObjects(body);
     if (found === undefined) {
       const reason = 'A manifest is a Kubernetes object with apiVersion, kind and metadata.name.';
@@ -78,7 +77,7 @@ export const refOf = ({ apiVersion, kind, name, namespace }: ObjectRef): ObjectR
   ...(namespace !== undefined && { namespace }),
 });
 
-/** For namespaced kinds. An empty namespace, as Helm renders it, means the same as none. */
+/** The namespace of a namespaced object. An empty one, as Helm renders it, means `default`. */
 export const namespaceOf = ({ namespace = '' }: ObjectRef): string =>
   namespace === '' ? 'default' : namespace;
 

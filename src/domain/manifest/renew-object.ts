@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { sortKeys } from '../shared/sort-keys';
 import type { KubernetesObject } from './read-manifest';
 
-/** The field manager. It differs from that of template manifests. */
+/** The field manager for bootstrap manifests. Template manifests use another. */
 export const RENEWING = 'quorate-bootstrap-manifests';
 /** Managers whose fields are taken over. */
 const TALOS: readonly string[] = ['talos', 'talosctl'];
@@ -21,7 +21,7 @@ const Live = z.object({
 });
 
 export interface RenewedObject {
-  /** Apply without force, so that concurrent changes cause a conflict. */
+  /** The object to apply, without force, so that concurrent changes cause a conflict. */
   readonly body: KubernetesObject['body'];
   /** Fields kept for other managers, such as `spec.replicas (kubectl)`. */
   readonly kept: readonly string[];
@@ -32,7 +32,6 @@ export interface RenewedObject {
   readonly takeover?: object;
 }
 
-/** @param live the object in the cluster. */
 export function renewObject(live: unknown, { apiVersion, body }: KubernetesObject): RenewedObject {
   const { status: _, ...made } = body;
   const { managedFields: entries = [], resourceVersion } = Live.safeParse(live).data?.metadata ?? {};

@@ -23,7 +23,7 @@ const RESOURCES: readonly Resource[] = [
   {
     name: 'etcd quota',
     limit: 0.7,
-    // Space that defragmentation frees needs no larger tier.
+    // Count only used bytes: space that defragmentation frees needs no larger tier.
     use: ({ etcdQuotaRatio, etcdUsedBytes = 0, etcdSizeBytes = 1 }) =>
       etcdQuotaRatio === undefined ? undefined : (etcdQuotaRatio * etcdUsedBytes) / etcdSizeBytes,
     capacity: (t) => t.etcdQuotaBytes,

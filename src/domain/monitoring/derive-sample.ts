@@ -17,7 +17,7 @@ export interface EtcdCounters {
   readonly fsync: Buckets;
 }
 
-/** A part that could not be read is absent. */
+/** One machine's metrics. A source that could not be read is absent. */
 export interface MachineReading {
   readonly apiReady: boolean;
   readonly api?: ApiServerCounters;
@@ -30,22 +30,21 @@ export interface MachineReading {
   readonly certificateExpiresAt?: number;
 }
 
-/** Times are milliseconds since the epoch. */
 export interface Scrape {
   readonly at: number;
   readonly caExpiresAt: number;
-  /** By hostname. */
+  /** Readings by hostname. */
   readonly machines: Readonly<Record<string, MachineReading>>;
 }
 
-/** What the next collection continues from. */
+/** The state kept between scrapes. */
 export interface MonitorState {
   readonly scrape: Scrape;
   readonly latest: Sample;
   readonly hour: Rollup;
 }
 
-/** After this many intervals, a scrape neither starts a rate nor describes the present. */
+/** A scrape older than this many intervals is stale, and is not used for rates or current values. */
 const STALE_INTERVALS = 2.5;
 
 export const isFresh = (scrapedAt: number, now: number, intervalMs: number): boolean =>
@@ -102,7 +101,7 @@ function rates(before: Scrape, after: Scrape): MetricValues {
   };
 }
 
-/** A sum that misses a serving API server would be too low, so it is a gap. */
+/** Reports no rate if a serving API server is missing, because the sum would be too low. */
 function requestRates(pairs: readonly Pair[], seconds: number): MetricValues {
   const serving = pairs.filter(([, b]) => b.apiReady);
   const api = serving

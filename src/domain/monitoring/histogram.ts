@@ -3,7 +3,7 @@
 /** Counts by upper bound, as in the `le` label. */
 export type Buckets = Readonly<Record<string, number>>;
 
-/** The quantile of what several histograms gained, interpolated like `histogram_quantile`. */
+/** The quantile of the combined increase of several histograms, interpolated like `histogram_quantile`. */
 export function quantileOfIncrease(
   q: number,
   pairs: readonly (readonly [before: Buckets, after: Buckets])[],

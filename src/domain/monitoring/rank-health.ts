@@ -8,7 +8,7 @@ export interface HealthRank {
   readonly concern: string | null;
 }
 
-/** Keeps every signal below an unknown or unavailable API. */
+/** Caps a signal's score, so that an unknown or unavailable API always ranks worse. */
 const MAX_SIGNAL_SCORE = 1_000;
 const CERTIFICATE_WARNING_SECONDS = 30 * 86_400;
 const LIMITS: readonly (readonly [MetricName, number, string])[] = [

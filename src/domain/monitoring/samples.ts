@@ -19,7 +19,7 @@ export const METRIC_NAMES = [
 export type MetricName = (typeof METRIC_NAMES)[number];
 export type MetricValues = Readonly<Partial<Record<MetricName, number | undefined>>>;
 
-/** The others are averaged. Tail latencies and sizes keep their peak, so that downsampling hides no spike. */
+/** Tail latencies and sizes keep their peak when downsampled, so no spike is hidden. Other metrics are averaged. */
 const COMBINED: Partial<Record<MetricName, (a: number, b: number) => number>> = {
   latencyP99Seconds: Math.max,
   etcdSizeBytes: Math.max,
@@ -40,7 +40,7 @@ export interface Uptime {
 }
 
 export interface Sample extends Uptime {
-  /** The start of its period, in milliseconds since the epoch. */
+  /** The start of the sample's period, in epoch milliseconds. */
   readonly at: number;
   readonly values: MetricValues;
 }

@@ -28,7 +28,7 @@ export interface Grid {
   readonly hourly: boolean;
   readonly from: number;
   readonly stepMs: number;
-  /** The last one starts the current step. */
+  /** The start time of each step. The last step is the current one. */
   readonly times: readonly number[];
 }
 

@@ -15,9 +15,9 @@ import {
 import { fieldsThatReboot } from '../machine-config/reboot-fields';
 import { redactConfig } from '../machine-config/secrets/redact-config';
 
-/** Finding a minimal diff takes time quadratic in this. Beyond it, the whole section is shown as replaced. */
+/** Diffing takes quadratic time in the number of edits. Beyond this limit, the section is shown as replaced. */
 const MAX_EDITS = 1000;
-/** A longer change is shown only for the first group that has it. */
+/** A diff longer than this is shown only for the first machine group that has it. */
 const MAX_REPEATED_CHARACTERS = 4096;
 
 interface Section {

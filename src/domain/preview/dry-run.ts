@@ -7,7 +7,7 @@ export interface EndingMachine {
   readonly machine: string;
   readonly cluster: string;
   readonly isClusterDeleted: boolean;
-  /** Machines of the cluster besides this one. */
+  /** How many other machines the cluster has. */
   readonly others: number;
 }
 

@@ -83,7 +83,7 @@ function sizeOf(set: MachineSetDraft | undefined, running: readonly RunningMachi
     : (set?.replicas ?? 0);
 }
 
-/** The planner chooses by the machines' state at that moment, so a partial scale-down can only name the candidates. */
+/** Names the machines that a scale-down may remove. The planner picks among them later, by their state. */
 function candidates(running: readonly RunningMachine[], count: number): string {
   const names = running.map(({ name }) => name).join(', ');
   if (running.length === 0) {

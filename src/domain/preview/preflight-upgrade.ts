@@ -12,7 +12,7 @@ export interface PreflightMachine {
 export interface Preflight {
   readonly conditions: readonly Condition[];
   readonly machines: readonly PreflightMachine[];
-  /** Holds on the cluster or on its upgrades. */
+  /** Pauses of the cluster or of its upgrades. */
   readonly holds: readonly Hold[];
 }
 

@@ -21,7 +21,7 @@ export type ConfigEffect = 'install' | 'none' | 'live' | 'reboot' | 'remove';
 /** Machines whose configs differ by names and addresses only. */
 export interface ConfigGroup {
   readonly machineSet: string;
-  /** A machine with settings of its own; absent for the rest of its set. */
+  /** Set for a machine with its own settings; absent for the rest of its set. */
   readonly machine?: string;
   readonly role: 'control-plane' | 'worker';
   /** How many machines the group will have. */
@@ -29,7 +29,7 @@ export interface ConfigGroup {
   readonly effect: ConfigEffect;
   /** Changed fields that need a reboot, such as `machine.files`. */
   readonly reboot: readonly string[];
-  /** Unified, empty without a difference. */
+  /** A unified diff; empty if nothing changes. */
   readonly diff: string;
 }
 
@@ -37,7 +37,7 @@ export interface ConfigChange {
   /** Undefined when the cluster is new. */
   readonly before: ClusterSpec | undefined;
   readonly after: ClusterSpec;
-  /** Without v: what the cluster was or will be created with. */
+  /** The Talos version at the cluster's creation, without `v`. */
   readonly contractVersion: string;
   readonly konnectivityDefault?: boolean | undefined;
 }
@@ -86,7 +86,7 @@ export function previewConfigs({
   };
   return [
     ...news.map((next) => compare(next, oldOf(next), next)),
-    // Removed, or left without settings of its own.
+    // Groups that are removed, and machines that lose their own settings.
     ...olds.filter((old) => newOf(old)?.path !== old.path).map((old) => compare(old, old, newOf(old))),
   ];
 }

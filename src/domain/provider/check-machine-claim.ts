@@ -1,6 +1,6 @@
 /**
- * Whether a request may have the machine that an agent reports for it: a machine of another request,
- * of another provider, or already part of a cluster is refused.
+ * Checks the machine that a provider agent reports for a request. It is refused if it belongs to another request,
+ * another provider or a cluster.
  */
 
 export interface ReportedMachine {
@@ -22,7 +22,7 @@ export interface MachineClaim {
   readonly machine: ReportedMachine;
   /** Machines of the provider's owner with the same reference at this provider, or with the same id. */
   readonly known: readonly KnownMachine[];
-  /** Another request of the provider that carries the reference already. */
+  /** Another request of this provider already has the machine's reference. */
   readonly otherRequestWithRef: boolean;
 }
 

@@ -5,7 +5,7 @@ import type { Violation } from '../shared/errors';
 import { Report } from '../yaml/report';
 import { readYaml } from '../yaml/read-yaml';
 
-/** Above those of tenants, below those of the platform. */
+/** Provider patches override tenant patches; platform patches override both. */
 export const PROVIDER_PATCH_WEIGHT = 600;
 
 export interface ProviderPatchText {

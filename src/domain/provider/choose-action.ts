@@ -31,7 +31,7 @@ function chooseWhileWanted({ phase, nextAttemptAt }: ClaimableView, now: Date): 
     case 'Provisioning':
       return 'provision';
     case 'Failed':
-      // No retry time means that the request failed permanently.
+      // A null `nextAttemptAt` means that the request failed permanently.
       return nextAttemptAt !== null && nextAttemptAt <= now ? 'provision' : undefined;
     default:
       return undefined;

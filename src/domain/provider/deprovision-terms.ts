@@ -19,7 +19,7 @@ export function deprovisionTerms(
     ? UNCONDITIONAL
     : {
         onlyIfStopped: restore !== undefined && restore.begunAt === undefined,
-        // The restore may end before the provider gets to the machine.
+        // Keep `keepDisk` once set: the restore may end before the provider deprovisions the machine.
         keepDisk: restore !== undefined || before.keepDisk,
       };
 }

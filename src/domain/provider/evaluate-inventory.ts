@@ -13,7 +13,7 @@ export interface InventoryItem {
   readonly kubernetesEndpoint: string;
   /** Set by the server, for a machine that was provisioned to connect by SideroLink. */
   readonly linkAddress?: string;
-  /** null if the provider has only one. */
+  /** Null if the provider has only one failure domain. */
   readonly failureDomain: string | null;
 }
 
@@ -22,7 +22,7 @@ export type ListedMachine = InventoryItem | Pick<InventoryItem, 'ref' | 'machine
 
 export const hasAddress = (item: ListedMachine): item is InventoryItem => 'talosEndpoint' in item;
 
-/** The SDK's limit for one listing. */
+/** The provider SDK's timeout for one inventory listing. */
 const LONGEST_LISTING_MS = 10 * 60_000;
 
 export interface InventoryRow {
@@ -32,7 +32,7 @@ export interface InventoryRow {
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;
   readonly failureDomain: string | null;
-  /** Another transaction is writing it. It is left to the next inventory. */
+  /** Another transaction is writing this row, so it waits for the next inventory. */
   readonly isBusy?: boolean;
   readonly firstSeenAt: Date;
   readonly lastSeenAt: Date | null;
@@ -47,10 +47,10 @@ export interface InventoryVerdict {
   /** Listed machines whose addresses changed. */
   readonly moved: readonly InventoryItem[];
   readonly appeared: readonly InventoryItem[];
-  /** Unlisted for the first time. */
+  /** Machines missing from an inventory for the first time. */
   readonly missing: readonly string[];
   readonly gone: readonly string[];
-  /** Ignored, because their reference or ID belongs to another machine. */
+  /** Listed machines that are ignored, because their reference or ID belongs to another machine. */
   readonly disputed: readonly ListedMachine[];
 }
 
@@ -61,7 +61,7 @@ export interface Inventory {
   /** Listed IDs that exist at the owner's other providers. */
   readonly idsElsewhere: ReadonlySet<string>;
   readonly now: Date;
-  /** How long ago the listing began; it says nothing about what happened since. Older agents do not report it. */
+  /** How long ago the listing began. Later changes are not in it. Older agents do not report this. */
   readonly ageMs?: number | undefined;
   /** Inventories can be delayed or concurrent, so sightings and misses more recent than this do not count again. */
   readonly settleMs: number;
@@ -124,7 +124,7 @@ export function evaluateInventory({
   };
 }
 
-/** The first of several items with one reference or one id counts. */
+/** Of several items with the same reference or ID, keeps the first. */
 function unique(items: readonly ListedMachine[]): ListedMachine[] {
   const refs = new Set<string>();
   const ids = new Set<string>();

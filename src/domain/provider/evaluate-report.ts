@@ -19,7 +19,7 @@ export type ReportVerdict =
   | { readonly is: 'stale' }
   | { readonly is: 'misplaced' };
 
-/** The phase that each final report leaves, without a lease. */
+/** The phases that a request can be in after each final report. Used to detect a repeated report. */
 const LEFT_BEHIND: Readonly<Partial<Record<ReportKind, readonly RequestPhase[]>>> = {
   provisioned: ['Provisioned', 'Joined'],
   failure: ['Failed', 'Deprovisioning'],

@@ -11,11 +11,11 @@ export interface Failure {
   /** Claims for this action so far; the first one is 1. */
   readonly attempt: number;
   readonly retryable: boolean;
-  /** 0: use the default backoff. */
+  /** The provider's requested delay; 0 means the default backoff. */
   readonly retryAfterSeconds: number;
 }
 
-/** The delay in milliseconds, or undefined to give up. Deprovisioning never gives up. */
+/** The retry delay in milliseconds, or undefined to give up. Deprovisioning never gives up. */
 export function planRetry({ action, attempt, retryable, retryAfterSeconds }: Failure): number | undefined {
   if (!retryable && action === 'provision') {
     return undefined;

@@ -6,17 +6,17 @@ export type PowerAction = 'status' | 'on' | 'cycle';
 /** `absent`: the machine does not exist. `unknown`: the provider could not find out. */
 export type PowerState = 'running' | 'stopped' | 'absent' | 'unknown';
 
-/** An operation that no agent has taken by then is dropped, because the reason for it may have passed. */
+/** A power operation that no agent takes within this time is dropped, because it may no longer be needed. */
 export const POWER_REQUEST_TTL_MS = 60_000;
 
 export interface MachinePower {
   readonly askedAt?: Date;
-  /** `at` is when it was asked for, so the state is no older than that. */
+  /** The last reported power state. `at` is the time of the request, so the state is at least that recent. */
   readonly report?: { readonly state: PowerState; readonly at: Date };
 }
 
 /**
- * A provider supports power operations while an agent that declared them has sent a heartbeat within this time. It is long
- * because without them weaker evidence is enough to replace a machine, and an outage must not lower that bar.
+ * How long a provider counts as supporting power operations after an agent last declared them. Long, so that an agent
+ * outage does not allow machines to be replaced on weaker evidence.
  */
 export const POWER_SUPPORT_TTL_MS = 24 * 3_600_000;

@@ -25,12 +25,12 @@ const DEPROVISION: Readonly<Record<ReportKind, Moves>> = {
   ),
   progress: { Deprovisioning: 'Deprovisioning' },
   provisioned: {},
-  // Keep retrying, because a leaked machine costs money.
+  // Failed deprovisioning is always retried, because a leaked machine costs money.
   failure: { Deprovisioning: 'Deprovisioning' },
   deprovisioned: { Deprovisioning: 'Deprovisioned' },
 };
 
-/** The phase after the report; undefined: the report does not fit the phase. */
+/** The phase after a report; undefined if the report is invalid in this phase. */
 export function nextPhase(
   from: RequestPhase,
   action: RequestAction,

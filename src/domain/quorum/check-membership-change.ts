@@ -41,7 +41,7 @@ export const MEMBERSHIP_FRESH_MS = 10_000;
 
 interface Circumstances {
   readonly now: Date;
-  /** A membership change of ours has been sent and is not confirmed. */
+  /** A membership change was sent and is not confirmed yet. */
   readonly changeInFlight: boolean;
 }
 
@@ -50,7 +50,7 @@ const refused = (reason: Refusal, arithmetic?: Arithmetic): Verdict =>
 
 type Usable = { readonly members: readonly EtcdMember[]; readonly alarms: readonly string[] };
 
-/** The list, or the refusal that every question shares: unknown, stale, or another change still in flight. */
+/** Returns the member list, or a refusal if it is unknown or stale, or a change is in flight. */
 function usable(membership: Membership, { now, changeInFlight }: Circumstances): Usable | Refusal {
   if (!membership.known) {
     return 'MembershipUnknown';
@@ -86,11 +86,11 @@ export function mayRemove(membership: Membership, memberId: string, circumstance
 }
 
 interface DisruptionTerms extends Circumstances {
-  /** For one-member clusters: a verified backup younger than the tier's limit, or an operator's explicit acceptance. */
+  /** The only member may be disrupted: a fresh verified backup exists, or the user accepted the risk. */
   readonly singleMemberCovered: boolean;
 }
 
-/** For a reboot, upgrade or config change that takes the member down temporarily. */
+/** Checks quorum for a reboot, upgrade or config change that takes a member down temporarily. */
 export function mayDisrupt(membership: Membership, memberId: string, terms: DisruptionTerms): Verdict {
   const list = usable(membership, terms);
   if (typeof list === 'string') {
@@ -112,7 +112,7 @@ export function mayDisrupt(membership: Membership, memberId: string, terms: Disr
   return after.healthy >= after.quorum ? { allowed: true, arithmetic } : refused('QuorumAtRisk', arithmetic);
 }
 
-/** One learner at a time, and only while every voter is up: etcd refuses it otherwise, however many there are (3.4 to 3.6). */
+/** Allows one learner at a time, and only while every voter is up, as etcd 3.4 to 3.6 requires. */
 export function mayAdd(membership: Membership, circumstances: Circumstances): Verdict {
   const list = usable(membership, circumstances);
   if (typeof list === 'string') {

@@ -1,18 +1,18 @@
-/** The etcd member list as etcd itself reports it, joined with what is known of each member's health. Never guessed from machines. */
+/** The member list that etcd reports, with each member's health. It is never inferred from machines. */
 
 export interface EtcdMember {
-  /** 16 hex digits. */
+  /** The member ID, as 16 hex digits. */
   readonly id: string;
   /** etcd member name; empty while it has not started. */
   readonly name: string;
   readonly isLearner: boolean;
-  /** Answers and has no alarm. `unknown` is neither healthy nor a reason to act. */
+  /** `healthy`: the member answers and has no alarm. `unknown` is neither healthy nor a reason to act. */
   readonly health: 'healthy' | 'unhealthy' | 'unknown';
-  /** Machine that runs it; absent for an orphan. */
+  /** The machine that runs the member; absent for a stray member. */
   readonly machineId?: string;
 }
 
-/** What all reachable members agree on, or why there is no such list. */
+/** The member list that all reachable members agree on, or why there is none. */
 export type Membership =
   | {
       readonly known: true;

@@ -5,7 +5,6 @@ export const QUOTA_KINDS = ['clusters', 'machines', 'tokens'] as const;
 export type QuotaKind = (typeof QUOTA_KINDS)[number];
 export type Amounts = Readonly<Record<QuotaKind, number>>;
 
-/** Applies unless the platform sets a limit. */
 export const DEFAULT_QUOTA: Amounts = { clusters: 500, machines: 5000, tokens: 1000 };
 
 /** `used` includes the objects being created. Throws QUOTA_EXCEEDED. */

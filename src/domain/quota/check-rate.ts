@@ -10,16 +10,16 @@ const BURST_SECONDS = 10;
 
 export interface Bucket {
   readonly left: number;
-  /** Milliseconds of the same clock as `now`. */
+  /** The bucket's last update, in milliseconds on the clock of `now`. */
   readonly at: number;
 }
 
 export interface RateVerdict {
   readonly allowed: boolean;
   readonly bucket: Bucket;
-  /** Requests that one burst may hold. */
+  /** The maximum number of requests in one burst. */
   readonly limit: number;
-  /** Until the next request is allowed; 0 when it is already. */
+  /** Time until the next request is allowed; 0 if it is allowed now. */
   readonly waitMs: number;
 }
 

@@ -1,6 +1,6 @@
 /** The key of the anonymous rate limit: an IPv4 address or an IPv6 /64. A closed connection has no address. */
 export function sourceOf(address = ''): string {
-  // This includes IPv4-mapped IPv6 addresses.
+  // Use IPv4 addresses unchanged, including IPv4-mapped IPv6 ones.
   if (!address.includes(':') || address.includes('.')) {
     return address;
   }

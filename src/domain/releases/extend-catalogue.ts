@@ -6,10 +6,10 @@ import { compareVersions, minorOf, readVersion } from '../version/parse-version'
 import { findRelease, latestOfMinor, type ReleaseCatalogue, type TalosRelease } from './release';
 
 export interface Withdrawal {
-  /** Without the leading v. */
+  /** The withdrawn version, without `v`. */
   readonly version: string;
   readonly reason: string;
-  /** Without the leading v. */
+  /** The version to use instead, without `v`. */
   readonly use: string;
 }
 
@@ -56,7 +56,7 @@ function isNews(shipped: ReleaseCatalogue, version: string): boolean {
   return compareVersions(version, latest?.version ?? oldest.version) > 0;
 }
 
-/** Patches of one minor keep the minor of etcd and the range of Kubernetes. */
+/** Describes a discovered release. Patch releases of a Talos minor share its etcd minor and Kubernetes range. */
 function describe(shipped: ReleaseCatalogue, version: string): TalosRelease {
   const known = latestOfMinor(shipped, minorOf(version));
   return {

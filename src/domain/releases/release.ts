@@ -2,7 +2,7 @@
 import { canonicalVersion, compareVersions, isPrerelease, minorOf } from '../version/parse-version';
 
 export interface TalosRelease {
-  /** Canonical: without the leading v, in three parts. */
+  /** The three-part version, without `v`. */
   readonly version: string;
   /** YYYY-MM-DD; absent for a release discovered at an Image Factory. */
   readonly releasedOn?: string;
@@ -12,19 +12,19 @@ export interface TalosRelease {
   readonly withdrawn?: { readonly reason: string; readonly use: string };
   /** A known issue. The release is allowed, with a warning. */
   readonly caution?: string;
-  /** Named by an Image Factory, and not part of the shipped catalogue. */
+  /** The release was found at an Image Factory, and is not in the shipped catalog. */
   readonly discovered?: true;
 }
 
 export interface TalosMinor {
-  /** `1.13`. */
+  /** A Talos minor version, such as `1.13`. */
   readonly minor: string;
-  /** YYYY-MM-DD of x.y.0. */
+  /** Release date of x.y.0, as YYYY-MM-DD. */
   readonly releasedOn: string;
   readonly kubernetes: KubernetesRange;
 }
 
-/** Minors, both ends included. Nodes enforce min and max; the documentation may promise less. */
+/** An inclusive range of Kubernetes minors. Talos enforces min and max; its documentation may promise less. */
 export interface KubernetesRange {
   readonly min: string;
   readonly max: string;

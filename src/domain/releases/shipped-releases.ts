@@ -1,6 +1,6 @@
 /**
- * The Talos releases that Quorate knows, as shipped. Kubernetes patch releases are not listed: any X.Y.Z inside the
- * range of a Talos minor counts. Source: tags, changelogs and the compatibility package of siderolabs/talos.
+ * The catalog of Talos releases shipped with Quorate. Kubernetes patch releases are not listed: any in a Talos minor's
+ * range is accepted. Source: tags, changelogs and the compatibility package of siderolabs/talos.
  */
 import type { ReleaseCatalogue, TalosMinor, TalosRelease } from './release';
 
@@ -18,7 +18,7 @@ const MINORS: readonly TalosMinor[] = [
   },
 ];
 
-/** version, date, default Kubernetes, etcd */
+/** Talos version, release date, default Kubernetes version, etcd version. */
 type Row = readonly [string, string, string, string];
 
 // prettier-ignore

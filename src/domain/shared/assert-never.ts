@@ -1,4 +1,4 @@
-/** Makes a switch over a closed set exhaustive: a new member does not compile until every switch knows it. */
+/** Makes a switch exhaustive: an unhandled union member fails to compile. */
 export function assertNever(value: never): never {
   throw new Error(`unexpected value: ${JSON.stringify(value)}`);
 }

@@ -1,4 +1,4 @@
-/** Conditions: what is true of an object, why, and since when. `Unknown` is a value and never means `False`. */
+/** Kubernetes-style status conditions. `Unknown` never means `False`. */
 import type { ConditionType, ConditionReason } from './condition-names';
 
 export type ConditionStatus = 'True' | 'False' | 'Unknown';
@@ -6,17 +6,17 @@ export type ConditionStatus = 'True' | 'False' | 'Unknown';
 export interface Condition {
   readonly type: ConditionType;
   readonly status: ConditionStatus;
-  /** CamelCase, stable; tools match on it. */
+  /** A stable CamelCase reason that tools can match on. */
   readonly reason: ConditionReason;
-  /** For people; names no hidden object. */
+  /** A human-readable message. It must not name objects hidden from the tenant. */
   readonly message: string;
-  /** ISO 8601; moves only when `status` does. */
+  /** When `status` last changed, in ISO 8601. */
   readonly lastTransitionTime: string;
 }
 
 export type ConditionDraft = Omit<Condition, 'lastTransitionTime'>;
 
-/** Puts drafts over the previous conditions, keeping the transition time of those whose status did not change. */
+/** Merges new conditions into the previous ones. The transition time changes only with the status. */
 export function mergeConditions(
   previous: readonly Condition[],
   drafts: readonly ConditionDraft[],

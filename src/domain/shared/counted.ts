@@ -1,3 +1,3 @@
-/** `1 machine`, `2 machines`; with a verb: `counted(n, 'step waits', 'steps wait')`. */
+/** Formats a count with its noun: `1 machine`, `2 machines`. */
 export const counted = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;

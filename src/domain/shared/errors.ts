@@ -15,15 +15,14 @@ export type ErrorKind = (typeof ERROR_KINDS)[number];
 
 /** One error in user input: location, reason and fix. */
 export interface Violation {
-  /** File as the caller named it; absent for request bodies. */
+  /** The file name as the caller gave it; absent for request bodies. */
   readonly file?: string;
-  /** 1-based. */
+  /** Line and column count from 1. */
   readonly line?: number;
-  /** 1-based. */
   readonly column?: number;
-  /** Where in the structure: `ControlPlane.managed.size`, or a JSON pointer for request bodies. */
+  /** The field path, such as `ControlPlane.managed.size`, or a JSON pointer for request bodies. */
   readonly path: string;
-  /** UPPER_SNAKE, stable. */
+  /** A stable UPPER_SNAKE error code. */
   readonly code: string;
   readonly reason: string;
   readonly remedy: string;
@@ -31,18 +30,16 @@ export interface Violation {
   readonly missing?: string;
 }
 
-/**
- * A refusal with a stable code. Never put secrets, or names that the caller may not know, into message or detail.
- */
+/** An error with a stable code. Its text must not contain secrets or names hidden from the caller. */
 export class DomainError extends Error {
   constructor(
     readonly kind: ErrorKind,
-    /** UPPER_SNAKE, listed in docs/reference/problems.md. */
+    /** An UPPER_SNAKE code from docs/reference/problems.md. */
     readonly code: string,
     message: string,
     readonly options: {
       readonly violations?: readonly Violation[];
-      /** What to do now, as a sentence or a command. */
+      /** The suggested fix, as a sentence or a command. */
       readonly help?: string;
       readonly retryAfterMs?: number;
       readonly cause?: unknown;

@@ -8,5 +8,5 @@ const IPV4_MARK = /\.\d{1,3}\.\d{1,3}\.\d/;
 export const hideIpAddresses = (text: string): string =>
   text.replace(IPV4, '(address)').replace(IPV6, (match) => (IPV6_MARK.test(match) ? '(address)' : match));
 
-/** Fast enough for megabytes of text, and errs on the side of yes. */
+/** Whether the text may contain an IP address. Fast on megabytes of text; false positives are possible. */
 export const hasIpAddress = (text: string): boolean => IPV4_MARK.test(text) || IPV6_MARK.test(text);

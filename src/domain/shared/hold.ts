@@ -1,6 +1,6 @@
 /** Who paused or requested something, when, and why. */
 export interface Hold {
-  /** `token:<name>`. */
+  /** The actor, such as `token:<name>`. */
   readonly by: string;
   readonly at: Date;
   readonly reason: string;

@@ -1,7 +1,7 @@
 /** IP addresses and CIDR prefixes, parsed as strictly as Go's `net/netip` does. */
 
 export interface Prefix {
-  /** 4 or 16 bytes. */
+  /** 4 bytes for IPv4, 16 for IPv6. */
   readonly bytes: readonly number[];
   readonly bits: number;
 }

@@ -1,7 +1,7 @@
 /** Overhead counted for each entry, so that many short texts are bounded too. */
 const ENTRY_CHARACTERS = 1024;
 
-/** Caches a pure function of a text, for the most recently used texts up to `maxCharacters` and always the last one. */
+/** Memoizes a pure function of a string in an LRU cache of `maxCharacters`. The latest entry is always kept. */
 export function memoizeText<T>(maxCharacters: number, compute: (text: string) => T): (text: string) => T {
   const results = new Map<string, T>();
   let characters = 0;

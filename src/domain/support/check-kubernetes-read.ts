@@ -1,6 +1,6 @@
 /**
- * What a support session may read from a tenant's Kubernetes API. Only what is listed passes: custom resources and
- * aggregated APIs can hold credentials, and subresources such as `proxy` and `exec` act on a GET.
+ * The allow-list of Kubernetes API reads for support sessions. Custom resources and aggregated APIs can hold
+ * credentials, and subresources such as `proxy` and `exec` have side effects on GET.
  */
 import { DomainError } from '../shared/errors';
 

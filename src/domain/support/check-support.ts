@@ -5,16 +5,19 @@ export const SUPPORT_SECONDS = { default: 3600, longest: 8 * 3600 } as const;
 
 export interface NamedCluster {
   readonly name: string;
-  /** Undefined when the tenant has none of that name. */
+  /** Undefined if the tenant has no cluster with this name. */
   readonly found: { readonly id: string; readonly managed: boolean } | undefined;
 }
 
 export interface SupportConsent {
-  /** null = until it is withdrawn. */
+  /** When the consent expires; null if it lasts until withdrawn. */
   readonly until: Date | null;
 }
 
-/** The clusters of the session. @throws SUPPORT_NOT_ALLOWED */
+/**
+ * Returns the clusters that the support session may access.
+ * @throws SUPPORT_NOT_ALLOWED
+ */
 export function admitSupport(
   named: readonly NamedCluster[],
   consent: SupportConsent | undefined,
@@ -22,7 +25,7 @@ export function admitSupport(
 ): readonly { readonly id: string; readonly name: string }[] {
   const consents = consent !== undefined && (consent.until === null || consent.until > now);
   return named.map(({ name, found }) => {
-    // The same error for both, so that names of unmanaged clusters do not leak.
+    // A missing cluster gets the same error as an unmanaged one, so that names do not leak.
     if (found === undefined || !(found.managed || consents)) {
       const message = `support cannot access cluster ${name}: it needs a managed control plane or the tenant's consent`;
       throw new DomainError('refused', 'SUPPORT_NOT_ALLOWED', message);
@@ -31,7 +34,7 @@ export function admitSupport(
   });
 }
 
-/** A session on clusters that the platform does not manage rests on the tenant's consent, and ends with it. */
+/** A support session on unmanaged clusters ends no later than the tenant's consent. */
 export function endOfSupport(
   named: readonly NamedCluster[],
   consent: SupportConsent | undefined,
@@ -50,7 +53,10 @@ export interface SessionState {
 export const isOpen = ({ expiresAt, endedAt }: SessionState, now: Date): boolean =>
   endedAt === null && expiresAt > now;
 
-/** Ids of the clusters to act on. @throws SUPPORT_SESSION_CLOSED | SUPPORT_OUT_OF_SCOPE */
+/**
+ * Returns the IDs of the clusters to elevate.
+ * @throws SUPPORT_SESSION_CLOSED | SUPPORT_OUT_OF_SCOPE
+ */
 export function admitElevation(
   session: SessionState,
   names: readonly string[],

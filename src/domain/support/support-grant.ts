@@ -2,7 +2,7 @@
 import type { SupportRole } from '../access/roles';
 
 export interface SupportCluster {
-  /** Distinguishes clusters that reuse a name. */
+  /** The cluster ID, which distinguishes clusters that reuse a name. */
   readonly id: string;
   readonly name: string;
   readonly elevated: boolean;
@@ -18,7 +18,6 @@ export interface SupportGrant {
   readonly clusters: readonly SupportCluster[];
 }
 
-/** A cluster by name or by ID. */
 export type ClusterRef = Readonly<Partial<Record<'id' | 'name', string | undefined>>>;
 
 export function supportRoleOn({ clusters }: SupportGrant, cluster: ClusterRef): SupportRole {

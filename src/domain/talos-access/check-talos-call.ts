@@ -11,9 +11,9 @@ import { answersInStream, isForAdminsOnly, isForSeveral, onlyReads } from './tal
 export interface TalosCall<N extends TalosNode> {
   readonly role: AccessRole;
   readonly cluster: NamedCluster<N>;
-  /** `/machine.MachineService/Version` */
+  /** The gRPC method path, such as `/machine.MachineService/Version`. */
   readonly method: string;
-  /** The values of the metadata keys of the same names. */
+  /** The values of the gRPC metadata keys `node` and `nodes`. */
   readonly node: readonly string[];
   readonly nodes: readonly string[];
 }
@@ -37,7 +37,7 @@ const MOST_NODES = 100;
 export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRoute<N> {
   const role = roleFor(call.role);
   const names = [...new Set(call.nodes.flatMap((value) => value.split(',')))].filter((name) => name !== '');
-  // Report a platform machine first, whatever the method.
+  // Resolve targets first, so that a managed machine is refused with the same error for every method.
   const route: TalosRoute<N> =
     names.length > 0
       ? { kind: 'several', targets: findAll(call, names), streams: answersInStream(call.method), role }
@@ -59,7 +59,7 @@ export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRo
   return route;
 }
 
-/** Derived from the access matrix. */
+/** Derives the caller's Talos role from the access matrix. */
 function roleFor(role: AccessRole): TalosRole {
   const may = (verb: 'read' | 'operate'): boolean =>
     decideAccess({

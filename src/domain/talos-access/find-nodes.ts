@@ -6,7 +6,7 @@ export interface TalosNode {
   readonly names: readonly string[];
   readonly hostname: string;
   readonly role: 'control-plane' | 'worker';
-  /** A platform machine that is closed to the caller, whatever it is called. */
+  /** The machine belongs to the platform, and the caller may not reach it under any name. */
   readonly managed: boolean;
   /** An unconfigured machine has no authentication, so no calls are forwarded to it. */
   readonly configured: boolean;

@@ -41,7 +41,7 @@ const READS: ReadonlySet<string> = new Set([
   ...paths('/cluster.ClusterService/', 'HealthCheck'),
 ]);
 
-/** Changes nothing and shows no secret: anything else is audited before it is sent. */
+/** Whether the method changes nothing and shows no secret. Other calls are audited before they are sent. */
 export const onlyReads = (method: string): boolean => READS.has(method);
 
 const STREAMS: ReadonlySet<string> = new Set([

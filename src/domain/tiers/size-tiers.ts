@@ -1,4 +1,4 @@
-/** The size tiers of managed control planes: how many machines, and of what shape. One, three or five; nothing else. */
+/** Size tiers of managed control planes: the number of machines (1, 3 or 5) and their shape. */
 import type { MachineSource } from '../cluster/cluster-spec';
 
 export interface MachineShape {
@@ -15,7 +15,6 @@ export interface SizeTier {
 }
 
 const GIB = 1024 ** 3;
-/** etcd's own default. */
 export const DEFAULT_ETCD_QUOTA_BYTES = 2 * GIB;
 const shape = (cpus: number, memoryGib: number, diskGib: number): MachineShape => ({
   cpus,

@@ -1,4 +1,4 @@
-/** May Kubernetes go from one version to another? At most one minor up; down only in the same minor and unmanaged. */
+/** Checks a Kubernetes version change: at most one minor up; down only within a minor, on unmanaged clusters. */
 import { compareVersions, minorOf, minorsUp } from './parse-version';
 import {
   KUBERNETES_PATH,

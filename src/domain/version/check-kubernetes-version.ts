@@ -1,4 +1,4 @@
-/** Does this Talos run this Kubernetes? Ranges are per Talos minor; Kubernetes patch releases are not catalogued. */
+/** Checks that a Talos version supports a Kubernetes version, by their minors. */
 import type { KubernetesRange } from '../releases/release';
 import { kubernetesRange } from './kubernetes-range';
 import { listRemedies, runs } from './offer-talos';
@@ -10,7 +10,7 @@ import {
   type VersionPair,
 } from './version-verdict';
 
-/** No Kubernetes minor ever had as many patch releases; x.y.99 is a bound in tables, not a release. */
+/** No Kubernetes minor has had this many patch releases. Catches placeholders such as x.y.99. */
 const IMPLAUSIBLE_PATCH = 40;
 
 export interface KubernetesTarget extends VersionPair {
@@ -61,7 +61,7 @@ function checkRange(target: KubernetesTarget, context: VersionContext, findings:
   const { kubernetesVersion, talosVersion } = target;
   const range = kubernetesRange(talosVersion, context);
   if (range === undefined) {
-    // The Talos version has its own refusal.
+    // An unknown Talos version is reported by the Talos check.
     return true;
   }
   const minor = minorOf(kubernetesVersion);

@@ -1,10 +1,10 @@
-/** May a cluster be put on this Talos version at all? Each refusal names what to use instead. */
+/** Checks whether a cluster may use a Talos version. Each error suggests an alternative. */
 import { findRelease } from '../releases/release';
 import { endOfSupportReason, findTalosFault, supportOver } from './find-talos-fault';
 import { offerSupportedTalos, offerTalos, type RefusedTalos } from './offer-talos';
 import { TALOS_PATH, type VersionContext, type VersionFindings } from './version-verdict';
 
-/** True when nothing was refused, so that further rules may build on the version. */
+/** Returns true if the version is allowed, so that further checks can use it. */
 export function checkTalosVersion(
   target: RefusedTalos,
   context: VersionContext,

@@ -3,9 +3,8 @@ import { DomainError } from '../shared/errors';
 import { compareVersions, readVersion } from './parse-version';
 
 export interface UpgradeCall {
-  /** The running version, without v; undefined if unknown. */
+  /** The running version, or undefined if unknown. Neither version has a `v` prefix. */
   readonly observed: string | undefined;
-  /** Without v. */
   readonly target: string;
   readonly managed: boolean;
 }
@@ -27,7 +26,7 @@ export function refuseIllegalUpgrade({ observed, target, managed }: UpgradeCall)
   }
 }
 
-/** The same for a Kubernetes component. `observed` is its running or configured version. */
+/** Refuses an illegal upgrade of a Kubernetes component. `observed` is its running or configured version. */
 export function refuseIllegalComponent({
   observed,
   target,

@@ -15,9 +15,9 @@ import {
 } from './version-verdict';
 
 export interface LivingChange extends VersionChange {
-  /** What its machines run now; some may be behind while an upgrade runs. */
+  /** The Talos versions that the machines run. Some may lag during an upgrade. */
   readonly observedTalos: readonly string[];
-  /** The Kubernetes versions in their configs; absent before the first config. */
+  /** The range of Kubernetes versions in the machine configs; absent before the first config. */
   readonly kubernetesSpan?: VersionSpan | undefined;
 }
 

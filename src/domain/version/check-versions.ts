@@ -40,7 +40,7 @@ export function checkChange(change: VersionChange, context: VersionContext): Ver
   if (namesNoRelease(to.talosVersion, from.talosVersion)) {
     checkTalosVersion(target, context, findings);
   } else if (steps.includes('talos')) {
-    // If the step is refused, skip the checks of the target version.
+    // If the upgrade path is refused, skip the checks of the target version.
     const legal = checkTalosStep(legible, context, findings);
     if (legal && checkTalosVersion(target, context, findings)) {
       checkRunningKubernetes(legible, context, findings);
@@ -57,7 +57,7 @@ export function checkChange(change: VersionChange, context: VersionContext): Ver
 const namesNoRelease = (version: string, before: string): boolean =>
   version !== before && readVersion(version)?.full !== true;
 
-/** The single steps of a change, in the order in which they run: each an operation of its own. */
+/** Splits a version change into its upgrade operations, in execution order. */
 export function upgradeSteps(from: VersionPair, to: VersionPair): readonly UpgradeStep[] {
   const steps: UpgradeStep[] = [];
   if (!sameVersion(from.talosVersion, to.talosVersion)) {
@@ -69,7 +69,7 @@ export function upgradeSteps(from: VersionPair, to: VersionPair): readonly Upgra
   return steps;
 }
 
-/** Talos goes first, so the Kubernetes that runs now must be one that the new Talos runs. */
+/** Talos is upgraded first, so the new Talos must support the current Kubernetes version. */
 function checkRunningKubernetes(
   change: VersionChange,
   context: VersionContext,
@@ -105,7 +105,6 @@ function legibleChange(change: VersionChange, findings: VersionFindings): Versio
     return undefined;
   }
   if (from === undefined) {
-    // Never guess the current version.
     const reason = "The cluster's current version is unknown.";
     findings.refuse(
       TALOS_PATH,

@@ -1,4 +1,4 @@
-/** Why a cluster may not be put on a Talos version: syntax, minimum, pre-release, catalogue, withdrawal, offer, support. */
+/** Finds why a Talos version is not allowed: syntax, minimum, pre-release, catalog, withdrawal, policy or support. */
 import { findMinor, findRelease, supportEndedOn } from '../releases/release';
 import { compareVersions, minorOf, readVersion } from './parse-version';
 import type { VersionContext } from './version-verdict';

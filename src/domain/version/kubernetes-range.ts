@@ -1,4 +1,4 @@
-/** Which Kubernetes a Talos runs: minors, both ends included. */
+/** The inclusive range of Kubernetes minors that a Talos version supports. */
 import { findMinor, type KubernetesRange } from '../releases/release';
 import { compareVersions, minorOf, readVersion } from './parse-version';
 import type { VersionContext } from './version-verdict';
@@ -15,7 +15,7 @@ export interface OfferedRange {
   readonly max: string;
 }
 
-/** The range on offer: only the documented versions for managed control planes. */
+/** The allowed Kubernetes range. Managed control planes get only the documented versions. */
 export function offeredRange(
   talosVersion: string,
   context: Pick<VersionContext, 'catalogue' | 'managed'>,

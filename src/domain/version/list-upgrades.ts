@@ -15,25 +15,23 @@ export interface UpgradeRemark {
 }
 
 export interface UpgradeTarget {
-  /** Without the leading v. */
+  /** The target version, without `v`. */
   readonly version: string;
   readonly allowed: boolean;
-  /** Why this upgrade is refused. */
   readonly refusal?: UpgradeRemark;
-  /** Warnings about this upgrade. */
   readonly warnings: readonly UpgradeRemark[];
-  /** The same component at the version to go to first; only where a minor would be skipped. */
+  /** The intermediate version to upgrade to first, if this target would skip a minor. */
   readonly next?: string;
 }
 
-/** Newest first: all of this minor and of the next, and one of each minor that is too far. */
+/** Upgrade targets, newest first: all of the current and next minor, and one of each later minor. */
 export interface Upgrades {
   readonly talos: readonly UpgradeTarget[];
   readonly kubernetes: readonly UpgradeTarget[];
 }
 
 export interface LivingVersions extends VersionPair {
-  /** What its machines run now, where it differs. */
+  /** The Talos versions that the machines run, if they differ from the spec. */
   readonly observedTalos?: readonly string[];
   readonly kubernetesSpan?: VersionSpan | undefined;
 }
@@ -99,7 +97,7 @@ function knownTalos({ catalogue, policy }: VersionContext): string[] {
   );
 }
 
-/** A minor that is no Talos default is listed by its first release. */
+/** A Kubernetes minor that no Talos release defaults to is listed by its first release. */
 function knownKubernetes(current: string, { catalogue, policy }: VersionContext): string[] {
   const defaults = catalogue.releases.flatMap(({ defaultKubernetes: version }) =>
     version !== undefined && (policy.allowPrereleases || !isPrerelease(version)) ? [version] : [],

@@ -5,7 +5,7 @@ import { compareVersions, isPrerelease, minorOf, minorsUp, readVersion } from '.
 import type { VersionContext } from './version-verdict';
 
 export interface RefusedTalos extends TalosTarget {
-  /** The Kubernetes that it must support. */
+  /** The Kubernetes version that the suggested Talos must support. */
   readonly kubernetesVersion: string;
 }
 
@@ -30,7 +30,7 @@ export function listOffers(from: string | undefined, context: VersionContext): O
 export const listRemedies = (from: string | undefined, context: VersionContext): Offer[] =>
   listOffers(from, context).filter(({ version }) => !isPrerelease(version));
 
-/** The newest release of the next minor, one that runs the Kubernetes at hand if there is any. */
+/** The newest release of the next Talos minor, preferably one that supports `kubernetesVersion`. */
 export function nextStop(
   from: string,
   kubernetesVersion: string,
@@ -48,7 +48,7 @@ export function offerTalos(target: RefusedTalos, context: VersionContext): strin
   return describe(target, listRemedies(target.from, context), context);
 }
 
-/** The same among those that the community still supports. */
+/** Suggests a Talos version that still has community support. */
 export function offerSupportedTalos(target: RefusedTalos, context: VersionContext): string {
   const supported = listRemedies(target.from, context).filter((offer) => isSupported(offer, context));
   return supported.length === 0 && target.from !== undefined

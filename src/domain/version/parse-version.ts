@@ -1,4 +1,4 @@
-/** Versions are semver with an optional leading v on input, stored without it; build metadata never orders. */
+/** Parses semver versions. A leading `v` is accepted but not stored, and build metadata does not affect order. */
 import { SemVer } from 'semver';
 
 const TOLERANT =
@@ -6,17 +6,17 @@ const TOLERANT =
 
 /** A parsed version. `full` is false for v1.7, which names no release. */
 export interface ReadVersion {
-  /** Without the leading v, otherwise as written: 1.30 stays 1.30. */
+  /** The version as written, without `v`: 1.30 stays 1.30. */
   readonly text: string;
   readonly full: boolean;
   readonly semver: SemVer;
 }
 
-/** A plan compares the same few versions hundreds of times. */
+/** Parsed versions are cached, because a plan compares the same few hundreds of times. */
 const known = new Map<string, ReadVersion>();
 const MOST_KNOWN = 1_000;
 
-/** Undefined when the text is no version at all. */
+/** Returns undefined if the text is not a version. */
 export function readVersion(written: string): ReadVersion | undefined {
   const read = known.get(written) ?? parse(written);
   if (read !== undefined) {
@@ -39,17 +39,17 @@ function parse(written: string): ReadVersion | undefined {
     const semver = new SemVer(`${major}.${minor ?? '0'}.${patch ?? '0'}${prerelease}${build}`);
     return { text: written.replace(/^v/, ''), full, semver };
   } catch {
-    // semver refuses what the pattern lets through, such as a numeric pre-release part with a leading zero.
+    // semver rejects some text that the pattern accepts, such as a pre-release number with a leading zero.
     return undefined;
   }
 }
 
-/** Negative, zero or positive. Throws TypeError when either is no version: callers compare what was accepted before. */
+/** Compares two versions for sorting. Throws TypeError if either is invalid. */
 export function compareVersions(a: string, b: string): number {
   return mustRead(a).semver.compare(mustRead(b).semver);
 }
 
-/** Equal but for the leading v and build metadata. */
+/** Compares versions, ignoring a leading `v` and build metadata. */
 export function sameVersion(a: string, b: string): boolean {
   return compareVersions(a, b) === 0;
 }
@@ -63,7 +63,7 @@ export function isPrerelease(version: string): boolean {
   return mustRead(version).semver.prerelease.length > 0;
 }
 
-/** `1.13` of 1.13.4. */
+/** The minor version: `1.13` for 1.13.4. */
 export function minorOf(version: string): string {
   const { major, minor } = mustRead(version).semver;
   return `${major}.${minor}`;

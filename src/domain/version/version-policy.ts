@@ -11,24 +11,20 @@ export interface VersionPolicy {
   readonly endOfSupport: 'warn' | 'refuse';
   /** Days after the next minor's release during which the older one still counts as supported. */
   readonly supportGraceDays: number;
-  /** When given, only these Talos versions may be chosen: how a tier or a tenant narrows the list. */
+  /** If set, only these Talos versions are allowed. */
   readonly talosVersions?: readonly string[];
 }
 
 /** A partial policy. Omitted fields are inherited. */
 export type PolicyPart = Partial<VersionPolicy>;
 
-/** Each is absent if not set. */
 export interface WrittenPolicies {
   readonly installation?: PolicyPart;
   readonly tier?: PolicyPart;
   readonly tenant?: PolicyPart;
 }
 
-/**
- * About four months, the usual distance of two Talos minors: patches of a minor were still cut 100 days after its
- * successor came out.
- */
+/** About four months, the usual time between Talos minors. A minor has had patches 100 days after its successor. */
 const GRACE_DAYS = 120;
 
 export const DEFAULT_VERSION_POLICY: VersionPolicy = {
@@ -39,7 +35,6 @@ export const DEFAULT_VERSION_POLICY: VersionPolicy = {
   supportGraceDays: GRACE_DAYS,
 };
 
-/** The policy that holds for one cluster. */
 export function effectivePolicy(
   base: VersionPolicy,
   { installation = {}, tier = {}, tenant = {} }: WrittenPolicies,
@@ -57,7 +52,7 @@ function installationPolicy(base: VersionPolicy, written: PolicyPart): VersionPo
   };
 }
 
-/** Policies of tier and tenant never allow what the wider one refuses. */
+/** Tier and tenant policies can only restrict the wider policy. */
 export function narrowPolicy(wide: VersionPolicy, narrow: PolicyPart): VersionPolicy {
   const talosVersions = intersection(wide.talosVersions, narrow.talosVersions);
   return {

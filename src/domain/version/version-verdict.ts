@@ -7,7 +7,7 @@ export const TALOS_PATH = 'Cluster.talos.version';
 export const KUBERNETES_PATH = 'Cluster.kubernetes.version';
 export type VersionPath = typeof TALOS_PATH | typeof KUBERNETES_PATH;
 
-/** With or without the leading v. */
+/** Talos and Kubernetes versions, with or without `v`. */
 export interface VersionPair {
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
@@ -16,7 +16,7 @@ export interface VersionPair {
 export interface VersionChange {
   readonly from: VersionPair;
   readonly to: VersionPair;
-  /** Explicit consent; ignored for managed clusters. */
+  /** The user accepted a downgrade. Ignored for managed clusters. */
   readonly allowDowngrade?: boolean;
   /** Unmanaged clusters never go below the minor that they were created with. */
   readonly createdWithTalos?: string;
@@ -27,7 +27,7 @@ export interface VersionContext {
   readonly policy: VersionPolicy;
   readonly managed: boolean;
   readonly now: Date;
-  /** From `parseTemplate`. */
+  /** Finds a field's position in the template. Comes from `parseTemplate`. */
   readonly locate?: (
     path: string,
   ) => { readonly file: string; readonly line: number; readonly column: number } | undefined;

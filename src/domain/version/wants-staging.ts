@@ -4,6 +4,6 @@
  */
 import { compareVersions } from './parse-version';
 
-/** @param observed what the machine runs now. */
+/** @param observed the running Talos version. */
 export const wantsStaging = (observed: string): boolean =>
   compareVersions(observed, '1.9.0') >= 0 && compareVersions(observed, '1.9.3') < 0;
