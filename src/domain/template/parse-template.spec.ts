@@ -461,3 +461,16 @@ describe('the whole', () => {
     expect(result.locate('Cluster.nothing')).toBeUndefined();
   });
 });
+
+test.each([
+  ['Storage', 'storage', ['CLASS_NAME_NORMALIZED']],
+  ['gpu_nodes.v2', 'gpu-nodes-v2', ['CLASS_NAME_NORMALIZED']],
+  ['small-1', 'small-1', []],
+  ['__CLASS__', '__CLASS__', []],
+])('the machine class name %s refers to %s', (name, className, warned) => {
+  const { spec, warnings } = parse(
+    `${CLUSTER}${MANAGED}---\nkind: Workers\nmachineClass: {name: ${name}, size: 1}\n`,
+  );
+  expect(spec?.workers[0]?.source).toEqual({ kind: 'class', className, size: 1 });
+  expect(warnings.map(({ code }) => code)).toEqual(warned);
+});

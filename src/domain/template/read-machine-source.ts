@@ -7,6 +7,7 @@ import { memberPath } from './member-path';
 /** Version and variant bits are not looked at: firmware writes what it likes. */
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const UNLIMITED = new Set(['unlimited', 'Unlimited', 'infinity', '∞']);
+const OMNI_CLASS_NAME = /^[a-z0-9](?:[\w.-]*[a-z0-9])?$/i;
 const MAX_CLASS_SIZE = 10_000;
 
 /** Undefined when the document says nothing of machines. */
@@ -70,9 +71,23 @@ function readClass(spot: Spot, report: Report): MachineSource | undefined {
   if (fields === undefined) {
     return undefined;
   }
-  const className = fields.require('name', 'Specify a machine class name.') && fields.text('name');
+  const className = fields.require('name', 'Specify a machine class name.') && readClassName(fields);
   const size = fields.require('size', 'Specify a machine count, or unlimited.') && readSize(fields);
   return { kind: 'class', className: className ?? '', size: size ?? 0 };
+}
+
+/** Omni allows capitals, dots and underscores in a class name. Here a class name is a DNS label. */
+function readClassName(fields: Fields): string | undefined {
+  const text = fields.text('name');
+  if (text === undefined || !OMNI_CLASS_NAME.test(text)) {
+    return text;
+  }
+  const name = text.toLowerCase().replace(/[._]/g, '-');
+  if (name !== text) {
+    const reason = `Class names have only lowercase letters, digits and hyphens, so this refers to "${name.slice(0, 80)}".`;
+    fields.warn('name', 'CLASS_NAME_NORMALIZED', reason, 'Use that name in the template.');
+  }
+  return name;
 }
 
 function readSize(fields: Fields): number | 'unlimited' | undefined {
