@@ -101,7 +101,7 @@ import { PrismaJoinTokenRepository } from '../infrastructure/prisma/link/prisma-
 import { BootImages } from '../modules/join-tokens/boot-images';
 import { JoinTokenRepository } from '../modules/join-tokens/join-token.repository';
 
-/** In the caller's tenant transaction. */
+/** Adapters that run in the caller's tenant transaction. */
 const inTenant: Provider[] = [
   { provide: ClusterRepository, useClass: PrismaClusterRepository },
   { provide: ClusterRevisionRepository, useClass: PrismaClusterRevisionRepository },
@@ -132,7 +132,7 @@ const system = <T>(provide: Abstract<T>, make: (prisma: SystemPrisma) => T): Pro
   useFactory: make,
 });
 
-/** Across tenants; each port says why. */
+/** Adapters that work across tenants; each port documents why. */
 const acrossTenants: Provider[] = [
   system(TenantRepository, (prisma) => new PrismaTenantRepository(prisma)),
   system(BreakerRepository, (prisma) => new PrismaBreakerRepository(prisma)),

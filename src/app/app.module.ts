@@ -1,4 +1,4 @@
-/** The composition root: the roles that the configuration names, on one platform. */
+/** The composition root: starts the configured roles on the shared platform module. */
 import { Module, type DynamicModule } from '@nestjs/common';
 import type { Config } from '../platform/config/config';
 import type { Metrics } from '../platform/metrics/metrics';

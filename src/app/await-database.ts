@@ -1,4 +1,4 @@
-/** Holds a server back until its migrations have run, so that it answers no request and does no work on an older schema. */
+/** Delays a server's start until migrations have run, so that it never works on an older schema. */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkPooling, checkSchema } from '../infrastructure/prisma/database-checks';

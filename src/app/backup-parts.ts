@@ -1,4 +1,4 @@
-/** The part of a worker that takes backups, where the installation has a store for them. */
+/** Builds a worker's backup components, if a backup store is configured. */
 import os from 'node:os';
 import { ArchivedBackupContents } from '../infrastructure/backup/archived-backup-contents';
 import { DirectoryBackupStore } from '../infrastructure/backup/directory-backup-store';
@@ -40,7 +40,7 @@ export interface BackupSurroundings {
 
 const now = (): Date => new Date();
 
-/** Undefined without a store. */
+/** Returns undefined if no backup store is configured. */
 export function makeBackups({
   config,
   prisma,
@@ -71,14 +71,13 @@ export function makeBackupContents(
   return new ArchivedBackupContents(store && new BackupArchive(store), new BackupKeys(secretStore));
 }
 
-/** Undefined without a store. */
+/** Returns undefined if no backup store is configured. */
 export function makePlatformArchive(values: ConfigValues): PlatformArchive | undefined {
   const store = storeOf(values);
   const { current, second } = secretKeys(values);
   return store && new PlatformArchive(store, second === undefined ? [current] : [current, second]);
 }
 
-/** Lists platform backups. */
 export class ArchivedPlatformBackups extends PlatformBackups {
   constructor(private readonly archive: PlatformArchive | undefined) {
     super();

@@ -10,7 +10,7 @@ import { createJsonLogger } from '../platform/logging/json-logger';
 
 const MAX_CONNECTIONS = 20_000;
 const CONNECTIONS_PER_CLUSTER = 4_000;
-/** Within the 15 seconds that a process has to stop. Other roles in the same process need most of them. */
+/** The drain must fit the 15-second shutdown deadline, most of which other roles in the process need. */
 const DRAIN_MS = 10_000;
 const SHARED_DRAIN_MS = 2_000;
 

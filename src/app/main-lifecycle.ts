@@ -15,17 +15,17 @@ import { Lifecycle, type Part } from '../platform/lifecycle/lifecycle';
 import { createJsonLogger } from '../platform/logging/json-logger';
 import { NestJsonLogger } from '../platform/logging/nest-logger';
 
-/** Longer than any step waits; a container runtime usually gives 30 s. */
+/** The shutdown deadline: longer than any step waits, and within a container runtime's usual 30 s. */
 const STOP_DEADLINE_MS = 15_000;
-/** Requests in flight get this long before their connections are cut; watches end at once or then. */
+/** Requests in flight get this long to finish before their connections are closed. */
 const DRAIN_MS = 3000;
-/** High, because each watch holds a connection. */
+/** The limit is high because each watch holds a connection. */
 const MAX_CONNECTIONS = 20_000;
 
 export interface ServerParts {
   readonly config: Config;
   readonly module: Type | DynamicModule;
-  /** Limits and ids of requests; the default is Fastify's own. */
+  /** Sets request limits and IDs; defaults to plain Fastify. */
   readonly adapter?: () => FastifyAdapter;
   /** What the API needs besides its modules: prefix, filters, hooks. */
   readonly configureHttp?: (app: NestFastifyApplication) => void | Promise<void>;
@@ -98,7 +98,7 @@ interface Address {
 
 function apiPart(app: NestFastifyApplication, { port, host }: Address, sources: HealthSources): Part {
   const fastify = app.getHttpAdapter().getInstance();
-  // Beside Nest's router: no prefix, no authentication, no request log.
+  // Health routes bypass Nest's router, so they have no prefix, authentication or request log.
   for (const path of HEALTH_PATHS) {
     fastify.get(path, async ({ headers }, reply) => {
       const { status, contentType, body } = await answerHealth(path, sources, headers.authorization);

@@ -1,4 +1,3 @@
-/** Metrics collection in the worker role. */
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { BullmqCollectionQueue } from '../infrastructure/bullmq/bullmq-collection-queue';
 import { connectQueues } from '../infrastructure/bullmq/queue-connection';
@@ -16,7 +15,7 @@ import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { reasonOf } from '../reconcile/runtime/reason-of';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
 
-/** Its own connections, so that collection cannot starve the reconcile queue. */
+/** Collection has its own connections, so that it cannot starve the reconcile queue. */
 const QUEUE_POOL = 3;
 
 @Module({})

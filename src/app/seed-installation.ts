@@ -5,7 +5,7 @@ import { BootstrapInstallationHandler } from '../modules/tenancy/commands/bootst
 import { loadSeed } from '../platform/config/seed-input';
 import { exampleError, exampleSettings } from './example-credentials';
 
-/** Safe to run at every start. Returns warnings. */
+/** Seeds the installation and returns warnings. Safe to run at every start. */
 export async function seedInstallation(env: NodeJS.ProcessEnv): Promise<string[]> {
   const { url, seed, secretsKey } = loadSeed(env);
   const examples = exampleSettings({

@@ -10,7 +10,7 @@ async function main(): Promise<void> {
 }
 
 main().catch((error: unknown) => {
-  // A ZodError quotes names and never values; other errors are of the database.
+  // Safe to print: a ZodError quotes names but no values, and other errors come from the database.
   process.stderr.write(
     `seed: ${error instanceof z.ZodError ? z.prettifyError(error) : error instanceof Error ? error.message : String(error)}\n`,
   );

@@ -1,4 +1,4 @@
-/** The worker role: reconciles clusters, relays the outbox, sweeps what is due. */
+/** The worker role: reconciles clusters, relays the outbox and enqueues due work. */
 import { Inject, Module, type OnModuleInit, type Provider } from '@nestjs/common';
 import { connectQueues, type QueueConnection } from '../infrastructure/bullmq/queue-connection';
 import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/render/installer-image';

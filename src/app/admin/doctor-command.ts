@@ -14,7 +14,7 @@ export function declareDoctor(program: Command, env: NodeJS.ProcessEnv, say: (li
     .action(() => runChecks(doctorChecks(loadConfig(env).values), say));
 }
 
-/** Runs them all, and then rejects if any failed. */
+/** Runs all checks, then rejects if any failed. */
 export async function runChecks(checks: readonly Check[], say: (line: string) => void): Promise<void> {
   const passed = new Set<string>();
   for (const { name, needs, fix, run } of checks) {

@@ -1,4 +1,4 @@
-/** `quorate-admin`: for operators, on a host that has the configuration of the servers. */
+/** `quorate-admin`, the operators' tool. It needs the same configuration as the servers. */
 import 'reflect-metadata';
 import { Command } from 'commander';
 import { declarePlatform } from './platform-commands';

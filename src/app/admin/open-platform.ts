@@ -24,7 +24,7 @@ const now = (): Date => new Date();
 const serviceAccountKeys = { take: () => Promise.reject(new Error('quorate-admin cannot create clusters')) };
 
 export interface OpenPlatform {
-  /** @throws ConfigError where the installation has no store. */
+  /** Throws ConfigError if no backup store is configured. */
   readonly backups: () => PlatformBackupParts;
   readonly ownerUrl: () => string;
   readonly recovered: PrismaRecoveredClusters;

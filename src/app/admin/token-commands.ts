@@ -24,7 +24,7 @@ export function declareToken(program: Command, env: NodeJS.ProcessEnv, say: (lin
     });
 }
 
-/** Always a new token: reactivating a revoked one would also reactivate its browser and support sessions. */
+/** Creates a new token, because reactivating a revoked one would also revive its browser and support sessions. */
 function recover({ inPlatformTenant }: OpenPlatform, reason: string): Promise<string> {
   const token = newApiToken();
   const requestId = newId();

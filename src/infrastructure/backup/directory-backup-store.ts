@@ -7,7 +7,7 @@ import { BackupStore } from '../../reconcile/ports/backup-store';
 
 const NAME = /^[\w-]+\/[\w-]+$/;
 
-/** Files below a directory that all workers share. */
+/** Stores backups as files in a directory that all workers share. */
 export class DirectoryBackupStore extends BackupStore {
   constructor(private readonly root: string) {
     super();

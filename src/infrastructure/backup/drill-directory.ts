@@ -33,7 +33,7 @@ export async function withDrillDirectory<T>(parent: string, work: (dir: string) 
   }
 }
 
-/** For what a power loss or a killed container left behind. Skips directories that we may not remove. */
+/** Removes drills left by a power loss or a killed container. Skips directories that it may not remove. */
 export async function removeAbandonedDrills(parent: string): Promise<void> {
   const names = await readdir(parent).catch(() => []);
   const dirs = names.filter((name) => name.startsWith(PREFIX)).map((name) => path.join(parent, name));

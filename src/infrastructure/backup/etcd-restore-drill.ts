@@ -27,7 +27,7 @@ export class EtcdRestoreDrill extends RestoreDrill {
     super();
   }
 
-  /** Undefined where they are not on the PATH. */
+  /** Returns undefined if the etcd programs are not on the PATH. */
   static find(): EtcdRestoreDrill | undefined {
     const restorer = ['etcdutl', 'etcdctl'].find((name) => isThere(name, ['snapshot', 'restore', '--help']));
     return restorer !== undefined && isThere('etcd', ['--version'])
@@ -120,7 +120,7 @@ function askForContent(socketPath: string): Promise<DrilledContent | undefined> 
   });
 }
 
-/** Numbers of 64 bits come as text, and zero is left out. */
+/** etcd sends 64-bit numbers as strings, and omits zeros. */
 interface RangeAnswer {
   readonly header?: { readonly revision?: string };
   readonly count?: string;

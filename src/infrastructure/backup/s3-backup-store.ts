@@ -13,16 +13,15 @@ export interface S3Place {
   readonly secretAccessKey: string;
 }
 
-/** Connection options. */
 export interface S3Way {
   readonly agents?: { readonly httpAgent: HttpAgent; readonly httpsAgent: HttpsAgent };
   readonly maxAttempts?: number;
   readonly idleMs?: number;
-  /** Takes the host's own credentials when the place has none. Never for a tenant's bucket. */
+  /** Uses the host's credentials if none are configured. Never set it for a tenant's bucket. */
   readonly hostCredentials?: boolean;
 }
 
-/** It serves only us-east-1, so the SDK chooses the endpoint of the bucket's region instead. */
+/** AWS's global endpoint serves only us-east-1, so the SDK chooses the bucket's regional endpoint instead. */
 const AWS_ENDPOINT = /^https:\/\/s3\.amazonaws\.com\/?$/;
 const CONNECT_MS = 5_000;
 /** Idle timeout. The client has none, and a hang would block other backups. */
@@ -31,7 +30,6 @@ const IDLE_MS = 60_000;
 const PART_BYTES = 8 * 1024 * 1024;
 const PARTS_AT_ONCE = 2;
 
-/** Stores backups in an S3-compatible bucket. */
 export class S3BackupStore extends BackupStore {
   private connecting: Promise<S3Client> | undefined;
 
@@ -117,7 +115,7 @@ export class S3BackupStore extends BackupStore {
     return found.sort();
   }
 
-  /** Parts of an upload that was killed stay until the bucket's own rule removes them. */
+  /** Parts of a killed upload stay until the bucket's lifecycle rule removes them. */
   async delete(name: string): Promise<void> {
     const client = await this.connect();
     const { DeleteObjectCommand } = await import('@aws-sdk/client-s3');

@@ -71,7 +71,7 @@ export class TenantBuckets extends BackupBuckets {
     return this.find(backupId);
   }
 
-  /** undefined = in the platform's store. */
+  /** Returns undefined if the backup is in the platform's store. */
   async find(backupId: string): Promise<BackupStore | undefined> {
     const place = await this.prisma.backupPlace.findUnique({ where: { backupId } });
     if (place === null) {
@@ -107,7 +107,7 @@ async function* one(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
 
-/** Only the S3 error name, so that a tenant cannot read responses of other services. */
+/** Reports only the S3 error name, so that a tenant cannot read responses of other services. */
 function whyOf(error: unknown): string {
   const { name, $metadata } = error as {
     readonly name?: string;

@@ -12,17 +12,17 @@ type Payload = z.output<typeof Payload>;
 type HintQueue = Queue<Payload, void, string, Payload, void, string, IQueueBackend>;
 type HintWorker = Worker<Payload, void, string, IQueueBackend>;
 
-/** One attempt, and nothing kept: failures and back-off are columns of the key's row. */
+/** One attempt, with no job history: failures and backoff are stored in the key's database row. */
 const ONCE: JobsOptions = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 
-/** keepLastIfActive: a hint during a run makes exactly one more run, right after it. */
+/** With keepLastIfActive, a hint during a reconcile causes exactly one more, right after it. */
 const hintJob = (key: string) => ({
   name: 'hint',
   data: { key },
   opts: { ...ONCE, deduplication: { id: key, keepLastIfActive: true } },
 });
 
-/** Never moveToDelayed: it swallows hints. A wake-up is a job of its own, and the next one replaces it. */
+/** A wake-up is a separate job that the next one replaces. Do not use moveToDelayed, which drops hints. */
 const wakeJob = (key: string, delay: number) => ({
   name: 'wake',
   data: { key },
@@ -32,7 +32,7 @@ const wakeJob = (key: string, delay: number) => ({
 export interface BullmqReconcileQueueOptions {
   readonly concurrency: number;
   readonly log: ReconcileLog;
-  /** A worker that died is noticed after this; its jobs run again. In milliseconds. */
+  /** The job lock duration. A dead worker's jobs run again after it. */
   readonly lockMs?: number;
   /** A separate name isolates test suites that share a Redis. */
   readonly name?: string;
@@ -93,7 +93,7 @@ export class BullmqReconcileQueue extends ReconcileQueue {
     await worker.waitUntilReady();
   }
 
-  /** Rejects when the queue does not answer; for readiness. */
+  /** The readiness check: rejects if the queue does not respond. */
   async ping(): Promise<void> {
     await this.queue.getWaitingCount();
   }

@@ -1,23 +1,23 @@
-/** Where queues live: Redis when a URL is given, else the schema `bullmq` of the database. The rest does not know which. */
+/** Connects queues to Redis if a URL is set, and otherwise to the database's `bullmq` schema. */
 import { createPostgresBackend, createRedisBackend, runMigrations, type BackendFactory } from 'bullmq';
 import { Pool } from 'pg';
 import { KEEP_ALIVE, POOL_IDLE_MS } from '../prisma/end-silent-connections';
 import { redisOptions } from './redis-url';
 
 export interface QueueConnectionOptions {
-  /** A Redis or Sentinel URL; undefined = PostgreSQL. */
+  /** A Redis or Sentinel URL; undefined uses PostgreSQL. */
   readonly queueUrl: string | undefined;
-  /** Login in role quorate_system. */
+  /** The database URL for the role quorate_system. */
   readonly systemUrl: string;
-  /** Connections to PostgreSQL, those of the listening workers included. */
+  /** The number of PostgreSQL connections, including those of listening workers. */
   readonly poolSize: number;
 }
 
 export interface QueueConnection {
   readonly backend: BackendFactory;
-  /** For producers: a hint that cannot be sent now fails now. */
+  /** The producers' connection, which fails at once if the queue is down. */
   readonly producer: object;
-  /** For workers: waits until the queue is back. */
+  /** The workers' connection, which waits until the queue is back. */
   readonly worker: object;
   close(): Promise<void>;
 }

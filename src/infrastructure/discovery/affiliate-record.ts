@@ -3,7 +3,7 @@ import { createDecipheriv } from 'node:crypto';
 
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** Numbers of `sidero.discovery.client.Affiliate`. */
+/** Field numbers of `sidero.discovery.client.Affiliate`. */
 const NODE_ID = 1;
 const HOSTNAME = 3;
 

@@ -12,13 +12,12 @@ export interface GrpcDiscoveryOptions {
 }
 
 const TIMEOUT_MS = 10_000;
-/** Stops redirect loops. */
 const MAX_REDIRECTS = 3;
 const CLIENT_VERSION = 'quorate';
 
 type Call<T> = (client: ClusterClient, deadline: number) => Promise<T>;
 
-/** Connections are short: the service is asked only when machines leave. */
+/** Connections are short-lived, because the discovery service is called only when machines leave. */
 export class GrpcDiscovery extends Discovery {
   constructor(private readonly options: GrpcDiscoveryOptions) {
     super();
@@ -76,7 +75,7 @@ export class GrpcDiscovery extends Discovery {
 
 const reasonOf = (error: unknown): string => (error as Partial<ServiceError>).details ?? String(error);
 
-/** The cluster id is a secret in this protocol: it is in no message. */
+/** Messages omit the cluster ID, which is a secret in this protocol. */
 function unavailable(why: string, cause?: unknown): DomainError {
   const message = `the discovery service is unavailable: ${why}`;
   return new DomainError('unavailable', 'DISCOVERY_UNAVAILABLE', message, { cause });

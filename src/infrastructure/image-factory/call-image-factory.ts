@@ -14,7 +14,7 @@ export interface FactoryCall {
 }
 
 const TIMEOUT_MS = 15_000;
-/** A list of all releases ever made has some kilobytes. */
+/** The response limit. A list of all releases takes only a few kilobytes. */
 const MAX_BYTES = 1024 * 1024;
 
 /**
@@ -65,7 +65,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** `fetch failed` has its reason in the cause. */
+/** Node's `fetch failed` error holds the real reason in its `cause`. */
 function reasonOf(error: unknown): string {
   const { cause } = error as { readonly cause?: unknown };
   const told = cause instanceof Error ? cause : error;

@@ -5,7 +5,7 @@ import { callImageFactory, type ImageFactoryOptions } from './call-image-factory
 
 const Extensions = z.array(z.object({ name: z.string().max(256) })).max(10_000);
 
-/** Short, because a user is waiting and a sync can continue without it. */
+/** The timeout is short, because a user is waiting and a sync can continue without the extension list. */
 const TIMEOUT_MS = 3_000;
 const CACHED_VERSIONS = 50;
 /** A release's extensions never change. Failures are cached too, so that an outage does not delay every call. */
@@ -20,7 +20,7 @@ export class HttpExtensionCatalogue extends ExtensionCatalogue {
   });
   private failedAt = 0;
 
-  /** Without options: this installation has no factory. */
+  /** `options` is undefined if no Image Factory is configured. */
   constructor(private readonly options: ImageFactoryOptions | undefined) {
     super();
   }

@@ -6,7 +6,7 @@ import { callImageFactory, unavailable, type ImageFactoryOptions } from './call-
 const Registered = z.object({ id: z.string().regex(/^[0-9a-f]{64}$/) });
 
 export class HttpSchematics extends Schematics {
-  /** Without options: this installation has no factory. */
+  /** `options` is undefined if no Image Factory is configured. */
   constructor(private readonly options: ImageFactoryOptions | undefined) {
     super();
   }

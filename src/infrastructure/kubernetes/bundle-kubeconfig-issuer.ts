@@ -20,7 +20,7 @@ export interface BundleKubeconfigIssuerOptions {
 /** Bypasses RBAC, like Talos's admin kubeconfig: the tenant owns its cluster. */
 const GROUPS = ['system:masters'];
 
-/** Signs with the CA of the secrets bundle; the cluster itself need not answer. */
+/** Signs with the CA from the secrets bundle, so the cluster need not be reachable. */
 export class BundleKubeconfigIssuer extends KubeconfigIssuer {
   constructor(private readonly options: BundleKubeconfigIssuerOptions) {
     super();
@@ -49,7 +49,7 @@ export class BundleKubeconfigIssuer extends KubeconfigIssuer {
   }
 }
 
-/** The gateway is reached by its own address and routes by the cluster's name: hence tls-server-name. */
+/** Sets tls-server-name, because clients dial the gateway's address and it routes by the cluster's name. */
 function kubeconfigText(
   { clusterName, endpointHost, userName }: KubeconfigRequest,
   server: string,

@@ -6,7 +6,7 @@ import { parseResponse } from './kubernetes-response';
 const PATH = `/apis/apps/v1/namespaces/${AGENT.namespace}/daemonsets/${AGENT.name}`;
 const DaemonSet = z.object({ status: z.object({ numberReady: z.int().min(0) }) });
 
-/** An agent is ready while it is connected to a server. Undefined if the API server does not say. */
+/** Counts ready agents, which are those connected to a server. Undefined if the API server does not say. */
 export function countKonnectivityAgents(
   target: KubernetesTarget,
   deadline: number,

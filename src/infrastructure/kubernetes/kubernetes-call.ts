@@ -22,15 +22,13 @@ export interface KubernetesCall {
   readonly accept?: string;
   /** Keeps only lines with this prefix, so that the response may be any size. */
   readonly lines?: string;
-  /** Media type of the body. */
   readonly type?: string;
-  /** Sent as JSON. */
   readonly body?: object;
 }
 
 /** A name that Talos puts into the certificate of every API server. */
 const SERVICE_NAME = 'kubernetes';
-/** Enough for the pod list of any node. */
+/** The response limit fits the pod list of any node. */
 const BODY_LIMIT = 16 * 1024 * 1024;
 /** The limit for an unfinished line. */
 const LINE_LIMIT = 64 * 1024;

@@ -11,7 +11,7 @@ import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list
 const CORDONED = 'quorate.dev/cordoned';
 const MIRROR = 'kubernetes.io/config.mirror';
 const TIMEOUT_MS = 20_000;
-/** Evictions wait for one another in the API server: more at once are not faster. */
+/** The API server serializes evictions, so more concurrency is not faster. */
 const AT_ONCE = 10;
 
 const Node = z.object({

@@ -10,7 +10,7 @@ export async function isKubernetesReady(target: KubernetesTarget, deadline: numb
   }
 }
 
-/** Whether an API server of this cluster answers there at all. The request needs no etcd. */
+/** Whether this cluster's API server responds at all. The request needs no etcd. */
 export const doesKubernetesAnswer = (target: KubernetesTarget, deadline: number): Promise<boolean> =>
   callKubernetes(target, { method: 'GET', path: '/version' }, deadline).then(
     () => true,

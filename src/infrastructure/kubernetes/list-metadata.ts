@@ -21,7 +21,7 @@ const Page = z.object({
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
 /** Annotations can take 256 KiB an object, and a page has to fit the response limit. */
 const PAGE_SIZE = 50;
-/** For all pages together, so that an endless list fails instead of hanging. */
+/** One timeout for all pages, so that an endless list fails instead of hanging. */
 const LIST_TIMEOUT_MS = 20_000;
 
 interface Selection {

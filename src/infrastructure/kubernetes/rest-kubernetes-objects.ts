@@ -12,7 +12,7 @@ import { ObjectApi } from './object-api';
 import { restartSystemWorkloads } from './restart-system-workloads';
 import { runJob } from './run-job';
 
-/** Shorter than the step, so that it ends by itself. */
+/** Shorter than the reconcile step's deadline, so that the call times out first. */
 const TIMEOUT_MS = 50_000;
 /** A manifest may label these, but they belong to Kubernetes, which refuses to delete the first three. */
 const SYSTEM_NAMESPACES: readonly string[] = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];

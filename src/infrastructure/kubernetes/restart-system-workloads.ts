@@ -7,7 +7,7 @@ import type { ObjectApi } from './object-api';
 import { RELOADS_CA } from '../../domain/konnectivity/konnectivity';
 
 const NAMESPACE = 'kube-system';
-/** DaemonSets first: they carry the network that the others need. */
+/** Restart DaemonSets first, because they provide the network that the others need. */
 const KINDS: readonly string[] = ['DaemonSet', 'Deployment', 'StatefulSet'];
 const ROOT_CA = {
   apiVersion: 'v1',

@@ -16,9 +16,8 @@ export interface ComponentTarget extends Target {
 export interface ComponentRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Sent as JSON with POST. */
   readonly body?: object;
-  /** Also ends the response body. */
+  /** Aborting also ends the response body. */
   readonly signal: AbortSignal;
   /** Resumes the previous TLS session if it can, which is cheaper but shows no certificate. */
   readonly resume?: boolean;
@@ -29,7 +28,7 @@ export interface ComponentResponse {
   readonly contentType: string;
   /** When the server's certificate expires, in milliseconds since the epoch. NaN for a resumed session. */
   readonly certificateExpiresAt: number;
-  /** Decompressed. The caller must read or destroy it. */
+  /** The decompressed body. The caller must read or destroy it. */
   readonly body: Readable;
 }
 

@@ -19,7 +19,7 @@ import { readApiServerCounters, readEtcdCounters } from './read-counters';
 import { wholeLines } from './read-exposition';
 import { mergeParts, readMachineUsage } from './read-machine-usage';
 
-/** Shorter than the time that a process has to shut down. */
+/** The scrape timeout is shorter than the process's shutdown deadline. */
 const SCRAPE_MS = 8_000;
 
 export class MachineScraper extends ControlPlaneScraper {

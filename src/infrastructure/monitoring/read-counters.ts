@@ -8,7 +8,7 @@ const LATENCY = 'apiserver_request_duration_seconds_bucket';
 const QUOTA = 'etcd_server_quota_backend_bytes';
 const LEADER_CHANGES = 'etcd_server_leader_changes_seen_total';
 const FSYNC = 'etcd_disk_wal_fsync_duration_seconds_bucket';
-/** Their duration is how long the client stayed connected. */
+/** Matches long-running requests, whose duration is only how long the client stayed connected. */
 const LONG_RUNNING = /verb="(?:WATCH|CONNECT)/;
 const BOUND = /[{,]le="(\+Inf|\d{1,4}(?:\.\d{1,20})?(?:e-\d\d)?)"/;
 const MAX_BUCKETS = 40;

@@ -1,6 +1,6 @@
 /** Streams the Prometheus text format in bounded memory. An API server sends megabytes, of which little is needed. */
 
-/** About ten times what an API server without CRDs sends. */
+/** The response limit: about ten times what an API server without CRDs sends. */
 const MAX_BYTES = 32 * 2 ** 20;
 const MAX_LINE_BYTES = 64 * 1024;
 

@@ -130,7 +130,7 @@ export class OidcIdentityProviders extends IdentityProviders {
     return found;
   }
 
-  /** Metadata is read again every hour, and after a failure at once; keys follow the issuer's rotation by themselves. */
+  /** Caches issuer metadata for an hour, but not after a failure. Signing keys are refreshed automatically. */
   private async discover(name: string): Promise<oidc.Configuration> {
     const known = this.discovered.get(name);
     const fresh = known !== undefined && Date.now() - known.at < KEEP_MS ? known : this.readMetadata(name);

@@ -4,14 +4,14 @@ import { exportKeyPem, generateKeyPair, importPrivateKey, signingAlgorithm, type
 import { x509, type CryptoKey } from './webcrypto';
 
 const HOUR = 3_600_000;
-/** Ten years, as in Talos. */
+/** CAs are valid for ten years, as in Talos. */
 const CA_VALIDITY_MS = 87_600 * HOUR;
 /** A machine whose clock is behind, for example before its first NTP sync, must accept new CAs and leaves. */
 const BACKDATE_MS = HOUR;
 
 export interface CaRequest {
   readonly kind: KeyKind;
-  /** Absent: empty subject, as the aggregator's CA has. */
+  /** If absent, the subject is empty, as for the aggregator CA. */
   readonly organization?: string;
   readonly now: Date;
 }
@@ -22,13 +22,13 @@ export interface LeafRequest {
   readonly organizations?: readonly string[];
   readonly dnsNames?: readonly string[];
   readonly ipAddresses?: readonly string[];
-  /** For instance SPIFFE ids. */
+  /** URI SANs, such as SPIFFE IDs. */
   readonly uris?: readonly string[];
   /** Talos refuses a client certificate whose extended usage is anything but exactly clientAuth. */
   readonly usage: 'client' | 'server' | 'both';
   readonly now: Date;
   readonly ttlMs: number;
-  /** Absent: the kind of the CA's key. */
+  /** Defaults to the CA's key type. */
   readonly kind?: KeyKind;
 }
 
@@ -40,7 +40,6 @@ export class CertificateAuthority {
     private readonly privateKey: CryptoKey,
   ) {}
 
-  /** A new self-signed CA, valid for ten years. */
   static async create({ kind, organization, now }: CaRequest): Promise<CertificateAndKey> {
     const keys = await generateKeyPair(kind);
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -71,7 +70,6 @@ export class CertificateAuthority {
     return new CertificateAuthority(new x509.X509Certificate(crt), kind, privateKey);
   }
 
-  /** A new key and its certificate. */
   async issue(request: LeafRequest): Promise<CertificateAndKey> {
     const keys = await generateKeyPair(request.kind ?? this.kind);
     return { crt: await this.certify(keys.publicKey, request), key: await exportKeyPem(keys) };
@@ -112,7 +110,7 @@ export class CertificateAuthority {
     return pemOf(certificate);
   }
 
-  /** The issuer's own identifier when it has one: some CAs carry random ones. */
+  /** Uses the issuer's own key identifier if it has one, because some CAs have random ones. */
   private async authorityKeyIdentifier(): Promise<InstanceType<typeof x509.AuthorityKeyIdentifierExtension>> {
     const own = this.certificate.getExtension(x509.SubjectKeyIdentifierExtension);
     return own === null

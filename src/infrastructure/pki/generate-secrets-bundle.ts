@@ -37,13 +37,13 @@ export async function generateAuthorities(now: Date): Promise<Authorities> {
 
 const secret = (): string => randomBytes(SECRET_BYTES).toString('base64');
 
-/** Opaque to everyone; up to 1.13 in the URL-safe alphabet, with padding. */
+/** Generates the opaque cluster ID. Up to Talos 1.13 it is URL-safe base64 with padding. */
 function clusterId(talosVersion: string): string {
   const id = secret();
   return talosContract(talosVersion) <= 13 ? id.replaceAll('+', '-').replaceAll('/', '_') : id;
 }
 
-/** kubeadm's format, uniformly random. */
+/** Generates a uniformly random token in kubeadm's format. */
 function token(): string {
   const characters = (count: number): string =>
     Array.from({ length: count }, () => TOKEN_ALPHABET.charAt(randomInt(TOKEN_ALPHABET.length))).join('');

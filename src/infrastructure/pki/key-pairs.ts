@@ -16,7 +16,6 @@ const PARAMETERS = {
   p256: { name: 'ECDSA', namedCurve: 'P-256' },
 } as const;
 
-/** What a key of this kind signs certificates with. */
 export const signingAlgorithm = (kind: KeyKind): webcrypto.Algorithm =>
   kind === 'ed25519' ? { name: 'Ed25519' } : ({ name: 'ECDSA', hash: 'SHA-256' } as webcrypto.Algorithm);
 
@@ -28,7 +27,7 @@ export async function generateKeyPair(kind: KeyKind): Promise<KeyPair> {
   return { kind, publicKey: pair.publicKey, privateKey: pair.privateKey };
 }
 
-/** As Talos writes it: Ed25519 in PKCS#8 under its own label, P-256 in SEC1. Ends with a newline. */
+/** Exports a key as Talos does: Ed25519 in PKCS#8 with Talos's label, P-256 in SEC1, with a final newline. */
 export async function exportKeyPem({ kind, privateKey }: KeyPair): Promise<string> {
   const key = createPrivateKey({
     key: Buffer.from(await subtle.exportKey('pkcs8', privateKey)),

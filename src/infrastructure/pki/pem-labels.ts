@@ -8,8 +8,8 @@ const relabel = (pem: string, from: string, to: string): string =>
     .replace(`-----BEGIN ${from}-----`, `-----BEGIN ${to}-----`)
     .replace(`-----END ${from}-----`, `-----END ${to}-----`);
 
-/** For Node's TLS and crypto; other labels pass unchanged. */
+/** Relabels a Talos key for Node's TLS and crypto. Other labels are unchanged. */
 export const toStandardLabel = (keyPem: string): string => relabel(keyPem, TALOS, STANDARD);
 
-/** For machine configs and talosconfigs; the key must be Ed25519 in PKCS#8. */
+/** Relabels an Ed25519 PKCS#8 key for machine configs and talosconfigs. */
 export const toTalosLabel = (keyPem: string): string => relabel(keyPem, STANDARD, TALOS);

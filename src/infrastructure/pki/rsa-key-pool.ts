@@ -7,13 +7,12 @@ interface Waiter {
 }
 
 export interface RsaKeyPoolOptions {
-  /** Keys to have ready. */
   readonly size: number;
   /** Talos's service-account keys have 4096 bits. Shorter ones are for tests. */
   readonly modulusLength?: number;
 }
 
-/** libuv runs these on its four threads, which serve files, DNS and WebCrypto too: never take them all. */
+/** Key generation must not take all four libuv threads, which also serve files, DNS and WebCrypto. */
 const CONCURRENCY = 2;
 /** Retry delay after the key generator fails. */
 const REFILL_RETRY_MS = 10_000;
@@ -26,7 +25,7 @@ export class RsaKeyPool {
   private readonly ready: string[] = [];
   private readonly waiters: Waiter[] = [];
   private running = 0;
-  /** Runs only while the pool is not full. */
+  /** The generator process runs only while the pool is not full. */
   private maker: KeyMaker | undefined;
   private retry: NodeJS.Timeout | undefined;
   private closed = false;
@@ -43,12 +42,11 @@ export class RsaKeyPool {
     return this.ready.length;
   }
 
-  /** Fills the pool in the background. */
   start(): void {
     this.topUp();
   }
 
-  /** PKCS#1 PEM; from the pool, or made now when it is empty. No key is given twice. */
+  /** Takes a PKCS#1 PEM key from the pool, or generates one if it is empty. No key is returned twice. */
   async take(): Promise<string> {
     if (this.closed) {
       throw new Error('the pool of RSA keys is closed');

@@ -4,7 +4,7 @@ import type { CertificateWithKey } from '../../modules/providers/provider-ca';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { CertificateAuthority } from './certificate-authority';
 
-/** Renewed at each start; replicas are assumed to restart within a month. */
+/** Server certificates are renewed at each start; replicas are assumed to restart within a month. */
 const SERVER_TTL_MS = 90 * 24 * 3_600_000;
 
 export interface StoredCaOptions {
@@ -30,7 +30,7 @@ export class StoredCa {
     return (await this.load()).authority;
   }
 
-  /** `names`: DNS names and IP addresses. */
+  /** `names` holds DNS names and IP addresses. */
   async issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey> {
     const authority = await this.authority();
     const { crt, key } = await authority.issue({

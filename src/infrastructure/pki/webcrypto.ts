@@ -1,4 +1,4 @@
-/** @peculiar/x509 on Node's WebCrypto; everything of this folder takes the library from here. */
+/** @peculiar/x509 on Node's WebCrypto. This folder imports the library only from here. */
 import 'reflect-metadata'; // must come before the library, which throws without it
 import * as x509 from '@peculiar/x509';
 import { webcrypto } from 'node:crypto';

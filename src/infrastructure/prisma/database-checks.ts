@@ -1,4 +1,4 @@
-/** Whether a database can serve this release. A ConfigError names the fix; any other error means that it is unreachable. */
+/** Checks that a database can serve this release. A ConfigError names the fix; other errors mean it is unreachable. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';

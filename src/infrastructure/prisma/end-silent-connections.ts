@@ -4,10 +4,10 @@ import type { Client, ClientBase } from 'pg';
 /** A connection that only listens needs TCP keepalive to notice a dead peer. The kernel default is two hours. */
 export const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelayMillis: 30_000 } as const;
 
-/** Longer than any statement takes. */
+/** The idle timeout is longer than any statement takes. */
 const SILENCE_MS = 60_000;
 
-/** A new connection costs a PostgreSQL process and all its prepared statements. Shorter than SILENCE_MS. */
+/** Keep idle connections for nearly SILENCE_MS: a new one costs a PostgreSQL process and its prepared statements. */
 export const POOL_IDLE_MS = 50_000;
 
 /**

@@ -29,7 +29,7 @@ const adapter = ({ url, poolSize, silenceMs, prepares }: Options) =>
     prepares === true ? { statementNameGenerator: statementNames() } : {},
   );
 const transactionOptions = { maxWait: 10_000, timeout: 20_000 };
-/** Other formats capture a stack trace for every query, only to print source excerpts in errors. */
+/** Other error formats capture a stack trace for every query, only to print source excerpts. */
 const errorFormat = 'minimal';
 
 /** Role quorate_app, under row-level security. Only the tenant unit of work uses it. */

@@ -19,7 +19,6 @@ export const refusalOf = (error: unknown): unknown =>
       })
     : error;
 
-/** Whether the error is transient. */
 function isTransient(error: unknown): boolean {
   const { kind, originalCode = '' } = causeOf(error) ?? {};
   return (

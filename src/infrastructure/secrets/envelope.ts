@@ -8,10 +8,9 @@ const WRAPPED_KEY_BYTES = KEY_BYTES + BOX_OVERHEAD;
 
 /** The installation's key that wraps the data keys of secrets. */
 export class WrappingKey {
-  /** Says which key wrapped a secret, and nothing about the key itself. */
+  /** Identifies the key that wrapped a secret, without revealing it. */
   readonly id: string;
 
-  /** @param key 32 bytes. */
   constructor(private readonly key: Uint8Array) {
     if (key.length !== KEY_BYTES) {
       throw new Error(`a wrapping key must be ${KEY_BYTES} bytes`);

@@ -100,7 +100,7 @@ export class PrismaSecretRepository extends SecretRepository {
     return { tenantId_name: { tenantId: await this.platformTenant(), name } };
   }
 
-  /** There is exactly one, and it is never deleted. */
+  /** There is exactly one platform tenant, and it is never deleted. */
   private async platformTenant(): Promise<string> {
     if (this.platformId === undefined) {
       const platform = await this.prisma.tenant.findFirst({

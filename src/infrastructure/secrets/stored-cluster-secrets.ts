@@ -8,7 +8,7 @@ import { BoundedCache } from '../../platform/bounded-cache';
 
 /** Clusters are reconciled in turn, so a cache smaller than the number of changing clusters would never hit. */
 const CACHED_BUNDLES = 5_000;
-/** Another process may have destroyed the bundle meanwhile. */
+/** Cached bundles expire, because another process may have deleted them. */
 const CACHED_MS = 5 * 60_000;
 
 export interface StoredClusterSecretsOptions {
@@ -32,7 +32,7 @@ const nameOf = (clusterId: string): string => `cluster:${clusterId}`;
 
 export class StoredClusterSecrets extends ClusterSecrets {
   private readonly cache: BoundedCache<SecretsBundle>;
-  /** A bundle costs seconds of CPU: one at a time per cluster. */
+  /** One generation at a time per cluster, because a bundle costs seconds of CPU. */
   private readonly making = new Map<string, Promise<void>>();
 
   constructor(private readonly options: StoredClusterSecretsOptions) {

@@ -16,7 +16,6 @@ export function isTransportFailure(error: unknown): boolean {
 /** Talos's error message. Config errors may quote secrets. */
 export const messageOf = (error: unknown): string => (isServiceError(error) ? error.details : String(error));
 
-/** Converts a failed call to a DomainError. */
 export function commandFailure(error: unknown): DomainError {
   if (error instanceof DomainError) {
     return error;

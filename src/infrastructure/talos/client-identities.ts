@@ -13,9 +13,8 @@ import type { ClientIdentity } from './talos-connection';
 const HOUR = 3_600_000;
 /** There is no revocation, so no certificate lives longer than a day. */
 const TTL_MS = 24 * HOUR;
-/** At half of its life a certificate is replaced. */
 const RENEW_MS = TTL_MS / 2;
-/** Three for each cluster. Clusters are visited in turn, so a cache smaller than the fleet would never hit. */
+/** Three identities per cluster. Clusters are visited in turn, so a cache smaller than the fleet would never hit. */
 const CACHED_IDENTITIES = 15_000;
 
 type Subject = Pick<LeafRequest, 'commonName' | 'organizations' | 'kind'>;
@@ -32,17 +31,17 @@ export class ClientIdentities {
     });
   }
 
-  /** os:admin at the Talos API. */
+  /** A Talos API identity with the role os:admin. */
   talosAdmin(secrets: SecretsBundle): Promise<ClientIdentity> {
     return this.cached(secrets, 'os', { organizations: ['os:admin'], kind: 'ed25519' });
   }
 
-  /** Has no rights of its own: each call states the role that it impersonates. */
+  /** An identity with no rights of its own: each call states the role that it impersonates. */
   talosImpersonator(secrets: SecretsBundle): Promise<ClientIdentity> {
     return this.cached(secrets, 'os', { organizations: ['os:impersonator'], kind: 'ed25519' });
   }
 
-  /** Bypasses RBAC. Talos allows no anonymous access, even to /readyz. */
+  /** An identity that bypasses RBAC. Talos allows no anonymous access, even to /readyz. */
   kubernetesAdmin(secrets: SecretsBundle): Promise<ClientIdentity> {
     return this.cached(secrets, 'k8s', {
       commonName: 'quorate:probe',
@@ -51,7 +50,7 @@ export class ClientIdentities {
     });
   }
 
-  /** For etcd's metrics and compaction. */
+  /** An identity for etcd's metrics and compaction. */
   etcdClient(secrets: SecretsBundle): Promise<ClientIdentity> {
     return this.cached(secrets, 'etcd', { commonName: 'quorate', kind: 'p256' });
   }

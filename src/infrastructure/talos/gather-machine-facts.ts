@@ -36,7 +36,7 @@ const NodeStatus = z.object({ nodeReady: z.boolean().default(false) });
 
 type Gathered = Omit<MachineFacts, 'contact' | 'error' | 'kubernetesReady'>;
 
-/** Facts that only a reboot changes. A connection can outlive a boot, so they are kept with its ID. */
+/** Facts that only a reboot changes. They are cached with the boot ID, because a connection can outlive a boot. */
 const FIXED_FACTS = ['bootId', 'talosVersion', 'nodeId', 'uuid', 'schematicId'] as const;
 const factsOfBoot = new WeakMap<TalosConnection, Gathered>();
 
@@ -71,7 +71,7 @@ export async function gatherMachineFacts(
   return facts;
 }
 
-/** Skipped during boot, when the list of extensions can still be empty. */
+/** Caches nothing during boot, when the list of extensions can still be empty. */
 function rememberBoot(connection: TalosConnection, facts: Gathered): void {
   if (facts.stage === 'running' && FIXED_FACTS.every((name) => facts[name] !== undefined)) {
     factsOfBoot.set(connection, Object.fromEntries(FIXED_FACTS.map((name) => [name, facts[name]])));
@@ -161,7 +161,7 @@ function serviceFact({ state, health }: ServiceInfo): ServiceFact {
   return { state, healthy, ...(health?.lastChange && { since: health.lastChange.toISOString() }) };
 }
 
-/** Named after the Kubernetes node, of which a machine has one at most: none when it does not register. */
+/** A machine has at most one NodeStatus, named after its Node, and none if it does not register. */
 async function nodeStatus(connection: TalosConnection, deadline: number): Promise<Gathered> {
   const [found] = await listResources(connection, ['k8s', 'NodeStatuses.kubernetes.talos.dev'], deadline);
   return found === undefined ? {} : NodeStatus.parse(parseSpec(found.yaml));
@@ -225,5 +225,5 @@ const ownErrors = ({ errors }: EtcdMemberStatus): string[] => errors.filter((e) 
 /** Falls back to the number for an unknown alarm type. */
 const alarmName = (alarm: number): string => EtcdMemberAlarm_AlarmType[alarm] ?? String(alarm);
 
-/** As etcdctl and talosctl print member ids. */
+/** Formats a member ID as etcdctl and talosctl do. */
 const hex = (id: bigint): string => id.toString(16).padStart(16, '0');

@@ -6,7 +6,7 @@ import { commandFailure, isServiceError } from './call-failures';
 import { ClientIdentities } from './client-identities';
 import { TalosConnection } from './talos-connection';
 
-/** Far below Talos's message size limit. */
+/** The upload chunk size, far below Talos's message size limit. */
 const PART_BYTES = 256 * 1024;
 /** Idle timeout for a transfer. */
 const SILENCE_MS = 60_000;

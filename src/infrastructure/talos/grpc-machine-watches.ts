@@ -16,7 +16,7 @@ import { withConnection } from './shared-connections';
 
 const TIMEOUT_MS = 5_000;
 
-/** Talos sums up its services, static pods and node in one resource. */
+/** Checks machine health through one Talos resource that sums up its services, static pods and node. */
 export class GrpcMachineWatches extends MachineWatches {
   constructor(private readonly identities: ClientIdentities) {
     super();

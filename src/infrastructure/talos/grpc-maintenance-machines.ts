@@ -14,7 +14,7 @@ const MAX_DISKS = 64;
 
 /** From the kernel's statistics: virtual machines and small boards often have no SMBIOS data. */
 const CpuStats = z.object({ cpu: z.array(z.unknown()) });
-/** In KiB. */
+/** The total memory, in KiB. */
 const MemoryStats = z.object({
   total: z
     .int()

@@ -37,7 +37,7 @@ export interface GrpcTalosMachinesOptions {
 }
 
 const PROBE_TIMEOUT_MS = 5_000;
-/** Shorter than any step's deadline, so that the step ends by itself. */
+/** Shorter than any reconcile step's deadline, so that the call times out first. */
 const COMMAND_TIMEOUT_MS = 60_000;
 /** For calls that stop a service. Talos abandons them half-way when the deadline passes. */
 const SERVICE_TIMEOUT_MS = 3 * 60_000;
@@ -177,7 +177,7 @@ export class GrpcTalosMachines extends TalosMachines {
     { wipeLabels, wipeIfDedicated = [], reboot }: ResetOptions,
   ): Promise<void> {
     if (wipeLabels.length === 0) {
-      // Talos reads an empty list as the whole system disk, after which the machine boots nothing any more.
+      // Talos reads an empty list as the whole system disk, which leaves the machine unbootable.
       throw new Error('a reset must list the partitions to wipe');
     }
     const request = {
@@ -189,7 +189,7 @@ export class GrpcTalosMachines extends TalosMachines {
     await this.command(target, async (connection) => {
       const deadline = this.commandDeadline();
       const dedicated = await listDedicatedVolumes(connection, deadline);
-      // These go first: once STATE is wiped, an interrupted reset cannot be sent again.
+      // Wipe dedicated volumes first: once STATE is wiped, an interrupted reset cannot be sent again.
       const labels = [...wipeIfDedicated.filter((label) => dedicated.includes(label)), ...wipeLabels];
       const systemPartitionsToWipe = labels.map((label) => ({ label, wipe: true }));
       await unary(
@@ -201,7 +201,7 @@ export class GrpcTalosMachines extends TalosMachines {
     });
   }
 
-  /** Ends all connections; a later call makes new ones. */
+  /** Closes all connections; a later call opens new ones. */
   close(): void {
     closeConnections();
   }

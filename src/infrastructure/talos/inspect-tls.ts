@@ -5,7 +5,7 @@ import { dialMachine, splitEndpoint } from '../../platform/network/machine-diale
 export interface TlsInspection {
   /** silent: no TLS response. open: needs no client certificate, as in maintenance mode. closed: requires one. */
   readonly access: 'silent' | 'open' | 'closed';
-  /** The server's certificate comes from the CA given. */
+  /** Whether the given CA issued the server's certificate. */
   readonly isOurs: boolean;
   readonly error?: string;
 }

@@ -42,7 +42,7 @@ export async function applyConfig(
     if (bootOnly.length === 0) {
       return applied(await send(mode === 'live' ? Mode.NO_REBOOT : Mode.AUTO));
     }
-    // Staged, the running config stays the old one. If the Reboot call is lost, the next attempt sees the same difference.
+    // Staging leaves the running config unchanged, so if the Reboot call is lost, a retry sees the same difference.
     const answer = await send(Mode.STAGED, mode === 'live');
     if (mode === 'live') {
       return { outcome: 'needs-reboot', message: `a reboot is needed for ${bootOnly.join(', ')}` };

@@ -8,7 +8,7 @@ import type { MachineImage } from '../../reconcile/ports/talos-machines';
 import { isServiceError, messageOf } from './call-failures';
 import { collect, unary, type TalosConnection } from './talos-connection';
 
-/** First Talos with services for images and installations; the older calls go in 1.18. */
+/** The first Talos with ImageService and LifecycleService. The older calls are removed in 1.18. */
 const SERVICES_SINCE = '1.13.0';
 
 export const hasNewServices = (talosVersion: string): boolean =>
@@ -20,7 +20,7 @@ export const NAMESPACES = {
   cri: { driver: ContainerDriver.CRI, namespace: ContainerdNamespace.NS_CRI },
 } as const;
 
-/** @returns the name by which the machine knows it. */
+/** Returns the image's name on the machine. */
 export async function pullImage(
   { machine, images }: TalosConnection,
   talosVersion: string,

@@ -1,7 +1,7 @@
 /** One Talos API connection per machine and identity, shared by reconciles, idle checks and metrics collection. */
 import { type ClientIdentity, TalosConnection } from './talos-connection';
 
-/** Longer than two idle checks, so that a healthy machine needs no new handshake. */
+/** The idle timeout spans two idle checks, so that a healthy machine needs no new handshake. */
 const IDLE_MS = 150_000;
 
 const byIdentity = new Map<ClientIdentity, Map<string, SharedConnection>>();

@@ -34,7 +34,7 @@ const OPTIONS: ChannelOptions = {
   'grpc.enable_channelz': 0,
 };
 
-/** PEM; the key with a label that Node reads. */
+/** PEM values. The key has a standard label that Node can read. */
 export interface ClientIdentity {
   readonly ca: string;
   readonly crt: string;
@@ -52,7 +52,7 @@ export function contextOf(identity: ClientIdentity): SecureContext {
   return context;
 }
 
-/** Shared, because loading the system CAs is slow and they are not used. */
+/** The TLS context is shared, because loading the unused system CAs is slow. */
 const unverifiedContext = createSecureContext({ minVersion: 'TLSv1.2' });
 
 const unverified = (): ChannelCredentials =>
@@ -91,7 +91,7 @@ export type UnaryMethod<Req, Res> = Pick<
 export class TalosConnection {
   readonly machine: MachineServiceClient;
   readonly state: StateClient;
-  /** From Talos 1.13 on. */
+  /** Available from Talos 1.13. */
   readonly images: ImageServiceClient;
   readonly lifecycle: LifecycleServiceClient;
   private readonly channel: Channel;
@@ -112,7 +112,7 @@ export class TalosConnection {
     this.lifecycle = new LifecycleServiceClient(endpoint, credentials, shared);
   }
 
-  /** Mutual TLS; the server must prove with the cluster's CA that it is the address dialled. */
+  /** Connects with mutual TLS. The server's certificate must come from the cluster's CA and name the dialed address. */
   static authenticated(endpoint: string, identity: ClientIdentity): TalosConnection {
     const { host } = splitEndpoint(endpoint);
     const credentials = ChannelCredentials.createFromSecureContext(contextOf(identity), {
@@ -122,7 +122,7 @@ export class TalosConnection {
     return new TalosConnection(endpoint, credentials);
   }
 
-  /** For maintenance mode only, where the machine makes up a certificate that nobody can verify. */
+  /** For maintenance mode only, where the machine's certificate is self-signed and cannot be verified. */
   static unauthenticated(endpoint: string): TalosConnection {
     return new TalosConnection(endpoint, unverified());
   }
@@ -138,7 +138,7 @@ export class TalosConnection {
   }
 }
 
-/** Rejects with grpc's ServiceError; DEADLINE_EXCEEDED past the deadline (ms since the epoch), at the latest. */
+/** Rejects with gRPC's ServiceError, or DEADLINE_EXCEEDED at `deadline` (Unix milliseconds). */
 export function unary<Req, Res>(
   client: Client,
   method: UnaryMethod<Req, Res>,
@@ -161,7 +161,6 @@ export function unary<Req, Res>(
   });
 }
 
-/** All messages of a server stream. */
 export async function collect<Res>(stream: ClientReadableStream<Res>): Promise<Res[]> {
   const messages: Res[] = [];
   for await (const message of stream) {

@@ -16,7 +16,7 @@ import { runTask, type TaskRequest } from './run-task';
 const THREAD_MAIN = path.resolve(__dirname, '../../../dist/infrastructure/templates/thread-main.js');
 const LIMITS = { threads: 2, timeoutMs: 90_000, heapMb: 1024 };
 const IDLE_MS = 30_000;
-/** Up to this much input takes milliseconds, which is less than starting a thread or waiting for one. */
+/** Input up to this size runs inline: it takes milliseconds, less than starting or waiting for a thread. */
 const INLINE_CHARACTERS = 12 * 1024;
 
 export class ThreadedTemplateRunner extends TemplateRunner {

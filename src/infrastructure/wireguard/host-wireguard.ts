@@ -1,4 +1,4 @@
-/** The link's network interface: kernel WireGuard where there is one, otherwise wireguard-go. */
+/** The link's network interface: kernel WireGuard if available, otherwise wireguard-go. */
 import { execFile } from 'node:child_process';
 import { LINK_SERVER } from '../../domain/link/link-addresses';
 import { WireGuardDevice, type PeerStatus, type WireGuardPeer } from '../../modules/link/link-ports';

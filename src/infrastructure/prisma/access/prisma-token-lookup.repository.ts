@@ -87,7 +87,7 @@ export class PrismaTokenLookupRepository extends TokenLookupRepository {
     );
   }
 
-  /** Every request runs this first, so it is where a database outage is reported as such. */
+  /** Every request runs this query first, so a database outage is reported as `unavailable` here. */
   private async read<T>(query: Prisma.Sql): Promise<T[]> {
     try {
       return await this.prisma.$queryRaw<T[]>(query);

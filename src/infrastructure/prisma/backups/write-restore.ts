@@ -1,4 +1,3 @@
-/** Database writes for backup requests and restores. */
 import { Prisma } from '../../../generated/prisma/client';
 import { DomainError } from '../../../domain/shared/errors';
 import { saidAt } from '../../../domain/shared/said-at';
@@ -57,7 +56,7 @@ export async function replaceRestore(
   await syncDeprovisionTerms(tx, id);
 }
 
-/** Forgets everything about the old etcd, except the names of its machines: the backup still has their Nodes. */
+/** Clears all state of the old etcd except its machines' names, because the backup still has their Nodes. */
 export async function beginRestore(
   tx: Tx,
   { cluster, machines, sets }: ClusterRows,

@@ -203,7 +203,7 @@ export function recoveryFrom(stored: unknown): RecoveryView {
   return { at: new Date(at), backupAt: new Date(backupAt) };
 }
 
-/** Drops the keys that are null in the database: absent is `undefined` in the domain. */
+/** Omits a key whose value is null in the database; the domain uses `undefined`. */
 export const given = <K extends string, V>(key: K, value: V | null): Partial<Record<K, V>> =>
   value === null ? {} : ({ [key]: value } as Record<K, V>);
 

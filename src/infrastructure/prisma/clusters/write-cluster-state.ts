@@ -70,7 +70,7 @@ async function putOperation(
   return { kind: 'Operation', objectId: id, change: 'updated' };
 }
 
-/** `WITH` queries that record an event, if `source` has a row. Equal events of one cluster are one row with a count. */
+/** `WITH` queries that record an event if `source` has a row. A cluster's repeated events share a row and a count. */
 export const eventWrites = (
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
   { type, reason, message }: ClusterEvent,

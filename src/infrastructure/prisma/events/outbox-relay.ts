@@ -19,7 +19,6 @@ export interface RelayParts {
   readonly log: ReconcileLog;
 }
 
-/** All values are in milliseconds. */
 export interface RelayTimes {
   readonly sweepEvery: number;
   readonly pruneEvery: number;

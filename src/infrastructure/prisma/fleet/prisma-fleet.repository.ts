@@ -11,7 +11,7 @@ import {
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import type { SystemPrisma } from '../prisma-clients';
 
-/** Selects from a cluster's unhealthy conditions. */
+/** Selects the first of a cluster's unhealthy conditions that matches `filter`. */
 const failing = (filter: string): Prisma.Sql =>
   Prisma.sql`jsonb_path_query_first(bad.conditions, ${`$[*] ? (${filter})`}::jsonpath)`;
 const since = (filter: string): Prisma.Sql => Prisma.sql`${failing(filter)} ->> 'lastTransitionTime'`;

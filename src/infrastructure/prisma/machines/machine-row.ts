@@ -1,4 +1,3 @@
-/** Converts a stored machine to what the reconciler reads. */
 import { breakerIdsOf } from '../../../domain/fleet/remediation-breaker';
 import type { ConfigChange } from '../../../domain/machine/config-change';
 import { isGone, type Presence } from '../../../domain/machine/machine-presence';

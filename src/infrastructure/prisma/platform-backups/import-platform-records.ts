@@ -14,7 +14,7 @@ const BYTES_AT_ONCE = 4 * 1024 * 1024;
 /** Added to fences and sequences. Larger than any number of claims or changes since the backup. */
 const EPOCH = String(2n ** 32n);
 
-/** $1 is the time of the backup. */
+/** Statements that invalidate the state from before the restore. $1 is the time of the backup. */
 const NEW_EPOCH: readonly string[] = [
   // Keep the owner, so that the next worker sees a takeover and closes the step journal.
   `UPDATE reconcile_keys SET fence = fence + ${EPOCH}, lease_expires_at = '-infinity', due_at = now(), failures = 0`,
@@ -81,7 +81,6 @@ async function readHead(lines: AsyncGenerator<RecordLine>): Promise<RecordsHead>
   return first.value.head;
 }
 
-/** @returns the number of rows. */
 async function fill(client: Client, lines: AsyncIterable<RecordLine>): Promise<number> {
   let rows = 0;
   const batch = new Batch(client);

@@ -13,9 +13,9 @@ import type { SystemPrisma } from '../prisma-clients';
 export interface RecoveredCluster {
   readonly id: string;
   readonly tenantId: string;
-  /** `tenant/cluster` */
+  /** The name as `tenant/cluster`. */
   readonly name: string;
-  /** The cluster's machines match its records. */
+  /** Whether the cluster's machines match its records. */
   readonly agrees: boolean;
   readonly message: string;
 }

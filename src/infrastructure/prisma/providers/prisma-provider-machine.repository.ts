@@ -40,7 +40,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
   ): Promise<readonly InventoryRow[]> {
     const refs = items.map((item) => item.ref);
     const ids = items.filter(hasAddress).map((item) => item.machineId);
-    // It never waits for one machine while holding others, so it cannot deadlock with their writers.
+    // Never wait for one machine's lock while holding others, to avoid deadlocks with their writers.
     const locked = await clientOf(tx).$queryRaw<{ id: string }[]>`
       SELECT id::text FROM machines WHERE provider_id = ${providerId}::uuid
         AND (gone_at IS NULL OR provider_machine_ref = ANY(${refs}::text[])) FOR NO KEY UPDATE SKIP LOCKED`;

@@ -1,4 +1,4 @@
-/** What deprovisioning a machine writes. The terms are copied to its request, because agents may not see the cluster. */
+/** Database writes for deprovisioning. The terms are copied to the request, because agents cannot read the cluster. */
 import type { GateReason } from '../../../domain/planner/model/cluster-step';
 import { deprovisionTerms, UNCONDITIONAL } from '../../../domain/provider/deprovision-terms';
 import type { Prisma } from '../../../generated/prisma/client';

@@ -1,4 +1,3 @@
-/** Creates the machine requests for a machine set. */
 import type { Prisma } from '../../../generated/prisma/client';
 import { machineHostname } from '../../../domain/cluster/machine-hostname';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';

@@ -1,4 +1,3 @@
-/** Takes the lowest free gateway port for a cluster. */
 import { firstFreePort } from '../../../domain/cluster/gateway-ports';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { GatewayPortRequest } from '../../../reconcile/cluster/cluster-state.repository';

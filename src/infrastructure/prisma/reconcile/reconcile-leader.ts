@@ -24,7 +24,7 @@ export interface LeaderOptions {
 
 const LOCK = `SELECT pg_try_advisory_lock(hashtextextended('quorate:relay', 0)) AS mine`;
 
-/** The relay and the sweep run a statement every few seconds. */
+/** A live leader is never idle this long: the relay and the sweep run a statement every few seconds. */
 const SILENT_MS = 30_000;
 
 export class ReconcileLeader {

@@ -6,7 +6,7 @@ import { ReconcileBatch } from './reconcile-batch';
 import type { ReconcilePool } from './reconcile-pool';
 import { dueKeys } from './reconcile-sweep';
 
-/** Timers of a process and the clock of the database may differ by this much. */
+/** The allowed skew between process timers and the database clock. */
 const EARLY_MS = 50;
 
 const ms = (parameter: string): string => `${parameter} * interval '1 millisecond'`;

@@ -1,4 +1,4 @@
-/** What repairing, replacing and rebuilding a machine writes. */
+/** Database writes for repairing, replacing and rebuilding a machine. */
 import type { Repair } from '../../../domain/machine/repair';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
@@ -75,7 +75,7 @@ export async function remediate(
   await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId, kind: 'replace' } });
 }
 
-/** Keeps the old machine and gives up its replacement. The new fencing token shuts out an agent whose lease has expired. */
+/** Keeps the old machine and cancels its replacement. A new fencing token shuts out an agent whose lease expired. */
 export async function cancelRebuild(tx: Tx, cluster: ClusterRow, at: Date): Promise<void> {
   const requestId = cluster.restore?.replaces ?? '';
   const { count } = await tx.machineRequest.updateMany({
@@ -99,7 +99,7 @@ export async function cancelRebuild(tx: Tx, cluster: ClusterRow, at: Date): Prom
     where: { id: { in: open.flatMap((r) => r.replacementRequestId ?? []) }, deprovisionRequestedAt: null },
     data: { deprovisionRequestedAt: at, ...NEXT_VERSION },
   });
-  // The machine was not given up after all, and may be remediated again.
+  // The machine stays in the cluster, so it may be remediated again.
   await tx.remediation.deleteMany({ where: { clusterId: cluster.id, requestId } });
   await replaceRestore(tx, cluster, undefined);
 }

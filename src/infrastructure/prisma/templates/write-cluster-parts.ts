@@ -61,7 +61,7 @@ export async function writeTenantPatches(
   });
 }
 
-/** Before a change of the template: keeps the present patches if every machine has them. */
+/** Saves the current patches before a template change, if every machine has applied them. */
 export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
   const client = clientOf(tx);
   const { generation, observedGeneration, conditions } = await client.cluster.findUniqueOrThrow({
