@@ -125,7 +125,7 @@ export const ACCESS_MATRIX = [
 
   { resource: 'backup', verb: 'list', reach: clusterReaders },
   { resource: 'backup', verb: 'create', reach: clusterOperators },
-  // A restore causes downtime and data loss.
+  // Viewers cannot restore: a restore causes downtime and data loss.
   { resource: 'backup', verb: 'restore', reach: clusterOperators },
   // A snapshot bypasses Kubernetes RBAC. Snapshots of managed control planes are never downloadable.
   { resource: 'backup', verb: 'download', reach: admins, managed: {} },
@@ -154,7 +154,7 @@ export const ACCESS_MATRIX = [
 
   { resource: 'stuck-object', verb: 'list', reach: readers },
   { resource: 'stuck-object', verb: 'list-all', reach: operatorsOwn },
-  // Names, states and reasons of all tenants' clusters, without their contents.
+  // The fleet view shows names, states and reasons of all clusters, but no contents.
   { resource: 'fleet', verb: 'get', reach: operatorsOwn },
   // A fleet upgrade affects all tenants' clusters, within each tenant's policy.
   { resource: 'fleet-upgrade', verb: 'start', reach: { 'platform-admin': 'own' } },

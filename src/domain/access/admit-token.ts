@@ -16,7 +16,7 @@ export interface TokenRequest {
 /** Time in which an existing admin can notice and revoke a recovery token. */
 export const OBJECTION_MS = 24 * 60 * 60_000;
 
-/** @throws TOKEN_ROLE_INVALID */
+/** Checks that the role fits the tenant and scope. @throws TOKEN_ROLE_INVALID */
 export function admitTokenRole({ maker, role, forClusters }: Omit<TokenRequest, 'recovery'>): void {
   if (isPlatformRole(role) !== (maker === 'platform')) {
     throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', `the role ${role} does not exist in this tenant`);

@@ -10,7 +10,6 @@ export interface Principal {
   readonly tenantId: string;
   readonly tenantName: string;
   readonly role: AccessRole;
-  /** The token belongs to the platform tenant. */
   readonly isPlatform: boolean;
   /** Set for an operator in a support session in this tenant. */
   readonly support?: SupportGrant;

@@ -6,7 +6,6 @@
 const SPREAD = 0.1;
 export const PLATFORM_BACKUP_INTERVAL_MS = 3_600_000;
 const FIRST_RETRY_MS = 60_000;
-/** The maximum retry delay. */
 const LAST_RETRY_MS = 15 * 60_000;
 
 export interface BackupTurn {
@@ -15,7 +14,6 @@ export interface BackupTurn {
   readonly intervalMs: number;
   /** The cluster's stable jitter, from 0 to 1. */
   readonly spread: number;
-  /** Consecutive failures, including the latest. */
   readonly failures: number;
 }
 

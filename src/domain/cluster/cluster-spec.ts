@@ -4,7 +4,7 @@ export interface PatchSpec {
   /** The patch's `name`, or else its file name. Unique in its scope. */
   readonly name: string;
   readonly idOverride?: string;
-  /** YAML text, possibly several documents. */
+  /** The patch as YAML, possibly several documents. */
   readonly content: string;
   /** Set on a cluster-wide patch that skips the managed control plane. */
   readonly workersOnly?: true;
@@ -56,7 +56,6 @@ export interface ManifestSpec {
 
 export interface HealthCheckSpec {
   readonly name: string;
-  /** YAML of the Kubernetes Job. */
   readonly content: string;
   readonly intervalSeconds: number;
 }

@@ -6,7 +6,6 @@ export interface PortRange {
   readonly last: number;
 }
 
-/** Retry delay when no port is free. */
 export const ASSIGN_AGAIN_MS = 10 * 60_000;
 
 const isInRange = (port: number, { first, last }: PortRange): boolean => port >= first && port <= last;

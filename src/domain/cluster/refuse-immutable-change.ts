@@ -7,7 +7,6 @@ import { setPath } from './set-path';
 export interface ImmutableChange {
   readonly before: ClusterSpec;
   readonly after: ClusterSpec;
-  /** Names of the sets that have machines now. */
   readonly occupiedSets: readonly string[];
 }
 

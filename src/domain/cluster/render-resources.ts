@@ -9,7 +9,7 @@ import { listTenantPatches, type TenantPatchDraft } from './list-tenant-patches'
 
 export interface RenderedResource {
   readonly kind: 'Cluster' | 'MachineSet' | 'Machine' | 'ConfigPatch' | 'Manifest' | 'HealthCheck';
-  /** Unique within its kind and cluster. */
+  /** The resource name, unique within its kind and cluster. */
   readonly name: string;
   readonly spec: Readonly<Record<string, unknown>>;
 }

@@ -5,9 +5,7 @@ import { CONTROL_PLANE_SET, type ClusterSpec, type MachineSetSpec, type MachineS
 import { setPath } from './set-path';
 
 export interface ScaleRequest {
-  /** The size tier of a managed control plane. */
   readonly size?: string | undefined;
-  /** Machine counts by set name. */
   readonly machines?: Readonly<Record<string, number>> | undefined;
 }
 

@@ -16,7 +16,7 @@ export interface MachineDisk extends Disk {
   readonly content: 'empty' | 'talos' | 'boot medium' | 'data' | 'unknown';
 }
 
-/** From the `install` section of a Machine document. */
+/** The install disk settings of a Machine document. */
 export interface DiskRequest {
   readonly installDisk?: string;
   readonly installDiskSelector?: string;
@@ -24,7 +24,7 @@ export interface DiskRequest {
 
 export interface DiskChoice {
   readonly path: string;
-  /** Why Talos must not be installed there, and how to fix it. */
+  /** Why Talos must not be installed on this disk, and how to fix it. */
   readonly fault?: string;
 }
 

@@ -15,7 +15,7 @@ export interface Disk {
   readonly modalias: string;
   readonly bus_path: string;
   readonly sub_system: string;
-  /** nvme, sata, virtio ...; empty for virtual devices such as loop. */
+  /** The bus, such as nvme, sata or virtio. Empty for loop and other virtual devices. */
   readonly transport: string;
   readonly rotational: boolean;
   readonly readonly: boolean;

@@ -52,12 +52,12 @@ export interface FleetUpgradeView extends FleetUpgradeTerms {
 
 export interface FleetMember {
   readonly clusterId: string;
-  /** `TENANT/CLUSTER`. */
+  /** The cluster's name, as `TENANT/CLUSTER`. */
   readonly name: string;
   readonly state: MemberState;
   readonly message: string;
   readonly endedAt?: Date;
-  /** Current state; absent if the cluster was deleted. */
+  /** The cluster's current state; absent if it was deleted. */
   readonly cluster?: MemberCluster;
 }
 
@@ -84,7 +84,6 @@ export interface FleetUpgradePlan {
   readonly isOver: boolean;
   readonly message: string;
   readonly changes: readonly MemberChange[];
-  /** Clusters to start upgrading now. */
   readonly begin: readonly string[];
 }
 

@@ -24,7 +24,6 @@ export interface MachineFailure {
 export interface MachineGroup extends Placement {
   /** The provider's name, as `tenant/provider`. */
   readonly providerName: string;
-  /** The provider belongs to the platform, not to a tenant. */
   readonly ofPlatform: boolean;
   readonly machines: number;
   readonly failures: readonly MachineFailure[];
@@ -39,7 +38,7 @@ export interface Breaker {
   readonly failingMachines: number;
   readonly failingClusters: number;
   readonly openedAt: Date;
-  /** When the failure rate dropped. */
+  /** When the failure rate dropped below the breaker's threshold. */
   readonly recoveredAt: Date | null;
   /** When an operator released the breaker. Only later failures open it again. */
   readonly releasedAt: Date | null;

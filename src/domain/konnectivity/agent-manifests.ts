@@ -111,7 +111,7 @@ const agent = (role: Role): object => ({
   image: IMAGES.agent,
   command: ['/proxy-agent'],
   args: toFlags({
-    // Talos puts this address in every API server certificate.
+    // Talos puts 127.0.0.1 in every API server certificate.
     'proxy-server-host': '127.0.0.1',
     'proxy-server-port': PORTS.agentProxy,
     'alpn-proto': KONNECTIVITY_ALPN,

@@ -127,7 +127,7 @@ const CONFIG = {
   },
 };
 
-/** JSON, because the text is part of the config hash and must not depend on a library's formatting. */
+/** Written as JSON: the text is part of the config hash, and must not depend on YAML formatting. */
 export const KONNECTIVITY_PATCH: WeightedPatch = {
   name: 'managed-konnectivity',
   weight: MANAGED_PATCH_WEIGHT,

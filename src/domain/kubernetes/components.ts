@@ -11,7 +11,6 @@ export type KubernetesComponent = (typeof COMPONENTS)[number];
 /** Component versions, without `v`. A worker has only a kubelet. */
 export type ComponentVersions = Readonly<Partial<Record<KubernetesComponent, string>>>;
 
-/** The names used in messages and images. */
 export const COMPONENT_NAMES: Readonly<Record<KubernetesComponent, string>> = {
   apiServer: 'kube-apiserver',
   controllerManager: 'kube-controller-manager',

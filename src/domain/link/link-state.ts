@@ -6,7 +6,7 @@ export const HANDSHAKE_LIMIT_MS = 275_000;
 export const LINK_STATES = ['Connected', 'Joining', 'Disconnected'] as const;
 export type LinkState = (typeof LINK_STATES)[number];
 
-/** `Unknown`: the link role is down, or started so recently that the machine may not have reconnected. */
+/** `Unknown`: the SideroLink server is down, or restarted too recently for the machine to reconnect. */
 export type ObservedLink = LinkState | 'Unknown';
 
 export function linkStateOf(

@@ -4,7 +4,7 @@ export const LOG_COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kub
 export const MAX_LOG_LINES = 1000;
 
 export interface LogLine {
-  /** With nine fractional digits, so that times sort as text. */
+  /** The timestamp, with nine fractional digits so that it sorts as text. */
   readonly at: string;
   readonly machine: string;
   readonly text: string;

@@ -21,7 +21,7 @@ const CLIENT_CRASHES = 5;
 interface Component {
   /** Digest of the component's desired spec. */
   readonly spec: string;
-  /** Identifies the running process. */
+  /** Identifies the component's running process. */
   readonly instance: string;
   readonly ready: boolean;
 }
@@ -29,7 +29,7 @@ interface Component {
 /** The state of a machine just before a change. */
 export interface Baseline {
   readonly bootId?: string;
-  /** Types of the checks that passed. */
+  /** The condition types that were True. */
   readonly passing: readonly string[];
   readonly components: Readonly<Record<string, Component>>;
   /** Static pod spec digests. Available before pod statuses, for example just after a reboot. */

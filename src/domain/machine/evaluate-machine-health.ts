@@ -61,7 +61,7 @@ const checkAs = (role: MachineRole): ((facts: MachineFacts) => readonly Conditio
 
 const CHECKS_BY_ROLE = { worker: checkAs('worker'), 'control-plane': checkAs('control-plane') } as const;
 
-/** The first condition that is False, else the first that is Unknown. */
+/** A machine's health is its first False condition, or else its first Unknown one. */
 export function evaluateMachineHealth(facts: MachineFacts, role: MachineRole): HealthVerdict {
   const conditions = evaluateMachineConditions(facts, role);
   const worst =

@@ -13,7 +13,6 @@ export const MACHINE_STAGES = [
   'resetting',
   'upgrading',
 ] as const;
-/** Stages of Talos's MachineStatus resource. */
 export type MachineStage = (typeof MACHINE_STAGES)[number];
 
 export interface EtcdMemberFact {
@@ -84,7 +83,7 @@ export interface MachineFacts {
   readonly answeredBy?: string;
   /** The state of the SideroLink tunnel, if the machine is unreachable. */
   readonly link?: ObservedLink;
-  /** Discovery identity; equals the affiliate id. */
+  /** The machine's discovery identity, which equals its affiliate ID. */
   readonly nodeId?: string;
   readonly services?: Readonly<Record<string, ServiceFact>>;
   /** Absent on workers, or if etcd does not answer. */

@@ -12,7 +12,7 @@ export function refuseImpostor(id: string, facts: MachineFacts): MachineFacts {
     : { contact: 'unreachable', answeredBy: uuid, error: `machine ${uuid} has this address` };
 }
 
-/** Firmware before SMBIOS 2.6 byte-swaps the first three fields, and not every reader corrects that. */
+/** Firmware before SMBIOS 2.6 byte-swaps the UUID's first three fields, and not every reader corrects that. */
 export function isSameMachine(id: string, uuid: string): boolean {
   const [a, b] = [uuid.toLowerCase(), id.toLowerCase()];
   return a === b || swapped(a) === b;

@@ -12,7 +12,7 @@ export interface ObjectRef {
   readonly apiVersion: string;
   readonly kind: string;
   readonly name: string;
-  /** If absent, the object's kind decides the default. */
+  /** If absent, namespaced kinds use `default`. */
   readonly namespace?: string;
 }
 
@@ -83,7 +83,7 @@ export const namespaceOf = ({ namespace = '' }: ObjectRef): string =>
 
 const groupOf = ({ apiVersion }: ObjectRef): string => apiVersion.split('/').slice(0, -1).join();
 
-/** Ignores the API version. `namespaced` says whether the kind has a namespace. */
+/** Compares object identities, ignoring the API version. */
 export const isSameObject = (a: ObjectRef, b: ObjectRef, namespaced: boolean): boolean =>
   groupOf(a) === groupOf(b) &&
   a.kind === b.kind &&
@@ -123,7 +123,7 @@ export function toObjects(body: unknown): KubernetesObject[] | undefined {
     : undefined;
 }
 
-/** `kubectl get -o yaml` exports these. The API server rejects them, or takes them as preconditions that never hold. */
+/** Metadata from `kubectl get -o yaml` that the API server rejects or treats as a failed precondition. */
 const SERVER_METADATA: readonly string[] = [
   'uid',
   'resourceVersion',

@@ -8,7 +8,7 @@ import type { KubernetesObject } from './read-manifest';
 
 /** The field manager for bootstrap manifests. Template manifests use another. */
 export const RENEWING = 'quorate-bootstrap-manifests';
-/** Managers whose fields are taken over. */
+/** Field managers whose fields Quorate takes over. */
 const TALOS: readonly string[] = ['talos', 'talosctl'];
 
 type Fields = Readonly<Record<string, unknown>>;

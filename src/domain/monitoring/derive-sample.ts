@@ -3,7 +3,7 @@ import { type Buckets, quantileOfIncrease } from './histogram';
 import { HOUR_MS, type MetricValues, rollUp, type Rollup, type Sample } from './samples';
 
 export interface ApiServerCounters {
-  /** Changes when the process restarts and its counters reset. */
+  /** The process start time. A change means that its counters were reset. */
   readonly startTime: number;
   readonly requests: number;
   readonly errors: number;

@@ -2,7 +2,7 @@
 import { availabilityOf, type MetricName, type Sample, type Uptime } from './samples';
 
 export interface HealthRank {
-  /** Higher is worse; 1 is a signal at its limit. */
+  /** The health score. Higher is worse; 1 means a signal is at its limit. */
   readonly score: number;
   /** The signal that is furthest past its limit. */
   readonly concern: string | null;

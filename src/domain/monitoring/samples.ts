@@ -45,7 +45,6 @@ export interface Sample extends Uptime {
   readonly values: MetricValues;
 }
 
-/** Several samples combined. */
 export interface Rollup extends Sample {
   /** How many samples had each metric. */
   readonly counts: MetricValues;

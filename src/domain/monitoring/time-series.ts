@@ -24,7 +24,6 @@ const RANGE_HOURS: Readonly<Record<MetricsRange, number>> = {
 const MAX_POINTS = 360;
 
 export interface Grid {
-  /** Whether the range is read from hourly rollups. */
   readonly hourly: boolean;
   readonly from: number;
   readonly stepMs: number;
@@ -56,7 +55,6 @@ export const availabilityWindowStart = (now: number): number =>
   floorTo(now, HOUR_MS) + HOUR_MS - HOURLY_RETENTION_MS;
 
 interface Coverage {
-  /** When monitoring of the cluster began. */
   readonly since: number;
   readonly latestAt: number | undefined;
   readonly now: number;

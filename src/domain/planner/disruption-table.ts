@@ -25,7 +25,7 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'MembershipRepair', decide: planMembershipRepair },
   { name: 'MachineRemoval', decide: planMachineRemoval },
   { name: 'Remediation', decide: planRemediation },
-  // Ranks below the planners that supply the machines for the restore.
+  // A restore ranks below the planners that supply its machines.
   { name: 'Restore', decide: planRestoreWipe },
   { name: 'EtcdQuota', decide: holdForQuota },
   { name: 'Join', decide: planJoins },

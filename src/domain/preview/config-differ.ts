@@ -23,7 +23,6 @@ const MAX_REPEATED_CHARACTERS = 4096;
 interface Section {
   /** Compared by reference, to detect whether a patch touched the section. */
   readonly value: ConfigValue;
-  /** A document with only this section. */
   readonly document: ConfigMap;
 }
 

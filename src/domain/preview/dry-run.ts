@@ -34,7 +34,6 @@ export function previewForcedEnd({
   ];
 }
 
-/** `refused`: the actions that the last reconcile refused. */
 export function previewReplacement(machine: string, refused: readonly Refusal[]): Consequence[] {
   const no = refused.find(({ action, target }) => action === 'Remediate' && target === machine);
   return no === undefined

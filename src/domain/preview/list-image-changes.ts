@@ -5,7 +5,7 @@ import { combineSchematic, type Schematic } from '../schematic/schematic';
 export interface ImageChange {
   readonly machineSet: string;
   readonly role: MachineSetSpec['role'];
-  /** A machine with extensions or arguments of its own; absent for the set. */
+  /** Set for a machine with its own extensions or kernel arguments. */
   readonly machine?: string;
   /** Undefined: no image is specified, so the machine keeps its current one. */
   readonly image: Schematic | undefined;

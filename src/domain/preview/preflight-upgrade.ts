@@ -16,7 +16,7 @@ export interface Preflight {
   readonly holds: readonly Hold[];
 }
 
-/** waits: the upgrade starts once this passes. warning: it starts anyway. */
+/** `waits`: the upgrade starts once this check passes. `warning`: it starts anyway. */
 export interface PreflightCheck {
   readonly name: string;
   readonly status: 'passed' | 'waits' | 'warning';

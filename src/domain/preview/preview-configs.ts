@@ -24,7 +24,6 @@ export interface ConfigGroup {
   /** Set for a machine with its own settings; absent for the rest of its set. */
   readonly machine?: string;
   readonly role: 'control-plane' | 'worker';
-  /** How many machines the group will have. */
   readonly machines: number;
   readonly effect: ConfigEffect;
   /** Changed fields that need a reboot, such as `machine.files`. */
@@ -34,7 +33,7 @@ export interface ConfigGroup {
 }
 
 export interface ConfigChange {
-  /** Undefined when the cluster is new. */
+  /** The stored spec; undefined for a new cluster. */
   readonly before: ClusterSpec | undefined;
   readonly after: ClusterSpec;
   /** The Talos version at the cluster's creation, without `v`. */

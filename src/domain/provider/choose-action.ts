@@ -45,7 +45,7 @@ function chooseAtTheEnd(
   if (gateOpenedAt === null || phase === 'Deprovisioned') {
     return undefined;
   }
-  // Only a deprovisioning backoff delays deprovisioning.
+  // Deprovisioning ignores any backoff left from provisioning.
   const mustWait = phase === 'Deprovisioning' && nextAttemptAt !== null && nextAttemptAt > now;
   return mustWait ? undefined : 'deprovision';
 }

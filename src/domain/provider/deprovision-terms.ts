@@ -3,7 +3,7 @@
 export const KEEP_DISK_SECONDS = 24 * 3_600;
 
 export interface DeprovisionTerms {
-  /** The provider refuses unless the machine is stopped or absent. */
+  /** The provider destroys the machine only if it is stopped or absent. */
   readonly onlyIfStopped: boolean;
   readonly keepDisk: boolean;
 }

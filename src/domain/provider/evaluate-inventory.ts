@@ -42,7 +42,7 @@ export interface InventoryRow {
 
 export interface InventoryVerdict {
   readonly seen: readonly string[];
-  /** Listed machines that were marked gone. */
+  /** Machines that were marked gone and are listed again. */
   readonly returned: readonly string[];
   /** Listed machines whose addresses changed. */
   readonly moved: readonly InventoryItem[];
@@ -56,7 +56,6 @@ export interface InventoryVerdict {
 
 export interface Inventory {
   readonly items: readonly ListedMachine[];
-  /** All machines of this provider. */
   readonly rows: readonly InventoryRow[];
   /** Listed IDs that exist at the owner's other providers. */
   readonly idsElsewhere: ReadonlySet<string>;

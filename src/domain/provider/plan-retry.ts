@@ -3,12 +3,11 @@ import type { RequestAction } from './choose-action';
 
 export const FIRST_RETRY_MS = 5_000;
 export const LAST_RETRY_MS = 600_000;
-/** The cap on a provider's requested delay. */
 export const MAX_RETRY_AFTER_MS = 3_600_000;
 
 export interface Failure {
   readonly action: RequestAction;
-  /** Claims for this action so far; the first one is 1. */
+  /** The attempt number for this action, from 1. */
   readonly attempt: number;
   readonly retryable: boolean;
   /** The provider's requested delay; 0 means the default backoff. */

@@ -39,7 +39,6 @@ export function nextPhase(
   return (action === 'provision' ? PROVISION : DEPROVISION)[report][from];
 }
 
-/** The action of the current lease. */
 export function actionOfPhase(phase: RequestPhase): RequestAction {
   return phase === 'Deprovisioning' || phase === 'Deprovisioned' ? 'deprovision' : 'provision';
 }

@@ -23,14 +23,13 @@ export type Membership =
   | { readonly known: false; readonly reason: 'no-answer' | 'members-disagree' };
 
 export interface Headcount {
-  /** Voting members. */
+  /** The number of voting members. */
   readonly n: number;
   /** Voters that answer and have no alarm. */
   readonly healthy: number;
   readonly quorum: number;
 }
 
-/** floor(n/2)+1: how many voters must agree. */
 export function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }

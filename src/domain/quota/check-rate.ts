@@ -3,7 +3,7 @@
 export const ROUTE_CLASSES = ['read', 'write'] as const;
 export type RouteClass = (typeof ROUTE_CLASSES)[number];
 
-/** Writes lock, render and audit: they cost several times what a read does. */
+/** Writes get a lower rate, because they cost several times as much as reads. */
 const SHARE: Readonly<Record<RouteClass, number>> = { read: 1, write: 0.2 };
 /** The burst size, in seconds of requests. */
 const BURST_SECONDS = 10;

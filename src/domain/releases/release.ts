@@ -4,9 +4,9 @@ import { canonicalVersion, compareVersions, isPrerelease, minorOf } from '../ver
 export interface TalosRelease {
   /** The three-part version, without `v`. */
   readonly version: string;
-  /** YYYY-MM-DD; absent for a release discovered at an Image Factory. */
+  /** The release date; absent for a release discovered at an Image Factory. */
   readonly releasedOn?: string;
-  /** What `talosctl gen config` of that release would write. */
+  /** The Kubernetes version that this release's `talosctl gen config` uses. */
   readonly defaultKubernetes?: string;
   readonly etcd?: string;
   readonly withdrawn?: { readonly reason: string; readonly use: string };

@@ -1,7 +1,7 @@
 /** Tenants must not learn the addresses of managed machines from errors, logs or metrics. */
 const IPV6 = /\[?(?:[0-9a-f]{0,4}:){2,}[0-9a-f.]*\]?(?::\d+)?/gi;
 const IPV4 = /\b\d{1,3}(?:\.\d{1,3}){3}(?::\d+)?\b/g;
-/** Every IPv6 address contains this, and a time of day does not. */
+/** Matches every IPv6 address, but not a time of day. */
 const IPV6_MARK = /::|(?::[0-9a-f]{1,4}){7}/i;
 const IPV4_MARK = /\.\d{1,3}\.\d{1,3}\.\d/;
 

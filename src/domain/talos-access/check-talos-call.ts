@@ -22,9 +22,9 @@ export interface TalosCall<N extends TalosNode> {
 export type TalosRole = 'os:reader' | 'os:operator';
 
 export type TalosRoute<N extends TalosNode> =
-  /** The response is forwarded unchanged. */
+  /** One target: its response is forwarded unchanged. */
   | { readonly kind: 'one'; readonly node: N; readonly role: TalosRole }
-  /** The responses are merged, each labeled with its target's name. */
+  /** Several targets: responses are merged and labeled by target. */
   | {
       readonly kind: 'several';
       readonly targets: readonly { readonly name: string; readonly node: N }[];

@@ -2,7 +2,7 @@
 import { DomainError } from '../shared/errors';
 
 export interface TalosNode {
-  /** Hostname, ids and addresses, in lower case. */
+  /** The machine's hostname, IDs and addresses, in lower case. */
   readonly names: readonly string[];
   readonly hostname: string;
   readonly role: 'control-plane' | 'worker';

@@ -8,7 +8,7 @@ const MACHINE = '/machine.MachineService/';
 const paths = (service: string, names: string): readonly string[] =>
   names.split(' ').map((name) => `${service}${name}`);
 
-/** These need os:admin: they expose cluster secrets or change what the platform manages. */
+/** Methods that need os:admin: they expose secrets or change what the platform manages. */
 const ADMINS_ONLY: ReadonlySet<string> = new Set([
   ...paths(
     MACHINE,
@@ -21,7 +21,7 @@ const ADMINS_ONLY: ReadonlySet<string> = new Set([
 ]);
 const ADMIN_SERVICES: readonly string[] = ['/machine.LifecycleService/'];
 
-/** Only the canonical form: a machine may accept other spellings, such as without the first slash. */
+/** Accepts canonical method paths only. A machine may accept other spellings too. */
 const PATH = /^\/[\w.]+\/\w+$/;
 
 export const isForAdminsOnly = (method: string): boolean =>

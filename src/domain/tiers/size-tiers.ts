@@ -34,6 +34,6 @@ export function findSizeTier(name: string): SizeTier | undefined {
   return SIZE_TIERS.find((tier) => tier.name === name);
 }
 
-/** Undefined for a control plane on the tenant's own machines. */
+/** The tier's etcd quota; undefined for an unmanaged control plane. */
 export const etcdQuotaOf = (source: MachineSource): number | undefined =>
   source.kind === 'managed' ? findSizeTier(source.size)?.etcdQuotaBytes : undefined;

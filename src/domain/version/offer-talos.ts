@@ -26,7 +26,7 @@ export function listOffers(from: string | undefined, context: VersionContext): O
     .sort((a, b) => compareVersions(b.version, a.version));
 }
 
-/** Never suggests pre-releases. */
+/** Suggested versions exclude pre-releases. */
 export const listRemedies = (from: string | undefined, context: VersionContext): Offer[] =>
   listOffers(from, context).filter(({ version }) => !isPrerelease(version));
 
@@ -43,7 +43,6 @@ export function nextStop(
 export const runs = ({ kubernetes }: Offer, kubernetesVersion: string): boolean =>
   readVersion(kubernetesVersion) === undefined || isWithin(kubernetes, kubernetesVersion);
 
-/** Suggests a Talos version to use instead. */
 export function offerTalos(target: RefusedTalos, context: VersionContext): string {
   return describe(target, listRemedies(target.from, context), context);
 }

@@ -2,9 +2,9 @@
 import { compareVersions } from './parse-version';
 
 export interface VersionPolicy {
-  /** Lowest Talos of a managed cluster, without v. */
+  /** The oldest Talos version allowed for managed clusters, without `v`. */
   readonly managedMinimum: string;
-  /** Lowest Talos of a new cluster of the tenant's own machines, without v. */
+  /** The oldest Talos version allowed for new unmanaged clusters, without `v`. */
   readonly generalMinimum: string;
   readonly allowPrereleases: boolean;
   /** The action when a Talos minor is out of community support. */

@@ -61,7 +61,7 @@ export class BackupArchive {
     await pipeline(
       snapshot,
       (source: Bytes) => gather(checkSnapshot(source, seen)),
-      // The fastest level achieves two thirds of the best level's compression, in a fifth of the time.
+      // The fastest gzip level gives two thirds of the best compression in a fifth of the time.
       createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PART_BYTES }),
       (source: Bytes) => seal(source, key, contextOf(name)),
       counted,
@@ -106,6 +106,6 @@ export class BackupArchive {
   }
 }
 
-/** Corrupt data may fail to decompress before its tag is checked. */
+/** Corrupt data may fail to decompress before its authentication tag is checked. */
 const isZlibError = (error: unknown): boolean =>
   String((error as { readonly code?: unknown } | undefined)?.code).startsWith('Z_');

@@ -13,7 +13,6 @@ export interface DueTurn extends DueBackup {
   readonly away: boolean;
 }
 
-/** A backup claimed by this process. */
 export interface BackupTask {
   readonly clusterId: string;
   readonly tenantId: string;
@@ -62,7 +61,7 @@ export abstract class BackupScheduleRepository {
   abstract listDue(now: Date): Promise<DueTurn[]>;
   /** Returns undefined if another process claimed the backup first. */
   abstract claim(clusterId: string, now: Date, until: Date): Promise<BackupTask | undefined>;
-  /** @returns false if the claim was lost. */
+  /** Renews the claim. @returns false if it was lost. */
   abstract extend(task: BackupTask, until: Date): Promise<boolean>;
   /** Call before writing a backup. Schedules the deletion of anything an earlier attempt left in the store. */
   abstract begin(task: BackupTask, backupId: string): Promise<void>;

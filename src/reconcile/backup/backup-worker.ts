@@ -39,7 +39,6 @@ export interface BackupWorkerParts extends BackupTools {
 
 export class BackupWorker {
   private readonly ending = new AbortController();
-  /** Running backups by cluster. */
   private readonly running = new Map<string, { tenantId: string; away: boolean; done: Promise<void> }>();
   private timer: NodeJS.Timeout | undefined;
   private looking: Promise<void> = Promise.resolve();
@@ -98,7 +97,7 @@ export class BackupWorker {
       if (task !== undefined) {
         const done = this.run(task).finally(() => {
           this.running.delete(clusterId);
-          // The next poll retries after a failure, and reports it.
+          // Ignore errors here: the next poll retries and reports them.
           this.fillSlots('free-slot').catch(() => undefined);
         });
         this.running.set(clusterId, { tenantId: task.tenantId, away, done });

@@ -70,7 +70,7 @@ export function withRoot(original: Buffer, root: number, pageCount: number): Buf
   return page;
 }
 
-/** 64-bit FNV-1a. */
+/** The checksum of a meta page: 64-bit FNV-1a. */
 const checksum = (page: Buffer): bigint =>
   page
     .subarray(META.magic, META.checksum)

@@ -100,7 +100,7 @@ class TreeUpdate {
     this.pageCount = meta.pageCount;
   }
 
-  /** @returns the page that replaces `page`. */
+  /** Applies `change` to the named bucket. @returns the ID of the page that replaces `page`. */
   async updateBucket(page: number, name: Buffer, change: LeafChange, depth = 1): Promise<number> {
     const node = await this.readNode(page);
     if (isBranch(node) && depth < MAX_DEPTH) {

@@ -42,7 +42,7 @@ const timeOf = (id: string): Date => new Date(parseInt(id.replace('-', '').slice
 export class PlatformArchive {
   constructor(
     private readonly store: BackupStore,
-    /** The first key encrypts; all can decrypt. */
+    /** The first key encrypts; all keys can decrypt. */
     private readonly keys: readonly [WrapKey, ...WrapKey[]],
   ) {}
 

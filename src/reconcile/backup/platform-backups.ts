@@ -35,7 +35,7 @@ export interface PlatformBackupWorkerParts extends PlatformBackupParts {
   readonly log: ReconcileLog;
   /** Receives the time of the newest backup from any worker. */
   readonly seen: (newest: Date) => void;
-  /** 0 to 1, to spread the polls of workers that start together. */
+  /** Jitter from 0 to 1, to spread the polls of workers that start together. */
   readonly jitter: () => number;
 }
 

@@ -10,7 +10,7 @@ const NONCE_BYTES = 12;
 const HEAD_BYTES = MARK.length + NONCE_BYTES;
 const TAG_BYTES = 16;
 
-/** @param key 32 bytes. */
+/** @param key a 32-byte AES key. */
 export async function* seal(
   source: AsyncIterable<Uint8Array>,
   key: Uint8Array,

@@ -23,7 +23,7 @@ export class SnapshotEditor {
 
   constructor(private readonly open: OpenSnapshot) {}
 
-  /** Returns fewer bytes if the snapshot ends first. */
+  /** Reads a byte range; fewer bytes if the snapshot ends first. */
   async read(offset: number, length: number): Promise<Buffer> {
     const range = { offset, bytes: Buffer.alloc(length) };
     let position = 0;

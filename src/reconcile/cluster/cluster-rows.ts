@@ -50,7 +50,6 @@ export interface ClusterRow {
   readonly unprotectedUpgrade: boolean;
   readonly upgradeRetriedAt?: Date;
   readonly pause?: Hold;
-  /** The installation-wide freeze. */
   readonly freeze?: Hold;
   readonly upgradeHold?: UpgradeHold;
   readonly generation: number;
@@ -172,7 +171,6 @@ export interface ClusterRows {
   readonly marks: readonly MarkRow[];
   readonly patches: readonly PatchRow[];
   readonly projections: readonly ProjectionRow[];
-  /** Pending and running operations. */
   readonly operations: readonly OperationRow[];
 }
 

@@ -85,7 +85,7 @@ export interface RestoreRefusal {
   readonly message: string;
 }
 
-/** Given fields replace the stored ones. `sent: null` clears the upgrade in progress. */
+/** A partial update of a machine's Kubernetes state. `sent: null` clears the upgrade in progress. */
 export type KubernetesChange = Partial<
   Pick<MachineKubernetes, 'versions' | 'images' | 'kubeletRestartedAt'>
 > & {
@@ -115,7 +115,6 @@ export abstract class ClusterStateRepository {
   /** Reads a consistent snapshot; undefined if the cluster does not exist. */
   abstract load(clusterId: string): Promise<ClusterRows | undefined>;
   abstract writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void>;
-  /** Replaces the cluster's condition of the same type. */
   abstract putCondition(lease: Lease, draft: ConditionDraft, at: Date): Promise<void>;
   abstract writeStatus(lease: Lease, status: StatusWrite): Promise<void>;
 
@@ -187,7 +186,7 @@ export abstract class ClusterStateRepository {
   abstract markRemoval(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Stray members that were already recorded keep their first-seen time. */
   abstract markStrays(lease: Lease, clusterId: string, memberIds: readonly string[], at: Date): Promise<void>;
-  /** Call before sending the change. For the `leaving` machine, keeps the time it was first told to leave. */
+  /** Call before sending an etcd membership change. Keeps the time when `leaving` was first told to leave. */
   abstract recordMembershipChange(
     lease: Lease,
     clusterId: string,
@@ -195,7 +194,6 @@ export abstract class ClusterStateRepository {
     leaving?: string,
   ): Promise<void>;
   abstract recordLeft(lease: Lease, machineId: string, at: Date): Promise<void>;
-  /** Asks the provider for the power state of the request's machine. */
   abstract checkPower(lease: Lease, requestId: string, at: Date): Promise<void>;
   /** Records a repair. A power action is queued for the provider in the same transaction. */
   abstract recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void>;
@@ -240,7 +238,7 @@ export abstract class ClusterStateRepository {
   abstract recordBootstrapManifests(lease: Lease, clusterId: string, made: BootstrapManifests): Promise<void>;
   abstract recordHealthChecks(lease: Lease, clusterId: string, round: HealthCheckRound): Promise<void>;
   abstract recordReset(lease: Lease, machineId: string, at: Date): Promise<void>;
-  /** Call before sending the upgrade. */
+  /** Call before sending the Talos upgrade. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
   /** A null failure means success, and clears the upgrade record. */
   abstract recordUpgradeEnd(

@@ -6,6 +6,6 @@ export abstract class BackupStore {
   abstract get(name: string): AsyncIterable<Uint8Array>;
   /** The sorted IDs of the complete backups in a folder. */
   abstract list(folder: string): Promise<string[]>;
-  /** Also deletes leftovers of an interrupted `put`. Idempotent. */
+  /** Deletes an object and any leftovers of an interrupted `put`. Idempotent. */
   abstract delete(name: string): Promise<void>;
 }

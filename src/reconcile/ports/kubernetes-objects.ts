@@ -5,7 +5,6 @@ import type { ConfiguredTarget } from './talos-machines';
 export interface Renewal {
   /** Fields left unchanged because other field managers own them. */
   readonly kept: readonly string[];
-  /** The API server's error messages. */
   readonly failures: readonly string[];
 }
 

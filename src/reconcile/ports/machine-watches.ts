@@ -2,7 +2,7 @@ import type { ObjectWatch } from '../runtime/idle-watch';
 import type { ConfiguredTarget } from './talos-machines';
 
 export interface WatchTerms {
-  /** Also check for etcd alarms. Any member reports those of all. */
+  /** Also check for etcd alarms. Any member reports the alarms of all members. */
   readonly etcdAlarms: boolean;
 }
 

@@ -62,7 +62,7 @@ export interface MachineImage {
 }
 
 export interface LogSource {
-  /** `kubelet`, or a static pod such as `kube-apiserver`. */
+  /** The component: `kubelet`, or a static pod such as `kube-apiserver`. */
   readonly component: string;
   readonly nodeName: string;
   readonly containerId: string | undefined;

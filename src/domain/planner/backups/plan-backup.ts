@@ -10,7 +10,7 @@ const ASK_AGAIN_MS = 10 * 60_000;
 
 /** How long to wait for an optional backup. */
 const ATTEMPT_MS = 3 * 60_000;
-/** When many clusters are deleted at once, their final backups queue behind one another. */
+/** Timeout of the final backup. Long, because backups queue up when many clusters are deleted. */
 const DELETION_LIMIT_MS = 60 * 60_000;
 
 type BackupOccasion = 'upgrade' | 'deletion' | 'request';

@@ -51,7 +51,7 @@ export function describeRejection({ message, rolledBack, failedInstalls }: Confi
   return failedInstalls === undefined ? `rejected its config: ${message}` : message;
 }
 
-/** By set id, the machine at which the set's rollout has halted. A rejected first config halts nothing. */
+/** The machine that halted each set's rollout, by set ID. A rejected first config halts nothing. */
 export const haltedRollouts = oncePer(
   (snapshot: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
     new Map(

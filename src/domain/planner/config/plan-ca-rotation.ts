@@ -23,7 +23,7 @@ const PHASES = [
   'waiting to start',
 ] as const;
 
-/** The number of phases left just before the new CAs start issuing. */
+/** The number of rotation phases left just before the new CAs start issuing. */
 const ISSUING = 2;
 const RESTART_RETRY_MS = 5_000;
 

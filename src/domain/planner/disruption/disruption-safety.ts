@@ -13,7 +13,7 @@ import { isLeader, isMachineReady } from '../observe/machine-health';
 import { observeMembership } from '../observe/observe-membership';
 import { isRemediable } from '../remediation/unhealthy-machines';
 
-/** Undefined if the disruption is safe. `action` and `what` name it, such as `UpgradeTalos` and `its upgrade`. */
+/** Why a machine must not go down; undefined if it may. `action` is like `UpgradeTalos`, `what` like `its upgrade`. */
 export function whyNotInterrupt(
   snapshot: ClusterSnapshot,
   machine: MachineView,

@@ -50,7 +50,6 @@ export function drainFirst(
   return { steps: [step('DrainNode', hostname, because, fields)], holds, waiting: [] };
 }
 
-/** Sorts machines whose drain has started first. */
 export const begunFirst = (a: MachineView, b: MachineView): number =>
   Number(b.drain !== undefined) - Number(a.drain !== undefined);
 

@@ -8,7 +8,6 @@ import type { Hold } from '../../shared/hold';
 import { saidAt } from '../../shared/said-at';
 import type { Refusal } from '../model/plan';
 
-/** Poll interval for a paused or frozen cluster. */
 const HELD_MS = 10_000;
 
 export function withholdPlan(plan: ClusterPlan, { by, at, reason }: Hold): ClusterPlan {

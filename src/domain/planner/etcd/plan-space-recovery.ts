@@ -45,7 +45,7 @@ export function planSpaceRecovery(snapshot: ClusterSnapshot): Decision {
   return isTooSoon ? waitForEtcd(describeNoSpace(snapshot)) : beginRound('no-space', BECAUSE);
 }
 
-/** An unreachable member does not stop the round: it cannot be replaced until the alarm is cleared. */
+/** An unreachable member does not stop the recovery: it cannot be replaced until the alarm is cleared. */
 function continueRound(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision {
   const members = servingMembers(snapshot);
   const via = members.find(({ etcd }) => etcd.alarms.length > 0);

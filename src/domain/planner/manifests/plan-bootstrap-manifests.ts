@@ -13,7 +13,7 @@ import { standingOf } from '../observe/observe-talos-versions';
 import { waitingFor } from '../upgrades/prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
 
-/** Bounds of the retry delay, which otherwise equals the time since the first failure. */
+/** Bounds of the retry delay, which equals the time since the first failure. */
 export const SOONEST_AGAIN_MS = 10_000;
 export const LATEST_AGAIN_MS = 10 * 60_000;
 

@@ -10,7 +10,7 @@ import { step } from '../model/cluster-step';
 import { reportsIdentity } from './find-stale-affiliates';
 import type { ConditionReason } from '../../shared/condition-names';
 
-/** The check interval, and the minimum age of a stale record. Running machines republish within 15 minutes. */
+/** The discovery check interval, and a stale record's minimum age. Machines republish within 15 minutes. */
 export const DISCOVERY_CHECK_MS = 10 * 60_000;
 
 export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {

@@ -56,7 +56,6 @@ function wasWiped({ now }: ClusterSnapshot, machine: MachineView | undefined): b
   );
 }
 
-/** Records when each stray member was first seen. */
 function remark({ cluster }: ClusterSnapshot, strays: readonly EtcdMember[]): readonly ClusterStep[] {
   const known = cluster.strays.map((s) => s.memberId).sort();
   const seen = strays.map((m) => m.id).sort();
@@ -108,7 +107,6 @@ function removal(
 const mayBeJoining = ({ name }: EtcdMember, memberless: readonly MachineView[]): boolean =>
   name === '' && memberless.length > 0;
 
-/** Configured machines with no entry in the etcd member list. */
 const withoutMember = (
   snapshot: ClusterSnapshot,
   { members }: Extract<Membership, { known: true }>,

@@ -40,7 +40,7 @@ export function scaleDownOrder(
     (a.id < b.id ? -1 : 1);
 }
 
-/** How many machines of its set share the failure domain of a request's machine. */
+/** Counts the machines of a request's set in the same failure domain. */
 function crowds(
   { requests }: ClusterSnapshot,
   machines: ReadonlyMap<string, MachineView>,

@@ -8,7 +8,6 @@ export interface CaRotationView extends Hold {
   readonly restart?: WorkloadRestart;
 }
 
-/** The restart of the kube-system workloads during a CA rotation. */
 export interface WorkloadRestart {
   readonly since: Date;
   readonly triedAt: Date;

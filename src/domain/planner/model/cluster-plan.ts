@@ -35,7 +35,6 @@ export interface MachineProjection {
   readonly talosVersion?: string;
   /** The version of the machine's oldest Kubernetes component. */
   readonly kubernetesVersion?: string;
-  /** Describes the machine's problem; empty if there is none. */
   readonly message: string;
   readonly conditions: readonly ConditionDraft[];
 }
@@ -46,11 +45,9 @@ export interface ClusterPlan extends Plan<ClusterStep> {
   readonly complete: boolean;
   readonly progress: readonly ProgressStage[];
   readonly machines: readonly MachineProjection[];
-  /** Objects that have waited longer than their limit. */
   readonly stuck: readonly StuckObject[];
 }
 
-/** The output of one feature planner. */
 export interface Contribution {
   readonly steps: readonly ClusterStep[];
   readonly waiting: Explain['waiting'];

@@ -48,9 +48,7 @@ export interface ClusterView {
   readonly availableSince?: Date;
   /** The latest etcd membership change, written before it is sent. */
   readonly membershipChange?: MembershipChange;
-  /** etcd members that belong to no machine. */
   readonly strays: readonly StrayMember[];
-  /** The latest check of the cluster's discovery records. */
   readonly discovery?: DiscoveryCheck;
   /** Backup status. Absent until the first attempt, as the installation may have no backup store. */
   readonly backup?: BackupView;
@@ -76,7 +74,6 @@ export interface BackupView {
 
 export interface RestoreView extends Hold {
   readonly backupId: string;
-  /** The cluster that the backup was taken from. */
   readonly clusterId: string;
   /** When the backup was taken. Later writes are lost. */
   readonly takenAt: Date;
@@ -106,7 +103,6 @@ export interface DiscoveryCheck {
   readonly lookedAt: Date;
   /** Discovery records that belong to no machine. A failed check keeps the previous list. */
   readonly stale: readonly StaleAffiliate[];
-  /** Why the discovery service could not be queried. */
   readonly failure?: string;
 }
 
@@ -117,7 +113,7 @@ export interface StaleAffiliate {
 
 /** A paused or aborted upgrade: the current machine finishes, and no other is upgraded or rebooted. */
 export interface UpgradeHold extends Hold {
-  /** A pause applies to any target version; an abort only to the versions below. */
+  /** A pause applies to any target version; an abort only to the recorded ones. */
   readonly kind: 'paused' | 'aborted';
   /** The target versions at the time of the pause or abort. */
   readonly talosVersion: string;
@@ -214,7 +210,6 @@ export interface MachineView extends Presence {
   readonly role: 'control-plane' | 'worker';
   readonly hostname: string;
   readonly requestId?: string;
-  /** Set only by providers that have failure domains. */
   readonly failureDomain?: string;
   /** The machine no longer exists; see `isGone`. */
   readonly gone: boolean;
@@ -240,7 +235,6 @@ export interface MachineView extends Presence {
   readonly locked: boolean;
   /** The machine is never replaced automatically. */
   readonly kept?: Hold;
-  /** A user asked to replace the machine. */
   readonly replacementAsked?: Hold;
   readonly upgrade?: SentUpgrade;
   readonly kubernetes: MachineKubernetes;
@@ -260,7 +254,6 @@ export interface Drain {
   readonly triedAt: Date;
   /** `namespace/name` of the pods that remained after the latest attempt. */
   readonly left: readonly string[];
-  /** When the drain finished or timed out. */
   readonly endedAt?: Date;
 }
 
@@ -278,7 +271,6 @@ export interface MachineKubernetes {
 export interface PulledImages {
   readonly version: string;
   readonly at: Date;
-  /** Why the images could not be pulled. */
   readonly failure?: string;
   /** APIs that this version removes but clients still use, and when that was first seen. */
   readonly dropped?: { readonly names: readonly string[]; readonly since: Date };
@@ -310,7 +302,6 @@ export interface SentUpgrade {
   readonly kind: 'upgrade' | 'config';
   readonly target: string;
   readonly sentAt: Date;
-  /** The target image, if the template names one. */
   readonly schematicId?: string;
   /** The boot ID when the call was sent. A different one means the machine has rebooted. */
   readonly bootId: string;
@@ -335,7 +326,6 @@ export interface ConfigRejection {
 export interface RemediationView {
   readonly id: string;
   readonly setId: string;
-  /** Request and hostname of the replaced machine. */
   readonly requestId: string;
   readonly hostname: string;
   readonly replacementRequestId?: string;

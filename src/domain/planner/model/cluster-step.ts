@@ -33,7 +33,7 @@ export type ClusterStep =
         readonly machineId: string;
         /** `reboot` is for a machine that serves nothing; others get `RebootIntoConfig`. */
         readonly mode: 'maintenance' | 'live' | 'reboot';
-        /** Record a `ConfigChange`, which holds the rollout until it is verified. */
+        /** Records a `ConfigChange`, which blocks the rollout until it is verified. */
         readonly verify?: true;
       }
     >
@@ -61,7 +61,7 @@ export type ClusterStep =
   | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>
   | Of<'EndCaRotation'>
   | Of<'RequestDeprovision', { readonly requestId: string }>
-  /** Starts the removal of a named control-plane machine. */
+  /** Starts removing a control-plane machine that the template listed by ID. */
   | Of<'MarkRemoval', { readonly machineId: string }>
   /** Records the etcd members that currently belong to no machine. */
   | Of<'MarkStrays', { readonly memberIds: readonly string[] }>
@@ -109,7 +109,6 @@ export type ClusterStep =
       }
     >
   | Of<'EndRemediation', { readonly remediationId: string; readonly outcome: RemediationOutcome }>
-  /** Cordons the Node and evicts its pods. */
   | Of<'DrainNode', { readonly machineId: string; readonly viaMachineId: string }>
   | Of<'GiveUpDrain', { readonly machineId: string }>
   | Of<'UncordonNode', { readonly machineId: string; readonly viaMachineId: string }>
@@ -160,7 +159,6 @@ export type ClusterStep =
         /** The current version, without the `v` prefix. Managed components are never downgraded. */
         readonly from: string;
         readonly to: string;
-        /** See `SentComponent.replaces`. */
         readonly replaces?: string;
       }
     >
@@ -220,7 +218,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RecordFailedInstall: 10 * SECOND,
   PinBootstrap: 10 * SECOND,
   Bootstrap: 4 * MINUTE,
-  // The snapshot upload can be several gigabytes.
+  // Includes uploading a snapshot of up to several gigabytes.
   Recover: 30 * MINUTE,
   RecordBootstrapped: 10 * SECOND,
   AskForBackup: 10 * SECOND,

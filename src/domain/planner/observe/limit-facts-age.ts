@@ -25,7 +25,7 @@ interface Terms {
 }
 
 export function limitFactsAge(machine: Known, { role, isSettled }: Terms): number {
-  // Verify the provider's report against the machine at once.
+  // The provider no longer lists the machine: probe it at once.
   if (machine.unlisted === true && machine.history.silentSince === undefined) {
     return 0;
   }

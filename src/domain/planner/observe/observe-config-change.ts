@@ -88,7 +88,6 @@ const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean
 const isLostMember = ({ role, gone, destroyed, removal }: MachineView): boolean =>
   role === 'control-plane' && gone && destroyed !== true && removal?.leftAt === undefined;
 
-/** Another control-plane machine whose API server is not ready. */
 export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView): MachineView | undefined =>
   livingMachines(snapshot).find(
     (m) => m.role === 'control-plane' && m !== except && m.facts?.kubernetesReady !== true,

@@ -15,7 +15,7 @@ export interface Departure {
   /** Absent for machines that the template lists by ID. */
   readonly request?: MachineRequestView;
   readonly requestedAt: Date;
-  /** Only the provider's deprovisioning remains. */
+  /** The machine's removal now waits only for its provider. */
   readonly handedOver: boolean;
 }
 

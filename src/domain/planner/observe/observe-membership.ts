@@ -18,7 +18,7 @@ type Reporter = Pick<MachineView, 'gone' | 'facts'>;
 
 const etcdOf = (machine: Reporter): EtcdFacts | undefined => (machine.gone ? undefined : machine.facts?.etcd);
 
-/** Can be true briefly, when machines were probed at different moments of a membership change. */
+/** Whether members report different member lists, as they may briefly during a membership change. */
 export const doMembersDisagree = (machines: readonly Reporter[]): boolean =>
   new Set(reportersOf(machines).map((m) => (m.facts?.etcd ? fingerprint(m.facts.etcd) : ''))).size > 1;
 

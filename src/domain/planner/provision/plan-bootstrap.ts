@@ -17,7 +17,7 @@ import { LOST_AFTER_MS } from '../remediation/quorum-loss';
 
 /** Minimum time between two Bootstrap calls. */
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
-/** Bootstrapping from a snapshot takes longer. */
+/** Minimum time between two Bootstrap calls in a restore, which takes longer. */
 const RECOVERY_SETTLE_MS = 5 * 60_000;
 
 /** The machine is configured, and its etcd waits to be bootstrapped or to join. */

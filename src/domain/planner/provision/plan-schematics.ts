@@ -4,7 +4,6 @@ import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 
-/** Retry delay after an Image Factory failure. Other work continues meanwhile. */
 export const FACTORY_RETRY_MS = 60_000;
 
 export function planSchematics({ unregistered, now }: ClusterSnapshot): Contribution {

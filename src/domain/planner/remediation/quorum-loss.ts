@@ -12,7 +12,6 @@ export const LOST_AFTER_MS = 15 * 60_000;
 
 export interface Loss {
   readonly voters: number;
-  /** Voters that are not expected to return. */
   readonly lost: number;
   readonly quorum: number;
   /** When the last of the lost voters became unavailable. */

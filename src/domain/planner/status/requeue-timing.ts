@@ -58,7 +58,6 @@ export function requeueDeletion({ machines, requests }: ClusterSnapshot, awaitsB
   return machines.every(({ requestId = '' }) => handedOver.has(requestId)) ? PROVIDER_POLL_MS : BOOT_POLL_MS;
 }
 
-/** Milliseconds since the latest unfinished upgrade or reboot began. */
 function msSinceReboot({ machines, now }: ClusterSnapshot): number | undefined {
   const sent = machines.flatMap((m) => (isUpgrading(m) && m.upgrade ? [m.upgrade.sentAt.getTime()] : []));
   return sent.length === 0 ? undefined : now.getTime() - Math.max(...sent);
@@ -74,7 +73,6 @@ function isBooting({ now }: ClusterSnapshot, machine: MachineView): boolean {
 /** Lets the poll interval grow while reconciles find nothing new. */
 export function allowBackoff(snapshot: ClusterSnapshot, plan: ClusterPlan): ClusterPlan {
   const { steps, requeueAfterMs = MAX_POLL_MS } = plan;
-  // No backoff while a machine reboots.
   return steps.length > 0 || requeueAfterMs >= MAX_POLL_MS || msSinceReboot(snapshot) !== undefined
     ? plan
     : { ...plan, longestWaitMs: MAX_POLL_MS };

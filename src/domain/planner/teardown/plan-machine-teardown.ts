@@ -42,7 +42,7 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
   return isToBeAsked ? 'reset' : WAITING;
 }
 
-/** A lost reset is sent again only until the deadline. */
+/** Whether to repeat a lost reset call. Only until the reset deadline. */
 function hasForgotten(now: Date, { facts, resetSentAt = now }: MachineView, requestedAt: Date): boolean {
   return (
     facts?.stage === 'running' &&
@@ -51,7 +51,6 @@ function hasForgotten(now: Date, { facts, resetSentAt = now }: MachineView, requ
   );
 }
 
-/** The machine is wiped, or has passed its reset deadline. */
 export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boolean {
   const end = checkEnd(now, machine, requestedAt);
   return end !== 'reset' && end !== WAITING;

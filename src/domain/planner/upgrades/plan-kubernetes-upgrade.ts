@@ -19,7 +19,7 @@ import { observeRollout } from '../observe/observe-talos-versions';
 import { olderServer, planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, waitingFor, whyNoConfig } from './prepare-component';
 
-/** Time allowed from the config change until the component is ready. */
+/** Timeout from a component's config change until it is ready. */
 export const COMPONENT_LIMIT_MS = 10 * 60_000;
 
 export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {

@@ -30,7 +30,7 @@ import { isRemediable } from '../remediation/unhealthy-machines';
 
 /** Time allowed from the upgrade call until the machine is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
-/** If the machine has not gone down by then, the call is considered lost. */
+/** An upgrade call is considered lost if the machine has not gone down within this time. */
 export const UPGRADE_LOST_MS = 2 * 60_000;
 
 const waitingFor = (on: string, message: string): Contribution => ({ steps: [], waiting: [{ on, message }] });
@@ -55,7 +55,6 @@ export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
 const doing = ({ kind, target }: SentUpgrade): string =>
   kind === 'upgrade' ? `upgrading to Talos ${target}` : 'rebooting to apply the config';
 
-/** Records the outcome of a machine's upgrade or reboot. */
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
   const { id: machineId, hostname, upgrade, facts } = machine;
   if (upgrade === undefined) {

@@ -7,7 +7,6 @@ import { step } from '../model/cluster-step';
 import type { OpenComponent } from '../observe/observe-kubernetes';
 import { currentRejection, waitsForReboot } from '../config/config-status';
 
-/** Retry delay after a failed image pull. */
 export const PULL_RETRY_MS = 60_000;
 /** Interval between checks for removed APIs in use. The response is large. */
 export const RECHECK_MS = 10 * 60_000;

@@ -33,7 +33,7 @@ export interface ConfigSurroundings {
 export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
   /** The selector is evaluated when the config is sent. Until then the default disk is a placeholder. */
   readonly installDiskSelector?: string;
-  /** Absent until the cluster's secrets are first replaced. */
+  /** How often the cluster's secrets were replaced; absent if never. */
   readonly secretsRevision?: number;
 }
 

@@ -20,7 +20,6 @@ export interface RenderedConfig {
   readonly text: string;
   /** Where Talos is installed, for messages. */
   readonly installDisk: string;
-  /** Errors found by local validation. */
   readonly faults: readonly string[];
 }
 

@@ -61,7 +61,7 @@ export async function applyManifest(
     if (fault !== undefined) {
       throw new DomainError('refused', 'KUBERNETES_REFUSED', fault.reason);
     }
-    // A failed `helm template > file` leaves an empty file.
+    // Never prune for an empty manifest: a failed `helm template > file` leaves one.
     if (content.trim() === '' && dropped.length > 0) {
       const message = `manifest ${name} is empty; to delete its objects, remove it from the template`;
       throw new DomainError('refused', 'KUBERNETES_REFUSED', message);

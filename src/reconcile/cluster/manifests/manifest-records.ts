@@ -14,7 +14,6 @@ export const hashOf = (content: string): string => createHash('sha256').update(c
 export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string): YamlVersion =>
   (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
 
-/** The platform's manifests, then the template's. */
 export function manifestsOf(cluster: ClusterRow, around: ConfigSurroundings): readonly ManifestSpec[] {
   const { spec, endpointHost, gatewayPort = around.gatewayPort, hiddenNodes } = cluster;
   const platform = usesKonnectivity(cluster)

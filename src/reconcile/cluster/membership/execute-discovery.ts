@@ -58,7 +58,6 @@ export async function deleteAffiliates(
     .recordDiscoveryCheck(lease, rows.cluster.id, { lookedAt, stale: left });
 }
 
-/** Deletes all discovery records of a cluster that is being deleted. */
 export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
   const { secrets, store } = tools;
   const discovery = discoveryOf(tools, rows);

@@ -115,7 +115,6 @@ function isDue({ destroyed, factsAt, eventAt }: MachineRow, now: Date, maxAgeMs:
   );
 }
 
-/** Returns the rows with the new facts merged in. */
 export function withFacts(rows: ClusterRows, seen: readonly SeenFacts[]): ClusterRows {
   const machines = rows.machines.map((machine) => {
     const fresh = seen.find((s) => s.machineId === machine.id);

@@ -116,7 +116,6 @@ function allWanted(rows: ClusterRows, factory: string | undefined): WantedImage[
   ];
 }
 
-/** Stored schematics that the template no longer uses. */
 export function outdatedSchematics(rows: ClusterRows, factory: string | undefined): string[] {
   const wanted = new Set(allWanted(rows, factory).map(({ key }) => key));
   return Object.keys(rows.cluster.schematics).filter((key) => !wanted.has(key));

@@ -180,7 +180,6 @@ function difference(
 /** Cluster states in which condition changes become events. During creation the operation shows them instead. */
 const LIVING: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
 
-/** One event for each condition whose status changed. */
 function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
   const known = new Map(cluster.conditions.map((c) => [c.type, c.status]));
   const turned = conditions.filter(
@@ -196,7 +195,6 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
       }));
 }
 
-/** The condition events, plus events for changes of Ready and of the state. */
 function events(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
   return [...turns(cluster, plan, conditions), ...summary(cluster, plan, conditions)];
 }
