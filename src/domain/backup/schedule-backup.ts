@@ -3,6 +3,7 @@
  * backoff.
  */
 
+/** Jitter, as a share of the backup interval. */
 const SPREAD = 0.1;
 export const PLATFORM_BACKUP_INTERVAL_MS = 3_600_000;
 const FIRST_RETRY_MS = 60_000;

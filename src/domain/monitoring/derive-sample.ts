@@ -30,6 +30,7 @@ export interface MachineReading {
   readonly certificateExpiresAt?: number;
 }
 
+/** One scrape of a control plane. Times are epoch milliseconds. */
 export interface Scrape {
   readonly at: number;
   readonly caExpiresAt: number;

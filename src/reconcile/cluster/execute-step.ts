@@ -49,7 +49,7 @@ import {
 
 /** Partitions that hold a machine's identity and data; without them it comes back in maintenance mode. */
 const WIPED_PARTITIONS = ['STATE', 'EPHEMERAL'];
-/** These are directories on EPHEMERAL, unless a VolumeConfig (Talos 1.14+) gives them partitions. */
+/** Volumes that are directories on EPHEMERAL, unless a VolumeConfig (Talos 1.14+) gives them partitions. */
 const MOVABLE_VOLUMES = ['ETCD', 'CRI', 'KUBELET', 'LOG'];
 
 export async function executeStep(

@@ -6,10 +6,7 @@ import { findApiServer } from '../observe/find-api-server';
 import { isMachineReady } from '../observe/machine-health';
 
 const POLL_MS = 3_000;
-/**
- * A passed health check is repeated once its result is this old, measured from the latest run's start while one is
- * open.
- */
+/** A passed health check is repeated if it is this much older than the latest run, or than now once all passed. */
 const FRESH_MS = 5 * 60_000;
 const GATED: readonly string[] = ['DrainNode', 'UpgradeTalos', 'RebootIntoConfig', 'UpgradeComponent'];
 
