@@ -34,7 +34,7 @@ export class AccessGuard implements CanActivate {
       return !request.url.startsWith('/api');
     }
     if (route.access === 'public') {
-      // A sign-in request may carry an expired session cookie.
+      // A sign-in request may carry an expired session cookie, so ignore it.
       const credential = route.method === 'POST' ? undefined : this.credentials.read(request);
       this.anonymousRates.countVisit(request.ip, credential);
       return true;

@@ -47,7 +47,7 @@ export class AnonymousRates {
     const key = keyOf(credential);
     const isTrusted = this.trusted.get(key) !== undefined;
     if (!isTrusted) {
-      // Count before the lookup, or a burst would all reach the database.
+      // Count the request before the lookup, or a whole burst would reach the database.
       refuseFlood(this.countFailure(source));
     }
     try {

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { CountedAudit } from '../audit/counted-audit';
 
 export interface Denial {
-  /** The caller's tenant, the only one whose audit log gets the entry. */
+  /** Only the caller's own tenant gets the audit entry. */
   readonly tenantId: string;
   readonly actor: string;
   /** The denied action, such as `cluster.delete`. */

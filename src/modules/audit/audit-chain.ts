@@ -19,7 +19,7 @@ export interface AuditRow extends AuditFacts {
   readonly hash: Uint8Array;
 }
 
-/** Where a chain ends: the sequence number of its last row and that row's hash; 0 and zeros when there is none. */
+/** The last audit row's sequence number and hash; 0 and zeros for an empty log. */
 export interface AuditHead {
   readonly seq: bigint;
   readonly hash: Uint8Array;

@@ -17,6 +17,5 @@ export abstract class AuditTrail {
   abstract list(tx: TenantTx, filter: AuditFilter, page: PageRequest): Promise<Page<AuditRow>>;
   /** Returns at most `limit` rows after `seq`, oldest first. */
   abstract after(tx: TenantTx, seq: bigint, limit: number): Promise<readonly AuditRow[]>;
-  /** The separately stored chain head. */
   abstract head(tx: TenantTx): Promise<AuditHead>;
 }

@@ -35,7 +35,7 @@ export class AuditController {
     return this.pages.write(scope, { ...page, items: page.items.map(presentAudit) });
   }
 
-  /** Streams the log, which may not fit in memory. */
+  /** Streams the audit log, which may not fit in memory. */
   @Route(exportAudit)
   async export(
     @Checked() call: Call<typeof exportAudit>,

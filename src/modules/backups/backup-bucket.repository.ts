@@ -10,7 +10,7 @@ export interface BackupBucketRow extends BucketPlace {
 export abstract class BackupBucketRepository {
   /** Returns the bucket for new backups. */
   abstract find(tx: TenantTx): Promise<BackupBucketRow | undefined>;
-  /** Makes this the bucket for new backups. */
+  /** Sets the bucket that receives new backups. */
   abstract set(tx: TenantTx, bucket: BackupBucketRow): Promise<void>;
   /** Stops using the current bucket. Returns false if there was none. */
   abstract leave(tx: TenantTx, at: Date): Promise<boolean>;

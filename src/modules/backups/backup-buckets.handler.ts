@@ -30,7 +30,7 @@ export class SetBackupBucketHandler implements ICommandHandler<SetBackupBucket> 
   async execute({ invocation, place, secretAccessKey }: SetBackupBucket): Promise<BackupBucketRow> {
     await this.buckets.probe(place, secretAccessKey);
     const row = { ...place, id: newId(), since: new Date() };
-    // Store the secret before the row that refers to it.
+    // Store the secret before the bucket row that refers to it.
     await this.buckets.keepSecret(row.id, secretAccessKey);
     await this.work.run(invocation.tenantId, async (tx) => {
       await this.rows.set(tx, row);

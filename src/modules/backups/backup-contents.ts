@@ -1,6 +1,5 @@
 import type { BackupRow } from './backup.repository';
 
-/** Reads decrypted backups from the store. */
 export abstract class BackupContents {
   /** Whether this process has access to the backup store. */
   abstract readonly isReachable: boolean;

@@ -58,7 +58,7 @@ export abstract class BackupRepository {
   abstract find(tx: TenantTx, id: string): Promise<BackupRow | undefined>;
   /** Summarizes the backups of clusters that still exist. */
   abstract summarize(tx: TenantTx, cluster: string | undefined, now: Date): Promise<BackupSummary>;
-  /** Makes a backup due now. */
+  /** Schedules a backup of the cluster for now. */
   abstract ask(
     tx: TenantTx,
     cluster: { readonly id: string; readonly name: string },

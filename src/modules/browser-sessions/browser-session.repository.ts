@@ -4,7 +4,7 @@ export interface NewBrowserSession {
   readonly id: string;
   readonly tokenId: string;
   readonly hash: Uint8Array<ArrayBuffer>;
-  /** null for an unused sign-in link. */
+  /** Null while the sign-in link is unused. */
   readonly openedAt: Date | null;
   readonly seenAt: Date;
   readonly expiresAt: Date;

@@ -12,7 +12,7 @@ export class OpenBrowserSession extends Command<OpenedBrowserSession> {
     readonly requestId: string,
     readonly by: {
       readonly link?: Uint8Array<ArrayBuffer>;
-      /** The login's token, which ends with the session. */
+      /** The ID of the login's token, which ends with the session. */
       readonly id?: string;
     },
   ) {

@@ -1,4 +1,3 @@
-/** Preconditions for force-removing or replacing a machine, shared with the dry run. */
 import { DomainError } from '../../domain/shared/errors';
 import type { OperationRow } from '../operations/operation.repository';
 import type { ClusterMachineRow, ClusterRow } from './cluster.repository';

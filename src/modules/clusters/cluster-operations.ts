@@ -25,7 +25,6 @@ const SUPERSEDING: Partial<Record<OperationKind, string>> = {
   restore: 'the restore of a backup',
 };
 
-/** Starts cluster operations, triggers a reconcile and notifies watches. */
 @Injectable()
 export class ClusterOperations {
   constructor(
@@ -42,7 +41,7 @@ export class ClusterOperations {
     return this.startInTurn(tx, cluster, [kind], requestedBy);
   }
 
-  /** Starts sequential operations and returns the last. `what` is the message for superseded ones. */
+  /** Starts operations that run in order, and returns the last. Superseded ones get the message `what`. */
   async startInTurn(
     tx: TenantTx,
     cluster: ClusterRow,

@@ -89,7 +89,6 @@ export interface ClusterMachineRow {
   readonly updatedAt: Date;
 }
 
-/** The replacement of an unhealthy machine, and its outcome. */
 export interface ReplacementRow {
   readonly hostname: string;
   readonly reason: string;
@@ -153,10 +152,9 @@ export abstract class ClusterRepository {
   ): Promise<ClusterOverview | undefined>;
   abstract list(tx: TenantTx, page: PageRequest, wish?: ClusterFilter): Promise<Page<ClusterOverview>>;
   abstract count(tx: TenantTx): Promise<readonly ClusterGroup[]>;
-  /** Clusters with stuck objects, by name. */
   abstract listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>>;
   abstract create(tx: TenantTx, cluster: NewCluster): Promise<ClusterRow>;
-  /** Replaces spec, sets and the tenant's patches, and raises the generation. */
+  /** Replaces the spec, machine sets and tenant patches, and increments the generation. */
   abstract update(tx: TenantTx, id: string, write: SpecUpdate): Promise<ClusterRow>;
   /** Updates only the template text, which needs no reconcile. */
   abstract updateText(tx: TenantTx, id: string, templateText: string): Promise<void>;
@@ -170,7 +168,7 @@ export abstract class ClusterRepository {
     clusterId: string,
     name: string,
   ): Promise<ClusterMachineRow | undefined>;
-  /** Replaces the mark of that kind; null removes it. */
+  /** Replaces the machine's mark of that kind; null removes it. */
   abstract mark(
     tx: TenantTx,
     machine: ClusterMachineRow,

@@ -1,4 +1,3 @@
-/** Validates the backup that a cluster is to be restored from. */
 import {
   CHOOSE_BACKUP,
   refuseRestore,

@@ -1,4 +1,3 @@
-/** Derives the status of a cluster's upgrades and reboots from its row. */
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
@@ -6,9 +5,8 @@ import { upgradeHoldOf as holdOf } from '../../domain/planner/upgrades/hold-upgr
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster.repository';
 
-/** Conditions that show rollout progress. */
 const RUN = ['TalosUpToDate', 'ConfigUpToDate', 'KubernetesUpToDate'];
-/** Reasons that halt a rollout until a retry. */
+/** Condition reasons that halt a rollout until a retry. */
 const HALTED = [
   'RolledBack',
   'UpgradeTimedOut',
@@ -47,7 +45,6 @@ export const upgradeKinds = (before: ClusterSpec, after: ClusterSpec): readonly 
   ...(before.kubernetesVersion === after.kubernetesVersion ? [] : (['upgrade-kubernetes'] as const)),
 ];
 
-/** The remaining upgrades, in order. */
 export function openUpgrades(cluster: ClusterOverview): readonly [UpgradeKind, ...UpgradeKind[]] {
   const isOpen = (type: string): boolean =>
     runConditions(cluster).some((c) => c.type === type && c.status !== 'True');

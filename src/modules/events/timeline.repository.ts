@@ -3,7 +3,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export const TIMELINE_KINDS = ['event', 'operation'] as const;
 
-/** Something that happened to a cluster: an event, or the beginning or the end of an operation. */
+/** A cluster event, or the start or end of an operation. */
 export interface TimelineRow {
   readonly kind: (typeof TIMELINE_KINDS)[number];
   readonly id: string;

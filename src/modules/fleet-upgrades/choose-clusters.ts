@@ -11,7 +11,7 @@ export const NO_TERMS = { allowDowngrade: false, allowUnprotected: false } as co
 
 /** Policies differ by tenant, so a version is rejected only after this many clusters refuse it. */
 const TRIED = 3;
-/** This refusal is about the cluster, not the version. */
+/** This refusal concerns one cluster, not the target version. */
 const OF_CLUSTER = 'BACKUP_REQUIRED';
 const MOST_TRIED = 50;
 

@@ -18,7 +18,7 @@ export interface ClaimedFleetUpgrade extends FleetUpgradeView {
 }
 
 export abstract class FleetUpgradeRunRepository {
-  /** Running managed clusters, in an order independent of their tenant. */
+  /** Lists running managed clusters, in an order independent of their tenant. */
   abstract candidates(tenants: readonly string[]): Promise<Candidate[]>;
   /** Claims a fleet upgrade until `until`. Only one of several concurrent replicas succeeds. */
   abstract claim(now: Date, until: Date): Promise<ClaimedFleetUpgrade | undefined>;

@@ -42,14 +42,14 @@ export abstract class FleetUpgradeRepository {
   /** Lists fleet upgrades, newest first. */
   abstract list(tx: TenantTx, page: PageRequest): Promise<Page<FleetUpgradeRow>>;
   abstract get(tx: TenantTx, id: string): Promise<FleetUpgradeRow>;
-  /** Lists the clusters in rollout order. */
+  /** Lists a fleet upgrade's clusters in rollout order. */
   abstract clusters(
     tx: TenantTx,
     id: string,
     page: PageRequest,
     state: MemberState | undefined,
   ): Promise<Page<FleetUpgradeClusterRow>>;
-  /** @throws FLEET_UPGRADE_OPEN while another one is under way. */
+  /** Throws FLEET_UPGRADE_OPEN if another fleet upgrade is in progress. */
   abstract create(
     tx: TenantTx,
     wish: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },

@@ -12,7 +12,6 @@ const EVERY_MS = 5_000;
 /** When a claim expires, another replica takes over from the one that crashed. */
 const CLAIM_MS = 60_000;
 
-/** Transient errors, which are retried. */
 const TRANSIENT: readonly string[] = ['stale', 'limited', 'unavailable'];
 const FAULT = 'could not start the upgrade; see the worker log';
 
@@ -87,7 +86,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
           const state = TRANSIENT.includes(error.kind) ? 'Waiting' : 'Skipped';
           changes.push({ clusterId, state, message: whyRefused(error) });
         } else {
-          // Throwing would block all other clusters on every run.
+          // Skip this cluster: throwing would block all others on every run.
           this.logger.error(`cannot upgrade cluster ${cluster} (${clusterId}): ${String(error)}`);
           changes.push({ clusterId, state: 'Skipped', message: FAULT });
         }

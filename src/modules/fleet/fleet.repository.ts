@@ -24,7 +24,7 @@ export interface SyncTimes {
   readonly kind: string;
   readonly succeeded: number;
   readonly failed: number;
-  /** Median of successful operations; null if there were none. */
+  /** The median duration of successful operations; null if there were none. */
   readonly p50Seconds: number | null;
   readonly p95Seconds: number | null;
 }
@@ -58,7 +58,7 @@ export interface FleetCluster {
 }
 
 const ORDERS = ['name', 'waitsSince', 'passedAt', 'createdAt'] as const;
-/** A leading minus reverses the order. */
+/** A leading minus reverses the sort order. */
 export const FLEET_ORDERS = [...ORDERS, ...ORDERS.map((order) => `-${order}` as const)] as const;
 
 export interface FleetFilter {
@@ -93,14 +93,13 @@ export interface FleetAgent {
   readonly leases: number;
 }
 
-/** A platform provider that has had a heartbeat. */
+/** A platform provider that has sent at least one heartbeat. */
 export interface ProviderSilence {
   readonly provider: string;
-  /** Time since the last heartbeat. */
+  /** Seconds since the last heartbeat. */
   readonly seconds: number;
 }
 
-/** Fleet health across tenants, for platform operators. */
 export abstract class FleetRepository {
   abstract count(): Promise<FleetFigures>;
   abstract clusters(page: PageRequest, wish: FleetFilter): Promise<Page<FleetCluster>>;

@@ -8,11 +8,10 @@ export interface Issuer {
   readonly realm: Realm;
 }
 
-/** The secrets that verify a login's callback. */
 export interface LoginChecks {
   readonly state: string;
   readonly nonce: string;
-  /** The PKCE verifier for the issuer. */
+  /** The PKCE verifier sent to the issuer. */
   readonly verifier: string;
 }
 
@@ -33,7 +32,6 @@ export interface DeviceLogin {
 /** The issuer's responses before the user confirms the code. */
 export type Unconfirmed = 'pending' | 'slow-down';
 
-/** The OpenID Connect issuers of the installation. */
 export abstract class IdentityProviders {
   abstract readonly issuers: readonly Issuer[];
   /** Returns the authorization URL. Throws ISSUER_UNAVAILABLE. */

@@ -22,9 +22,9 @@ export interface LoginWish {
 }
 
 export interface LoginRequest extends LoginWish {
-  /** The final redirect: a local program, or a page of this installation. */
+  /** The final redirect target: a local program or a page of this installation. */
   readonly redirect: string;
-  /** The client's state, which is returned to it. */
+  /** The client's OAuth state, which is returned to it. */
   readonly state: string;
   /** SHA-256 of the client's secret, which is needed to redeem the code. */
   readonly challenge: string;
@@ -43,7 +43,7 @@ interface Pending extends LoginRequest, Expiring {
 
 interface PendingDevice extends LoginWish, Expiring {
   readonly issuer: string;
-  /** The ID of the resulting token. */
+  /** The ID of the token that the login will create. */
   readonly id: string;
   readonly deviceCode: string;
 }

@@ -8,7 +8,7 @@ import { DescribeInstallation, type Installation } from './installation.query';
 
 @QueryHandler(DescribeInstallation)
 export class DescribeInstallationHandler implements IQueryHandler<DescribeInstallation> {
-  /** A new installation's first backup is expected one interval after this. */
+  /** The first backup is expected one interval after this start time. */
   private readonly startedAt = new Date();
 
   constructor(

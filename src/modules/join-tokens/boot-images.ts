@@ -7,6 +7,6 @@ export interface BootImage {
 }
 
 export abstract class BootImages {
-  /** Download links at the Image Factory. Throws IMAGE_FACTORY_UNAVAILABLE. */
+  /** Lists Image Factory download links. Throws IMAGE_FACTORY_UNAVAILABLE. */
   abstract list(schematic: Schematic, talosVersion: string): Promise<BootImage[]>;
 }

@@ -37,6 +37,6 @@ export class LinkKeys {
 }
 
 export abstract class LinkKeyRepository {
-  /** Creates the secret on first use. */
+  /** Loads the link keys, creating their secret on first use. */
   abstract load(): Promise<LinkKeys>;
 }

@@ -8,7 +8,7 @@ const UDP_BLOCKED_AFTER_MS = 20_000;
 
 interface Entry {
   peer: Peer;
-  /** When the device got the peer's current key. */
+  /** When the WireGuard device got the peer's current key. */
   readonly addedAt: number;
   /** The last handshake with the current key since this process started. */
   handshakeAt: Date | null;
@@ -51,7 +51,7 @@ export class LinkPeers {
     return mayReconnect ? 'Unknown' : linkStateOf({ identified: peer.identified, seenAt }, this.now());
   }
 
-  /** False only after this process has seen the tunnel stay down. */
+  /** Returns false only after this process has seen the tunnel stay down. */
   mayBeUp(address: string): boolean {
     const entry = this.entries.get(address);
     return (
@@ -61,7 +61,7 @@ export class LinkPeers {
     );
   }
 
-  /** For a machine that provisions again with the same key: it has had time for a handshake, and none arrived. */
+  /** Whether a machine that provisions again with the same key had time for a handshake, but none arrived. */
   isUdpBlocked(address: string): boolean {
     const entry = this.entries.get(address);
     return (

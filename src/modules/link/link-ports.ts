@@ -1,10 +1,9 @@
-/** What the link role needs from the host, from machines and from clusters. */
 import type { Inspection } from './link.repository';
 
 export interface WireGuardPeer {
   readonly publicKey: string;
   readonly address: string;
-  /** Null leaves the endpoint as it is. */
+  /** Null leaves the peer's endpoint unchanged. */
   readonly endpoint: string | null;
 }
 
@@ -24,7 +23,7 @@ export abstract class MaintenanceMachines {
   abstract inspect(address: string): Promise<Inspection>;
 }
 
-/** Does the work of a cluster's trustd. All values are PEM. */
+/** Issues worker certificates in place of a cluster's trustd. All values are PEM. */
 export abstract class WorkerCertificates {
   abstract serverCertificate(clusterId: string): Promise<{ readonly cert: string; readonly key: string }>;
   /** Throws LINK_REFUSED unless `token` is the cluster's machine token. */

@@ -91,7 +91,7 @@ export class LinkProvisioning {
     throw linkRefused(BAD_TOKEN);
   }
 
-  /** The link's ID, or undefined after recording a conflict. */
+  /** Returns the link's ID, or undefined after recording a conflict. */
   private async join(tx: TenantTx, grant: JoinGrant, call: ProvisionCall): Promise<string | undefined> {
     const { links, peers, outbox } = this.parts;
     const { machine, link } = await links.lockClaim(tx, grant, call.machineId);

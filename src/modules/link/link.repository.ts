@@ -41,10 +41,10 @@ export interface Inspection {
   readonly talosVersion: string | undefined;
 }
 
-/** Methods without a transaction work across tenants: a token or a tunnel address is all that names the tenant. */
+/** Methods without a transaction work across tenants, because only a token or tunnel address identifies the tenant. */
 export abstract class LinkRepository {
   abstract findGrant(kind: 'join' | 'request', id: string): Promise<JoinGrant | undefined>;
-  /** All peers, or the one with that link ID. */
+  /** Lists all peers, or only the one with this link ID. */
   abstract listPeers(id?: string): Promise<readonly Peer[]>;
   /** Deletes the links of machine requests that have ended. */
   abstract prune(): Promise<void>;
@@ -52,7 +52,7 @@ export abstract class LinkRepository {
   abstract recordInspection(address: string, inspection: Inspection): Promise<void>;
   /** Appends to each link's kernel log, keeping the last `limit` characters. */
   abstract appendKernelLogs(logs: ReadonlyMap<string, string>, limit: number): Promise<void>;
-  /** Marks the machines' facts as stale, notifies watchers, and wakes the clusters that have or want them. */
+  /** Marks the machines' facts as stale, notifies watches, and reconciles the clusters that use or select them. */
   abstract announce(addresses: readonly string[]): Promise<void>;
 
   /** Serializes the tenant's joins, and looks up the machine that the caller claims to be. */
@@ -60,7 +60,7 @@ export abstract class LinkRepository {
   abstract countJoinedMachines(tx: TenantTx): Promise<number>;
   /** Replaces any link at that address, and for a join token its machine. Throws LINK_REFUSED if the key is taken. */
   abstract create(tx: TenantTx, link: Link, labels: Labels): Promise<void>;
-  /** Throws LINK_REFUSED if the key is taken. */
+  /** Throws LINK_REFUSED if the WireGuard key is in use. */
   abstract update(tx: TenantTx, before: Link, after: Link): Promise<void>;
   /** Returns false if the conflict was already recorded within the last minute. */
   abstract recordConflict(tx: TenantTx, machineId: string): Promise<boolean>;

@@ -1,7 +1,7 @@
 /** Batches the events and kernel logs of machines, so that a noisy machine costs one write per flush. */
 import type { LinkRepository, Peer } from './link.repository';
 
-/** Characters kept per machine. */
+/** Kernel log characters kept per machine. */
 const KERNEL_LOG_LIMIT = 32 * 1024;
 const LINE_LIMIT = 1024;
 

@@ -23,7 +23,7 @@ export interface MachineRow {
   readonly conflictAt: Date | null;
 }
 
-/** The result of the latest probe. */
+/** The possible results of a machine's latest probe. */
 export const CONTACTS = ['configured', 'maintenance', 'unreachable', 'foreign'] as const;
 
 export interface MachineFilter {
@@ -31,7 +31,6 @@ export interface MachineFilter {
   readonly search?: string | undefined;
   readonly provider?: string | undefined;
   readonly contact?: (typeof CONTACTS)[number] | undefined;
-  /** Filters by whether the machine is unassigned. */
   readonly free?: boolean | undefined;
 }
 
@@ -56,7 +55,7 @@ export abstract class MachineRepository {
   abstract lock(tx: TenantTx, id: string): Promise<MachineRow>;
   /** Sets the labels and reconciles the clusters whose selectors match them. */
   abstract setLabels(tx: TenantTx, id: string, labels: Labels): Promise<void>;
-  /** Deletes the machine with its link. */
+  /** Deletes the machine and its SideroLink record. */
   abstract remove(tx: TenantTx, id: string): Promise<void>;
   abstract kernelLog(tx: TenantTx, id: string): Promise<string>;
 }

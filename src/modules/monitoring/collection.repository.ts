@@ -13,8 +13,8 @@ export abstract class CollectionRepository {
    */
   abstract claimDue(slot: number, share: number): Promise<string[]>;
   abstract readStates(clusterIds: readonly string[]): Promise<CollectedState[]>;
-  /** Ignores a state unless its sample is newer than the stored one, so a repeated job counts nothing twice. */
+  /** Skips a state whose sample is not newer than the stored one, so a repeated job counts nothing twice. */
   abstract write(states: readonly CollectedState[]): Promise<void>;
-  /** Deletes expired samples, and everything of deleted clusters. */
+  /** Deletes expired samples and all metrics of deleted clusters. */
   abstract prune(now: number): Promise<void>;
 }

@@ -31,7 +31,7 @@ export type ScrapedComponent = (typeof SCRAPED_COMPONENTS)[number];
 export abstract class ControlPlaneScraper {
   /** Scrapes a control plane within seconds. An unreachable machine is reported in the result, not thrown. */
   abstract scrape(plane: ControlPlane): Promise<Scrape>;
-  /** A component's own metrics, in blocks of whole lines with one character per byte. */
+  /** Streams a component's own metrics in blocks of whole lines, one character per byte. */
   abstract openMetrics(
     plane: ControlPlane,
     machine: ControlPlaneMachine,

@@ -34,13 +34,12 @@ export abstract class MetricsRepository {
 
 export type FleetMonitor = MonitoredCluster & Uptime & { readonly tenant: string };
 
-/** Reads across tenants, for platform operators. */
 export abstract class FleetMetricsRepository {
-  /** Managed control planes, with their uptime since `from`. */
+  /** Lists managed control planes with their uptime since `from`. */
   abstract list(from: number): Promise<FleetMonitor[]>;
 }
 
-/** Undefined if the latest sample is too old to describe the present. */
+/** Returns the latest sample, or undefined if it is stale. */
 export const currentSample = (
   { latest, scrapedAt }: MonitoredCluster,
   now: number,

@@ -2,7 +2,6 @@ import type { TenantRef } from '../../domain/access/principal';
 import { API_PREFIX } from '../../platform/http/route';
 import type { OperationRow } from './operation.repository';
 
-/** Headers that point to the operation of an accepted change. */
 export function operationHeaders(tenant: TenantRef, operation: OperationRow): Record<string, string> {
   return {
     location: `/${API_PREFIX}/tenants/${tenant.name}/operations/${operation.id}`,

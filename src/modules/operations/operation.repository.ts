@@ -3,7 +3,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export const OPERATION_STATES = ['Pending', 'Running', 'Succeeded', 'Failed', 'Superseded'] as const;
 export type OperationState = (typeof OPERATION_STATES)[number];
-/** `upgrade` is a Talos upgrade. */
+/** The kind `upgrade` means a Talos upgrade. */
 export const OPERATION_KINDS = [
   'create',
   'update',
@@ -59,7 +59,6 @@ export abstract class OperationRepository {
   abstract create(tx: TenantTx, operation: NewOperation, now: Date): Promise<OperationRow>;
   /** The newest operation that applied the template, excluding remediations. */
   abstract findNewest(tx: TenantTx, clusterId: string): Promise<OperationRow | undefined>;
-  /** The newest Pending or Running operation of that kind. */
   abstract findUnfinished(
     tx: TenantTx,
     clusterId: string,

@@ -83,7 +83,7 @@ export class AgentRegistration {
     return this.ca.signAgentCertificate(certificateRequestPem, agent.providerId, agent.agentId);
   }
 
-  /** Notifies watches only when a provider comes back online. */
+  /** Records a heartbeat, and notifies watches only if the provider was offline. */
   heartbeat({ agent, supportsPower = false }: AgentCall, softwareVersion: string): Promise<void> {
     return this.work.run(agent.tenantId, async (tx) => {
       const before = await this.agents.recordHeartbeat(

@@ -134,7 +134,7 @@ export class AgentReports {
     });
   }
 
-  /** Resolves to a warning for each machine whose address was ignored. */
+  /** Records an inventory, and returns a warning for each machine whose address was ignored. */
   inventory(call: AgentCall, listed: readonly ListedMachine[], ageMs?: number): Promise<readonly string[]> {
     const { providerId, tenantId } = call.agent;
     const receivedAt = Date.now();
@@ -231,7 +231,7 @@ export class AgentReports {
     }
   }
 
-  /** A stored reference is destroyed later, so it must not belong to another request. */
+  /** A reported machine is destroyed later by its reference, so that must not belong to another request. */
   private async checkRef(tx: TenantTx, holder: HeldRequest, ref: string): Promise<ClaimRefusal | undefined> {
     const { requestId, providerId } = holder;
     const claims = await this.machines.findClaims(tx, holder, ref);
@@ -263,6 +263,6 @@ interface CountingReport {
   readonly tx: TenantTx;
   readonly holder: HeldRequest;
   readonly request: RequestRow;
-  /** The phase that the report leads to. */
+  /** The request's phase after this report. */
   readonly phase: RequestPhase;
 }

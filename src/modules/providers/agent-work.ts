@@ -94,6 +94,6 @@ export const leaseStale = (): DomainError =>
     'the lease expired or its fencing token is stale; stop all work for this request',
   );
 
-/** The same error for another provider's request and a nonexistent one. */
+/** Another provider's request gets the same error as a nonexistent one. */
 export const requestNotFound = (): DomainError =>
   new DomainError('not-found', 'MACHINE_REQUEST_NOT_FOUND', 'there is no such machine request');

@@ -23,7 +23,7 @@ export async function longPoll<T>(
       if (found.length > 0 || left <= 0) {
         return found;
       }
-      // All polls recheck at the same instant, so that they share a statement. The margin allows for early timers.
+      // All polls recheck at the same instant, so that they share one query. The margin allows for early timers.
       const recheckMs = RECHECK_MS - (Date.now() % RECHECK_MS) + TIMER_MARGIN_MS;
       await bell.wait(Math.min(left, recheckMs), gone);
     }

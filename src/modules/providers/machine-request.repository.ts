@@ -21,7 +21,6 @@ export interface ClaimedRequest extends PendingWork, DeprovisionTerms {
   readonly attempt: number;
   /** The failure domain of each other machine in the set that has one. */
   readonly peerFailureDomains: readonly string[];
-  /** The request's index in its set. */
   readonly ordinal: number;
   readonly fencingToken: bigint;
   readonly leaseExpiresAt: Date;
@@ -45,7 +44,7 @@ export interface RequestRow extends HeldView {
   readonly machineId: string | null;
 }
 
-/** The lease that a report's write checks in the same statement. */
+/** The lease that a report must hold, checked in the statement that writes it. */
 export interface HeldRequest extends Holder {
   readonly providerId: string;
   readonly requestId: string;
@@ -65,7 +64,7 @@ export interface RequestFailure {
 
 /** Agent operations on machine requests. `false` and `undefined` mean that the caller does not hold the lease. */
 export abstract class MachineRequestRepository {
-  /** What an agent of this provider may claim now, oldest first. */
+  /** Lists the requests that this agent may claim now, oldest first. */
   abstract listClaimable(tx: TenantTx, claimant: Claimant, limit: number): Promise<readonly PendingWork[]>;
   /** Claims a request atomically: only one of several concurrent agents gets it. */
   abstract claim(
@@ -76,7 +75,7 @@ export abstract class MachineRequestRepository {
   ): Promise<ClaimedRequest | undefined>;
   /** Extends an unexpired lease, and returns its new expiry. */
   abstract renewLease(tx: TenantTx, held: HeldRequest, leaseMs: number): Promise<Date | undefined>;
-  /** Requests of other providers are not found. */
+  /** Does not find requests of other providers. */
   abstract find(tx: TenantTx, providerId: string, requestId: string): Promise<RequestRow | undefined>;
   /** Like `find`, but locks the request until the transaction ends. */
   abstract findForReport(

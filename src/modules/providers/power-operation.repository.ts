@@ -13,7 +13,7 @@ export interface PowerReport extends Pick<PowerOperation, 'requestId' | 'askedAt
 }
 
 export abstract class PowerOperationRepository {
-  /** Removes and returns waiting operations. Of several concurrent callers, one gets each. */
+  /** Removes and returns pending power operations. Each goes to only one of several concurrent callers. */
   abstract take(
     tx: TenantTx,
     providerId: string,

@@ -4,7 +4,7 @@ export interface ProviderAgent {
   readonly agentName: string;
   readonly providerId: string;
   readonly tenantId: string;
-  /** The provider belongs to the platform, so its patches are trusted further than those of tenants. */
+  /** The provider belongs to the platform, so its patches may change more than a tenant provider's. */
   readonly ofPlatform: boolean;
 }
 
@@ -12,6 +12,6 @@ export interface ProviderAgent {
 export interface AgentCall {
   readonly agent: ProviderAgent;
   readonly callId: string;
-  /** Declared with each call that depends on it, so a downgraded agent is recognized at once. */
+  /** Sent with each call that depends on it, so that a downgraded agent is recognized at once. */
   readonly supportsPower?: boolean | undefined;
 }

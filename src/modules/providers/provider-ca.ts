@@ -25,7 +25,6 @@ export abstract class ProviderCa {
   ): Promise<AgentCertificate>;
 }
 
-/** SPIFFE id of an agent, in its client certificate. */
 export function agentUri(providerId: string, agentId: string): string {
   return `spiffe://quorate/provider/${providerId}/agent/${agentId}`;
 }

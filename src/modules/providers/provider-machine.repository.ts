@@ -10,7 +10,6 @@ import type { PatchTarget } from '../../domain/patch/reserved-fields';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { HeldRequest } from './machine-request.repository';
 
-/** The owner of a requested machine. */
 export interface MachineOwner {
   readonly providerId: string;
   readonly requestId: string;
@@ -22,13 +21,13 @@ export interface MachineOwner {
 export abstract class ProviderMachineRepository {
   /** Serializes a provider's inventories until the transaction ends. */
   abstract lockInventory(tx: TenantTx, providerId: string): Promise<void>;
-  /** Existing machines, plus gone ones that the items list. Locks all that are not busy. */
+  /** Lists existing machines, plus removed ones that the inventory names. Locks those not locked already. */
   abstract listForInventory(
     tx: TenantTx,
     providerId: string,
     items: readonly ListedMachine[],
   ): Promise<readonly InventoryRow[]>;
-  /** Returns the IDs that exist at the owner's other providers. */
+  /** Returns the machine IDs that exist at the owner's other providers. */
   abstract findIdsElsewhere(
     tx: TenantTx,
     providerId: string,
@@ -55,7 +54,7 @@ export abstract class ProviderMachineRepository {
   abstract supersede(tx: TenantTx, providerId: string, machineId: string, by: string): Promise<void>;
   abstract putForRequest(tx: TenantTx, owner: MachineOwner, machine: InventoryItem, now: Date): Promise<void>;
   abstract markGone(tx: TenantTx, requestId: string, now: Date): Promise<void>;
-  /** What the patches of this machine may touch. */
+  /** Returns the scope that this machine's patches may change. */
   abstract patchTarget(tx: TenantTx, owner: MachineOwner): Promise<PatchTarget>;
   abstract replacePatches(
     tx: TenantTx,

@@ -1,6 +1,6 @@
 export type WorkKind = 'requests' | 'power';
 
-/** Tells long polls when a provider may have work. The work itself is always read in the tenant's transaction. */
+/** Notifies long polls that a provider may have work, which they then read in a tenant transaction. */
 export abstract class ProviderWorkSignal {
   /** Signals may be lost or spurious. The returned function ends the subscription. */
   abstract subscribe(providerId: string, listener: () => void): () => void;

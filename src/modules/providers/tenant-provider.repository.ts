@@ -22,7 +22,7 @@ export interface AgentRow {
 export interface JoinTokenRow {
   readonly id: string;
   readonly createdAt: Date;
-  /** Null only for tokens from the installation's settings. */
+  /** Null only for join tokens from the installation's settings. */
   readonly expiresAt: Date | null;
   readonly revokedAt: Date | null;
 }
@@ -41,7 +41,7 @@ export abstract class TenantProviderRepository {
   abstract create(tx: TenantTx, provider: NewProvider): Promise<ProviderRow>;
   /** Sorted by name and not paginated: a provider has few agents. */
   abstract listAgents(tx: TenantTx, providerId: string): Promise<readonly AgentRow[]>;
-  /** Returns whether an active agent had that name. */
+  /** Returns false if no active agent has that name. */
   abstract revokeAgent(tx: TenantTx, providerId: string, name: string, at: Date): Promise<boolean>;
   abstract addJoinToken(
     tx: TenantTx,

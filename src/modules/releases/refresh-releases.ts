@@ -5,7 +5,7 @@ import type { ImageFactory } from './ports/image-factory';
 import type { ReleaseFeed } from './ports/release-feed';
 
 export interface RefreshReleasesOptions {
-  /** Identifies the feed. Replicas with the same URL share it. */
+  /** The Image Factory URL. Replicas with the same URL share one feed. */
   readonly url: string;
   readonly factory: ImageFactory;
   readonly feed: ReleaseFeed;
@@ -18,7 +18,7 @@ const MINUTE_MS = 60_000;
 const INTERVAL_MS = 60 * MINUTE_MS;
 /** The claim outlasts the Image Factory timeout. When it expires, another replica takes over. */
 const CLAIM_MS = 5 * MINUTE_MS;
-/** A failing factory is asked again after 5, 10, 20, 40 and then every 60 minutes. */
+/** Retries after 5, 10, 20 and 40 minutes, then hourly. */
 const FIRST_RETRY_MS = 5 * MINUTE_MS;
 
 /** Refreshes releases from an Image Factory every hour, from one replica. */

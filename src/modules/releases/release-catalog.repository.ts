@@ -1,7 +1,6 @@
 import type { CatalogueNews } from '../../domain/releases/extend-catalogue';
 import type { WrittenPolicies } from '../../domain/version/version-policy';
 
-/** The tier and tenant ID that a policy applies to. */
 export interface PolicySubject {
   readonly tenantId?: string;
   readonly tier?: string;

@@ -16,7 +16,7 @@ export interface RulesFor extends PolicySubject {
   readonly managed: boolean;
 }
 
-/** The current catalog and policy, read for each check so that a withdrawal applies at once. */
+/** Reads the release catalog and policy for each check, so that a withdrawal applies at once. */
 @Injectable()
 export class VersionRules {
   constructor(
@@ -29,7 +29,6 @@ export class VersionRules {
     return { catalogue, policy, managed, now: new Date() };
   }
 
-  /** The version rules that apply to a cluster spec. */
   contextForSpec(tenantId: string, spec: ClusterSpec): Promise<VersionContext> {
     const { source } = spec.controlPlane;
     const isOurs = source.kind === 'managed';

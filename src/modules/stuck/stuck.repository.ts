@@ -17,16 +17,14 @@ export interface StuckCluster {
   readonly stuck: readonly StuckRow[];
 }
 
-/** A machine at a hidden provider without a request, such as after a forced removal. */
+/** A machine at a platform provider that has no request, for example after a forced removal. */
 export interface UnownedMachine {
   readonly providerName: string;
   readonly providerMachineRef: string;
   readonly firstSeenAt: Date;
 }
 
-/** Stuck objects across tenants, for platform operators. */
 export abstract class StuckRepository {
-  /** Paginated by cluster. */
   abstract list(page: PageRequest): Promise<Page<StuckCluster>>;
   /** Unowned machines of platform providers, oldest first, at most 100. */
   abstract unowned(): Promise<readonly UnownedMachine[]>;

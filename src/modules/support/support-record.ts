@@ -16,7 +16,7 @@ export class SupportRecord {
     private readonly audit: AuditLog,
   ) {}
 
-  /** Also wakes watches, so that those of an ended session close. */
+  /** Also wakes watches, so that those of an ended support session close. */
   async inTenant(
     tx: TenantTx,
     invocation: Invocation,

@@ -51,7 +51,7 @@ export abstract class SupportSessionRepository {
     id?: string,
   ): Promise<readonly SupportSessionRow[]>;
   abstract consent(tx: TenantTx): Promise<ConsentRow | undefined>;
-  /** Like `consent`, but locks it, so that a concurrent revocation sees the new session. */
+  /** Reads and locks the consent, so that a concurrent revocation sees the new session. */
   abstract holdConsent(tx: TenantTx): Promise<ConsentRow | undefined>;
   abstract writeConsent(tx: TenantTx, consent: ConsentRow | undefined): Promise<void>;
 }

@@ -12,7 +12,6 @@ import { TalosCallers, type TalosCaller, type TalosCredential } from './talos-ca
 import type { TalosMachine } from './talos-cluster.repository';
 
 export interface AskedCall {
-  /** The cluster that the client names, if any. */
   readonly cluster: string | undefined;
   readonly method: string;
   readonly node: readonly string[];

@@ -16,7 +16,6 @@ import type { ClusterRef, SupportGrant } from '../../domain/support/support-gran
 import { existing } from '../clusters/existing-cluster';
 import { type ControlPlane, ControlPlaneRepository } from '../monitoring/control-planes';
 
-/** The caller's credential and target cluster. */
 export type TalosCredential =
   | { readonly kind: 'certificate'; readonly id: TalosCallerId }
   | { readonly kind: 'token'; readonly token: string; readonly cluster: string | undefined };
@@ -24,7 +23,7 @@ export type TalosCredential =
 export interface TalosCaller {
   readonly principal: Principal;
   readonly cluster: TalosCluster;
-  /** Set for support sessions only. */
+  /** The control plane, for support sessions only. */
   readonly plane?: ControlPlane;
 }
 

@@ -3,7 +3,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface TalosMachine extends TalosNode {
   readonly clusterId: string;
-  /** host:port. For a platform machine, it is loaded only for support sessions. */
+  /** The Talos API's host:port. For a platform machine, it is loaded only for support sessions. */
   readonly endpoint: string | undefined;
   /** False only if the machine is known not to use SideroLink, and so holds no link tokens. */
   readonly mayBeLinked: boolean;
@@ -15,7 +15,7 @@ export interface TalosCluster {
   readonly nodes: readonly TalosMachine[];
 }
 
-/** The cluster with the machines that belong to the tenant itself. */
+/** Finds a cluster with the machines that its tenant owns. */
 export abstract class TalosClusterRepository {
   abstract find(
     tx: TenantTx,

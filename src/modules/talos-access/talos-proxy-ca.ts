@@ -19,7 +19,6 @@ export abstract class TalosProxyCa {
   abstract issueCallerCertificate(caller: TalosCallerId, ttlSeconds: number): Promise<CertificateWithKey>;
 }
 
-/** SPIFFE id of a caller, in its client certificate. */
 export const callerUri = ({ tenantId, clusterId, tokenId }: TalosCallerId): string =>
   `spiffe://quorate/tenant/${tenantId}/cluster/${clusterId}/token/${tokenId}`;
 

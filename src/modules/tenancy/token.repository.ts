@@ -11,7 +11,7 @@ export interface TokenRow {
   readonly expiresAt: Date | null;
   readonly revokedAt: Date | null;
   readonly lastUsedAt: Date | null;
-  /** Set for a user login. */
+  /** The user's identity, set only for a login. */
   readonly subject: string | null;
   /** Null means all of the tenant's clusters. */
   readonly clusters: readonly NamedCluster[] | null;
@@ -23,7 +23,7 @@ export interface NewToken {
   readonly role: TokenRole;
   readonly hash: Uint8Array<ArrayBuffer>;
   readonly expiresAt: Date | null;
-  /** Preassigned for a login, so that one code creates one token. */
+  /** A login's token ID is preassigned, so that one code creates one token. */
   readonly id?: string;
   readonly subject?: string;
   readonly bindingIds?: string[];

@@ -1,4 +1,3 @@
-/** An upgrade requested by versions, without a template. */
 import type { Revision } from '../templates/stored-template';
 
 /** The `v` prefix is optional. An omitted version stays unchanged. */

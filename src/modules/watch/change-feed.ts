@@ -10,7 +10,7 @@ export interface PublishedChange {
 
 export interface ChangePage {
   readonly changes: readonly PublishedChange[];
-  /** The newest sequence number of any kind, from the same snapshot. */
+  /** The newest sequence number across all kinds, from the same snapshot. */
   readonly newest: bigint;
 }
 

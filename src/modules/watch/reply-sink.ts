@@ -41,7 +41,7 @@ export class ReplySink implements FrameSink {
     this.wake(false);
   }
 
-  /** Also ends any pause or wait for buffer space. */
+  /** Closes the sink, and ends any pause or wait for buffer space. */
   end(): void {
     this.closed = true;
     this.goOn();

@@ -21,7 +21,7 @@ export interface WatchParts {
   readonly objects: WatchedObjects;
   readonly authenticator: Authenticator;
   readonly keys: DerivedKeys;
-  /** Shared by all watches of the process. */
+  /** Batch reads, shared by all watches of the process. */
   readonly batches: SharedReads<Batch>;
 }
 
@@ -31,7 +31,7 @@ export interface WatchRequest {
   /** Checked before each batch, so that a revocation or sign-out ends the watch. */
   readonly credential: Credential | undefined;
   readonly kinds: readonly WatchedKind[];
-  /** Without `resume`: start with all objects, or with the next change. */
+  /** Without `resume`, whether to start with all objects or with the next change. */
   readonly begin: 'all' | 'now';
   /** Without `resume`: also replay this many seconds of changes. */
   readonly sinceSeconds: number;
@@ -53,7 +53,7 @@ const BATCH = 100;
 const TYPES = { created: 'ADDED', updated: 'MODIFIED', deleted: 'DELETED' } as const;
 
 export interface Batch {
-  /** Encoded once for all watches that share the batch. */
+  /** Frames are encoded once for all watches that share the batch. */
   readonly frames: Buffer;
   readonly reached: bigint;
   readonly isFull: boolean;
@@ -104,7 +104,7 @@ export class WatchSession {
   private async begin(): Promise<bigint> {
     const { tenant, kinds, begin, sinceSeconds } = this.request;
     const { seq, objects } = await this.parts.work.run(tenant.id, async (tx) => {
-      // Read before the objects, so that concurrent changes are repeated, not missed.
+      // Read the position before the objects, so that concurrent changes are repeated, not missed.
       const from = await this.parts.feed.newest(tx, sinceSeconds);
       const objects = begin === 'now' ? [] : await this.parts.objects.initial(tx, this.viewer, kinds);
       return { seq: from, objects };

@@ -35,7 +35,7 @@ export class ExportAuditHandler implements ICommandHandler<ExportAudit> {
       const from = seq;
       const rows = await this.work.run(tenantId, (tx) => this.trail.after(tx, from, ROWS_AT_ONCE));
       if (rows.length === 0) {
-        return; // the log is truncated, which the trailer shows
+        return; // the log is truncated; the export's trailer reports that
       }
       for (const row of rows) {
         if (row.seq <= last) {

@@ -14,7 +14,7 @@ export class ListAudit extends Query<Page<AuditRow>> {
 }
 
 export interface AuditVerdict {
-  /** The number of valid rows from the start. */
+  /** The number of valid audit rows, counted from the first. */
   readonly rows: bigint;
   readonly head: AuditHead;
   readonly fault?: { readonly seq: bigint; readonly reason: AuditFault };

@@ -1,7 +1,7 @@
 import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** Returns the request time. The resulting backup is newer. */
+/** Requests a backup and returns the request time, which the resulting backup is newer than. */
 export class BackUpCluster extends Command<Date> {
   constructor(
     readonly invocation: Invocation,

@@ -2,7 +2,7 @@ import { Command } from '@nestjs/cqrs';
 import type { OperationRow } from '../../operations/operation.repository';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** Requests the deletion. Repeating it returns the same operation. */
+/** Requests a cluster's deletion. Repeating it returns the same operation. */
 export class DeleteCluster extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,

@@ -2,7 +2,6 @@ import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 import type { ClusterRow } from '../cluster.repository';
 
-/** Pauses or resumes a cluster. Idempotent. */
 export class SetClusterPause extends Command<ClusterRow> {
   constructor(
     readonly invocation: Invocation,

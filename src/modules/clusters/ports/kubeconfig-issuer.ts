@@ -1,7 +1,7 @@
 export interface KubeconfigRequest {
   readonly clusterId: string;
   readonly clusterName: string;
-  /** Name under which the gateway routes to the cluster; the kubeconfig carries it as tls-server-name. */
+  /** The name that the gateway routes by; the kubeconfig's tls-server-name. */
   readonly endpointHost: string;
   /** Becomes the common name of the client certificate, and so the user in the cluster's own audit log. */
   readonly userName: string;

@@ -2,7 +2,6 @@ import { Query } from '@nestjs/cqrs';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { Caller } from '../admit-to-machine';
 
-/** Previews the steps that resuming would start. */
 export class PreviewResume extends Query<readonly Consequence[]> {
   constructor(
     readonly tenantId: string,

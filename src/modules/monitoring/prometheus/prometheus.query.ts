@@ -16,7 +16,7 @@ export class ListPrometheusTargets extends Query<PrometheusTarget[]> {
 export class ScrapeCluster extends Query<Iterable<Buffer> | AsyncIterable<Buffer>> {
   constructor(
     readonly call: Call<typeof scrapeCluster>,
-    /** Must abort when the response has ended, which frees what the scrape holds. */
+    /** Must abort when the response ends, to free the scrape's resources. */
     readonly ended: AbortSignal,
   ) {
     super();

@@ -16,7 +16,7 @@ export class GetOperation extends Query<OperationRow> {
   constructor(
     readonly tenantId: string,
     readonly id: string,
-    /** Platform admins can start remediations in a tenant, so they may follow that kind and no other. */
+    /** Platform admins can start remediations in a tenant, so they may view only those operations. */
     readonly remediationOnly: boolean,
   ) {
     super();

@@ -9,7 +9,7 @@ export interface FeedResult {
 export abstract class ReleaseFeed {
   /** If a refresh is due, one caller gets the claim and the count of consecutive failures. The claim expires at `until`. */
   abstract claim(url: string, now: Date, until: Date): Promise<{ readonly failures: number } | undefined>;
-  /** Adds new releases, and removes none. */
+  /** Stores new releases, and never removes any. */
   abstract succeeded(url: string, result: FeedResult): Promise<void>;
   abstract failed(url: string, failure: { readonly error: string; readonly dueAt: Date }): Promise<void>;
 }

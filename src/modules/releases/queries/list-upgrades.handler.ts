@@ -37,7 +37,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
   }
 }
 
-/** Also refuses valid targets that this release cannot perform. */
+/** Also refuses valid upgrade targets that this Quorate release cannot perform. */
 function asCarriedOut(
   target: UpgradeTarget,
   { spec: before, backup }: ClusterRow,

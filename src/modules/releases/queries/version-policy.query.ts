@@ -2,7 +2,6 @@ import { Query } from '@nestjs/cqrs';
 import type { VersionPolicy } from '../../../domain/version/version-policy';
 import type { PolicyKey, PolicyRow } from '../version-policy.repository';
 
-/** A policy with its owner's display name. */
 export interface NamedPolicy {
   readonly key: PolicyKey;
   readonly name: string;

@@ -19,7 +19,7 @@ export class CreateToken extends Command<{ readonly row: TokenRow; readonly toke
   constructor(
     readonly invocation: Invocation,
     readonly maker: TokenMaker,
-    /** The creator's tenant, whose audit log also records the action. */
+    /** The caller's own tenant, whose audit log also records the action. */
     readonly home: string,
     readonly request: TokenRequest,
   ) {

@@ -7,10 +7,8 @@ import type { UpgradeRequest } from '../upgrade-request';
 
 export interface UpgradePlan {
   readonly preview: SyncPreview;
-  /** The operations, in the order they run. */
   readonly operations: readonly OperationKind[];
   readonly checks: readonly PreflightCheck[];
-  /** The machines, in upgrade order. */
   readonly machines: readonly PreflightMachine[];
 }
 

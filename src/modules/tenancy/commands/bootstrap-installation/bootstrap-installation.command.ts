@@ -1,7 +1,7 @@
 import { Command } from '@nestjs/cqrs';
 
 export interface InstallationSeed {
-  /** Plaintext of the token of the first platform admin. */
+  /** The first platform admin's token, in plaintext. */
   readonly operatorToken: string;
   /** Plaintext of the demo tenant's admin token. The demo tenant is created only if both its tokens are given. */
   readonly demoToken?: string | undefined;
@@ -9,7 +9,7 @@ export interface InstallationSeed {
   readonly demoProviderJoinToken?: string | undefined;
 }
 
-/** Makes a fresh database usable; repeated with the same seed, it changes nothing. Returns the settings whose token does not work. */
+/** Seeds a new database; idempotent. Returns the names of settings whose token does not work. */
 export class BootstrapInstallation extends Command<readonly string[]> {
   constructor(readonly seed: InstallationSeed) {
     super();
