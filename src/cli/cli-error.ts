@@ -44,7 +44,7 @@ export class CliError extends Error {
   }
 }
 
-/** Exits with a code that is a result, not a failure, and prints nothing. */
+/** Ends the command silently with an exit code that is a result, not a failure. */
 export class CliAnswer extends Error {
   constructor(readonly exitCode: ExitCode) {
     super(nameOfExitCode(exitCode));

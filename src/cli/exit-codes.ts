@@ -1,4 +1,4 @@
-/** What the exit code tells a script. Documented in `quorate --help`; a code never changes its meaning. */
+/** Exit codes, documented in `quorate --help`. A code never changes its meaning. */
 export const EXIT = {
   ok: 0,
   failed: 1,

@@ -18,7 +18,7 @@ async function main(): Promise<void> {
   }
   const { runCli } = require('./run-cli') as typeof runner;
   const { processTerminal } = require('./terminal/process-terminal') as typeof terminal;
-  // process.exit could truncate output to a pipe.
+  // Set exitCode, because process.exit could truncate piped output.
   process.exitCode = await runCli(args, { terminal: processTerminal(), version });
 }
 

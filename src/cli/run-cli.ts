@@ -1,4 +1,3 @@
-/** Runs the CLI. Returns the exit code and never throws. */
 import { CommanderError, type Command } from 'commander';
 import { CliAnswer, CliError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
@@ -52,7 +51,7 @@ function reportUsage(
     return EXIT.ok;
   }
   if (error.code === 'commander.help') {
-    return EXIT.usage; // a group without a command: its help is already on stderr
+    return EXIT.usage; // a command group without a subcommand: its help is already on stderr
   }
   const [what = '', ...why] = error.message.replace(/^error: /, '').split('\n');
   const missing = command.options.find(

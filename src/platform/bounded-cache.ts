@@ -2,7 +2,7 @@ export interface BoundedCacheOptions<V> {
   readonly maxEntries: number;
   readonly maxAgeMs: number;
   readonly now: () => number;
-  /** Called once for each value that leaves, whatever the reason. */
+  /** Called once for each value removed from the cache, for any reason. */
   readonly onEvict?: (value: V) => void;
 }
 
@@ -11,7 +11,6 @@ interface Entry<V> {
   readonly expiresAt: number;
 }
 
-/** An LRU cache with a maximum age. */
 export class BoundedCache<V> {
   // A Map keeps insertion order, so the first entry is the least recently used.
   private readonly entries = new Map<string, Entry<V>>();

@@ -4,7 +4,7 @@ export class Places {
 
   constructor(private readonly forEach: number) {}
 
-  /** Returns a release function, or undefined if `who` is at the limit. */
+  /** Takes a slot and returns its release function; undefined if `who` is at the limit. */
   take(who: string): (() => void) | undefined {
     const before = this.taken.get(who) ?? 0;
     if (before >= this.forEach) {

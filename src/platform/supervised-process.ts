@@ -1,4 +1,4 @@
-/** A child process that never outlives this one, even after SIGKILL: a shell watches a pipe that only we hold open. */
+/** A child process that never outlives its parent, even after SIGKILL: a shell watches a pipe from the parent. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { programEnvironment } from './config/program-environment';

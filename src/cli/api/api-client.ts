@@ -1,4 +1,3 @@
-/** The REST API of one server, called as one tenant. */
 import type { IncomingMessage } from 'node:http';
 import { CliError, usageError } from '../cli-error';
 import type { Target } from '../config/resolve-target';
@@ -16,7 +15,7 @@ type Query = Readonly<Record<string, string | undefined>>;
 export interface CallOptions {
   readonly query?: Query;
   readonly body?: unknown;
-  /** The version that was read. The call fails if the object has changed since. */
+  /** The object version that was read. The call fails if it has changed since. */
   readonly version?: number;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;

@@ -1,4 +1,3 @@
-/** Formats an RFC 9457 problem: the message, each error with its location, and the fix. */
 import { CliError } from '../cli-error';
 import { exitCodeOfStatus } from '../exit-codes';
 import type { Violation } from './api-types';

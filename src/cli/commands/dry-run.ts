@@ -1,4 +1,3 @@
-/** `--dry-run` for operator actions on stuck objects. */
 import { printOne, type Shape } from '../output/print-result';
 import { dryRunText, type Foreseen } from './templates/preview-text';
 import type { Session, SessionFlags } from './session';

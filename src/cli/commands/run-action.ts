@@ -13,7 +13,6 @@ export interface ChangeFlags extends WaitFlags {
   readonly dryRun?: boolean;
   readonly previewToken?: string;
   readonly yes?: boolean;
-  /** False with --no-destroy. */
   readonly destroy?: boolean;
 }
 

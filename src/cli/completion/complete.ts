@@ -10,7 +10,7 @@ export const FILES = ':files';
 
 type Completion = readonly Candidate[] | typeof FILES;
 
-/** What was typed before the last word. */
+/** The words typed before the one being completed. */
 interface Typed {
   readonly command: Command;
   readonly args: readonly string[];

@@ -28,7 +28,7 @@ const clusters = listed(
   (c: api.Cluster) => [c.name, c.state],
 );
 
-/** Keyed by argument or flag name. `owner` is the preceding argument. */
+/** Completion sources by argument or flag name. `owner` is the preceding argument. */
 const SOURCES: Readonly<Record<string, (read: Read, owner: string) => Promise<Name[]>>> = {
   cluster: clusters,
   operation: listed(

@@ -9,7 +9,7 @@ export interface TargetFlags {
   readonly endpoint?: string;
   readonly tenant?: string;
   readonly context?: string;
-  /** An operator command: a local installation uses its operator token. */
+  /** Set for operator commands, for which a local installation uses its operator token. */
   readonly asOperator?: true | undefined;
 }
 

@@ -15,7 +15,7 @@ export interface Followed<T> {
   readonly show: (seen: T) => void;
   /** Prints a notice, such as a lost connection. */
   readonly note: (text: string) => void;
-  /** The error on timeout. */
+  /** Builds the timeout error. */
   readonly late: (last: T) => { readonly message: string; readonly why: string };
   /** The command that resumes waiting. */
   readonly resume: string;

@@ -9,7 +9,7 @@ import { wantsColor, type Terminal } from '../terminal/terminal';
 
 type Colors = ReturnType<typeof createColors>;
 
-/** Unknown states show as not started. */
+/** Steps in an unknown state show as not started. */
 const MARKS: Readonly<Record<string, (colors: Colors) => string>> = {
   done: (c) => c.green('✓'),
   failed: (c) => c.red('✗'),

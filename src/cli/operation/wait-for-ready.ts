@@ -1,4 +1,4 @@
-/** Follows a cluster until it is Ready, when no operation is left to follow. */
+/** Waits until a cluster is Ready, when it has no running operation. */
 import type { ApiClient } from '../api/api-client';
 import type { Cluster } from '../api/api-types';
 import { plain } from '../output/plain-text';

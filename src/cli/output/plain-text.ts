@@ -3,7 +3,7 @@
 /** All control characters except tab, LF and CRLF. */
 const CONTROLS = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 
-/** Output that is not escaped, such as the CLI's own colors. Users' text in it must already be safe. */
+/** Output that is not escaped, such as the CLI's own colors. Any user text in it must already be escaped. */
 export interface Verbatim {
   readonly verbatim: string;
 }
@@ -14,5 +14,5 @@ export const printable = (text: string | Verbatim): string =>
     ? text.replace(CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`)
     : text.verbatim;
 
-/** A single line, for table cells and status lines. */
+/** Makes text safe for a single line, such as a table cell. */
 export const plain = (text: string): string => printable(text.replace(/\p{Cc}+/gu, ' '));

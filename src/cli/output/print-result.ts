@@ -1,4 +1,4 @@
-/** `-o`: the same data as a table, with more columns, as JSON, YAML or bare names. */
+/** Output formats for `-o`: table, wide, JSON, YAML or names. */
 import { usageError } from '../cli-error';
 import type { Terminal } from '../terminal/terminal';
 import { renderTable, type Column } from './render-table';
@@ -24,7 +24,6 @@ export interface Shape<T> {
 }
 
 export interface ListShape<T> extends Shape<T> {
-  /** The message for an empty list. */
   readonly none: string;
 }
 
@@ -40,7 +39,7 @@ export async function printForPrograms(terminal: Terminal, format: Format, data:
   }
 }
 
-/** One item of a stream: a JSON line, a YAML document, or a name. */
+/** Formats one item of a stream as a JSON line, a YAML document or a name. */
 export async function documentOf<T>(format: Format, item: T, { noun, name }: Shape<T>): Promise<string> {
   switch (format) {
     case 'json':

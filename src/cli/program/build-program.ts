@@ -42,7 +42,7 @@ Environment:
 const OWN = 'This command:';
 
 const nameOf = (command: Command): string => [command.name(), ...command.aliases()].join('|');
-/** Only required arguments, to keep command lists short. */
+/** Lists only required arguments, to keep command lists short. */
 const argumentsOf = ({ registeredArguments }: Command): string[] =>
   registeredArguments
     .filter(({ required }) => required)

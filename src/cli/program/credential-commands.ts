@@ -5,7 +5,6 @@ import { group, leaf, option, required, type ProgramContext } from './declare-le
 
 const FILE = () => option('--file <path>', 'write to this file, readable only by you, instead of printing');
 
-/** Subcommands of `quorate cluster`. */
 export function declareCredentialCommands(cluster: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/credentials/credential-actions') as typeof actions;
   leaf(cluster, {

@@ -18,7 +18,6 @@ const TERMS = (): Option[] => [
   option('--allow-downgrade', 'allow a Talos downgrade; own machines only'),
   option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
 ];
-/** Flags for changes that can be previewed. */
 export const CHANGE = (): Option[] => [
   option('--dry-run', 'show the changes without applying them'),
   option('--preview-token <token>', 'apply only if the changes still match this preview'),

@@ -1,4 +1,3 @@
-/** Confirms a destructive command by cluster name, from a prompt or --confirm. */
 import { CliError, usageError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import type { Terminal } from './terminal';

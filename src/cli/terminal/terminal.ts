@@ -4,7 +4,7 @@ import type { Verbatim } from '../output/plain-text';
 export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
-  /** Process id of the program that runs this command. */
+  /** The ID of the parent process. */
   readonly callerId: number;
   readonly stdinIsTty: boolean;
   readonly stdoutIsTty: boolean;
@@ -17,7 +17,7 @@ export interface Terminal {
   err(text: string | Verbatim): void;
   /** Reads stdin to its end, or until it exceeds `limit` bytes. */
   readStdin(limit?: number): Promise<Buffer>;
-  /** Asks on stderr, so that stdout stays data. `hidden` does not show what is typed. */
+  /** Prompts on stderr, so that stdout holds only data. `hidden` turns off the echo. */
   ask(question: string, hidden?: boolean): Promise<string>;
   now(): number;
   /** Returns early when the signal is aborted. */

@@ -64,7 +64,7 @@ export class ChangeLines<T> {
     }
   }
 
-  /** Skips a repeated notice. */
+  /** Prints a notice unless it repeats the last one. */
   private note(text: string): void {
     if (text !== '' && text !== this.noted) {
       this.session.terminal.err(`${text}\n`);

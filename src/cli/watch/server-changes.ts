@@ -1,4 +1,3 @@
-/** Detects changes through the server's watch, instead of polling. */
 import type { ApiClient } from '../api/api-client';
 import { isTransient } from '../api/is-transient';
 import { toApiError } from '../api/read-problem';

@@ -1,4 +1,3 @@
-/** Shows a result once, or continuously with `--watch`. */
 import type { Session, SessionFlags } from '../commands/session';
 import { printList, printOne } from '../output/print-result';
 import { followView } from './follow-view';

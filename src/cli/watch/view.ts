@@ -1,7 +1,6 @@
 import type { ListShape } from '../output/print-result';
 
 export interface View<T> {
-  /** Watch kinds that trigger a refresh. */
   readonly kinds: readonly string[];
   readonly read: () => Promise<readonly T[]>;
   readonly shape: (now: number) => ListShape<T>;

@@ -1,4 +1,4 @@
-/** The watches of one cluster in this process. They share each read of its records. */
+/** A cluster's discovery watches in this process, which share each read of its records. */
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { isDeepStrictEqual } from 'node:util';
 import { MAX_AFFILIATES, type StoredAffiliate } from '../../domain/discovery/affiliate';

@@ -18,7 +18,7 @@ export abstract class AffiliateRepository {
   abstract deleteExpired(): Promise<void>;
 }
 
-/** Reports writes by any process. */
+/** Notifies subscribers of record changes made by any process. */
 export interface AffiliateChanges {
   subscribe(clusterKey: string, listener: () => void): () => void;
 }

@@ -23,7 +23,7 @@ export class KnownClusters {
     return this.keys.has(key);
   }
 
-  /** Returns the cluster's key. */
+  /** Returns the cluster's storage key. */
   async admit(discoveryId: string): Promise<string> {
     const key = clusterKeyOf(discoveryId);
     const release = this.has(key) ? undefined : this.waiting.take('');

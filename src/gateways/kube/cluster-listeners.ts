@@ -24,7 +24,7 @@ export class ClusterListeners {
     this.loop = this.keepRefreshing();
   }
 
-  /** Stops accepting. Open connections are left to their owner. */
+  /** Stops accepting connections, and leaves open ones running. */
   async stop(): Promise<void> {
     this.stopping.abort();
     await this.loop;

@@ -1,4 +1,3 @@
-/** Resolves the current API server addresses of a cluster. */
 export abstract class EndpointRepository {
   /** host:port of control-plane machines, shuffled, with ready ones first. Empty for an unknown name. */
   abstract resolve(endpointHost: string): Promise<readonly string[]>;

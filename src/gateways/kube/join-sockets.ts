@@ -18,7 +18,7 @@ export function joinSockets(client: Socket, machine: Socket): void {
   machine.pipe(client);
 }
 
-/** A connection to the first machine that accepts one. */
+/** Connects to the first machine that accepts. */
 export async function dialFirst(endpoints: readonly string[]): Promise<Socket | undefined> {
   for (const endpoint of endpoints) {
     const socket = await dialMachine(splitEndpoint(endpoint), CONNECT_TIMEOUT_MS).catch(() => undefined);

@@ -3,7 +3,7 @@
 export type ServerName =
   | { readonly kind: 'name'; readonly host: string }
   | { readonly kind: 'more' }
-  /** Not TLS, or a hello without a name. */
+  /** The data is not TLS, or its ClientHello has no server name. */
   | { readonly kind: 'none' };
 
 const HANDSHAKE_RECORD = 22;
@@ -42,7 +42,7 @@ class Cursor {
   }
 }
 
-/** The handshake bytes of the leading TLS records; a hello may be cut into several. */
+/** Joins the handshake bytes of the leading TLS records, since a ClientHello may span several. */
 function handshakeBytes(received: Buffer): Buffer | undefined {
   const parts: Buffer[] = [];
   for (let at = 0; at + RECORD_HEADER <= received.length; ) {

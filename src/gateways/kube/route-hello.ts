@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { KONNECTIVITY_ALPN, KONNECTIVITY_PORTS } from '../../domain/konnectivity/konnectivity';
 import { MAX_HELLO_BYTES, readFirstProtocol, readServerName } from './read-server-name';
 
-/** Reads enough to route the client, and pauses it. Undefined if it closes or times out first. */
+/** Reads the ClientHello and pauses the socket. Undefined if it closes or times out first. */
 export function receiveHello(client: Socket, timeoutMs: number): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => client.destroy(), timeoutMs);

@@ -1,4 +1,3 @@
-/** Reads the kernel log that Talos sends as JSON lines. */
 import type { Socket } from 'node:net';
 import { z } from 'zod';
 

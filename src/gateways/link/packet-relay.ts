@@ -9,7 +9,7 @@ import type { Peer } from '../../modules/link/link.repository';
 type Stream = ServerDuplexStream<PeerPacket, PeerPacket>;
 
 const LOOPBACK = '127.0.0.1';
-/** Beyond this, packets are dropped as a router would drop them. */
+/** Packets beyond this queue length are dropped, as by a router. */
 const MAX_QUEUED_PACKETS = 256;
 
 /** Talos matches both the code and the text of NOT_ALLOWED and REPLACED. */

@@ -16,7 +16,7 @@ import { listenPublicly, type PublicPort } from '../public-grpc-port';
 
 /** A WireGuard packet is at most 1,312 bytes, and a provision request a few hundred. */
 const MAX_MESSAGE_BYTES = 4096;
-/** 32 bytes in canonical base64, so that one key has one spelling. */
+/** Requires 32 bytes in canonical base64, so that each key has one encoding. */
 const PUBLIC_KEY = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 
 export interface ProvisionServerOptions extends PublicPort {

@@ -1,4 +1,3 @@
-/** Identifies an agent by its client certificate. */
 import type { ServerUnaryCall } from '@grpc/grpc-js';
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';

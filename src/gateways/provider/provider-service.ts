@@ -56,7 +56,6 @@ export interface ProviderServiceParts {
   /** Aborted on shutdown: polls return at once, so that agents move to another replica. */
   readonly closing: AbortSignal;
   readonly authenticate: (call: ServerUnaryCall<never, unknown>) => Promise<ProviderAgent>;
-  /** Called for unexpected errors. */
   readonly onFault: (rpc: string, error: unknown) => void;
 }
 

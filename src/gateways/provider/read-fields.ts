@@ -45,7 +45,7 @@ export function readTime(path: string, value: Date | undefined): Date {
     : refuse(path, 'Missing or out of range.', 'Send the timestamp that the server sent.');
 }
 
-/** Name of an agent: a DNS label or several. */
+/** An agent's name is one or more DNS labels. */
 export function readName(path: string, value: string): string {
   return NAME.test(value)
     ? value
@@ -62,7 +62,7 @@ export function readText(path: string, value: string, maxLength: number): string
     : readLines(path, value, maxLength);
 }
 
-/** Multi-line text, such as PEM or YAML. */
+/** Validates multi-line text, such as PEM or YAML. */
 export function readLines(path: string, value: string, maxLength: number): string {
   if (value.includes('\0')) {
     return refuse(path, 'Contains a NUL character.', 'Remove it.');

@@ -8,12 +8,11 @@ import type { LinkTokenMask } from './link-token-mask';
 
 /** Talos's own message size limit, in both directions. */
 const LONGEST_ANSWER = 32 * 1024 * 1024;
-/** The buffer limit shared by all machines, of which a hundred may respond at once. */
+/** The response buffer limit, shared by up to a hundred machines that respond at once. */
 interface Room {
   left: number;
 }
 
-/** Multi-target requests are small. */
 const LONGEST_REQUEST = 1024 * 1024;
 
 interface Target {

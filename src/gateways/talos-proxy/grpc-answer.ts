@@ -3,7 +3,7 @@ import { statusTrailers } from './grpc-wire';
 
 const GRPC = { ':status': 200, 'content-type': 'application/grpc' } as const;
 
-/** The response to one call. Headers and status are each sent once; the first to end it wins. */
+/** The response to one call. Headers and status are sent once; later attempts to end it are ignored. */
 export class GrpcAnswer {
   private readonly ended = new AbortController();
   private trailers: OutgoingHttpHeaders | undefined;
@@ -28,7 +28,7 @@ export class GrpcAnswer {
     }
   }
 
-  /** Resolves when the client is ready for more. */
+  /** Resolves when the client can accept more data. */
   async write(bytes: Buffer): Promise<void> {
     this.begin();
     const { stream } = this;

@@ -2,7 +2,6 @@
 import { status } from '@grpc/grpc-js';
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 
-/** A status other than OK. */
 export class GrpcFailure extends Error {
   constructor(
     readonly code: number,
@@ -20,7 +19,7 @@ export function frameOf(message: Buffer): Buffer {
   return Buffer.concat([prefix, message]);
 }
 
-/** The messages of a body. Throws RESOURCE_EXHAUSTED for one that is longer than `limit`. */
+/** Yields a body's gRPC messages. Throws RESOURCE_EXHAUSTED if one exceeds `limit`. */
 export async function* readMessages(body: AsyncIterable<Buffer>, limit: number): AsyncGenerator<Buffer> {
   let parts: Buffer[] = [];
   let length = 0;
@@ -89,7 +88,7 @@ const UNITS_MS: Readonly<Record<string, number>> = {
 /** The maximum timer delay. Longer timeouts are treated as none. */
 const LONGEST_MS = 2 ** 31 - 1;
 
-/** Milliseconds of a `grpc-timeout`; undefined without one. */
+/** Converts a `grpc-timeout` header to milliseconds. */
 export function timeoutOf(header: string | undefined): number | undefined {
   const [, value, unit = ''] = /^(\d{1,8})([HMSmun])$/.exec(header ?? '') ?? [];
   return value === undefined ? undefined : Math.min(Number(value) * (UNITS_MS[unit] ?? 1), LONGEST_MS);

@@ -15,7 +15,7 @@ import { actorOf } from '../../platform/http/request-context';
 export interface KubernetesRead {
   readonly path: string;
   readonly accept: string;
-  /** The name for the cluster's own audit log. */
+  /** The user name for the cluster's own audit log. */
   readonly user: string;
   readonly signal: AbortSignal;
 }
@@ -46,7 +46,7 @@ export const isKubernetesRequest = (headers: IncomingHttpHeaders): boolean =>
 export class KubernetesReads {
   constructor(private readonly options: KubernetesReadsOptions) {}
 
-  /** @param onAdmitted may throw to refuse the request. */
+  /** Serves one Kubernetes request. `onAdmitted` may throw to refuse it. */
   async serve(
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,

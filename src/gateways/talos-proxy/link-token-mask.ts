@@ -4,7 +4,7 @@
  * is decoded or held back.
  */
 
-/** The format of LinkKeys.token, or the part of it that has arrived. */
+/** Matches a link token (LinkKeys.token), even if it has only partly arrived. */
 const TOKEN = /q[mri]_[0-9a-f-]{36}\.([\w-]{1,22})/g;
 const TOKEN_LENGTH = 62;
 const GRPC_PREFIX = 5;

@@ -1,7 +1,6 @@
 import type { ClientHttp2Stream, OutgoingHttpHeaders } from 'node:http2';
 import type { TalosMachine } from '../../modules/talos-access/talos-cluster.repository';
 
-/** Streams to the Talos API of machines that an admitted call may reach. */
 export abstract class NodeConnections {
   /**
    * Opens a stream with these headers. The peer is verified to belong to the cluster and to have none of the hostnames in

@@ -12,7 +12,6 @@ const CONFIRM_MS = 2_000;
 export interface OpenCall {
   readonly credential: TalosCredential;
   readonly answer: GrpcAnswer;
-  /** The credential's expiry, in epoch milliseconds. */
   readonly expiresAt: number;
 }
 

@@ -20,7 +20,7 @@ export class OpenConnections {
     this.places = new Places(options.perTenant);
   }
 
-  /** Uses a fixed deadline, because pings defeat an idle timeout. */
+  /** Closes an unauthenticated session at a fixed deadline, because pings defeat an idle timeout. */
   greet(session: Http2Session): void {
     const cut = setTimeout(() => session.destroy(), this.options.unauthenticatedMs ?? UNAUTHENTICATED_MS);
     this.unauthenticated.set(session, cut);

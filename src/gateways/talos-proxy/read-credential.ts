@@ -24,7 +24,7 @@ export function readVisitor(session: ServerHttp2Session): Visitor | undefined {
   return id && { id, expiresAt: Date.parse(validTo) };
 }
 
-/** `Bearer <token>`, or the password of `Basic`, which is how a talosconfig carries one. */
+/** Extracts the token from `Bearer`, or from the `Basic` password that a talosconfig sends. */
 function tokenIn(header: string | undefined): string | undefined {
   const [, basic] = /^basic +([\w+/=-]+) *$/i.exec(header ?? '') ?? [];
   return basic === undefined

@@ -38,7 +38,6 @@ export interface TalosProxyOptions {
   readonly kubernetes?: KubernetesReads;
   readonly caPem: () => Promise<string>;
   readonly certificate: () => Promise<CertificateWithKey>;
-  /** Called for unexpected errors. */
   readonly onFault: (what: string, error: unknown) => void;
   readonly maxConnections?: number;
   readonly callsPerTenant?: number;
@@ -119,7 +118,7 @@ export class TalosProxy {
     return typeof address === 'object' && address !== null ? address.port : port;
   }
 
-  /** Unary calls finish. Streams end, and clients reconnect to another replica. */
+  /** Lets unary calls finish and ends streams, whose clients reconnect to another replica. */
   async stop(): Promise<void> {
     const { server } = this;
     if (server === undefined) {

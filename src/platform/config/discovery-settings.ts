@@ -1,4 +1,3 @@
-/** The settings of the discovery role, and of the external service that clusters use without it. */
 import { z } from 'zod';
 import { port, text } from './setting-types';
 

@@ -1,4 +1,3 @@
-/** The settings of the link role, and of the roles that reach machines through it. */
 import { z } from 'zod';
 import { port, text } from './setting-types';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 export const port = z.coerce.number().int().min(0).max(65535);
 
-/** An empty value counts as unset. */
+/** An empty setting counts as unset. */
 export const text = z
   .string()
   .optional()

@@ -13,7 +13,6 @@ type Shown = { readonly [K in keyof ConfigValues]?: (value: NonNullable<ConfigVa
 
 const plain = (value: string | number | boolean): string => String(value);
 const list = (values: readonly string[]): string => values.join(', ');
-/** The URL without its credentials. */
 function address(url: string): string {
   const { protocol, host, pathname } = new URL(url);
   return `${protocol}//${host}${pathname}`;

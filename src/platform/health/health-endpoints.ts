@@ -13,7 +13,6 @@ export interface HealthAnswer {
 export interface HealthSources {
   readonly health: HealthRegistry;
   readonly metrics: () => Promise<string>;
-  /** Checks the Authorization header. */
   readonly mayReadMetrics: (authorization: string | undefined) => boolean;
 }
 

@@ -1,4 +1,3 @@
-/** Readiness checks. Each role registers its own. */
 import { Injectable } from '@nestjs/common';
 import { within } from '../within';
 
@@ -25,7 +24,7 @@ export class HealthRegistry {
     this.checks.set(name, check);
   }
 
-  /** The check is still reported, but the process stays ready when it fails. */
+  /** A tolerated check is still reported, but its failure leaves the process ready. */
   tolerate(name: string): void {
     this.tolerated.add(name);
   }

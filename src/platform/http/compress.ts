@@ -1,11 +1,10 @@
-/** Compresses large responses. A page of fifty clusters is 180 KB of repetitive JSON. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Off for responses with secrets, which the compressed length could leak. */
+    /** Compression is off for responses with secrets, which the compressed length could leak. */
     readonly compress?: boolean;
   }
 }

@@ -1,4 +1,3 @@
-/** Serves the built console and its precompressed assets from memory. */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -16,7 +16,7 @@ export class DerivedKeys {
     this.secret = Buffer.from(secretsKeyBase64, 'base64');
   }
 
-  /** base64url of an HMAC-SHA256, cut to 16 bytes. */
+  /** Returns an HMAC-SHA256, truncated to 16 bytes, in base64url. */
   mac(purpose: string, text: string): string {
     return createHmac('sha256', this.key(purpose))
       .update(text)
@@ -31,7 +31,7 @@ export class DerivedKeys {
     return expected.length === given.length && timingSafeEqual(expected, given);
   }
 
-  /** AES-256-GCM: nonce, tag and ciphertext in one base64url text. */
+  /** Encrypts with AES-256-GCM, and returns nonce, tag and ciphertext in base64url. */
   seal(purpose: string, text: string): string {
     const nonce = randomBytes(12);
     const cipher = createCipheriv('aes-256-gcm', this.key(purpose), nonce);

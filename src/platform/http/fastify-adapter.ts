@@ -19,7 +19,7 @@ const hasNul = (url = ''): boolean => /%00/.test(url);
 
 interface HttpOptions {
   readonly silenceMs?: number;
-  /** Networks whose `X-Forwarded-For` says where a request comes from. */
+  /** The networks whose `X-Forwarded-For` header is trusted. */
   readonly trustedProxies?: readonly string[];
 }
 

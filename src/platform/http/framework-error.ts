@@ -1,4 +1,3 @@
-/** Converts Fastify and Nest errors to domain errors. */
 import { HttpException } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
 

@@ -23,7 +23,7 @@ export interface PageRequest {
 
 export interface Page<T> {
   readonly items: readonly T[];
-  /** Absent at the end of the list. */
+  /** The next page's cursor; absent at the end of the list. */
   readonly next?: Cursor;
 }
 

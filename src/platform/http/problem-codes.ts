@@ -9,8 +9,8 @@ import { PROVIDER_CODES } from './codes/provider-codes';
 import { OPERATION_CODES } from './codes/operation-codes';
 
 /**
- * Every code that an answer can carry, with its HTTP status. docs/reference/problems.md is generated from here
- * (`node tools/problems.mjs`), and a test fails for a code that is thrown and not listed.
+ * All API problem codes with their HTTP status. `node tools/problems.mjs` generates docs/reference/problems.md from
+ * them, and a test fails if a thrown code is not listed.
  */
 export const PROBLEM_CODES: Readonly<Record<string, ProblemCode>> = {
   ...REQUEST_CODES,

@@ -5,7 +5,7 @@ import type { Principal, TenantRef } from '../../domain/access/principal';
 export interface RequestContext {
   readonly requestId: string;
   readonly principal: Principal;
-  /** The tenant that the path names; the caller's own when the path names none. */
+  /** The tenant in the request path, or else the caller's own. */
   readonly tenant: TenantRef;
 }
 

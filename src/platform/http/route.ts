@@ -1,4 +1,4 @@
-/** One declaration per route: validation, access, OpenAPI and the isolation test all read the same one. */
+/** One declaration per route drives validation, access, OpenAPI and the isolation test. */
 import {
   HttpCode,
   RequestMapping,
@@ -25,10 +25,10 @@ const METHODS = {
 } as const;
 
 export interface RouteDeclaration {
-  /** operationId of the OpenAPI document. */
+  /** The OpenAPI operationId. */
   readonly id: string;
   readonly method: keyof typeof METHODS;
-  /** Under /api/v1, OpenAPI style: `tenants/{tenant}/templates:sync`. */
+  /** The path under /api/v1 in OpenAPI style, such as `tenants/{tenant}/templates:sync`. */
   readonly path: string;
   readonly tag: string;
   readonly summary: string;
@@ -48,7 +48,6 @@ export interface RouteDeclaration {
   readonly secret?: boolean;
   /** Returns an ETag and honors If-Match. */
   readonly etag?: boolean;
-  /** Route-specific request headers, with descriptions. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 

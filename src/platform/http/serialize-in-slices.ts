@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 const SLICE_CHARACTERS = 32 * 1024;
 
-/** The JSON of a value: a stream if it contains long strings, and otherwise a string. */
+/** Serializes a value as JSON: to a stream if it has long strings, and otherwise to a string. */
 export function serializeInSlices(value: unknown): string | Readable {
   const marker = randomUUID();
   const texts: string[] = [];

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 /** Fields added to every log line of the current work. */
 export interface LogContext {
   readonly requestId?: string;
-  /** Tenant id, never its name. */
+  /** The tenant's ID, never its name. */
   readonly tenant?: string;
   /** The kind of object being reconciled, such as `cluster`. */
   readonly kind?: string;

@@ -2,7 +2,7 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { within } from '../within';
 
-/** A scrape has ten seconds, and brings everything else of this process as well. */
+/** The read timeout leaves most of a scrape's ten seconds for the other metrics. */
 const READ_MS = 3_000;
 
 export interface Reading {
@@ -37,7 +37,7 @@ export class Metrics {
     'Age of the oldest change in the last published batch.',
   );
 
-  /** Event loop, heap and GC; not in tests, where they would outlive the suite. */
+  /** Collects event loop, heap and GC metrics. Not for tests, where the collectors would outlive the suite. */
   collectProcess(): void {
     collectDefaultMetrics({ register: this.registry, prefix: 'quorate_' });
   }
@@ -74,7 +74,7 @@ export class Metrics {
     return new Gauge({ name: `quorate_${name}`, help, labelNames, registers: [this.registry] });
   }
 
-  /** A gauge that is read when it is scraped. */
+  /** A gauge whose value is read on each scrape. */
   readGauge(name: string, help: string, read: () => number): void {
     new Gauge({
       name: `quorate_${name}`,
@@ -86,7 +86,7 @@ export class Metrics {
     });
   }
 
-  /** As readGauge, by labels. What cannot be read is left out of the answer, and hides nothing else. */
+  /** Like readGauge, with labels. A failed read omits only this gauge from the scrape. */
   readGauges(
     name: string,
     help: string,
@@ -106,7 +106,7 @@ export class Metrics {
     });
   }
 
-  /** Buckets in seconds, 1 ms to 30 s. */
+  /** Creates a histogram with buckets from 1 ms to 30 s. */
   histogram(name: string, help: string, labelNames: string[] = []): Histogram {
     return new Histogram({
       name: `quorate_${name}`,

@@ -23,7 +23,7 @@ export interface Target {
 export interface LinkProxy {
   /** The proxy's host:port. */
   readonly address: string;
-  /** user:password, valid for one machine. */
+  /** The proxy's user:password, valid for one machine. */
   readonly credentials: string;
 }
 

@@ -168,7 +168,7 @@ export async function deleteContext(terminal: Terminal, name: string): Promise<v
   terminal.err(`Deleted context ${name}\n`);
 }
 
-/** The token stays valid until it expires or is revoked: it may be in use elsewhere. */
+/** Logging out does not revoke the token, which may be in use elsewhere. */
 export async function logout(terminal: Terminal, named: string | undefined): Promise<void> {
   const name = named ?? (await readConfigFile(terminal)).currentContext;
   if (name === undefined) {

@@ -1,4 +1,3 @@
-/** Verifies offline that an audit export is complete and unmodified. */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -65,7 +64,7 @@ function parse(text: string): Partial<Line & { readonly end: ExportEnd }> | unde
   }
 }
 
-/** File errors are thrown, not reported in the verdict. */
+/** Throws on file errors instead of reporting them in the verdict. */
 export async function verifyExport(file: string): Promise<ExportVerdict> {
   let [line, seq, hash, tenantId]: [number, number, string, string | undefined] = [0, 0, GENESIS, undefined];
   let end: ExportEnd | undefined;

@@ -19,7 +19,7 @@ export interface ClusterStatus extends Cluster {
   readonly operation: Operation | null;
 }
 
-/** How many true conditions are named. `-o yaml` lists all of them. */
+/** The number of true conditions to name. `-o yaml` lists all. */
 const NAMED = 2;
 
 function conditionLines(conditions: readonly Condition[]): string[] {

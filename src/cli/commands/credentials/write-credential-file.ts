@@ -1,4 +1,3 @@
-/** Prints a config that contains credentials, or writes it to an owner-only file. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { CliError } from '../../cli-error';

@@ -1,4 +1,4 @@
-/** Metrics as text. A gap prints as a dash, or as a space in a trend. */
+/** Renders metrics as text. A gap prints as a dash, or as a space in a trend. */
 import type { ClusterMetrics } from '../../api/api-types';
 import { renderTable } from '../../output/render-table';
 

@@ -1,4 +1,4 @@
-/** After a command that started an operation: wait for it or say how to, then print it. */
+/** Waits for a started operation, or prints how to, then prints the operation. */
 import { isFinal, type Cluster, type Operation } from '../../api/api-types';
 import { headline } from '../../operation/operation-progress';
 import { waitForOperation } from '../../operation/wait-for-operation';

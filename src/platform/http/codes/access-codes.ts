@@ -1,4 +1,3 @@
-/** Authentication and authorization errors. */
 import { gone, type ProblemCode } from './problem-code';
 
 export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {

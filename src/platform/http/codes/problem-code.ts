@@ -1,7 +1,7 @@
 export interface ProblemCode {
   readonly status: number;
   readonly title: string;
-  /** The same request may succeed later without any change to it. */
+  /** The same request may succeed if it is retried later. */
   readonly retryable?: boolean;
   readonly help: string;
 }
