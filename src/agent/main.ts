@@ -45,7 +45,7 @@ async function providerOf({ provider, site, link }: MainOptions): Promise<InfraP
     case 'simulated':
       return new SimulatedProvider({ ...provider, site, link });
     case 'kubevirt': {
-      // The Kubernetes client is slow to load, and other providers do not need it.
+      // Import on demand, because the Kubernetes client is slow to load and only this provider needs it.
       const { KubeVirtProvider } = await import('./providers/kubevirt/kubevirt-provider.js');
       return new KubeVirtProvider({ ...provider, site, link });
     }

@@ -19,7 +19,6 @@ export interface LibvirtOptions {
   readonly kind: 'libvirt';
   readonly uri: string;
   readonly network: string;
-  /** The directory for disks and boot images. */
   readonly directory: string;
   readonly imageFactory: string;
 }
@@ -54,7 +53,7 @@ function readProvider(reader: Reader): MainOptions['provider'] {
 }
 
 function readLibvirt(reader: Reader): LibvirtOptions {
-  // The site is part of each domain name.
+  // The site must be a DNS label, because it is part of each domain name.
   reader.optional('AGENT_SITE', '', isLabel, 'lower-case letters, digits and hyphens');
   const directory = [
     '/var/lib/libvirt/images',

@@ -1,4 +1,3 @@
-/** The environment of each process of an embedded installation. */
 import path from 'node:path';
 import { LOOPBACK, type Network } from './network';
 import { IS_CHECKOUT, PACKAGE_ROOT } from './paths';
@@ -18,7 +17,7 @@ export interface Installation {
 
 /** Children inherit settings such as LOG_LEVEL and QUEUE_URL. */
 const inherit = (dir: string, env: Env): Env => ({
-  // Saves a third of the module load time on Node 22 and newer.
+  // The compile cache saves a third of the module load time on Node 22 and newer.
   NODE_COMPILE_CACHE: IS_CHECKOUT
     ? path.join(PACKAGE_ROOT, 'node_modules/.cache/node')
     : path.join(dir, 'compile-cache'),
@@ -33,9 +32,9 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
         EMBEDDED_DISCOVERY_URL: `http://${host}:${ports.discovery}/`,
         DISCOVERY_PORT: String(ports.discovery),
         IMAGE_FACTORY_URL: `http://${host}:${ports.simulator}/image-factory/`,
-        // The simulated machines of the demo tenant.
+        // Allow the demo tenant's simulated machines.
         TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
-        // A drill needs a snapshot of a real etcd.
+        // A restore drill needs a snapshot of a real etcd.
         BACKUP_DRILLS: String(process.env.SIMULATOR_ETCD === 'real'),
       }
     : {
@@ -88,7 +87,7 @@ export function serverEnv({ ports, secrets, databaseUrl, dir, network }: Install
     // A single user needs no rate limit.
     REQUESTS_PER_SECOND: '0',
     SIGN_IN_LINKS: 'true',
-    // A fixed name is safe: only one server runs at a time.
+    // A fixed worker name is safe: only one server runs at a time.
     WORKER_NAME: 'embedded',
   });
 }

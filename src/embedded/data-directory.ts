@@ -7,7 +7,6 @@ import { isRunning, waitWhile } from './processes';
 const LOCK_HOLDER = /start\.mjs|quorate start|quorate-admin/;
 const CHILD = /dist\/(\w+\/)?main\.js/;
 
-/** Returns undefined if the file is missing or corrupt. */
 export function readJson(file: string): unknown {
   try {
     return JSON.parse(fs.readFileSync(file, 'utf8'));

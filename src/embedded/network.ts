@@ -5,7 +5,7 @@ import { errorCode, StartError } from './messages';
 
 export interface Network {
   readonly host: string;
-  /** The name that agents connect to. */
+  /** The hostname that agents connect to. */
   readonly name: string;
   /** The CIDR of real machines. Undefined if machines are simulated. */
   readonly machineNetwork?: string;

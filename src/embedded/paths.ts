@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
-/** The checkout or the installed package. */
+/** The root of the checkout or the installed package. */
 export const PACKAGE_ROOT = path.resolve(__dirname, '../..');
 
 export const IS_CHECKOUT = existsSync(path.join(PACKAGE_ROOT, 'src'));

@@ -15,7 +15,7 @@ const CHECKED_LISTENERS = [
 type Listener = (typeof CHECKED_LISTENERS)[number][0] | 'postgres' | 'dialer';
 
 export interface Ports extends Readonly<Record<Listener, number>> {
-  /** A range with one port per cluster, each opened on demand. */
+  /** A port range with one port per cluster, each opened on demand. */
   readonly clusters: string;
 }
 

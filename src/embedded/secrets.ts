@@ -1,4 +1,3 @@
-/** The secrets of an embedded installation, generated at its first start. */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -15,7 +15,6 @@ export interface AgentCommand {
   readonly command: string;
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** The agent's output is appended here. */
   readonly logFile: string;
 }
 

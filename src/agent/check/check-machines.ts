@@ -1,4 +1,3 @@
-/** Checks that machines are created once, reported correctly, and listed. */
 import { FailureCode, type Machine } from '../../generated/proto/quorate/provider/v1/provider';
 import type { CheckStage } from './check-stage';
 import { machineFaults, talosEndpointOf } from './machine-faults';

@@ -1,4 +1,3 @@
-/** Checks of the optional power operations. */
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   Action,

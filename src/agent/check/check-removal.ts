@@ -1,4 +1,3 @@
-/** Checks machine removal, including during a server outage. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '../../generated/proto/quorate/provider/v1/provider';
 import type { CheckStage } from './check-stage';
@@ -51,7 +50,7 @@ export async function removeAbsent(stage: CheckStage, requestIds: readonly strin
   return 'did';
 }
 
-/** Another machine may have reused the address. */
+/** Compares the UUID, because another machine may have reused the address. */
 async function answersStill(machine: Machine): Promise<boolean> {
   const uuid = await uuidAt(talosEndpointOf(machine), KNOCK_MS).catch(() => '');
   return isSameMachine(machine.machineId, uuid);

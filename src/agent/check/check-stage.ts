@@ -1,4 +1,3 @@
-/** The agent under test, its server, and helpers that wait for it. */
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   Action,
@@ -18,7 +17,7 @@ export interface CheckLimits {
   readonly machineMs: number;
   /** Lifetime of the certificate that has to be renewed. */
   readonly certificateMs: number;
-  /** A lease duration shorter than the work. */
+  /** A lease duration shorter than the time that provisioning takes. */
   readonly leaseSeconds: number;
   /** Duration of the simulated server outage. */
   readonly outageMs: number;
@@ -30,7 +29,6 @@ export interface CheckLimits {
 export type StartAgent = (state: string) => RunningAgent;
 
 export class CheckStage {
-  /** The latest reported machine of each request. */
   private readonly machines = new Map<string, Machine>();
   /** The IDs of the machine requests made so far. */
   readonly ordered: string[] = [];
@@ -79,7 +77,6 @@ export class CheckStage {
     }
   }
 
-  /** Inventories from the current process. */
   get inventories(): readonly (readonly Machine[])[] {
     return this.service.inventories.slice(this.earlier);
   }
@@ -153,7 +150,6 @@ export class CheckStage {
     this.service.ask(requestId, Action.ACTION_PROVISION, { name, clusterId: requestId, ...changes });
   }
 
-  /** Requests deprovisioning, if a machine exists. */
   remove(requestId: string): void {
     this.service.ask(requestId, Action.ACTION_DEPROVISION);
   }
@@ -169,7 +165,6 @@ export class CheckStage {
     }
   }
 
-  /** Records the machines that existed before the check. */
   async rememberForeign(): Promise<void> {
     this.foreign = (await this.inventory(1).catch(() => [])).map(({ machineRef }) => machineRef);
   }

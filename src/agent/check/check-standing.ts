@@ -1,4 +1,3 @@
-/** Checks registration, certificate renewal and heartbeats. */
 import type { CheckStage } from './check-stage';
 import { BrokenPromise } from './promises';
 

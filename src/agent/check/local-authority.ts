@@ -48,7 +48,6 @@ export class LocalAuthority {
     return this.certificate.toString('pem');
   }
 
-  /** Issues the server certificate for `localhost`. */
   async serverPair(): Promise<ServerPair> {
     const keys = await newKeys();
     const names = new x509.SubjectAlternativeNameExtension([

@@ -15,7 +15,7 @@ export class LocalPowerQueue {
   private readonly waiting: PowerOperation[] = [];
   private lastAskedAt = 0;
 
-  /** Returns a function that gives the reported state, once there is one. */
+  /** Queues a power operation. The returned function gives its reported state, once there is one. */
   ask(
     operation: Pick<PowerOperation, 'requestId' | 'machineRef' | 'action'>,
     startWithinMs = 110_000,

@@ -29,7 +29,7 @@ const CONTRACT_VERSION = 'v1';
 const TALOS_VERSION = '1.13.9';
 /** The schematic without extensions. */
 const SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
-/** Field 1000 with four bytes, which no version of the contract has. */
+/** Protobuf field 1000, which no version of the contract has. */
 const UNKNOWN_FIELD = Buffer.from([0xc2, 0x3e, 4, 0x6e, 0x65, 0x77, 0x21]);
 const POLL_MS = 50;
 
@@ -39,7 +39,6 @@ interface Asked {
   readonly request: MachineRequest;
   token: bigint;
   leasedUntil: number;
-  /** Renewals of the current lease. */
   renewals: number;
   outcome: Outcome | undefined;
 }
@@ -69,7 +68,6 @@ export class LocalProviderService {
   stale: StaleCall[] = [];
   /** Requests whose lease expired without a renewal. */
   lapsed: string[] = [];
-  /** Messages of rejected calls. */
   refusals: string[] = [];
   /** Makes the server offer work, then refuse the claim. */
   refusesClaims = false;

@@ -25,7 +25,7 @@ export function machineFaults(machine: Machine): string[] {
   return rules.flatMap(([isKept, fault]) => (isKept ? [] : [fault]));
 }
 
-/** The host:port that Quorate would dial. */
+/** The Talos API host:port that Quorate would dial. */
 export function talosEndpointOf({ talosEndpoint, addresses: [first = ''] }: Machine): string {
   return talosEndpoint || `${first.includes(':') ? `[${first}]` : first}:${TALOS_PORT}`;
 }

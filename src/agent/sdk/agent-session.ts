@@ -13,7 +13,7 @@ const CALL_MS = 10_000;
 const CONTRACT_VERSIONS = ['v1'];
 /** How long a certificate check stays valid, because calls come in bursts. */
 const VERIFIED_MS = 1_000;
-/** One long timer would miss a change of the wall clock. */
+/** Sleep in short steps, because one long timer would miss a change of the wall clock. */
 const MAX_SLEEP_MS = 30_000;
 
 export interface SessionOptions {
@@ -60,7 +60,7 @@ export class AgentSession {
     }
   }
 
-  /** Renews the certificate in time, until the session ends. */
+  /** Renews the certificate before it expires, until the session ends. */
   async keepCertificate(): Promise<void> {
     const { signal, log } = this.options;
     const backOff = new BackOff({ firstMs: 1_000, maxMs: 60_000 });
@@ -198,7 +198,6 @@ export class AgentSession {
     }
   }
 
-  /** How long to wait after a failed registration. */
   private planRegistration(error: unknown): number {
     const { log } = this.options;
     switch (statusOf(error)) {

@@ -1,4 +1,3 @@
-/** The environment variables that every agent reads. */
 import path from 'node:path';
 import { isLogLevel, type LogLevel } from './agent-log';
 
@@ -59,7 +58,7 @@ export class Reader {
 
   constructor(private readonly env: Environment) {}
 
-  /** An empty value counts as unset. */
+  /** An empty variable counts as unset. */
   optional(key: string, otherwise = '', is: (value: string) => boolean = () => true, expected = ''): string {
     const value = this.env[key]?.trim() || otherwise;
     if (value !== '' && !is(value)) {

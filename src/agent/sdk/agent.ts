@@ -27,7 +27,6 @@ const DRAIN_MS = 10_000;
 /** The time limit per request, longer than any successful provisioning. */
 const WORK_LIMIT_MS = 2 * 3_600_000;
 const LIST_LIMIT_MS = 10 * 60_000;
-/** Grace period for aborted work. */
 const ABORT_GRACE_MS = 1_000;
 
 export interface AgentOptions {
@@ -82,7 +81,7 @@ export class Agent {
     this.supportsPower = powerControl !== undefined;
   }
 
-  /** Returns at once, even if the server is unavailable. */
+  /** Starts the agent and returns at once, even if the server is unavailable. */
   start(): void {
     const stopping = this.stopping.signal;
     const ending = this.ending.signal;

@@ -1,4 +1,3 @@
-/** Renews a lease, and aborts its signal as soon as the lease may be lost. */
 import { ProviderServiceService, type Lease } from '../../generated/proto/quorate/provider/v1/provider';
 import type { AgentSession } from './agent-session';
 import { BackOff } from './back-off';

@@ -1,5 +1,3 @@
-/** The interface that an infrastructure provider implements. The SDK does the rest. */
-
 export interface MachineShape {
   readonly cpus: number;
   readonly memoryBytes: number;
@@ -8,7 +6,7 @@ export interface MachineShape {
 
 export interface WorkRequest {
   readonly id: string;
-  /** DNS label, unique for the provider. Tag the machine with it, to find a partly created machine again. */
+  /** A DNS label, unique within the provider. Tag the machine with it, to find a partly created one again. */
   readonly name: string;
   readonly shape: MachineShape;
   readonly talosVersion: string;
@@ -57,7 +55,6 @@ export interface InventoryMachine {
   readonly machineRef: string;
   /** UUID that the machine itself reports (SMBIOS). */
   readonly machineId: string;
-  /** IP addresses, without port. */
   readonly addresses: readonly string[];
   /** host:port; defaults to the first address and port 50000. */
   readonly talosEndpoint?: string;
@@ -71,7 +68,6 @@ export interface InventoryMachine {
   readonly linked?: boolean;
 }
 
-/** A Talos config patch that the provider wants on the machine. */
 export interface MachinePatch {
   readonly name: string;
   readonly contentYaml: string;
@@ -92,7 +88,6 @@ export interface PowerTarget {
 export interface PowerControl {
   /** Look up this one machine; use no list or cache. Throw when unsure: any error is reported as `unknown`. */
   state(machine: PowerTarget, signal: AbortSignal): Promise<PowerState>;
-  /** Starts the machine if it is stopped. */
   on(machine: PowerTarget, signal: AbortSignal): Promise<void>;
   /** Cuts the power, then starts the machine. */
   cycle(machine: PowerTarget, signal: AbortSignal): Promise<void>;

@@ -23,7 +23,6 @@ const STATES: Readonly<Record<PowerState, wire.PowerState>> = {
 export class PowerOperations {
   readonly inFlight = new Set<Promise<void>>();
 
-  /** @param ending aborts operations in flight. */
   constructor(
     private readonly control: PowerControl,
     private readonly session: Pick<AgentSession, 'call'>,

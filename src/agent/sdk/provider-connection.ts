@@ -55,7 +55,7 @@ export class ProviderConnection {
     }
   }
 
-  /** Closes when the calls under way have ended. */
+  /** Closes the connection once its calls in progress have ended. */
   retire(): void {
     this.isRetired = true;
     this.closeWhenUnused();

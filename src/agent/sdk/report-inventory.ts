@@ -16,7 +16,7 @@ export async function reportInventory(
   const send = async (machines: Machine[]): Promise<readonly string[]> => {
     const request = {
       machines,
-      // Read when the message is sent, which may be after a long wait for registration.
+      // A getter, because the message may be sent after a long wait for registration.
       get ageMs(): number {
         return Math.ceil(performance.now() - listedAtMs);
       },

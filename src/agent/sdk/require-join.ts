@@ -1,6 +1,5 @@
 import { ProviderError, type JoinConfiguration, type WorkRequest } from './infra-provider';
 
-/** The join configuration, which a provider with AGENT_LINK needs. */
 export function requireJoin({ join }: WorkRequest): JoinConfiguration {
   if (join === undefined) {
     throw new ProviderError('INVALID_CONFIG', 'AGENT_LINK is set, but the server has no LINK_URL');

@@ -15,7 +15,6 @@ import { ProviderError, type InfraProvider } from './infra-provider';
 const EX_CONFIG = 78;
 
 export interface AgentDefinition {
-  /** The kind of infrastructure, for the log. */
   readonly kind: string;
   /** The agent's version, shown to operators. */
   readonly softwareVersion: string;

@@ -1,4 +1,3 @@
-/** Executes one claimed request and reports the result. */
 import { status } from '@grpc/grpc-js';
 import {
   Action,
@@ -35,7 +34,7 @@ const FAILURE_CODES: Readonly<Record<ProviderErrorCode, FailureCode>> = {
   INTERNAL: FailureCode.FAILURE_CODE_INTERNAL,
 };
 
-/** Distinct from provider errors, which may also be gRPC errors. */
+/** The server rejected a report. Distinct from provider errors, which may also be gRPC errors. */
 class ReportRefusedError extends Error {
   override readonly name = 'ReportRefusedError';
 
@@ -54,7 +53,7 @@ export interface WorkContext {
   readonly log: AgentLog;
   /** Aborted on shutdown. The next lease holder adopts the work. */
   readonly stop: AbortSignal;
-  /** Limits hung work, whose lease would otherwise be renewed forever. */
+  /** The time limit for hung work, whose lease would otherwise be renewed forever. */
   readonly limitMs: number;
 }
 

@@ -36,7 +36,7 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
   });
 }
 
-/** Aborts when any signal does, or with `late` on timeout. End it when the work is done. */
+/** Returns a signal that aborts with any of `signals`, or with `late` on timeout. Call `end` when done. */
 export function limitTime(
   ms: number,
   signals: readonly AbortSignal[],

@@ -10,7 +10,6 @@ export async function withClient<T>(url: string, work: (client: Client) => Promi
   return work(client).finally(() => client.end());
 }
 
-/** Applies pending migrations and returns their names. */
 export function migrate(url: string): Promise<string[]> {
   return withEngine(url, async (engine) => {
     const input = { migrationsList: readMigrations(), filters };

@@ -16,7 +16,7 @@ const TIMEOUT_MS = 30_000;
 
 export interface PostgresOptions {
   readonly dir: string;
-  /** Distinguishes installations that have used the same `dir`. */
+  /** An installation ID, which distinguishes installations that have used the same `dir`. */
   readonly id?: string;
   /** If the port is in use, a free one is chosen. */
   readonly port?: number;

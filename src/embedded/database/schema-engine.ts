@@ -70,6 +70,6 @@ export async function withEngine<T>(url: string, work: (engine: SchemaEngine) =>
     return await work(engine);
   } finally {
     engine.free();
-    await adapters.close(); // Also releases the advisory lock.
+    await adapters.close(); // Closing also releases the advisory lock.
   }
 }

@@ -17,7 +17,7 @@ interface ChildOptions {
   readonly script: string;
   readonly env: NodeJS.ProcessEnv;
   readonly logs: string;
-  /** Called after each start and exit. */
+  /** Called whenever the child starts or exits. */
   readonly onChange: () => void;
 }
 
@@ -57,7 +57,7 @@ export class Child {
     const child = spawn(process.execPath, ['--enable-source-maps', this.options.script], {
       env: this.options.env,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'], // The child exits when the IPC channel closes.
-      detached: true, // Ctrl-C must not reach it: the supervisor stops children in order.
+      detached: true, // Ctrl-C must not reach the child: the supervisor stops children in order.
     });
     this.process = child;
 
@@ -78,7 +78,7 @@ export class Child {
         fs.writeSync(this.logFd, `${line}\n`);
       }
     } catch {
-      // A full disk must not stop the installation.
+      // Ignore log write errors: a full disk must not stop the installation.
     }
     const short = formatLogLine(line);
     if (short !== undefined && !this.stopping) {

@@ -172,7 +172,6 @@ export class Supervisor {
     throw new StartError(`the server is not ready after ${READY_MS / 1000} s; log: ${server.logFile}`);
   }
 
-  /** Saves the CA that the agents trust, and returns its path. */
   private async fetchProviderCa(url: string): Promise<string> {
     const response = await fetch(`${url}/api/v1/provider-ca`);
     if (!response.ok) {

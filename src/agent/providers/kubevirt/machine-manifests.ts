@@ -63,7 +63,7 @@ function volumes(
     kind: 'DataVolume',
     metadata: {
       name,
-      // No request label: on an importer pod, it would select the machine's policy.
+      // Omit the request label: on an importer pod, it would select the machine's NetworkPolicy.
       labels: { [LABELS.site]: site },
       annotations: {
         [ANNOTATIONS.hostname]: request.name,

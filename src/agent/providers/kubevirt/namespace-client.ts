@@ -21,7 +21,7 @@ const _ = undefined;
 export class NamespaceClient {
   private readonly api: KubernetesObjectApi;
 
-  /** Without a file, it uses KUBECONFIG, ~/.kube/config or the pod's service account. */
+  /** Without a kubeconfig file, uses KUBECONFIG, ~/.kube/config or the pod's service account. */
   constructor(
     readonly namespace: string,
     kubeconfigFile?: string,
@@ -65,7 +65,7 @@ export class NamespaceClient {
     return items;
   }
 
-  /** Leaves an existing object as it is. */
+  /** Creates the object unless it already exists. */
   async create(manifest: Manifest, signal: AbortSignal): Promise<void> {
     const { kind, metadata } = manifest;
     const object = { ...manifest, ...this.header(kind, metadata.name, metadata) };
@@ -129,7 +129,7 @@ async function call<T>(action: string, signal: AbortSignal, send: () => Promise<
     return await send();
   } catch (error) {
     const { code = 0, message = '', details } = statusOf(error);
-    // An admission webhook can quote a Secret's content.
+    // Omit the message for a Secret, because an admission webhook can quote its content.
     const text = `cannot ${action}: ${action === 'create Secret' && code !== 0 ? `HTTP ${code}` : message}`;
     if (message.includes('exceeded quota')) {
       throw new ProviderError('QUOTA_EXCEEDED', text, { retryAfterSeconds: 60 });

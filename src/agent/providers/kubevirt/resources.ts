@@ -17,7 +17,7 @@ export const ANNOTATIONS = {
   hostname: 'quorate.dev/hostname',
   zone: 'quorate.dev/zone',
   linked: 'quorate.dev/linked',
-  /** The first instance's UID and address. */
+  /** The UID and address of the machine's first instance. */
   firstInstance: 'quorate.dev/first-instance',
   address: 'quorate.dev/address',
   keepUntil: 'quorate.dev/keep-until',

@@ -2,7 +2,6 @@
 import type { HostRoom } from './host-room';
 import type { Virsh } from './virsh';
 
-/** IPv4 addresses by MAC address. */
 export type Addresses = ReadonlyMap<string, string>;
 
 export class LibvirtHost {

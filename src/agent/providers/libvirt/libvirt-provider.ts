@@ -144,7 +144,7 @@ export class LibvirtProvider implements InfraProvider {
       await this.host.run(signal, 'destroy', id);
     }
     if (!(await this.host.isOn(id, signal))) {
-      // Start the machine after a host reboot too.
+      // Autostart the machine after a host reboot.
       await this.host.run(signal, 'autostart', id);
       await this.host.run(signal, 'start', id);
     }

@@ -26,7 +26,7 @@ export class MachineFiles {
     });
   }
 
-  /** Leaves an existing disk unchanged. */
+  /** Creates the disk unless it already exists. */
   async makeDisk(id: string, bytes: number): Promise<void> {
     await this.mapErrors(async () => {
       const disk = await open(this.diskOf(id), 'a', 0o600);

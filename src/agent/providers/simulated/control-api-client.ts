@@ -1,4 +1,3 @@
-/** HTTP client of the simulator's control API. Failures are dependency errors. */
 import type { ControlApiProblem } from '../../../simulator/control-api/control-api-types';
 import { ProviderError } from '../../sdk/infra-provider';
 import { throwIfAborted } from '../../sdk/wait';
@@ -40,7 +39,6 @@ export class ControlApiClient {
     return text === '' ? undefined : (parse(text) as T);
   }
 
-  /** Like `call`, for resources that must exist. */
   async expect<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T> {
     const answer = await this.call<T>(method, path, signal, body);
     if (answer === undefined) {
