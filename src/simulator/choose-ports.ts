@@ -1,4 +1,3 @@
-/** Chooses stable machine ports below the system's ephemeral range. */
 import { createServer, type Server } from 'node:net';
 import { randomInt } from 'node:crypto';
 import type { MachinePorts } from './machine/machine-record';

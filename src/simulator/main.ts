@@ -1,4 +1,4 @@
-/** The simulated data centre as a process of its own: its machines outlive the server and its agents. */
+/** Runs the simulator as a separate process, so that its machines outlive the server and agents. */
 import { readOptions } from './read-options';
 import { SimulatedDataCenter } from './simulated-data-center';
 

@@ -45,7 +45,7 @@ export interface DataCenterOptions {
   readonly etcdBinary?: string;
   /** How long one stage of a boot takes; default 300. 0 for tests and benchmarks. */
   readonly latencyMs?: number;
-  /** Default: five times `latencyMs`. */
+  /** Defaults to five times `latencyMs`. */
   readonly podSyncMs?: number;
   /** The Kubernetes backend; simulated by default. */
   readonly kubernetes?: MachineWorld['kubernetes'];
@@ -78,7 +78,7 @@ export class SimulatedDataCenter implements MachineWorld {
   readonly ports = new PortChooser();
   private readonly warnings = new Set<string>();
   private readonly machines = new Map<string, SimulatedMachine>();
-  /** Saves a search of all machines on each call between peers. A reset changes a machine's node ID. */
+  /** Avoids searching all machines on each call between peers. A reset changes a machine's node ID. */
   private readonly refsByNodeId = new Map<string, string>();
   /** Serializes PUT and DELETE calls for each ref. */
   private readonly turns = new Map<string, Promise<unknown>>();
@@ -126,7 +126,7 @@ export class SimulatedDataCenter implements MachineWorld {
       machine.disposed = true;
     }
     await Promise.all(machines.map((machine) => machine.dispose()));
-    // After etcd has stopped, so that a cancelled download is not recorded as a cluster's choice of backend.
+    // Close after etcd has stopped, so that a cancelled download is not recorded as a cluster's backend choice.
     await this.binaries.close();
     await this.engine.close();
     this.ports.close();

@@ -26,12 +26,12 @@ export class BinaryResolver {
     this.transfer = { progress, signal: this.closing.signal };
   }
 
-  /** The directory with the three servers of exactly this version. The error names every source that was tried. */
+  /** Returns the directory with this version's three Kubernetes servers. An error names every source tried. */
   kubernetes(version: string): Promise<string> {
     return this.resolve(kubernetesPackage(version));
   }
 
-  /** The path of etcd 3.4 or newer. */
+  /** Returns the path of etcd 3.4 or newer. */
   async etcd(): Promise<string> {
     return path.join(await this.resolve(ETCD_PACKAGE), 'etcd');
   }

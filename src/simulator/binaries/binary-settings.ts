@@ -1,11 +1,10 @@
-/** Where etcd and the Kubernetes servers are looked for, fetched from and cached. */
 import os from 'node:os';
 import path from 'node:path';
 import type { Environment } from '../../platform/supervised-process';
 
 export interface BinarySettings {
   readonly cacheDir: string;
-  /** KUBERNETES_BIN_PATH, then PATH. */
+  /** The directories of KUBERNETES_BIN_PATH, then of PATH. */
   readonly searchPath: readonly string[];
   /** An undefined URL disables that download. */
   readonly downloadUrls: Readonly<Record<'kubernetes' | 'etcd', string | undefined>>;

@@ -1,4 +1,3 @@
-/** Downloads a release file and verifies it against its published SHA-256 checksum. */
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import path from 'node:path';

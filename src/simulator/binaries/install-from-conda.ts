@@ -1,4 +1,3 @@
-/** Installs a conda-forge package with the user's own micromamba or conda. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { SupervisedProcess } from '../../platform/supervised-process';
@@ -8,7 +7,7 @@ import type { Transfer } from './download-file';
 const DEADLINE_MS = 10 * 60_000;
 const PROGRESS_MS = 10_000;
 
-/** The programs end up in `prefix/bin`. They are statically linked, so dependencies are left out. */
+/** Installs into `prefix/bin` without dependencies, because the programs are statically linked. */
 export async function installFromConda(
   spec: string,
   prefix: string,

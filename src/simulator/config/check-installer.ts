@@ -11,7 +11,7 @@ export function versionOfInstaller(image: string): string | undefined {
   return INSTALLER.exec(image)?.[1];
 }
 
-/** Installer minor -> the oldest host minor it can upgrade, and the first that is too new to downgrade. */
+/** For each installer minor: the oldest host minor it can upgrade, and the first too new to downgrade. */
 const HOSTS: Readonly<Record<number, readonly [number, number]>> = {
   8: [5, 10],
   9: [8, 11],

@@ -1,4 +1,3 @@
-/** The subnets of a cluster, with the defaults of Talos. */
 import { isIPv4 } from 'node:net';
 import type { ClusterSection } from './node-config';
 

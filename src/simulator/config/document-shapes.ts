@@ -1,4 +1,4 @@
-/** Other document kinds, with their first Talos minor and known fields. */
+/** Config document kinds other than v1alpha1, with their first Talos minor and known fields. */
 import { anyMap, strings, struct, type Fields, type Shape } from './shape';
 
 export interface Kind {

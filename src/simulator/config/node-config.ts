@@ -32,7 +32,7 @@ export interface NodeConfig {
   readonly nodeLabels: Readonly<Record<string, string>>;
   readonly nodeTaints: Readonly<Record<string, string>>;
   readonly installImage?: string;
-  /** The config as parsed, for settings that are passed on whole. */
+  /** The parsed config, for settings that are passed on unchanged. */
   readonly machine: NonNullable<V1Alpha1['machine']>;
   readonly cluster: ClusterSection;
   readonly documents: readonly ConfigDocument[];
@@ -50,7 +50,7 @@ export const PUBLIC_DISCOVERY = 'https://discovery.talos.dev/';
 /** Go decodes any scalar as a string, and null as an empty one. */
 export type Scalar = string | number | boolean | null;
 
-/** The part of the v1alpha1 document that is read here; everything else is only validated. */
+/** The v1alpha1 fields that the simulator reads; the rest are only validated. */
 export interface V1Alpha1 {
   readonly version?: string;
   readonly persist?: boolean;

@@ -5,7 +5,7 @@ import type { ConfigDocument, ParsedConfig, V1Alpha1 } from './node-config';
 import { checkShape, type ShapeProblems } from './shape';
 import { v1alpha1Shape } from './v1alpha1-shape';
 
-/** A multi-line message in Talos's format. */
+/** A config rejection, with a multi-line message in Talos's format. */
 export class ConfigRefused extends Error {}
 
 export function parseConfig(text: string, talosMinor: number): ParsedConfig {

@@ -1,4 +1,3 @@
-/** Validates a config as Talos does, and extracts what the machine needs. */
 import { ConfigRefused, parseConfig } from './parse-config';
 import {
   asText,

@@ -1,7 +1,7 @@
 /** From 1.11 on a node refuses Kubernetes versions that its Talos does not support, and images without a version. */
 import { versionOfImage, type V1Alpha1 } from './node-config';
 
-/** Talos minor -> lowest and highest Kubernetes minor. */
+/** The lowest and highest Kubernetes minor for each Talos minor. */
 const KUBERNETES: Readonly<Record<number, readonly [number, number]>> = {
   8: [26, 31],
   9: [27, 32],

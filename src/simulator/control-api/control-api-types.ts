@@ -1,4 +1,3 @@
-/** The control API of the simulated cloud, as its clients see it: JSON over HTTP with a bearer token. */
 import type { Fault } from '../machine/faults';
 import type { BackendChoice } from '../machine/kube-backend';
 
@@ -26,7 +25,7 @@ export interface PutMachineBody {
   readonly cpus?: number;
   readonly memoryBytes?: number;
   readonly diskBytes?: number;
-  /** Default: an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
+  /** Defaults to an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
   readonly disks?: readonly MachineDisk[];
   /** The `v` prefix is optional. */
   readonly talosVersion: string;
@@ -39,11 +38,10 @@ export interface PutMachineBody {
 export const POWER_SWITCHES = ['on', 'off', 'cycle'] as const;
 export type PowerSwitch = (typeof POWER_SWITCHES)[number];
 
-/** Query of DELETE /machines/{ref}. */
 export interface RemovalTerms {
   /** Responds with 409 if the machine is running. */
   readonly onlyIfStopped?: boolean;
-  /** Its files move to `kept-disks` in the state directory. DELETE /expired-disks removes them after this time. */
+  /** Keeps the machine's files in `kept-disks` for this long. DELETE /expired-disks then removes them. */
   readonly keepDiskSeconds?: number;
 }
 
@@ -88,7 +86,7 @@ export interface PutFaultBody extends Fault {
 export interface SimulatorInfo {
   readonly simulated: true;
   readonly etcd: 'real' | 'modelled';
-  /** For cluster.discovery.registries.service.endpoint. */
+  /** The value for cluster.discovery.registries.service.endpoint. */
   readonly discoveryEndpoint: string;
   readonly imageFactory: string;
   readonly machines: number;

@@ -58,7 +58,7 @@ export class ApiKubelet {
           this.log(lastError);
         }
       });
-      // A kubelet restart must not look like a missing Node.
+      // Keep the first read across kubelet restarts, so that a restart does not look like a missing Node.
       this.firstRead ??= Promise.race([synced, delay(SYNC_MS)]);
       await synced;
       await delay(SYNC_MS, undefined, { signal }).catch(() => undefined);

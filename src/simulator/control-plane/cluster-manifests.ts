@@ -1,4 +1,3 @@
-/** The bootstrap and inline manifests of a cluster with a real API server. */
 import { parseAllDocuments } from 'yaml';
 import { addressIn, serviceSubnets } from '../config/cluster-network';
 import type { NodeConfig } from '../config/node-config';

@@ -1,11 +1,10 @@
-/** Keeps real control planes from exhausting the host's memory. */
 import { readFileSync } from 'node:fs';
 import os from 'node:os';
 
 const MB = 1e6;
 const CONTROL_PLANE_BYTES = 500 * MB;
 const HEADROOM_BYTES = 250 * MB;
-/** For this long after its reservation, a control plane may not show in the host's figures yet. */
+/** For this long after its reservation, a control plane may not show in the host's memory usage. */
 const WARM_UP_MS = 60_000;
 
 export class MemoryBudget {

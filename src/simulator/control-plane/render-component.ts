@@ -18,7 +18,6 @@ export interface ComponentPlacement {
 
 interface Rendering extends ComponentPlacement {
   readonly config: NodeConfig;
-  /** Writes a file and returns its path. */
   readonly file: (name: string, content: string | object) => string;
 }
 
@@ -146,7 +145,7 @@ async function apiServer({ config, file, dir, upstreamUrl }: Rendering): Promise
   };
 }
 
-/** The key names are those of Talos; every stored value carries one. */
+/** The encryption key names must match Talos's, because every stored value records one. */
 function encryption({
   secretboxEncryptionSecret: secretbox,
   aescbcEncryptionSecret: aescbc,

@@ -13,12 +13,11 @@ export type EtcdChoice = (typeof ETCD_CHOICES)[number];
 const BBOLT_MAGIC = 'edda0ced';
 
 export class EngineChooser implements EtcdEngine {
-  /** The engine for new clusters. */
   readonly kind: EtcdEngine['kind'];
   private readonly modelled: ModelledEtcd;
   private real: RealEtcd | undefined;
 
-  /** `fetchEtcd` is called only for data of a real etcd when none is installed. */
+  /** `fetchEtcd` is called only if real etcd data exists and no etcd is installed. */
   constructor(
     choice: EtcdChoice,
     stateDir: string,

@@ -28,7 +28,7 @@ export interface EtcdAlarmInfo {
   readonly alarm: 'NOSPACE' | 'CORRUPT';
 }
 
-/** A member's fixed location. */
+/** An etcd member's fixed name, data directory and ports. */
 export interface EtcdSeat {
   readonly name: string;
   readonly dataDir: string;
@@ -83,7 +83,7 @@ export const MEMBERSHIP_PROBLEMS = [
 ] as const;
 export type MembershipProblem = (typeof MEMBERSHIP_PROBLEMS)[number];
 
-/** A membership call that etcd refuses; the text is etcd's own. */
+/** A membership call that etcd refused, with etcd's own message. */
 export class EtcdMembershipError extends Error {
   constructor(
     readonly problem: MembershipProblem,

@@ -1,4 +1,4 @@
-/** What the simulated Kubernetes needs of etcd. Two stores exist: real etcd processes, and a model in memory. */
+/** The etcd operations that the simulated Kubernetes uses, backed by real etcd or an in-memory model. */
 
 export interface EtcdItem {
   readonly key: string;
@@ -29,7 +29,6 @@ export interface EtcdStore {
   watch(prefix: string, fromRevision: number, onEvent: (event: EtcdEvent) => void): Promise<() => void>;
 }
 
-/** The key's revision differs from the expected one. */
 export class EtcdConflictError extends Error {
   constructor(readonly key: string) {
     super(`etcd: revision conflict on key ${key}`);

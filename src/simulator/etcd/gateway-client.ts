@@ -63,7 +63,7 @@ export class GatewayClient {
     };
   }
 
-  /** Messages of a stream that ends by itself, one at a time. */
+  /** Yields the messages of a finite server stream. */
   async *messages(path: string, body: Json): AsyncIterable<Json> {
     const response = await this.open(path, body, 0);
     let rest = '';
@@ -93,7 +93,7 @@ export class GatewayClient {
           port: this.port,
           path,
           method: 'POST',
-          // A stream holds its connection: it must not take one from the pool.
+          // A stream keeps its connection open, so it must not take one from the pool.
           agent: timeoutMs === 0 ? false : this.agent,
           headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(data) },
         },

@@ -1,4 +1,3 @@
-/** EtcdStore over the JSON gateway of one real etcd member. */
 import { fromBase64, toBase64, type GatewayClient, type Json } from './gateway-client';
 import {
   EtcdCompactedError,
@@ -134,7 +133,7 @@ function asEvent(event: Json): EtcdEvent {
   return { type: 'put', key, value: fromBase64(item.value), modRevision };
 }
 
-/** All keys that begin with the prefix: up to the prefix with its last byte raised by one. */
+/** The etcd key range for a prefix. Its end is the prefix with the last byte incremented. */
 function range(prefix: string): { key: string; range_end: string } {
   if (prefix === '') {
     return { key: Buffer.from([0]).toString('base64'), range_end: Buffer.from([0]).toString('base64') };

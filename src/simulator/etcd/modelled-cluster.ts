@@ -29,7 +29,6 @@ export class ModelledCluster {
   leader = 0n;
   private members: Member[] = [];
   term = 1;
-  /** Running members and their stop callbacks. */
   private readonly running = new Map<string, (why: 'removed') => void>();
 
   constructor(

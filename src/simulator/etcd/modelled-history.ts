@@ -1,4 +1,4 @@
-/** The key-value half of the modelled etcd: revisions, events and a journal file that survives a SIGKILL. */
+/** The modelled etcd's key-value store: revisions, events and a journal file that survives a SIGKILL. */
 import { closeSync, existsSync, openSync, readFileSync, renameSync, writeFileSync, writeSync } from 'node:fs';
 import { EtcdCompactedError, EtcdConflictError, type EtcdEvent, type EtcdItem } from './etcd-store';
 
@@ -74,7 +74,7 @@ export class ModelledHistory {
     return () => void this.watchers.delete(watcher);
   }
 
-  /** Every key, in the journal's own format. */
+  /** Serializes every key in the journal's format. */
   snapshot(): string {
     const lines: Line[] = [{ r: this.revision }];
     for (const [k, item] of this.items) {

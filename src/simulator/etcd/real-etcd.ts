@@ -1,4 +1,3 @@
-/** Runs real etcd processes on loopback. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -141,7 +140,7 @@ class RealMember implements RunningEtcdMember {
   }
 
   async listMembers(): Promise<EtcdMemberInfo[]> {
-    // A read that needs a quorum first: etcd 3.4 answers the list from memory even without a leader.
+    // Do a quorum read first, because etcd 3.4 lists members from memory even without a leader.
     await this.client.call('/v3/kv/range', { key: 'AA==', count_only: true });
     const answer = await this.client.call('/v3/cluster/member/list', {});
     return ((answer.members ?? []) as Json[]).map((member) => ({

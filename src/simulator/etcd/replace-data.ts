@@ -81,7 +81,6 @@ async function read(file: FileHandle, position: number, length: number): Promise
 interface Element {
   readonly key: string;
   readonly value: Buffer;
-  /** The value's offset in the page. */
   readonly offset: number;
 }
 

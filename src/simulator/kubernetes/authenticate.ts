@@ -1,4 +1,3 @@
-/** Authenticates a request by a client certificate from the cluster's CA. */
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { StatusError } from './status-error';

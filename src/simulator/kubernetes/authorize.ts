@@ -1,4 +1,4 @@
-/** Masters may do everything, viewers read all but Secrets, and any user may run self-reviews. */
+/** system:masters may do everything, viewers read all but Secrets, and any user may run self-reviews. */
 import { MASTERS, type KubeUser } from './authenticate';
 import type { ResourceRequest } from './parse-request-path';
 import { StatusError } from './status-error';

@@ -1,4 +1,3 @@
-/** Talos's bootstrap manifests: CoreDNS and flannel by Talos version, kube-proxy by config. */
 import type { KubeObject } from './kube-object';
 import { kubeProxyDaemonSet } from './kube-proxy';
 import { CONTROL_PLANE_ROLE } from './node-objects';

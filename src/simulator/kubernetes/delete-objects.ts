@@ -1,4 +1,4 @@
-/** Deletion, with what Kubernetes' own controllers would clean up after it. */
+/** Deletes objects, including the cleanup that Kubernetes controllers would do. */
 import { fieldAt, isJsonObject, type KubeObject } from './kube-object';
 import { readBody, type KubeCall } from './kube-call';
 import { NODE_LEASE_NAMESPACE } from './node-health';

@@ -1,4 +1,4 @@
-/** What the API server offers: group versions and their resources, which `kubectl` reads before anything else. */
+/** API discovery: the group versions and resources that `kubectl` reads first. */
 import type { JsonObject } from './kube-object';
 import { groupVersionOf, RESOURCE_KINDS, REVIEW_KINDS, type ResourceKind } from './resource-kinds';
 

@@ -86,7 +86,7 @@ export function tableOptions(call: KubeCall, plural: string, now: number): Table
   return { plural, include, resourceVersion: undefined, now };
 }
 
-/** One object, as a table when the client asked for one. */
+/** Sends one object, as a table if the client asked for one. */
 export function sendObject(
   call: KubeCall,
   kind: ResourceKind,

@@ -1,5 +1,3 @@
-/** The fields common to all Kubernetes objects. Others are opaque. */
-
 export interface ObjectMeta {
   name?: string;
   generateName?: string;

@@ -1,4 +1,3 @@
-/** A simulated kubelet: registers its Node and pods, and renews its lease. */
 import type { EtcdStore } from '../etcd/etcd-store';
 import type { KubeObject } from './kube-object';
 import { isJsonObject } from './kube-object';
@@ -17,7 +16,7 @@ export interface KubeletOptions {
 }
 
 export interface Kubelet {
-  /** The Node and the pods stay, as after the death of a real machine; the lease runs out. */
+  /** Stops the kubelet. As after a real machine failure, the Node and pods stay and the lease expires. */
   stop(): Promise<void>;
 }
 

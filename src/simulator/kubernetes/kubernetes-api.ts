@@ -29,7 +29,6 @@ export interface KubernetesApiOptions {
   readonly caKeyPem: string;
   /** Further CAs for client certificates, in PEM. */
   readonly acceptedCas?: readonly string[];
-  /** The bootstrap manifests, created if missing. */
   readonly manifests: readonly KubeObject[];
   /** Certificate names in addition to the standard ones. */
   readonly certSans: readonly string[];

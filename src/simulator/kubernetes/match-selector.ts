@@ -1,4 +1,3 @@
-/** Label and field selectors, as `-l` and `--field-selector` send them. */
 import type { KubeObject } from './kube-object';
 import { textAt } from './kube-object';
 import { StatusError } from './status-error';

@@ -1,4 +1,3 @@
-/** The patch formats of the Kubernetes API: JSON merge patch, strategic merge patch and JSON patch. */
 import { isJsonObject, type JsonObject } from './kube-object';
 import { StatusError } from './status-error';
 

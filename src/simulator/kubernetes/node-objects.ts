@@ -1,4 +1,3 @@
-/** The Node and the Lease that a kubelet on Talos registers. */
 import { listAt, type JsonObject, type KubeObject } from './kube-object';
 import { NODE_LEASE_NAMESPACE } from './node-health';
 import { timestamp } from './registry';
@@ -7,7 +6,7 @@ export interface SimulatedNode {
   readonly name: string;
   readonly addresses: readonly string[];
   readonly role: 'control-plane' | 'worker';
-  /** Leaves out the control-plane taint. */
+  /** Omits the control-plane taint. */
   readonly allowScheduling?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
   readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];

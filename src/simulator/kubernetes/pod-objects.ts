@@ -21,7 +21,7 @@ const SYSTEM_NAMESPACE = 'kube-system';
 const STATIC_PODS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
 const hash = (text: string): Buffer => createHash('sha256').update(text).digest();
-/** Five letters that look like Kubernetes' own suffixes and stay the same over restarts. */
+/** A five-letter pod name suffix in Kubernetes style, stable across restarts. */
 const suffix = (text: string): string =>
   [...hash(text).subarray(0, 5)].map((b) => 'bcdfghjklmnpqrstvwxz24568'[b % 25]).join('');
 
@@ -136,7 +136,7 @@ function coreDns(): PodDraft[] {
 export const mirrorPods = (node: SimulatedNode, now: number): KubeObject[] =>
   STATIC_PODS.map((component) => pod(staticPod(component, node), node, now));
 
-/** Every pod of the node, in the form in which it is first registered. */
+/** Builds the node's pods as they are first registered. */
 export function podObjects(
   node: SimulatedNode,
   staticPods: boolean,

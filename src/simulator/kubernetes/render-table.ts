@@ -1,8 +1,8 @@
-/** `kind: Table`, the form in which `kubectl get` asks for objects. */
+/** Renders `kind: Table`, the format that `kubectl get` requests. */
 import { type JsonObject, type KubeObject } from './kube-object';
 import { columnsOf } from './table-columns';
 
-/** How much of each object goes with its row; `--sort-by` and `-w` ask for more than the metadata. */
+/** How much of each object a table row includes; `--sort-by` and `-w` need more than the metadata. */
 export type IncludedObject = 'None' | 'Metadata' | 'Object';
 
 export interface TableOptions {

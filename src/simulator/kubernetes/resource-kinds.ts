@@ -1,5 +1,3 @@
-/** The kinds that the simulated API server serves. All are stored alike; only a few have columns of their own. */
-
 export interface ResourceKind {
   /** Empty for the core group. */
   readonly group: string;
@@ -73,7 +71,7 @@ export function findResourceKind(group: string, version: string, plural: string)
   );
 }
 
-/** For the simulator's own writes, where the kind is known to exist. */
+/** Looks up a kind that is known to exist, for the simulator's own writes. */
 export function resourceKind(plural: string): ResourceKind {
   const found = RESOURCE_KINDS.find((k) => k.plural === plural);
   if (found === undefined) {

@@ -1,4 +1,3 @@
-/** A new cluster's initial objects: namespaces, the API's Service and the bootstrap manifests. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { SYSTEM_NAMESPACES } from './delete-objects';
 import type { KubeObject } from './kube-object';
@@ -47,7 +46,7 @@ async function seedOnce(registry: Registry, manifests: readonly KubeObject[]): P
   }
 }
 
-/** Tries until etcd has a quorum; ends early when the signal says so. */
+/** Retries until etcd has quorum or the signal is aborted. */
 export async function seedCluster(
   registry: Registry,
   manifests: readonly KubeObject[],

@@ -1,4 +1,4 @@
-/** Server-side apply: who set which field, conflicts between managers, removal of what a manager no longer applies. */
+/** Server-side apply: field ownership, conflicts between managers, and removal of fields no longer applied. */
 import { isJsonObject, type JsonObject, type KubeObject, type ManagedFields } from './kube-object';
 import { mergePatch } from './merge-patches';
 import { StatusError } from './status-error';
@@ -18,7 +18,7 @@ export interface ApplyRequest extends Write {
   readonly force: boolean;
 }
 
-/** Nested `f:` keys down to leaves; a list is one leaf. */
+/** Builds managedFields as nested `f:` keys. A list is one leaf. */
 function ownedFields(value: unknown, path = ''): JsonObject {
   const out: JsonObject = {};
   if (!isJsonObject(value)) {

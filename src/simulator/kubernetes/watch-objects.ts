@@ -1,4 +1,4 @@
-/** `?watch=true`: a line of JSON per change, for as long as the client listens. */
+/** Serves `?watch=true`: one JSON line per change, until the client disconnects. */
 import { EtcdCompactedError, type EtcdEvent } from '../etcd/etcd-store';
 import type { KubeCall } from './kube-call';
 import { tableOptions } from './kube-call';
@@ -14,7 +14,7 @@ import { StatusError } from './status-error';
 type EventType = 'ADDED' | 'MODIFIED' | 'DELETED';
 
 const DEFAULT_TIMEOUT_S = 1800;
-/** A lease can expire without an etcd event. */
+/** Nodes are polled, because a lease can expire without an etcd event. */
 const NODE_CHECK_MS = 1000;
 
 export function selectorOf(call: KubeCall): Matcher {
@@ -111,7 +111,7 @@ async function open(stream: WatchStream, call: KubeCall, target: ResourceRequest
   const asked = Number(call.url.searchParams.get('resourceVersion') ?? 0);
   const { items, revision } = await registry.list(target.kind, target.namespace);
   if (asked > 0) {
-    // What changed after the revision that the client knows comes again as an event.
+    // Objects changed after the client's revision are sent again as events.
     items.filter((o) => Number(o.metadata.resourceVersion) <= asked).forEach((o) => stream.remember(o));
   } else {
     items.forEach((o) => stream.changed(o));

@@ -1,4 +1,3 @@
-/** Create, update, patch and delete, with the checks that every kind shares. */
 import { isJsonObject, type JsonObject, type KubeObject } from './kube-object';
 import { readBody, readObject, type KubeCall } from './kube-call';
 import { jsonPatch, mergePatch, strategicMergePatch } from './merge-patches';
@@ -94,7 +93,7 @@ export async function postObject(
   return createObject(call, target, keepAccount(undefined, object, writeOf(call, registry)), registry);
 }
 
-/** Keeps the identity immutable. `/status` changes only the status, and other writes never do. */
+/** Keeps name, namespace and UID immutable. Only `/status` writes change the status, and nothing else. */
 function guarded(current: KubeObject, next: KubeObject, target: ResourceRequest): KubeObject {
   const { name, namespace, uid, creationTimestamp } = current.metadata;
   if (next.metadata.name !== undefined && next.metadata.name !== name) {

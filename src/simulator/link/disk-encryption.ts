@@ -8,7 +8,7 @@ import { endpointUrl } from './link-settings';
 
 const digestOf = (key: Buffer): string => createHash('sha256').update(key).digest('hex');
 
-/** Opens the encrypted volumes. It needs no config, which is stored on one of them. */
+/** Unlocks the encrypted volumes without the config, which is stored on one of them. */
 export async function unsealVolumes(machine: Machine): Promise<void> {
   for (const { volume, endpoint, sealed, digest } of machine.record.keySlots ?? []) {
     await retry(machine, `opening ${volume}`, async () => {

@@ -29,7 +29,7 @@ export const call = <Q, R>(
     );
   });
 
-/** Closes the client afterwards. */
+/** Makes one call, then closes the client. */
 export const callOnce: typeof call = (client, ...rest) => call(client, ...rest).finally(() => client.close());
 
 /** Like a Talos controller, retries until the machine goes down. */

@@ -1,4 +1,3 @@
-/** The events and the kernel log that a machine sends through its tunnel. */
 import { connect } from 'node:net';
 import { finished } from 'node:stream/promises';
 import { EventSinkServiceService } from '../../generated/proto/talos/link/events';
@@ -7,7 +6,7 @@ import { statusEvents } from '../machine/status-events';
 import { call, dial, retry } from './link-calls';
 import { endpointUrl, linkSetting } from './link-settings';
 
-/** Runs until the machine goes down. */
+/** Sends reports until the machine goes down. */
 export async function sendReports(machine: Machine): Promise<void> {
   const [events, kernelLog] = [linkSetting(machine, 'events'), linkSetting(machine, 'kernelLog')];
   await Promise.all([

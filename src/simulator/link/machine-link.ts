@@ -106,7 +106,7 @@ export class MachineLink {
       : startGrpcTransport(api, grpcPeerAddrPort, await this.device.listenPort(), this.transport.signal);
   }
 
-  /** The simulator's services listen on random loopback ports. */
+  /** Forwards the tunnel address's ports to the simulator's random loopback ports. */
   private async serveAt(host: string, alive: AbortSignal): Promise<void> {
     const { talos, kubernetes } = this.machine.record.ports;
     if (!this.addresses.has(host)) {

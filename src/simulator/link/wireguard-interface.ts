@@ -1,4 +1,3 @@
-/** The `siderolink` interface of one boot, on wireguard-go. */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';

@@ -110,7 +110,7 @@ export class Apid {
   }
 }
 
-/** Talos refuses a certificate that may do anything besides client authentication. */
+/** Talos refuses a certificate with any extended key usage besides client authentication. */
 function isClientOnly({ ext_key_usage: usages }: PeerCertificate): boolean {
   return usages?.length === 1 && usages[0] === CLIENT_AUTH;
 }

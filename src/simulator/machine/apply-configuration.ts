@@ -1,4 +1,3 @@
-/** ApplyConfiguration: validates a config, then installs it, applies it live, or reboots. */
 import { createPatch } from 'diff';
 import { ConfigRefused } from '../config/parse-config';
 import { checkConfig, type Verdict } from '../config/validate-config';

@@ -95,7 +95,7 @@ async function staticPods({ kube, hostname }: Machine): Promise<ResourceView[]> 
   }));
 }
 
-/** Control planes only. Each manifest is a list of objects. */
+/** Only control planes have manifests. Each is a list of objects. */
 async function manifests({ config, kube }: Machine): Promise<ResourceView[]> {
   const made = config?.role === 'controlplane' ? kube?.manifests() : undefined;
   return Object.entries(made ?? {}).map(([id, objects]) => ({ id, spec: objects }));

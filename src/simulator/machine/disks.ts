@@ -1,4 +1,3 @@
-/** The disks of a machine, and the block resources that Talos shows for them. */
 import type { NodeConfig } from '../config/node-config';
 import type { MachineDisk } from '../control-api/control-api-types';
 import type { ResourceView } from './resource-definitions';

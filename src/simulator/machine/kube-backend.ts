@@ -1,4 +1,4 @@
-/** What runs behind a machine's static pods and kubelet: real Kubernetes processes, or the simulated API. */
+/** The backend of a machine's static pods and kubelet: real Kubernetes processes, or the simulated API. */
 import type { NodeConfig, StaticPod } from '../config/node-config';
 import type { KubeObject } from '../kubernetes/kube-object';
 import type { SimulatedNode } from '../kubernetes/node-objects';
@@ -34,7 +34,7 @@ export interface RunningKubelet {
 
 export interface KubeBackend {
   readonly choice: BackendChoice;
-  /** A rejection counts as a crash, with the message as the container's output. */
+  /** A rejected promise counts as a container crash, with the message as its output. */
   startContainer(request: ContainerRequest): Promise<Container>;
   startKubelet(node: SimulatedNode): RunningKubelet;
   manifests(config: NodeConfig): Manifests;

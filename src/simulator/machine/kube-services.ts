@@ -1,4 +1,4 @@
-/** The Kubernetes half of a machine: its kubelet, and on control planes the static pods, with the delays of Talos. */
+/** A machine's kubelet and, on control planes, its static pods, with the same delays as in Talos. */
 import { isDeepStrictEqual } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { STATIC_PODS, versionOfImage, type NodeConfig } from '../config/node-config';
@@ -17,7 +17,7 @@ import { StaticPodSpecs, type StaticPodSpec } from './static-pod-specs';
 import { TalosError } from './talos-error';
 
 export class KubeServices {
-  /** Unknown until the cluster's etcd is up. */
+  /** The backend is unknown until the cluster's etcd is up. */
   backend: KubeBackend | undefined;
   /** The static pods that the config asks for. The kubelet applies them later. */
   wantedPods: readonly StaticPodSpec[] = [];
@@ -57,7 +57,7 @@ export class KubeServices {
     this.startKubelet();
   }
 
-  /** Returns at once; only the components whose settings changed restart, and later. */
+  /** Returns at once; only components whose settings changed restart later. */
   configure(next: NodeConfig): void {
     const before = this.config;
     this.config = next;
@@ -112,7 +112,7 @@ export class KubeServices {
     return this.pods.get(name)?.state().containerID?.startsWith(`containerd://${prefix}`) === true;
   }
 
-  /** The last lines that a component, such as `kube-apiserver`, wrote. */
+  /** Returns the last log lines of a component, such as `kube-apiserver`. */
   logs(name: string): readonly string[] {
     return this.pods.get(name)?.output ?? [];
   }
@@ -154,7 +154,7 @@ export class KubeServices {
     await this.pods.get('kube-apiserver')?.stop('kill');
   }
 
-  /** What the cluster says about this machine's Node; undefined while there is none. */
+  /** Reads this machine's Node state; undefined while it has no Node. */
   async nodeState(): Promise<NodeState | undefined> {
     const node = await this.kubelet?.readNode();
     return node && nodeStateOf(node);
@@ -193,7 +193,7 @@ export class KubeServices {
       if (spec.name === 'kube-apiserver') {
         await this.startApi();
       } else {
-        // Not awaited: it may wait for an API server that only the next config fixes.
+        // Do not await the start: the pod may wait for an API server that only the next config fixes.
         void pod.start();
       }
     };

@@ -1,4 +1,3 @@
-/** A machine's services, their health, and its unmet readiness conditions. */
 import type { Machine } from './machine-world';
 
 export interface ServiceReport {
@@ -67,7 +66,7 @@ async function reportEtcd({ etcd }: Machine): Promise<ServiceReport> {
   }
 }
 
-/** Evaluated only while booting or running. In other stages Talos reports ready. */
+/** Conditions are evaluated only while booting or running. In other stages Talos reports ready. */
 export async function unmetConditions(machine: Machine): Promise<UnmetCondition[]> {
   if (machine.stage !== 'booting' && machine.stage !== 'running') {
     return [];

@@ -8,13 +8,12 @@ export interface MachinePorts {
   readonly kubernetes: number;
   readonly etcdClient: number;
   readonly etcdPeer: number;
-  /** Chosen when a real etcd first starts. */
+  /** The etcd TLS port, chosen when a real etcd first starts. */
   etcdTls?: number;
 }
 
 export interface MachineRecord {
   readonly ref: string;
-  /** SMBIOS UUID. */
   readonly machineId: string;
   readonly requestId: string;
   readonly site: string;
@@ -37,7 +36,7 @@ export interface MachineRecord {
   installedVersion?: string;
   /** The installed image's schematic; '' if not from a factory. */
   installedSchematic?: string;
-  /** The system that the next boot will start. */
+  /** The Talos system that the next boot will start. */
   written?: { readonly version: string; readonly schematic: string };
   power: 'on' | 'off';
   /** The OS was wiped from the disk, so the machine cannot boot. */

@@ -1,4 +1,3 @@
-/** The services of a simulated machine, as its Talos API and its peers use them. */
 import type { RunningEtcdMember } from '../etcd/etcd-engine';
 import type { KubeBackend, Manifests } from './kube-backend';
 import type { StaticPodSpec } from './static-pod-specs';

@@ -32,9 +32,9 @@ export interface MachineWorld {
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;
   readonly ports: PortChooser;
-  /** Shown to the user who runs the installation. Repeats are dropped. */
+  /** Shows a warning to the user who runs the installation. Repeats are dropped. */
   warn(text: string): void;
-  /** The other running control planes of the same cluster, as its members find them. */
+  /** Lists the other running control planes of the same cluster. */
   controlPlanes(config: NodeConfig, self: Machine): Machine[];
   log(machine: string, text: string): void;
 }

@@ -1,4 +1,3 @@
-/** A node's identity on STATE, and the default hostname derived from it. */
 import { createHash, randomBytes } from 'node:crypto';
 
 const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';

@@ -27,7 +27,6 @@ export class Notifier {
   }
 }
 
-/** Sleeps, and rejects if the signal aborts. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
   if (ms <= 0) {

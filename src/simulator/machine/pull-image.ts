@@ -1,4 +1,3 @@
-/** Simulates image pulls. An implausible version is not found. */
 import { status } from '@grpc/grpc-js';
 import { versionOfInstaller } from '../config/check-installer';
 import { versionOfImage } from '../config/node-config';
@@ -12,7 +11,7 @@ import {
   type ContainerdInstance,
 } from '../../generated/proto/talos/common/common';
 
-/** More patch releases than any Kubernetes or Talos minor has had. */
+/** No Kubernetes or Talos minor has had this many patch releases. */
 const TOO_MANY_PATCHES = 30;
 
 /** Talos runs two containerd instances, each with namespaces, and an image is present only where it was pulled. */

@@ -4,7 +4,7 @@ import type { MachineWorld } from './machine-world';
 import { TalosError } from './talos-error';
 import { status } from '@grpc/grpc-js';
 
-/** The schematic of the image; '' when no factory made it. */
+/** Returns the image's schematic, or '' if it is not from an Image Factory. */
 export function pullInstaller({ imageFactory }: MachineWorld, image: string | undefined): string {
   const schematic = schematicOfImage(image) ?? '';
   const isPublic = schematic === EMPTY_SCHEMATIC && image?.startsWith('factory.talos.dev/') === true;

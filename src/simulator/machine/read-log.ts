@@ -1,4 +1,3 @@
-/** The Logs call: of a Talos service, or of a static pod's container. */
 import { status } from '@grpc/grpc-js';
 import type { LogsRequest } from '../../generated/proto/talos/machine/machine';
 import { reportServices } from './machine-health';

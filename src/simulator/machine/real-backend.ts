@@ -1,4 +1,3 @@
-/** Real kube-apiserver, kube-controller-manager and kube-scheduler processes as a backend. */
 import path from 'node:path';
 import type { NodeConfig } from '../config/node-config';
 import { startApiBalancer } from '../control-plane/api-balancer';

@@ -33,7 +33,6 @@ const BOOT_RETRY_MS = 2_000;
 export class SimulatedMachine implements Machine {
   stage: Stage = 'booting';
   fault: Fault = NO_FAULT;
-  /** Changes on every boot. */
   bootId = randomUUID();
   /** The active config; absent in maintenance mode. */
   config: NodeConfig | undefined;
@@ -103,13 +102,13 @@ export class SimulatedMachine implements Machine {
     );
   }
 
-  /** The running control planes of its cluster, itself first. */
+  /** Lists the cluster's running control planes, with this machine first. */
   controlPlanes(): Machine[] {
     const others = this.config === undefined ? [] : this.world.controlPlanes(this.config, this);
     return this.etcd === undefined ? others : [this, ...others];
   }
 
-  /** Boots into the state that its disk implies. */
+  /** Boots the machine according to what is on its disk. */
   powerOn(): void {
     if (this.record.diskWiped || this.record.power === 'off') {
       return;
@@ -163,7 +162,7 @@ export class SimulatedMachine implements Machine {
     await this.apid.dispose();
   }
 
-  /** Runs a stage that ends with the machine down, then the follow-up. */
+  /** Runs a stage that takes the machine down, then calls `afterDown`. */
   leave(stage: Stage, beforeDown: () => Promise<void>, afterDown: () => Promise<void> | void): void {
     this.leaving = true;
     const before = this.stage;
@@ -195,7 +194,6 @@ export class SimulatedMachine implements Machine {
     );
   }
 
-  /** Powers on after the simulated boot delay. */
   async powerOnAgain(): Promise<void> {
     this.stage = 'rebooting';
     await new Promise((resolve) => setTimeout(resolve, this.world.latencyMs));

@@ -18,7 +18,6 @@ export interface StaticPodState {
   readonly ready: boolean;
   /** Absent until the first container exists. */
   readonly containerID: string | undefined;
-  /** A Kubernetes PodStatus. */
   readonly status: JsonObject;
 }
 
@@ -30,7 +29,7 @@ function criLine(text: string): string {
 }
 
 export class StaticPodRunner {
-  /** The last lines of the latest container that wrote any. */
+  /** The last log lines of the latest container that wrote any. */
   output: string[] = [];
   private readonly startTime = timestamp(Date.now());
   private life: AbortController | undefined;

@@ -1,4 +1,3 @@
-/** Upgrade: validates the image and etcd, then reboots into the new Talos or rolls back. */
 import { status } from '@grpc/grpc-js';
 import type { UpgradeRequest } from '../../generated/proto/talos/machine/machine';
 import { findInstallerFault, versionOfInstaller } from '../config/check-installer';

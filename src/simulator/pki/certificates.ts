@@ -13,7 +13,7 @@ export interface KeyPairPem {
   readonly keyPem: string;
 }
 
-/** OpenSSL does not know Talos's label; what is inside is ordinary PKCS#8. */
+/** OpenSSL does not know Talos's PEM label; the content is ordinary PKCS#8. */
 export function relabel(pem: string): string {
   return pem.replaceAll('ED25519 PRIVATE KEY', 'PRIVATE KEY');
 }
