@@ -1,4 +1,3 @@
-/** Binds the ports of the REST contexts to their adapters. */
 import { Global, Inject, Module, type Abstract, type OnModuleInit, type Provider } from '@nestjs/common';
 import type { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
 import { HttpExtensionCatalogue } from '../infrastructure/image-factory/http-extension-catalogue';

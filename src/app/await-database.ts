@@ -11,8 +11,8 @@ const POLL_MS = 2_000;
 const failureOf = (check: Promise<void>): Promise<unknown> => check.catch((error: unknown) => error);
 
 /**
- * An unreachable database does not stop the start; the result is then a readiness check that repeats these checks.
- * @throws ConfigError if the database is behind a pooler that Quorate cannot use.
+ * Checks the database at startup. If it is unreachable, returns a readiness check that retries. @throws ConfigError if
+ * the database is behind a pooler that Quorate cannot use.
  */
 export async function awaitDatabase(
   values: ConfigValues,
@@ -41,7 +41,6 @@ export async function awaitDatabase(
   return undefined;
 }
 
-/** A readiness check that runs until it has passed once. */
 function untilVerified(values: ConfigValues, warn: (message: string) => void): HealthCheck {
   let verified: Promise<unknown> | undefined;
   return () =>

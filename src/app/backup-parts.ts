@@ -61,7 +61,7 @@ export function makeBackups({
       };
 }
 
-/** For processes that only serve backup downloads. */
+/** Builds the backup reader for processes that only serve downloads. */
 export function makeBackupContents(
   values: ConfigValues,
   buckets: TenantBuckets,

@@ -14,7 +14,6 @@ const EXAMPLE_TOKENS = {
 };
 const QUERY_TIMEOUT_MS = 2_000;
 
-/** Names of the settings that have an example value. */
 export const exampleSettings = (settings: Readonly<Record<string, string | undefined>>): string[] =>
   Object.entries(settings)
     .filter(

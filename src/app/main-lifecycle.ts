@@ -1,4 +1,3 @@
-/** Starts and stops the server process. */
 import { Logger, type DynamicModule, type INestApplicationContext, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -27,7 +26,7 @@ export interface ServerParts {
   readonly module: Type | DynamicModule;
   /** Sets request limits and IDs; defaults to plain Fastify. */
   readonly adapter?: () => FastifyAdapter;
-  /** What the API needs besides its modules: prefix, filters, hooks. */
+  /** Configures the API's prefix, filters and hooks. */
   readonly configureHttp?: (app: NestFastifyApplication) => void | Promise<void>;
   /** Runs before the modules are created. May return a further readiness check. */
   readonly prepare?: (warn: (message: string) => void) => Promise<HealthCheck | undefined>;

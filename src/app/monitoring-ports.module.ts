@@ -1,4 +1,3 @@
-/** Binds the ports of monitoring, logs and usage in the api role. */
 import { Global, Module, type Provider } from '@nestjs/common';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';

@@ -16,7 +16,7 @@ import { secretKeys } from '../secret-keys';
 
 export interface Check {
   readonly name: string;
-  /** Skipped unless the check with this name has passed. */
+  /** The check is skipped unless the check with this name has passed. */
   readonly needs?: string;
   readonly fix: string;
   readonly run: () => Promise<unknown>;

@@ -1,4 +1,3 @@
-/** `quorate-admin doctor`: checks the services that an installation depends on. */
 import type { Command } from 'commander';
 import { ConfigError, loadConfig } from '../../platform/config/config';
 import { within } from '../../platform/within';

@@ -1,4 +1,3 @@
-/** `quorate-admin platform`: back up and restore the platform database. */
 import type { Command } from 'commander';
 import { counted } from '../../domain/shared/counted';
 import { DomainError } from '../../domain/shared/errors';

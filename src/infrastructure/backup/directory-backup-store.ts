@@ -17,7 +17,7 @@ export class DirectoryBackupStore extends BackupStore {
     const file = this.fileOf(name);
     const part = `${file}.part`;
     await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
-    // Open first: a stream that ends early could create the file after its cleanup.
+    // Open the file first: a stream that ends early could create it after the cleanup.
     const handle = await open(part, 'w', 0o600);
     try {
       await pipeline(content, handle.createWriteStream({ flush: true }));

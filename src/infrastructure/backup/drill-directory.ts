@@ -7,11 +7,11 @@ import path from 'node:path';
 import { programEnvironment } from '../../platform/config/program-environment';
 
 const PREFIX = 'quorate-drill-';
-/** A socket that the owner listens on. Unlike a process ID, it also works between containers that share a volume. */
+/** A socket that the owning worker listens on. Unlike a PID, it works between containers that share a volume. */
 const OWNER = 'owner';
-/** A directory without that socket is abandoned at this age, which is longer than any drill. */
+/** A drill directory without an owner socket is abandoned at this age, which is longer than any drill. */
 const ABANDONED_MS = 3_600_000;
-/** Runs when our end of the pipe closes. The second attempt is for a program that was still writing. */
+/** Runs when the worker's end of the pipe closes. It removes twice, in case a program was still writing. */
 const REMOVE_ON_EXIT = 'read -r _; rm -rf -- "$1"; sleep 1; rm -rf -- "$1"';
 
 export async function withDrillDirectory<T>(parent: string, work: (dir: string) => Promise<T>): Promise<T> {

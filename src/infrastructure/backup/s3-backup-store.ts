@@ -40,7 +40,6 @@ export class S3BackupStore extends BackupStore {
     super();
   }
 
-  /** Loads the large S3 client on first use. */
   private connect(): Promise<S3Client> {
     this.connecting ??= this.makeClient();
     return this.connecting;

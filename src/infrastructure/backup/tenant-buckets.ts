@@ -33,7 +33,7 @@ export class TenantBuckets extends BackupBuckets {
     const tried = (async () => {
       await store.put(name, one(Buffer.from('quorate')));
       for await (const _ of store.get(name)) {
-        // Only check that it can be read.
+        // Only check that the object can be read.
       }
       await store.delete(name);
     })();

@@ -6,7 +6,7 @@ import type { QueueConnection } from './queue-connection';
 
 const Payload = z.object({ slot: z.number(), clusterIds: z.array(z.string()) });
 const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
-/** Jobs mostly wait for their slowest machine. The collector paces the scrapes themselves. */
+/** Concurrency is high because jobs mostly wait for their slowest machine. The collector paces the scrapes. */
 const CONCURRENCY = 32;
 const NAME = 'monitoring';
 

@@ -6,7 +6,6 @@ import type { QueueConnection } from './queue-connection';
 
 export const RECONCILE_QUEUE = 'reconcile';
 
-/** Jobs carry only a key, never state. */
 const Payload = z.object({ key: z.string().max(200) });
 type Payload = z.output<typeof Payload>;
 type HintQueue = Queue<Payload, void, string, Payload, void, string, IQueueBackend>;

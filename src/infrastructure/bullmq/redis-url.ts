@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { ConfigError } from '../../platform/config/config';
 
-/** A list of hosts is not a valid URL, so it is cut out first. */
+/** A URL with a list of hosts is invalid, so the hosts are cut out before parsing. */
 const PARTS = /^([a-z+]+:\/\/(?:[^/?]*@)?)([^/?]+)(.*)$/i;
 
 export function redisOptions(queueUrl: string): RedisOptions {

@@ -6,7 +6,7 @@ import { unary } from '../talos/talos-connection';
 import { openAffiliateRecord } from './affiliate-record';
 
 export interface GrpcDiscoveryOptions {
-  /** https://host[:port]/, or http:// for a service without TLS. */
+  /** The service URL: https://host[:port]/, or http:// without TLS. */
   readonly url: string;
   readonly timeoutMs?: number;
 }

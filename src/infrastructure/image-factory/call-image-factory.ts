@@ -6,7 +6,7 @@ export interface ImageFactoryOptions {
 }
 
 export interface FactoryCall {
-  /** Relative to the factory's URL, without a leading slash. */
+  /** A path relative to the Image Factory URL, without a leading slash. */
   readonly path: string;
   /** The raw body; absent for a GET. */
   readonly body?: string;

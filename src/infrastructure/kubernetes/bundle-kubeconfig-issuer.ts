@@ -13,7 +13,6 @@ import { CertificateAuthority } from '../pki/certificate-authority';
 export interface BundleKubeconfigIssuerOptions {
   readonly secrets: ClusterSecrets;
   readonly now: () => Date;
-  /** host:port of the gateway. */
   readonly gatewayAddress: string;
 }
 

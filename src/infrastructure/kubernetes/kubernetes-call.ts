@@ -6,7 +6,7 @@ import { MachineAgent } from './machine-agent';
 export interface KubernetesTarget {
   readonly host: string;
   readonly port: number;
-  /** Includes the CA of the Kubernetes API. */
+  /** The client identity, including the CA of the Kubernetes API. */
   readonly identity: ClientIdentity;
 }
 
@@ -18,7 +18,6 @@ export interface KubernetesAnswer {
 export interface KubernetesCall {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
   readonly path: string;
-  /** The Accept header; JSON by default. */
   readonly accept?: string;
   /** Keeps only lines with this prefix, so that the response may be any size. */
   readonly lines?: string;
@@ -30,7 +29,7 @@ export interface KubernetesCall {
 const SERVICE_NAME = 'kubernetes';
 /** The response limit fits the pod list of any node. */
 const BODY_LIMIT = 16 * 1024 * 1024;
-/** The limit for an unfinished line. */
+/** The length limit of an incomplete line. */
 const LINE_LIMIT = 64 * 1024;
 
 /** Reuses connections across reconciles, because a handshake costs more than a call. */
@@ -99,7 +98,7 @@ export function callKubernetes(
   });
 }
 
-/** Filters complete lines from a chunked text. */
+/** Filters the complete lines of a chunked text by prefix. */
 function linesThatBegin(start: string): (part: string) => string {
   let rest = '';
   return (part) => {

@@ -83,7 +83,6 @@ export class KubernetesNodes extends ClusterNodes {
     await this.call(via, { method: 'PATCH', path: pathOf(name), ...patch }, [404]);
   }
 
-  /** Lists the evictable pods. */
   private podsOn(via: ConfiguredTarget, name: string): Promise<readonly Listed[]> {
     return listMetadata((call) => this.call(via, call), '/api/v1/pods', {
       fieldSelector: `spec.nodeName=${name}`,

@@ -27,7 +27,7 @@ export interface ObjectPaths {
   readonly namespaced: boolean;
 }
 
-/** Requests about objects of any kind, with one deadline and one discovery cache for all of them. */
+/** A Kubernetes client for objects of any kind. Its requests share one deadline and one discovery cache. */
 export class ObjectApi {
   private readonly discovered = new Map<string, ResourceList>();
   private crdDeadline: number | undefined;
@@ -53,7 +53,7 @@ export class ObjectApi {
     return { collection, item: `${collection}/${encodeURIComponent(name)}`, namespaced };
   }
 
-  /** @param hasNewCrd its CRD was just applied, so the kind is worth waiting for. */
+  /** With `hasNewCrd`, waits for the kind, because its CRD was just applied. */
   async requirePaths(ref: ObjectRef, hasNewCrd = false): Promise<ObjectPaths> {
     let paths = await this.findPaths(ref);
     while (paths === undefined && hasNewCrd && Date.now() < (this.crdDeadline ??= Date.now() + CRD_WAIT_MS)) {

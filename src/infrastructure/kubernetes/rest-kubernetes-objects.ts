@@ -14,7 +14,7 @@ import { runJob } from './run-job';
 
 /** Shorter than the reconcile step's deadline, so that the call times out first. */
 const TIMEOUT_MS = 50_000;
-/** A manifest may label these, but they belong to Kubernetes, which refuses to delete the first three. */
+/** Never deleted, even if a manifest labels them. Kubernetes itself refuses to delete the first three. */
 const SYSTEM_NAMESPACES: readonly string[] = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 
 const isSystemNamespace = ({ apiVersion, kind, name }: ObjectRef): boolean =>
@@ -91,7 +91,7 @@ async function renewInPlace(api: ObjectApi, object: KubernetesObject): Promise<r
   return kept;
 }
 
-/** Any writer of the object can make its managedFields unparsable. */
+/** Any client that writes the object can make its managedFields unparsable. */
 function renewed(live: unknown, object: KubernetesObject): RenewedObject {
   try {
     return renewObject(live, object);

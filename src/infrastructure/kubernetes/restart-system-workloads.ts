@@ -24,7 +24,6 @@ const Workload = z.object({
   }),
 });
 
-/** See `KubernetesObjects.restartSystemWorkloads`. */
 export async function restartSystemWorkloads(api: ObjectApi, ca: string, stamp: Date): Promise<string[]> {
   await requirePublishedCa(api, ca);
   const annotations = { 'kubectl.kubernetes.io/restartedAt': stamp.toISOString() };

@@ -19,7 +19,7 @@ export interface ComponentRequest {
   readonly body?: object;
   /** Aborting also ends the response body. */
   readonly signal: AbortSignal;
-  /** Resumes the previous TLS session if it can, which is cheaper but shows no certificate. */
+  /** Resumes the previous TLS session if possible, which is cheaper but yields no server certificate. */
   readonly resume?: boolean;
 }
 
@@ -38,7 +38,7 @@ const ETCD_CLIENT_PORT = 2379;
 /** From Talos 1.14, the client port serves only gRPC. */
 const ETCD_HTTP_PORT = 2383;
 
-/** The latest session with each server. Node.js reports only those of verified servers. */
+/** The latest TLS session with each server. Node.js reports only those of verified servers. */
 const tlsSessions = new WeakMap<ClientIdentity, Map<string, Buffer>>();
 
 export const apiServerAt = (endpoint: string, identity: ClientIdentity): ComponentTarget => ({
@@ -47,7 +47,7 @@ export const apiServerAt = (endpoint: string, identity: ClientIdentity): Compone
   identity,
 });
 
-/** The machine reports only the port. The host is the one that its provider registered. */
+/** etcd's address. The machine reports only the port; the host is the one that its provider registered. */
 export function etcdAt(
   talosEndpoint: string,
   {
@@ -118,7 +118,6 @@ export async function requestComponent(
   };
 }
 
-/** @throws Error unless the component answers with its metrics. */
 export async function requestMetrics(
   target: ComponentTarget,
   signal: AbortSignal,

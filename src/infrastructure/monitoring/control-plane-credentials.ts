@@ -10,7 +10,7 @@ export interface PlaneCredentials {
   readonly talos: ClientIdentity;
   readonly kubernetes: ClientIdentity;
   readonly etcd: ClientIdentity;
-  /** When the first of the cluster's CAs expires. */
+  /** When the earliest of the cluster's CAs expires. */
   readonly caExpiresAt: number;
 }
 

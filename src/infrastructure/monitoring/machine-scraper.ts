@@ -1,4 +1,3 @@
-/** Scrapes the API server, etcd and Talos API of control-plane machines. */
 import { Readable } from 'node:stream';
 import type { MachineReading, Scrape } from '../../domain/monitoring/derive-sample';
 import {

@@ -1,4 +1,3 @@
-/** CPU, memory, disk and etcd size from the Talos API. */
 import type { MachineReading } from '../../domain/monitoring/derive-sample';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import { type ClientIdentity, type TalosConnection, unary } from '../talos/talos-connection';
@@ -9,7 +8,7 @@ type Part = Partial<MachineReading>;
 /** etcd's data is on /var, unless it has a volume of its own. */
 const DATA_MOUNTS = ['/var', '/var/lib/etcd'];
 
-/** Leaves out the parts that fail. */
+/** Merges partial readings, skipping those that fail. */
 export async function mergeParts(parts: readonly Promise<Part>[]): Promise<Part> {
   const read = await Promise.all(parts.map((part) => part.catch((): Part => ({}))));
   return read.reduce((all, part) => ({ ...all, ...part }), {});

@@ -117,7 +117,7 @@ export class OidcIdentityProviders extends IdentityProviders {
       issuer.userinfo === true
         ? await oidc.fetchUserInfo(await this.discover(name), tokens.access_token, claims.sub)
         : undefined;
-    // An address and its verification must come from the same source.
+    // An email address and its verified flag must come from the same source.
     const { email, email_verified } = claims['email'] === undefined ? { ...info } : claims;
     return personOf(issuer, { ...info, ...claims, email, email_verified });
   }

@@ -1,4 +1,3 @@
-/** Reads a user's name and groups from OpenID Connect claims. */
 import { DomainError } from '../../domain/shared/errors';
 import type { Person } from '../../modules/identity/identity-providers';
 import type { OidcIssuer } from '../../platform/config/oidc-issuers';

@@ -18,7 +18,7 @@ export interface CaRequest {
 
 export interface LeafRequest {
   readonly commonName?: string;
-  /** Roles or groups: all in one multi-valued name component, as Go writes them. */
+  /** Roles or groups, written as one multi-valued name component, as Go does. */
   readonly organizations?: readonly string[];
   readonly dnsNames?: readonly string[];
   readonly ipAddresses?: readonly string[];
@@ -85,7 +85,7 @@ export class CertificateAuthority {
     if (!(await csr.verify())) {
       throw new Error('the certificate signing request is not signed by its own key');
     }
-    // The library's types name a global CryptoKey, which Node's do not declare.
+    // The library's types need a global CryptoKey, which Node's types do not declare.
     return this.certify((await csr.publicKey.export()) as CryptoKey, request);
   }
 
@@ -119,7 +119,7 @@ export class CertificateAuthority {
   }
 }
 
-/** 127 random bits with the first byte not zero: always positive, never longer than 16 bytes. */
+/** A random positive serial number of exactly 16 bytes. */
 function randomSerial(): string {
   const bytes = randomBytes(16);
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;

@@ -9,7 +9,7 @@ import { CertificateAuthority, type LeafRequest } from './certificate-authority'
 import { toStandardLabel } from './pem-labels';
 import { x509 } from './webcrypto';
 
-/** The same lifetime as in Talos, which renews halfway. */
+/** Worker certificates have the same lifetime as in Talos, which renews them halfway. */
 const TTL_MS = 24 * 3_600_000;
 const SUBJECT_ALT_NAME = '2.5.29.17';
 
@@ -46,7 +46,7 @@ export class ClusterWorkerCertificates extends WorkerCertificates {
 
 const terms = (): LeafRequest => ({ usage: 'server', now: new Date(), ttlMs: TTL_MS });
 
-/** The requested names, without roles, and with no tunnel address but the machine's own. */
+/** Returns the CSR's names, without roles and without any tunnel address but the machine's own. */
 function namesIn(csr: string, address: string): Partial<LeafRequest> {
   const request = new x509.Pkcs10CertificateRequest(csr);
   const extension = request.getExtension(SUBJECT_ALT_NAME);

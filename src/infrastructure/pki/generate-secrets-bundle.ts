@@ -6,7 +6,7 @@ import { CertificateAuthority } from './certificate-authority';
 const TOKEN_ALPHABET = '0123456789abcdefghijklmnopqrstuvwxyz';
 const SECRET_BYTES = 32;
 
-/** A new bundle, each field as `talosctl gen secrets` makes it. The key of service accounts comes from a pool. */
+/** Generates a secrets bundle as `talosctl gen secrets` does. The service account key comes from a pool. */
 export async function generateSecretsBundle(
   talosVersion: string,
   serviceAccountKeys: { take(): Promise<string> },

@@ -39,7 +39,7 @@ export async function exportKeyPem({ kind, privateKey }: KeyPair): Promise<strin
     : key.export({ type: 'sec1', format: 'pem' }).toString();
 }
 
-/** Reads what `exportKeyPem` writes, and plain PKCS#8. */
+/** Imports a key from `exportKeyPem`, or plain PKCS#8. */
 export async function importPrivateKey(pem: string): Promise<{ kind: KeyKind; privateKey: CryptoKey }> {
   const key = createPrivateKey(toStandardLabel(pem));
   const kind = kindOf(key.asymmetricKeyType);

@@ -37,7 +37,6 @@ export class RsaKeyPool {
     this.modulusLength = modulusLength;
   }
 
-  /** Keys that can be taken without waiting. */
   get available(): number {
     return this.ready.length;
   }

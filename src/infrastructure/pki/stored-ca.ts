@@ -10,7 +10,6 @@ const SERVER_TTL_MS = 90 * 24 * 3_600_000;
 export interface StoredCaOptions {
   readonly store: SecretRepository;
   readonly now: () => Date;
-  /** The name of the stored secret. */
   readonly secret: string;
   /** The subject of the CA and its server certificates. */
   readonly name: string;

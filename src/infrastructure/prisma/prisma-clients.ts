@@ -32,14 +32,16 @@ const transactionOptions = { maxWait: 10_000, timeout: 20_000 };
 /** Other error formats capture a stack trace for every query, only to print source excerpts. */
 const errorFormat = 'minimal';
 
-/** Role quorate_app, under row-level security. Only the tenant unit of work uses it. */
+/** The client for role quorate_app, under row-level security. Only the tenant unit of work uses it. */
 export class AppPrisma extends PrismaClient {
   constructor(options: Options) {
     super({ adapter: adapter(options), transactionOptions, errorFormat });
   }
 }
 
-/** Role quorate_system: all tenants. For the reconcile runtime, the relay, sweeps and token look-up only. */
+/**
+ * The client for role quorate_system, which sees all tenants. Only for reconciles, the relay, sweeps and token lookup.
+ */
 export class SystemPrisma extends PrismaClient {
   constructor(options: Options) {
     super({ adapter: adapter(options), transactionOptions, errorFormat });

@@ -30,9 +30,9 @@ function isTransient(error: unknown): boolean {
   );
 }
 
-/** Pool timeout, transaction error, write conflict, too many connections, server unreachable. */
+/** Prisma codes: pool timeout, transaction error, write conflict, too many connections, server unreachable. */
 const TRANSIENT = ['P2024', 'P2028', 'P2034', 'P2037', 'P1001'];
-/** Lost connections, serialization failures, deadlocks, too many connections, a server that stops or starts. */
+/** SQLSTATEs: lost connection, serialization failure, deadlock, too many connections, server stopping or starting. */
 const TRANSIENT_STATES = /^(08...|40001|40P01|53300|57P0[123])$/;
 
 interface DriverCause {

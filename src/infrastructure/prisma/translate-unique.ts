@@ -1,7 +1,6 @@
 import type { DomainError } from '../../domain/shared/errors';
 import { violatedConstraint } from './prisma-errors';
 
-/** Runs a write, and maps a violated unique constraint to its domain error. */
 export async function translateUnique<T>(
   write: Promise<T>,
   refusals: Readonly<Record<string, () => DomainError>>,

@@ -6,7 +6,6 @@ const FORMAT = 1;
 const KEY_BYTES = 32;
 const WRAPPED_KEY_BYTES = KEY_BYTES + BOX_OVERHEAD;
 
-/** The installation's key that wraps the data keys of secrets. */
 export class WrappingKey {
   /** Identifies the key that wrapped a secret, without revealing it. */
   readonly id: string;

@@ -12,7 +12,7 @@ interface Sealed {
   readonly envelope: Uint8Array;
 }
 
-/** Rows of the platform tenant. Requests have no grant on the table, so this runs as the system login. */
+/** Secrets are rows of the platform tenant that only the system role can access. */
 export class PrismaSecretRepository extends SecretRepository {
   private platformId: string | undefined;
 

@@ -5,7 +5,7 @@ export function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && typeof (error as Partial<ServiceError>).code === 'number';
 }
 
-/** The machine did not respond, as opposed to rejecting the call. */
+/** Whether the machine failed to respond, as opposed to rejecting the call. */
 export function isTransportFailure(error: unknown): boolean {
   return (
     isServiceError(error) &&

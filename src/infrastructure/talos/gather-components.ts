@@ -64,7 +64,7 @@ const containerFact = ({
   ...(state?.waiting?.reason !== undefined && { waiting: state.waiting.reason }),
 });
 
-/** The pods that Talos offers to the kubelet. They change as soon as a config is applied. */
+/** The static pods that Talos offers to the kubelet. They change as soon as a config is applied. */
 export async function staticPodSpecs(
   connection: TalosConnection,
   deadline: number,
@@ -76,7 +76,7 @@ export async function staticPodSpecs(
     : { staticPodSpecs: Object.fromEntries(specs.map(({ id, yaml }) => [id, digest(yaml)])) };
 }
 
-/** The kubelet that Talos wants to run. Its service status says whether it does. */
+/** The kubelet spec that Talos wants to run. The service status says whether it does. */
 export async function kubeletSpec(
   connection: TalosConnection,
   deadline: number,

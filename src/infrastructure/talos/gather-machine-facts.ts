@@ -91,8 +91,8 @@ export async function talosVersion({ machine }: TalosConnection, deadline: numbe
 }
 
 /**
- * In maintenance mode the Version call is closed before Talos 1.13, and the Version resource exists only from 1.10.
- * Talos 1.9 is told from 1.8 by a resource type that it introduced.
+ * In maintenance mode the Version call needs Talos 1.13, and the Version resource 1.10. Talos 1.9 is distinguished from
+ * 1.8 by a resource type that it introduced.
  */
 export async function maintenanceVersion(connection: TalosConnection, deadline: number): Promise<Gathered> {
   try {
@@ -219,7 +219,7 @@ async function etcd({ machine }: TalosConnection, deadline: number): Promise<Gat
   return { etcd: facts };
 }
 
-/** etcd repeats the alarms of all members here; those count only for the member that raised them. */
+/** etcd lists all members' alarms as errors here, but an alarm counts only for the member that raised it. */
 const ownErrors = ({ errors }: EtcdMemberStatus): string[] => errors.filter((e) => !/^\s*memberID:/i.test(e));
 
 /** Falls back to the number for an unknown alarm type. */

@@ -8,7 +8,6 @@ import { TalosConnection } from './talos-connection';
 
 /** The upload chunk size, far below Talos's message size limit. */
 const PART_BYTES = 256 * 1024;
-/** Idle timeout for a transfer. */
 const SILENCE_MS = 60_000;
 
 /** Each transfer has its own connection, because it may outlast a cached one. */

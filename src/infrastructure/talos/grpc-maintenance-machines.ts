@@ -12,7 +12,7 @@ const TIMEOUT_MS = 10_000;
 const UNIQUE_TOKEN_KEY = 0x10;
 const MAX_DISKS = 64;
 
-/** From the kernel's statistics: virtual machines and small boards often have no SMBIOS data. */
+/** CPUs come from kernel statistics, because virtual machines and small boards often have no SMBIOS data. */
 const CpuStats = z.object({ cpu: z.array(z.unknown()) });
 /** The total memory, in KiB. */
 const MemoryStats = z.object({

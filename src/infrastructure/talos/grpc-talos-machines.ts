@@ -39,9 +39,9 @@ export interface GrpcTalosMachinesOptions {
 const PROBE_TIMEOUT_MS = 5_000;
 /** Shorter than any reconcile step's deadline, so that the call times out first. */
 const COMMAND_TIMEOUT_MS = 60_000;
-/** For calls that stop a service. Talos abandons them half-way when the deadline passes. */
+/** The timeout for calls that stop a service. Talos abandons them halfway when the deadline passes. */
 const SERVICE_TIMEOUT_MS = 3 * 60_000;
-/** The machine pulls the installer before it answers. */
+/** The timeout is long because the machine pulls the installer before it responds. */
 const UPGRADE_TIMEOUT_MS = 10 * 60_000;
 
 export class GrpcTalosMachines extends TalosMachines {

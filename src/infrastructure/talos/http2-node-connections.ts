@@ -43,7 +43,7 @@ export class Http2NodeConnections extends NodeConnections {
       maxEntries: CONNECTIONS,
       maxAgeMs: AGE_MS,
       now: () => performance.now(),
-      // Open calls finish first.
+      // A graceful close lets open calls finish.
       onEvict: (session) => void session.then((one) => one.close()).catch(() => undefined),
     });
   }

@@ -62,7 +62,7 @@ function handshake(
   });
 }
 
-/** With TLS 1.2 the refusal comes within the handshake. */
+/** With TLS 1.2, a refusal arrives as an alert during the handshake. */
 const isAlert = (error: NodeJS.ErrnoException): boolean => error.code?.includes('_ALERT_') ?? false;
 
 function destroy(socket: TLSSocket): void {

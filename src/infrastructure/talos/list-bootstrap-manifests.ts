@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { toObjects, type KubernetesObject } from '../../domain/manifest/read-manifest';
 import { collect, type TalosConnection } from './talos-connection';
 
-/** Talos applies them in name order, `05-flannel` before `10-kube-proxy`. Each holds a list of objects. */
+/** Lists manifests in the order that Talos applies them, by name. Each holds a list of objects. */
 export async function listBootstrapManifests(
   { state }: TalosConnection,
   deadline: number,

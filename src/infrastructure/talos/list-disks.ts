@@ -1,4 +1,3 @@
-/** The disks of a machine, and what Talos found on each. */
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { MachineDisk } from '../../domain/disk/choose-install-disk';

@@ -53,7 +53,7 @@ export async function applyConfig(
     if (!isInvalid(error)) {
       throw error;
     }
-    // Up to 1.13 Talos answers "invalid" for a change that needs a reboot too. A dry run tells the two apart.
+    // Up to 1.13, Talos also reports "invalid" for a change that needs a reboot. A dry run distinguishes the two.
     const trial = mode === 'live' ? await send(Mode.AUTO, true).catch(unlessInvalid) : undefined;
     return { outcome: trial?.mode === Mode.REBOOT ? 'needs-reboot' : 'rejected', message: messageOf(error) };
   }

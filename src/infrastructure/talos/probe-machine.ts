@@ -100,7 +100,7 @@ async function probe(
   if (seen.contact !== 'unreachable' || !seen.isOurs) {
     return { ...withoutOwnership(seen, first.error), ...kubernetes };
   }
-  // The machine is ours and listening, so the old connection was stale.
+  // The machine belongs to this cluster and is listening, so the old connection was stale.
   const second = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
   return second.facts ?? { contact: 'unreachable', error: second.error, ...kubernetes };
 }

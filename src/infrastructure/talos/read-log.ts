@@ -1,4 +1,3 @@
-/** Reads the end of a Kubernetes component's log through the Talos API. */
 import { ContainerDriver, type Data } from '../../generated/proto/talos/common/common';
 import type { LogSource } from '../../reconcile/ports/talos-machines';
 import type { TalosConnection } from './talos-connection';

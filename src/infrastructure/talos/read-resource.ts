@@ -11,7 +11,7 @@ type ResourceId = readonly [...ResourceType, id: string];
 const MAX_CACHED_LENGTH = 4_096;
 const parsed = new BoundedCache<unknown>({ maxEntries: 20_000, maxAgeMs: 10 * 60_000, now: Date.now });
 
-/** For the specs that every probe reads, which rarely change. The result is shared, so do not modify it. */
+/** Caches the rarely changing specs that every probe reads. The result is shared, so do not modify it. */
 export function parseSpec(yaml: string): unknown {
   const spec: unknown = parsed.get(yaml) ?? parse(yaml);
   if (yaml.length <= MAX_CACHED_LENGTH) {

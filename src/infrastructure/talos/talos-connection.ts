@@ -81,13 +81,11 @@ function routeTo(endpoint: string): Route {
   return { target: `dns:${proxy.address}`, options };
 }
 
-/** The parts of a generated unary method that a call needs. */
 export type UnaryMethod<Req, Res> = Pick<
   MethodDefinition<Req, Res>,
   'path' | 'requestSerialize' | 'responseDeserialize'
 >;
 
-/** One HTTP/2 connection to the Talos API of one machine. */
 export class TalosConnection {
   readonly machine: MachineServiceClient;
   readonly state: StateClient;
@@ -127,7 +125,7 @@ export class TalosConnection {
     return new TalosConnection(endpoint, unverified());
   }
 
-  /** Maintenance mode, from the link role itself. The machine is untrusted, so its answers must be small. */
+  /** Connects to a machine in maintenance mode from the link role. It is untrusted, so responses must be small. */
   static inTunnel(endpoint: string): TalosConnection {
     const options = { 'grpc.max_receive_message_length': 256 * 1024 };
     return new TalosConnection(endpoint, unverified(), { target: endpoint, options });

@@ -19,7 +19,7 @@ import type { ClientIdentities } from './client-identities';
 import { TalosConnection, unary } from './talos-connection';
 
 const CALL_MS = 15_000;
-/** For calls that rewrite the database. */
+/** The timeout for calls that rewrite the etcd database. */
 const REWRITE_MS = 5 * 60_000;
 const MAX_RESPONSE_BYTES = 64 * 1024;
 const Status = z.object({ header: z.object({ revision: z.string() }) });

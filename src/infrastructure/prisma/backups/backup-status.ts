@@ -3,7 +3,7 @@ import { Prisma } from '../../../generated/prisma/client';
 
 type Tx = Prisma.TransactionClient;
 
-/** Rows of etcd_backups that can be restored. */
+/** Matches rows of `etcd_backups` that can be restored. */
 export const GOOD_BACKUP = Prisma.sql`retired_at IS NULL AND verified_at IS NOT NULL AND broken IS NULL`;
 
 export async function mergeBackupStatus(tx: Tx, clusterId: string, standing: object): Promise<void> {

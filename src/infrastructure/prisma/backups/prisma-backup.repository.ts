@@ -11,7 +11,7 @@ import { cutPage, type Page, type PageRequest } from '../../../platform/http/pag
 import { clientOf } from '../prisma-tenant-unit-of-work';
 import { askForBackup } from './write-restore';
 
-/** Matches the daily backups that `DEFAULT_RETENTION` keeps. */
+/** The days shown match the daily backups that `DEFAULT_RETENTION` keeps. */
 const DAYS_SHOWN = 14;
 
 export class PrismaBackupRepository extends BackupRepository {

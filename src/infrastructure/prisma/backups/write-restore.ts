@@ -29,10 +29,7 @@ export async function askForBackup(
     WHERE id = ${clusterId}::uuid`;
 }
 
-/**
- * Replaces the restore that the plan was based on.
- * @throws DomainError `stale` when someone has asked for another restore since.
- */
+/** Replaces the restore that the plan was based on. Throws `stale` if another was requested since. */
 export async function replaceRestore(
   tx: Tx,
   { id, restore }: ClusterRow,

@@ -19,7 +19,6 @@ import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/clus
 import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view';
 import type { RecoveryView } from '../../../domain/planner/model/recovery-view';
 
-/** Serializes a value for a JSON column: dates become strings, and undefined fields are dropped. */
 export const json = (value: unknown): Prisma.InputJsonValue =>
   JSON.parse(JSON.stringify(value)) as Prisma.InputJsonValue;
 

@@ -359,7 +359,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
       const found = await tx.machine.findFirst({ where, select: { upgrade: true, configRejection: true } });
       const sent = found?.upgrade as Prisma.InputJsonObject | null | undefined;
       const upgrade = failure === null ? Prisma.DbNull : { ...sent, failure: failure ?? null };
-      // After a config reboot the machine may have the config although the response was lost, so ask it again.
+      // After a config reboot, the machine may have applied the config although the response was lost, so probe it.
       const rejection = found?.configRejection as Pick<ConfigRejection, 'needsReboot'> | null | undefined;
       const isAnswered = failure === null && sent?.['kind'] === 'config' && rejection?.needsReboot === true;
       const data = { upgrade, ...(isAnswered && { configRejection: Prisma.DbNull }) };

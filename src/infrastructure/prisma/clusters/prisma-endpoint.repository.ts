@@ -32,7 +32,7 @@ interface RoutedMachine {
 
 export class PrismaEndpointRepository extends EndpointRepository {
   private readonly fresh: BoundedCache<Promise<Endpoints>>;
-  /** The last routes read. They never expire. */
+  /** The last routes read from the database. They never expire. */
   private known = new Map<string, Endpoints>();
   private lookups = 0;
 

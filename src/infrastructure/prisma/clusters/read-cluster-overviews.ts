@@ -48,7 +48,7 @@ export async function listOverviews(
   { size, after }: PageRequest,
   { order = 'name', search, states, talosVersion, kubernetesVersion }: ClusterFilter,
 ): Promise<Page<ClusterOverview>> {
-  // IDs are time-ordered.
+  // IDs are time-ordered, so they also sort by creation time.
   const key = order.endsWith('name') ? 'name' : 'id';
   const column = Prisma.raw(key);
   const [follows, direction] = order.startsWith('-') ? [sql`<`, sql`DESC`] : [sql`>`, sql`ASC`];

@@ -13,7 +13,6 @@ export interface ClusterRecords {
   readonly named: readonly Pick<Prisma.MachineGetPayload<object>, 'id' | 'clusterId' | 'requestId'>[];
   /** Free machines that match the selector of a set's class, and are not known to be disconnected. */
   readonly matching: readonly Pick<Prisma.MachineGetPayload<object>, 'id' | 'labels'>[];
-  /** Pending and running operations. */
   readonly operations: readonly Prisma.OperationGetPayload<object>[];
   readonly projections: readonly Prisma.ClusterMachineGetPayload<object>[];
   readonly patches: readonly Prisma.ConfigPatchGetPayload<object>[];
@@ -26,9 +25,7 @@ export interface ClusterRecords {
     'id' | 'alias' | 'lastHeartbeatAt' | 'supportsPower'
   >[];
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
-  /** The installation's freeze, if any. */
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
-  /** The open circuit breakers of the installation. */
   readonly breakers: readonly { readonly id: string }[];
   /** Null until the cluster has secrets. */
   readonly secretsRevision: number | null;

@@ -1,4 +1,3 @@
-/** Maps a cluster's database records, including those the platform owns, to domain types. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { MarkKind } from '../../../domain/machine/machine-marks';
@@ -220,7 +219,7 @@ function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, S
   return supplies;
 }
 
-/** Sync keeps the row of a set that the template dropped until its machines are gone. */
+/** A machine set that was removed from the template keeps its row until its machines are gone. */
 function isRetired(cluster: ClusterRecord, { name, role }: SetRecord): boolean {
   const { workers } = cluster.spec as unknown as ClusterSpec;
   return role === 'worker' && !workers.some((set) => set.name === name);
@@ -237,7 +236,7 @@ function parallelism(cluster: ClusterRecord, { name }: SetRecord): Parallelism {
   };
 }
 
-/** Only a managed control plane's size reliably implies a new machine shape. */
+/** Only a managed control plane's size change reliably implies a new machine shape. */
 function wasReshaped(
   set: SetRecord | undefined,
   supplies: ReadonlyMap<string, SetSupply>,

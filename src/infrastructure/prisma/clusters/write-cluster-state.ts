@@ -156,7 +156,7 @@ export async function forgetRequestRows(
   }
 }
 
-/** Keeps an existing mark, because deadlines count from the first one. */
+/** Keeps an existing removal timestamp, because deadlines count from the first one. */
 export async function markMachine(
   tx: Tx,
   clusterId: string,
@@ -188,7 +188,6 @@ export async function refuseReplacement(
   await writeOutbox(tx, tenantId, [{ kind: 'ClusterMachine', objectId: machineId, change: 'updated' }]);
 }
 
-/** Fails the cluster's unfinished operations of one kind. */
 export async function failOperations(
   tx: Tx,
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,

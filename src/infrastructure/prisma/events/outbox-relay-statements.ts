@@ -1,4 +1,3 @@
-/** SQL for the outbox relay. All of it runs in the leader's session. */
 import type { Client } from 'pg';
 
 export const BATCH = 500;
@@ -8,7 +7,6 @@ const MAX_NOTIFIED = 200;
 
 export interface PublishedBatch {
   readonly count: number;
-  /** The distinct reconcile keys to enqueue. */
   readonly keys: readonly string[];
   readonly lagSeconds: number;
 }

@@ -52,7 +52,7 @@ export class OutboxRelay implements LeaderDuty {
   }
 }
 
-/** One period of leadership, in one database session. */
+/** One term of leadership, in one database session. */
 class Term {
   private over = false;
   private wakeUp: () => void = () => undefined;

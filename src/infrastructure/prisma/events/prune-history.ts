@@ -34,7 +34,6 @@ const LOGINS = `
 const NOBODY = '00000000-0000-0000-0000-000000000000';
 const START = [NOBODY, NOBODY];
 
-/** Prunes clusters in round-robin order. */
 export class HistoryPruner {
   private last = START;
 

@@ -3,7 +3,6 @@ import { isGone } from '../../../domain/machine/machine-presence';
 import { hasConfig } from '../../../domain/planner/observe/machine-health';
 import { historyFrom } from '../clusters/json-columns';
 
-/** The columns that `rowHasConfig` needs. */
 export const CONFIG_MARKS = { configAppliedAt: true, kubernetes: true, facts: true, history: true } as const;
 
 type Marks = Readonly<Record<Exclude<keyof typeof CONFIG_MARKS, 'configAppliedAt'>, unknown>> & {

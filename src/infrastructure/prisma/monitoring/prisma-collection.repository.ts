@@ -76,7 +76,7 @@ export class PrismaCollectionRepository extends CollectionRepository {
   }
 }
 
-/** A value outside the range of `real` would fail the whole batch. Rounded, it becomes 0 or a JSON null. */
+/** Rounds values to `real`: one out of range would fail the whole batch, so it becomes 0 or null. */
 const rowOf = ({ at, upSeconds, downSeconds, values }: Sample, hourly: boolean): object => ({
   at: new Date(at),
   up: upSeconds,

@@ -25,7 +25,6 @@ interface Table {
 
 /** Exports rows as JSON from one repeatable-read snapshot, without needing pg_dump. */
 export class PgPlatformRecords extends PlatformRecords {
-  /** @param url a connection URL for the role quorate_system. */
   constructor(private readonly url: string) {
     super();
   }

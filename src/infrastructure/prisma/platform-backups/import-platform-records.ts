@@ -11,7 +11,7 @@ import { MIGRATIONS_DIR, MigrationReplay } from './replay-migrations';
 const ROWS_AT_ONCE = 500;
 const BYTES_AT_ONCE = 4 * 1024 * 1024;
 
-/** Added to fences and sequences. Larger than any number of claims or changes since the backup. */
+/** Added to fencing tokens and sequences; larger than any number of claims or changes since the backup. */
 const EPOCH = String(2n ** 32n);
 
 /** Statements that invalidate the state from before the restore. $1 is the time of the backup. */
@@ -32,9 +32,7 @@ const NEW_EPOCH: readonly string[] = [
 ];
 
 export interface ImportTarget {
-  /** The connection URL of the schema owner, as used for migrations. */
   readonly ownerUrl: string;
-  /** Defaults to the migrations of this release. */
   readonly migrationsDir?: string;
 }
 

@@ -25,10 +25,7 @@ export class MigrationReplay {
     private readonly dir: string,
   ) {}
 
-  /**
-   * @returns the migrations to apply once the rows are in.
-   * @throws DomainError `refused` if the backup is newer than the database.
-   */
+  /** Returns the migrations to apply after the import. Throws `refused` if the backup is newer than the database. */
   async rewindTo(wanted: readonly string[]): Promise<string[]> {
     const { rows } = await this.client.query<{ name: string }>(
       'SELECT migration_name AS name FROM _prisma_migrations WHERE finished_at IS NOT NULL',

@@ -1,4 +1,4 @@
-/** SQL of `chooseAction` (src/domain/provider/choose-action.ts); a test walks both through every case. */
+/** The SQL form of `chooseAction` (src/domain/provider/choose-action.ts); a test compares them in every case. */
 import { Prisma } from '../../../generated/prisma/client';
 
 export const CLAIMABLE = Prisma.sql`
@@ -12,7 +12,6 @@ export const CLAIMABLE = Prisma.sql`
 /** The predicate of machine_requests_open_idx. It holds for every claimable or leased request. */
 export const OPEN = Prisma.sql`(phase <> 'Provisioned' OR gate_opened_at IS NOT NULL)`;
 
-/** Matches requests that an agent has leased. */
 export const HELD = Prisma.sql`(lease_holder IS NOT NULL AND lease_expires_at > now())`;
 
 /**

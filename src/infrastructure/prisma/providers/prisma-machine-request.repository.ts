@@ -142,7 +142,7 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
     });
   }
 
-  /** One statement that changes the row only while the lease is the caller's. */
+  /** Updates the row only while the caller holds the lease, in one statement. */
   private async write(
     tx: TenantTx,
     held: HeldRequest,

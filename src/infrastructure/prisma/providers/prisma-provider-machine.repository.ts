@@ -101,7 +101,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
     return [...new Set([...rows.flatMap((row) => row.clusterId ?? []), ...waiting])];
   }
 
-  /** A template may name a machine before it is seen. */
+  /** A template may name a machine before any provider reports it. */
   private async clustersThatName(tx: TenantTx, ids: readonly string[]): Promise<string[]> {
     if (ids.length === 0) {
       return [];

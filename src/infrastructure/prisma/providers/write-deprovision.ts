@@ -59,7 +59,7 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
     const applies = request.gateReason !== null && controlPlane.some(({ id }) => id === request.requestSetId);
     const terms = applies ? deprovisionTerms(cluster, request) : UNCONDITIONAL;
     if (terms.onlyIfStopped !== request.onlyIfStopped || terms.keepDisk !== request.keepDisk) {
-      // The back-off of a refusal under the old terms no longer applies.
+      // Clear the backoff from a refusal under the old terms.
       await tx.machineRequest.updateMany({
         where: { id: request.id },
         data: { ...terms, nextAttemptAt: null },

@@ -1,7 +1,4 @@
-/**
- * Calls that arrive while a statement runs are sent together in the next one, up to this many. No call waits for a
- * batch to fill.
- */
+/** The batch size limit. Calls that arrive during a statement are sent in the next one; none waits for a full batch. */
 const LARGEST = 100;
 
 interface Call<In, Out> {

@@ -92,7 +92,7 @@ export class ReconcileLeader {
     session.on('error', lost);
     session.on('end', lost);
     await session.connect();
-    // Otherwise a dead database host would go unnoticed, with no leader, until the kernel times out.
+    // Without this, a dead database host would leave no leader until the kernel times out.
     endSilentConnections(2 * silentMs)(session);
     this.session = session;
     return session;

@@ -196,6 +196,5 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
   }
 }
 
-/** Named statements are parsed once per connection. */
 const prepared = (name: string, text: string, values: unknown[]): QueryConfig => ({ name, text, values });
 const held = (lease: Lease): unknown[] => [lease.key, lease.owner, lease.fence];

@@ -29,7 +29,7 @@ export class WorkerStandby {
     private readonly log: ReconcileLog,
   ) {}
 
-  /** Resolves also on standby: a rolling upgrade stops an old replica only after a new one is ready. */
+  /** Resolves even on standby: a rolling upgrade stops an old replica only after a new one is ready. */
   async start(activate: () => Promise<void>): Promise<void> {
     if (await this.noOlderWorkers()) {
       return activate();

@@ -13,7 +13,6 @@ type StoredImages = Omit<NonNullable<MachineKubernetes['images']>, 'at' | 'dropp
   readonly dropped?: { readonly names: readonly string[]; readonly since: string };
 };
 
-/** Parses the JSON column, whose times are ISO 8601 strings. */
 export function kubernetesFrom(stored: unknown): MachineKubernetes {
   const { versions, images, sent, kubeletRestartedAt } = stored as {
     versions: MachineKubernetes['versions'];

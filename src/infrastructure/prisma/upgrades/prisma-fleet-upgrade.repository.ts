@@ -15,7 +15,6 @@ import { newId } from '../../../platform/ids';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 import { translateUnique } from '../translate-unique';
 
-/** The fields of a fleet upgrade that the API shows. */
 const SHOWN = {
   ...{ id: true, talosVersion: true, kubernetesVersion: true, tenants: true, stages: true },
   ...{ soakSeconds: true, atOnce: true, stopAfter: true, reason: true, by: true },
