@@ -3,7 +3,7 @@ import { unwrap, api, type Schemas } from './client';
 
 export type Backup = Schemas['Backup'];
 
-/** Keyed under `OfCluster`, because a new backup updates the cluster. */
+/** Backups are keyed under `OfCluster`, because a new backup updates the cluster. */
 export const backupsQuery = (tenant: string, cluster?: string) =>
   infiniteQueryOptions({
     queryKey: [tenant, 'OfCluster', ...(cluster === undefined ? [] : [cluster]), 'backups'],

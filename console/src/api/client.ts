@@ -7,7 +7,7 @@ import { problemOf, unreachable } from './problem';
 export type Schemas = components['schemas'];
 
 let csrfToken = '';
-/** Sent with every write. Another site can make the browser send the cookie, but not this token. */
+/** The CSRF token is sent with every write. Another site can send the cookie, but not this token. */
 export const setCsrfToken = (token: string): void => void (csrfToken = token);
 export const readCsrfToken = (): string => csrfToken;
 

@@ -6,12 +6,10 @@ export type Cluster = Schemas['Cluster'];
 
 const PATH = '/api/v1/tenants/{tenant}/clusters';
 type Query = NonNullable<paths[typeof PATH]['get']['parameters']['query']>;
-/** Server-side filters and sort order. */
 export type ClusterListParams = Omit<Query, 'pageSize' | 'pageToken'>;
 
 const PAGE = 50;
 
-/** Filters stored in the URL. */
 export const CLUSTER_FILTERS = ['search', 'state', 'talosVersion', 'kubernetesVersion'] as const;
 export const clusterListParams = (
   url: Readonly<Partial<Record<keyof ClusterListParams, string>>>,

@@ -56,7 +56,6 @@ export const upgradePreviewQuery = (request: FleetUpgradeRequest) =>
     retry: false,
   });
 
-/** Returns the ID of the new upgrade. */
 export async function startFleetUpgrade(request: FleetUpgradeRequest): Promise<string> {
   const started = await unwrap(api.POST(UPGRADES, { body: request }));
   return 'id' in started ? started.id : '';

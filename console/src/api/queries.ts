@@ -19,7 +19,7 @@ export const queries = new QueryClient({
   queryCache: new QueryCache({ onSuccess: retryFailedQueries }),
   defaultOptions: {
     queries: {
-      // The watch invalidates stale queries.
+      // No refetch on focus: the watch invalidates stale queries.
       staleTime: 60_000,
       refetchOnWindowFocus: false,
       retry: (failures, error) => failures < 2 && isTransient(error),

@@ -2,7 +2,6 @@
 const ADDRESS = /^\/support\/([\w-]+)/.exec(location.pathname);
 
 export const supportSession = ADDRESS?.[1];
-/** The router's base path. */
 export const basename = ADDRESS?.[0] ?? '/';
 export const SUPPORT_HEADER = 'X-Quorate-Support';
 export const supportHeaders: Readonly<Record<string, string>> =

@@ -58,7 +58,7 @@ export const consentQuery = (tenant: string) =>
 type MachineQuery = NonNullable<paths['/api/v1/tenants/{tenant}/machines']['get']['parameters']['query']>;
 export type MachineListParams = Omit<MachineQuery, 'pageSize' | 'pageToken'>;
 
-/** Polled: the watch omits discovered machines and last-seen times. */
+/** Polled, because the watch omits discovered machines and last-seen times. */
 export const ownMachinesQuery = (tenant: string, request: MachineListParams = {}) =>
   infiniteQueryOptions({
     queryKey: [tenant, 'Machine', request],

@@ -7,7 +7,6 @@ import type { Frame } from './patch-caches';
 
 export interface FeedState {
   readonly phase: 'connecting' | 'live' | 'paused';
-  /** Time of the last message from the server. */
   readonly lastMessageAt: number;
 }
 
@@ -15,7 +14,6 @@ export interface FeedEvents {
   readonly frames: (frames: readonly Frame[]) => void;
   /** Changes may have been missed, so queries must be refetched. */
   readonly gap: () => void;
-  /** The server denied the watch. */
   readonly refused: (problem: ApiProblem) => void;
 }
 

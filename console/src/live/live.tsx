@@ -13,7 +13,6 @@ import { outdatedBy, patchCaches, type Key } from './patch-caches';
 
 const FeedContext = createContext<Feed | undefined>(undefined);
 
-/** Keeps the tenant's cached queries up to date. */
 export function Live({ tenant, children }: { tenant: string; children: ReactNode }) {
   const queries = useQueryClient();
   const feed = useMemo(() => {
@@ -60,7 +59,6 @@ async function refetch(queries: QueryClient, queryKey: Key): Promise<void> {
 }
 
 export interface Pause {
-  /** Time of the last message from the server. */
   readonly since: number;
   readonly retry: () => void;
 }

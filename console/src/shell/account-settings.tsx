@@ -1,4 +1,3 @@
-/** User preferences and sign-out. */
 import { Button, SegmentedControl, useMantineColorScheme, type MantineColorScheme } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { IconLogout } from '@tabler/icons-react';

@@ -11,7 +11,7 @@ export function BackupTable({
   action,
 }: {
   backups: readonly Backup[];
-  /** Title and cell of a column before the others. */
+  /** An extra first column: its title and cell renderer. */
   first?: { readonly title: string; readonly cell: (backup: Backup) => ReactNode };
   action?: (backup: Backup) => ReactNode;
 }) {

@@ -9,7 +9,6 @@ import classes from './confirm-dialog.module.css';
 interface ConfirmDialogProps {
   readonly title: string;
   readonly children?: ReactNode;
-  /** Label of the confirm button. */
   readonly label: string;
   readonly isDanger?: boolean;
   readonly needsReason?: boolean;

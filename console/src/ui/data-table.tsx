@@ -10,7 +10,6 @@ export interface Column<T> {
   /** CSS width. Defaults to the remaining space. */
   readonly width?: string;
   readonly cell: (row: T) => ReactNode;
-  /** The column's sort key. */
   readonly order?: string;
   /** Minimum viewport that shows the column: `some` is a tablet, `much` a laptop. */
   readonly room?: 'some' | 'much';

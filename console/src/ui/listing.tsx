@@ -20,7 +20,6 @@ interface ListQuery<T> {
 interface ListingProps<T> {
   readonly query: ListQuery<T>;
   readonly empty: ReactNode;
-  /** Label of the next-page button. */
   readonly more?: string;
   readonly children: (rows: readonly T[]) => ReactNode;
 }

@@ -2,7 +2,6 @@ import type { ReactNode } from 'react';
 import { Glyph, type Tone } from './state';
 import classes from './notice.module.css';
 
-/** An inline alert with an optional action. */
 export function Notice({ tone, children, action }: { tone: Tone; children: ReactNode; action?: ReactNode }) {
   return (
     <div className={classes.notice} data-tone={tone}>

@@ -1,4 +1,3 @@
-/** An operation's steps with their states and durations. */
 import type { Schemas } from '../api/client';
 import { Glyph, toneOf, type Tone } from './state';
 import { formatDuration, useSpanSince } from './time';

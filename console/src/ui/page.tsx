@@ -5,9 +5,7 @@ import classes from './page.module.css';
 
 interface PageProps {
   readonly title: string;
-  /** The browser tab title. */
   readonly tab?: string;
-  /** Link to the parent page. */
   readonly back?: ReactNode;
   readonly lead?: ReactNode;
   readonly actions?: ReactNode;

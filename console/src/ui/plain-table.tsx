@@ -49,7 +49,6 @@ export function PlainTable<T>({ rows, idOf, cells, actions }: PlainTableProps<T>
   );
 }
 
-/** Secondary text in a cell. */
 export const Note = ({ children }: { children: ReactNode }) => (
   <span className={classes.note}>{children}</span>
 );

@@ -6,7 +6,6 @@ import { useEffect, useRef, useState } from 'react';
 interface SearchProps {
   readonly label: string;
   readonly placeholder: string;
-  /** The applied search text. */
   readonly text: string;
   readonly set: (text: string) => void;
   readonly className?: string | undefined;

@@ -8,7 +8,7 @@ import classes from './confirm-dialog.module.css';
 interface ShownOnceProps {
   readonly title: string;
   readonly secret: string;
-  /** Usage instructions. */
+  /** Instructions for using the secret. */
   readonly children?: ReactNode;
   readonly close: () => void;
 }

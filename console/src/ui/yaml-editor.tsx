@@ -144,7 +144,6 @@ function diagnosticOf(
   return [{ from: Math.min(from + column - 1, to), to, severity, message: formatViolation(violation) }];
 }
 
-/** A read-only side-by-side diff. */
 export function SideBySide({ before, after }: { before: string; after: string }) {
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {

@@ -1,4 +1,3 @@
-/** Role and cluster scope fields, shared by groups and tokens. */
 import { NativeSelect, TextInput } from '@mantine/core';
 import { Tag } from '../../ui/state';
 

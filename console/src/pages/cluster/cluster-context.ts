@@ -1,4 +1,3 @@
-/** The cluster that the tabs of a cluster page share. */
 import { useOutletContext } from 'react-router';
 import type { Cluster } from '../../api/clusters';
 import type { ClusterRef } from '../../api/cluster';

@@ -40,7 +40,7 @@ export function ClusterFrame() {
   const context = found && ({ tenant, cluster, found } satisfies ClusterContext);
   return (
     <Page
-      // Resets dialogs and form state when the cluster changes.
+      // The key resets dialogs and form state when the cluster changes.
       key={cluster}
       title={cluster}
       back={<Link to={`/t/${tenant}/clusters`}>Clusters</Link>}

@@ -19,7 +19,7 @@ const breakersQuery = queryOptions({
   refetchInterval: 10_000,
 });
 
-/** Shown only while a circuit breaker is open. */
+/** The section is shown only while a circuit breaker is open. */
 export function BreakersSection() {
   const { data, error, refetch } = useQuery(breakersQuery);
   const [isConfirming, setConfirming] = useState(false);

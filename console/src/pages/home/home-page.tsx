@@ -37,7 +37,7 @@ export function HomePage() {
   );
 }
 
-/** Maximum entries per category. */
+/** The maximum number of entries shown per category. */
 const SHOWN = 6;
 
 function Attention({ tenant }: { tenant: string }) {

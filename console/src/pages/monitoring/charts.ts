@@ -7,7 +7,7 @@ export type Unit = (value: number | null | undefined) => string;
 export interface ChartSpec {
   readonly title: string;
   readonly unit: Unit;
-  /** The axis reaches at least this value. */
+  /** The y-axis reaches at least this value. */
   readonly top: number;
   /** The allowed distances between ticks, where decimal steps would not do. */
   readonly steps?: number[];

@@ -46,7 +46,7 @@ export function VersionPolicy() {
   );
 }
 
-/** Empty fields use the defaults. */
+/** Empty policy fields use the defaults. */
 function ChangePolicy({ policy: current, close }: { policy: Policy; close: () => void }) {
   const [{ policy, version }] = useState(current);
   const [rules, setRules] = useState<Rules>(policy);

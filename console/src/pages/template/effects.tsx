@@ -1,4 +1,3 @@
-/** Previews a template's effect on machines. */
 import { lazy, Suspense } from 'react';
 import type { Preview } from '../../api/templates';
 import { Consequences } from '../../ui/consequences';

@@ -1,4 +1,3 @@
-/** Edits the template and the files it references. */
 import { UnstyledButton } from '@mantine/core';
 import { lazy, Suspense, useState } from 'react';
 import { fileOf, missingOf, type Violation } from '../../api/problem';

@@ -3,7 +3,7 @@ import { isCollection, isScalar, parseAllDocuments, type Document } from 'yaml';
 
 export interface Place {
   readonly kind: 'Cluster' | 'ControlPlane' | 'Workers';
-  /** Index among the documents of this kind. */
+  /** The index among the template's documents of this kind. */
   readonly index?: number;
   readonly path: readonly string[];
 }
