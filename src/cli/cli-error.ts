@@ -2,7 +2,7 @@ import { EXIT, nameOfExitCode, type ExitCode } from './exit-codes';
 
 export interface CliErrorOptions {
   readonly exitCode?: ExitCode;
-  /** The causes, one per line. */
+  /** The causes of the error, one per line. */
   readonly why?: readonly string[];
   /** What to do next: a sentence or a command. */
   readonly next?: string;

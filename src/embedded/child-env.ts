@@ -11,7 +11,7 @@ export interface Installation {
   readonly ports: Ports;
   readonly secrets: Secrets;
   readonly network: Network;
-  /** The superuser's URL. */
+  /** The PostgreSQL superuser's URL. */
   readonly databaseUrl: string;
 }
 

@@ -37,7 +37,7 @@ export interface DataCenterOptions {
   readonly stateDir: string;
   readonly token: string;
   readonly host?: string;
-  /** 0 or absent picks a free port. */
+  /** The control API port; 0 or absent picks a free one. */
   readonly port?: number;
   /** The only discovery service that machines connect to. */
   readonly discoveryUrl?: string | undefined;
@@ -45,7 +45,7 @@ export interface DataCenterOptions {
   readonly etcdBinary?: string;
   /** How long one stage of a boot takes; default 300. 0 for tests and benchmarks. */
   readonly latencyMs?: number;
-  /** Defaults to five times `latencyMs`. */
+  /** The static pod sync delay; defaults to five times `latencyMs`. */
   readonly podSyncMs?: number;
   /** The Kubernetes backend; simulated by default. */
   readonly kubernetes?: MachineWorld['kubernetes'];

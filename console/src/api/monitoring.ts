@@ -47,7 +47,7 @@ export const logsQuery = ({ tenant, cluster }: ClusterRef, params: LogParams) =>
     gcTime: 0,
   });
 
-/** For the platform account, covers all tenants. */
+/** For the platform account, usage covers all tenants. */
 export const usageQuery = (tenant: string, query: { from: string; to: string }) =>
   queryOptions({
     queryKey: [tenant, 'Usage', query],

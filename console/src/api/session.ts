@@ -49,7 +49,7 @@ export function onSignedInElsewhere(listener: (session: Session) => void): () =>
 
 export const sessionQuery = queryOptions({
   queryKey: ['session'],
-  /** Resolves to null when signed out. */
+  /** The session is null when signed out. */
   queryFn: () => {
     const proof = takeSignInCode() ?? finishLogin();
     return proof === undefined ? send('GET') : send('POST', proof);

@@ -63,7 +63,7 @@ export interface Pause {
   readonly retry: () => void;
 }
 
-/** Undefined while connected, and during the first 2 seconds of a disconnect. */
+/** The pause in live updates; undefined while connected and for the first 2 seconds of a disconnect. */
 export function usePause(): Pause | undefined {
   const feed = useContext(FeedContext);
   const phase = useSyncExternalStore(

@@ -28,7 +28,7 @@ export interface Destination {
   readonly isHome?: boolean;
   /** Extra search keywords. */
   readonly also?: string;
-  /** Shown only in the command palette. */
+  /** The destination appears only in the command palette. */
   readonly isHidden?: boolean;
 }
 export type Destinations = readonly (readonly Destination[])[];

@@ -8,7 +8,7 @@ const STEP = 4;
 
 interface Rows {
   readonly first: number;
-  /** The end index, exclusive. */
+  /** The index after the last visible row. */
   readonly end: number;
 }
 

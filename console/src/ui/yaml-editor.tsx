@@ -64,7 +64,7 @@ const base: Extension = [
   yaml(),
   syntaxHighlighting(colours),
   lineNumbers(),
-  // Without wrapping, text would scroll under the line numbers.
+  // Wrap lines, or text would scroll under the line numbers.
   EditorView.lineWrapping,
 ];
 

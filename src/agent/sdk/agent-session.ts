@@ -11,7 +11,7 @@ import { isAborted, pause, throwIfAborted, unlessAborted } from './wait';
 
 const CALL_MS = 10_000;
 const CONTRACT_VERSIONS = ['v1'];
-/** How long a certificate check stays valid, because calls come in bursts. */
+/** A certificate check is cached this long, because calls come in bursts. */
 const VERIFIED_MS = 1_000;
 /** Sleep in short steps, because one long timer would miss a change of the wall clock. */
 const MAX_SLEEP_MS = 30_000;
@@ -266,7 +266,7 @@ export class AgentSession {
     }
   }
 
-  /** Logs once per outage. */
+  /** Logs an unreachable server once per outage. */
   private missed(error: unknown): void {
     if (!this.isUnreachable) {
       this.isUnreachable = true;

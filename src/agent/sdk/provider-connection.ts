@@ -34,7 +34,7 @@ export class ProviderConnection {
   private calls = 0;
   private isRetired = false;
 
-  /** Without a key, only `Register` succeeds. */
+  /** Without a client key, only `Register` succeeds. */
   constructor(endpoint: string, caPem: string, key?: ClientKey) {
     const ca = Buffer.from(caPem);
     const secure =
@@ -101,7 +101,7 @@ export class ProviderConnection {
   }
 }
 
-/** Undefined if the error is not a gRPC status. */
+/** Returns the error's gRPC status code, if it has one. */
 export function statusOf(error: unknown): number | undefined {
   const code: unknown = error instanceof Error && 'code' in error ? error.code : undefined;
   return typeof code === 'number' ? code : undefined;

@@ -57,7 +57,7 @@ export interface WorkContext {
   readonly limitMs: number;
 }
 
-/** Never rejects. Reports nothing after a lost lease. */
+/** Runs a claimed request and reports the result, unless the lease was lost. Never rejects. */
 export async function runWork(context: WorkContext, request: MachineRequest): Promise<void> {
   const { lease, log, stop, limitMs } = context;
   const late = new ProviderError('DEPENDENCY', 'the infrastructure request timed out');

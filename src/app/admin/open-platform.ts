@@ -20,7 +20,7 @@ import type { AdoptionTools } from './adopt-machines';
 import { useLinkDialer } from '../../platform/network/machine-dialer';
 
 const now = (): Date => new Date();
-/** Only new clusters need a key, and this tool creates none. */
+/** Only new clusters need a service account key, and this tool creates none. */
 const serviceAccountKeys = { take: () => Promise.reject(new Error('quorate-admin cannot create clusters')) };
 
 export interface OpenPlatform {

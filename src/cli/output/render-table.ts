@@ -3,7 +3,7 @@ import { plain } from './plain-text';
 
 export interface Column<T> {
   readonly title: string;
-  /** Shown only with `-o wide`. */
+  /** The column is shown only with `-o wide`. */
   readonly wide?: true;
   readonly cell: (item: T) => string | number | null | undefined;
 }

@@ -28,7 +28,7 @@ export interface Postgres {
   readonly port: number;
   /** True if the server was already running. */
   readonly attached: boolean;
-  /** The superuser's URL. */
+  /** The PostgreSQL superuser's URL. */
   readonly url: (database?: string) => string;
   readonly stop: () => Promise<void>;
 }

@@ -8,7 +8,7 @@ import { log } from '../messages';
 const MAX_BACKOFF_MS = 30_000;
 /** The backoff resets after this much uptime. */
 const STEADY_MS = 60_000;
-/** Longer than the server's own 15 s shutdown deadline. */
+/** The stop deadline exceeds the server's own 15 s shutdown deadline. */
 const STOP_DEADLINE_MS = 20_000;
 const WARN = 40;
 

@@ -94,10 +94,10 @@ function findExtension(handshake: Cursor, wanted: number): Cursor | undefined {
     return undefined;
   }
   const hello = handshake.field(3);
-  hello.take(2 + 32); // version, random
-  hello.field(1); // session id
-  hello.field(2); // cipher suites
-  hello.field(1); // compression
+  hello.take(2 + 32); // skip the version and random
+  hello.field(1); // skip the session ID
+  hello.field(2); // skip the cipher suites
+  hello.field(1); // skip the compression methods
   const extensions = hello.left === 0 ? hello : hello.field(2);
   while (extensions.left > 0) {
     const type = extensions.number(2);

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { z } from 'zod';
 
 const MAX_LINE = 16 * 1024;
-/** With reads of up to 64 KiB, this limits a connection to 128 KiB a second. */
+/** With reads of up to 64 KiB, this pause limits a connection to 128 KiB a second. */
 const PAUSE_MS = 500;
 /** A real log line exceeds 64 bytes, so a 64 KiB read has fewer lines than this. */
 const MAX_LINES_PER_READ = 1024;

@@ -18,7 +18,7 @@ const REPLACED = { code: status.ABORTED, details: 'peer replaced' };
 const UNAVAILABLE = { code: status.UNAVAILABLE, details: 'the relay is unavailable' };
 
 export class PacketRelay {
-  /** Keyed by tunnel address. */
+  /** Relay streams by tunnel address. */
   private readonly streams = new Map<string, Stream>();
   private readonly rates = new CallerRates(1);
 

@@ -50,7 +50,7 @@ export interface ProviderServiceParts {
   readonly agentWork: AgentWork;
   readonly reports: AgentReports;
   readonly power: AgentPower;
-  /** Absent when the installation has no link role. */
+  /** Builds a request's join configuration; absent if the installation has no link role. */
   readonly joinFor?: (requestId: string) => Promise<JoinConfiguration>;
   readonly caPem: () => Promise<string>;
   /** Aborted on shutdown: polls return at once, so that agents move to another replica. */

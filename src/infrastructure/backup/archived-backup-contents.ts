@@ -7,7 +7,7 @@ import type { BackupKeys } from '../../reconcile/backup/backup-keys';
 
 export class ArchivedBackupContents extends BackupContents {
   constructor(
-    /** Absent if this process has no backup store. */
+    /** The archive is absent if this process has no backup store. */
     private readonly archive: BackupArchive | undefined,
     private readonly keys: BackupKeys,
   ) {

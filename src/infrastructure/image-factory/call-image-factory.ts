@@ -8,7 +8,7 @@ export interface ImageFactoryOptions {
 export interface FactoryCall {
   /** A path relative to the Image Factory URL, without a leading slash. */
   readonly path: string;
-  /** The raw body; absent for a GET. */
+  /** The raw request body; absent for a GET. */
   readonly body?: string;
   readonly signal?: AbortSignal;
 }

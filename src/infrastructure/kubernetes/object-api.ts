@@ -37,7 +37,7 @@ export class ObjectApi {
     private readonly deadline: number,
   ) {}
 
-  /** Undefined if the API server does not serve the kind. */
+  /** Returns an object's API paths; undefined if the API server does not serve its kind. */
   async findPaths(ref: ObjectRef): Promise<ObjectPaths | undefined> {
     const { apiVersion, kind, name } = ref;
     const root = `/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion.split('/').map(encodeURIComponent).join('/')}`;

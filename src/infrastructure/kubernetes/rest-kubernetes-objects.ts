@@ -75,7 +75,7 @@ export class RestKubernetesObjects extends KubernetesObjects {
   }
 }
 
-/** @returns the fields kept for other managers. */
+/** Renews the object, and returns the fields that it kept for other field managers. */
 async function renewInPlace(api: ObjectApi, object: KubernetesObject): Promise<readonly string[]> {
   const path = (await api.findPaths(object))?.item;
   const found = path && (await api.call(object, { method: 'GET', path }, [404]));

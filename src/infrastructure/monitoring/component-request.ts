@@ -35,7 +35,7 @@ export interface ComponentResponse {
 const CONNECT_MS = 4_000;
 const CHUNK_BYTES = 64 * 1024;
 const ETCD_CLIENT_PORT = 2379;
-/** From Talos 1.14, the client port serves only gRPC. */
+/** From Talos 1.14, etcd's client port serves only gRPC, and HTTP has this port. */
 const ETCD_HTTP_PORT = 2383;
 
 /** The latest TLS session with each server. Node.js reports only those of verified servers. */

@@ -16,7 +16,7 @@ export interface PlaneCredentials {
 
 /** Collection visits every cluster in turn, so a cache smaller than the fleet would never hit. */
 const MAX_CLUSTERS = 5_000;
-/** `ClientIdentities` returns certificates with at least 12 hours left. */
+/** Cache entries expire first: `ClientIdentities` returns certificates with at least 12 hours left. */
 const MAX_AGE_MS = 11 * 3_600_000;
 
 export class ControlPlaneCredentials {

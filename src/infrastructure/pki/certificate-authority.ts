@@ -28,7 +28,7 @@ export interface LeafRequest {
   readonly usage: 'client' | 'server' | 'both';
   readonly now: Date;
   readonly ttlMs: number;
-  /** Defaults to the CA's key type. */
+  /** The key type; defaults to the CA's. */
   readonly kind?: KeyKind;
 }
 

@@ -1,6 +1,6 @@
 /** Names SQL statements, so that PostgreSQL parses and plans each one once per connection. */
 
-/** Each prepared statement takes memory in every connection that has run it. */
+/** Prepared statements are limited, because each takes memory in every connection that has run it. */
 const MAX_STATEMENTS = 500;
 /** Longer parameter lists come from `IN` and bulk inserts, whose text changes with their size. */
 const MAX_PARAMETERS = 24;

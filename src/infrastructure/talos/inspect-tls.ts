@@ -67,6 +67,6 @@ const isAlert = (error: NodeJS.ErrnoException): boolean => error.code?.includes(
 
 function destroy(socket: TLSSocket): void {
   socket.removeAllListeners();
-  socket.on('error', () => undefined); // ignore late errors
+  socket.on('error', () => undefined); // ignore late socket errors
   socket.destroy();
 }

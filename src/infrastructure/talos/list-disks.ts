@@ -38,7 +38,7 @@ export async function listDisks(
   }));
 }
 
-/** @param volumes a disk and its partitions. */
+/** Classifies a disk's content from `volumes`: the disk and its partitions. */
 function contentOf(volumes: readonly ProbedVolume[]): MachineDisk['content'] {
   if (volumes.length === 0) {
     return 'unknown';

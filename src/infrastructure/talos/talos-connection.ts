@@ -43,7 +43,7 @@ export interface ClientIdentity {
 
 const contexts = new WeakMap<ClientIdentity, SecureContext>();
 
-/** Cached per identity, because parsing keys costs more than a call. */
+/** TLS contexts are cached per identity, because parsing keys costs more than a call. */
 export function contextOf(identity: ClientIdentity): SecureContext {
   const { ca, crt, key } = identity;
   const context =
@@ -89,7 +89,7 @@ export type UnaryMethod<Req, Res> = Pick<
 export class TalosConnection {
   readonly machine: MachineServiceClient;
   readonly state: StateClient;
-  /** Available from Talos 1.13. */
+  /** ImageService is available from Talos 1.13. */
   readonly images: ImageServiceClient;
   readonly lifecycle: LifecycleServiceClient;
   private readonly channel: Channel;

@@ -73,7 +73,7 @@ export class CountedAudit {
         })
         .catch((error: unknown) => {
           if (error instanceof DomainError && error.kind === 'unavailable' && !this.isStopped) {
-            rows.forEach(({ count, ...entry }) => this.count(entry, count)); // retried at the next flush
+            rows.forEach(({ count, ...entry }) => this.count(entry, count)); // the next flush retries these rows
             return;
           }
           this.logger.error('cannot write aggregated audit entries', { tenantId, entries }, error);

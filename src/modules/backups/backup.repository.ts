@@ -34,7 +34,7 @@ export interface BackupDay {
 }
 
 export interface BackupSummary {
-  /** Consecutive days, oldest first. */
+  /** One entry per day without gaps, oldest first. */
   readonly days: readonly BackupDay[];
   /** The latest test-restored backup. */
   readonly lastDrilled: BackupRow | undefined;

@@ -4,7 +4,7 @@ export interface NewBrowserSession {
   readonly id: string;
   readonly tokenId: string;
   readonly hash: Uint8Array<ArrayBuffer>;
-  /** Null while the sign-in link is unused. */
+  /** When the session was opened; null while its sign-in link is unused. */
   readonly openedAt: Date | null;
   readonly seenAt: Date;
   readonly expiresAt: Date;

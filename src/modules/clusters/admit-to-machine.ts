@@ -10,7 +10,7 @@ export interface Caller {
   readonly ownTenant: boolean;
 }
 
-/** @throws MANAGED_RESOURCE | FORBIDDEN */
+/** Checks the caller's access to a machine. Throws MANAGED_RESOURCE or FORBIDDEN. */
 export function admitToMachine(
   { role, ownTenant }: Caller,
   access: AccessKey,

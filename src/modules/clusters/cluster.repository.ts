@@ -97,7 +97,7 @@ export interface ReplacementRow {
   readonly attempt: number;
   readonly startedAt: Date;
   readonly endedAt: Date | null;
-  /** Null while the replacement is in progress. */
+  /** The outcome is null while the replacement is in progress. */
   readonly outcome: RemediationOutcome | null;
 }
 

@@ -26,7 +26,7 @@ export interface FleetUpgradeRow extends FleetUpgradeRequest {
 }
 
 export interface FleetUpgradeClusterRow {
-  /** The name as `TENANT/CLUSTER`. */
+  /** The cluster's name, as `TENANT/CLUSTER`. */
   readonly name: string;
   readonly state: MemberState;
   readonly message: string;

@@ -6,7 +6,7 @@ export class ReadFreeze extends Query<Hold | undefined> {}
 
 export class FreezePlatform extends Command<Hold> {
   constructor(
-    /** Runs in the platform tenant. */
+    /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly reason: string,
   ) {
@@ -16,7 +16,7 @@ export class FreezePlatform extends Command<Hold> {
 
 export class UnfreezePlatform extends Command<void> {
   constructor(
-    /** Runs in the platform tenant. */
+    /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
   ) {
     super();

@@ -6,6 +6,6 @@ export abstract class FreezeRepository {
   abstract current(): Promise<Hold | undefined>;
   /** Starts a freeze, replacing any existing one. */
   abstract set(tx: TenantTx, freeze: Hold): Promise<void>;
-  /** @returns false when nothing was frozen. */
+  /** Ends the freeze. Returns false if there was none. */
   abstract end(tx: TenantTx): Promise<boolean>;
 }

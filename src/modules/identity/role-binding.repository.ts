@@ -17,7 +17,7 @@ export abstract class RoleBindingRepository {
   abstract find(tx: TenantTx, id: string): Promise<RoleBindingRow | undefined>;
   /** Returns the bindings that still exist, with their existing clusters, and locks them against removal. */
   abstract inForce(tx: TenantTx, ids: readonly string[]): Promise<readonly BindingInForce[]>;
-  /** Throws ROLE_BINDING_EXISTS. */
+  /** Throws ROLE_BINDING_EXISTS for a duplicate binding. */
   abstract create(tx: TenantTx, binding: Omit<RoleBindingRow, 'id'>): Promise<RoleBindingRow>;
   /** Ends the logins that depend on the binding, and returns their token IDs. */
   abstract remove(tx: TenantTx, id: string, at: Date): Promise<readonly string[]>;

@@ -31,7 +31,7 @@ export interface LoginRequest extends LoginWish {
 }
 
 interface Expiring {
-  /** Unix time in milliseconds. */
+  /** The expiry, in Unix milliseconds. */
   readonly expiresAt: number;
 }
 
@@ -180,7 +180,7 @@ export class SignIn {
     try {
       opened = JSON.parse(this.keys.open(purpose, sealed)) as Expiring;
     } catch {
-      // the value is forged or modified
+      // the sealed value is forged or modified
     }
     if (opened === undefined || opened.expiresAt < Date.now()) {
       throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');

@@ -83,7 +83,7 @@ export class LinkPeers {
     return this.device.setPeers([{ ...peer, endpoint }], []);
   }
 
-  /** Must not be called concurrently. */
+  /** Syncs the WireGuard device with the stored links. Must not be called concurrently. */
   async sync(): Promise<void> {
     try {
       await this.reload();

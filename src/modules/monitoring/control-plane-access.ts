@@ -51,7 +51,7 @@ export class ControlPlaneAccess {
     return { ...plane, machines };
   }
 
-  /** @returns the function that ends the read. @throws RATE_LIMITED */
+  /** Starts a live read, and returns the function that ends it. Throws RATE_LIMITED. */
   beginLiveRead({ clusterId }: ControlPlane): () => void {
     const end = this.reads.take(clusterId);
     if (end === undefined) {

@@ -22,7 +22,7 @@ export interface AgentRow {
 export interface JoinTokenRow {
   readonly id: string;
   readonly createdAt: Date;
-  /** Null only for join tokens from the installation's settings. */
+  /** The expiry is null only for join tokens from the installation's settings. */
   readonly expiresAt: Date | null;
   readonly revokedAt: Date | null;
 }
@@ -51,7 +51,7 @@ export abstract class TenantProviderRepository {
   ): Promise<JoinTokenRow>;
   /** Lists join tokens, newest first. */
   abstract listJoinTokens(tx: TenantTx, providerId: string, page: PageRequest): Promise<Page<JoinTokenRow>>;
-  /** Undefined if the provider has no such token. */
+  /** Returns undefined if the provider has no such join token. */
   abstract revokeJoinToken(
     tx: TenantTx,
     providerId: string,

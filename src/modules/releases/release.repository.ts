@@ -7,7 +7,7 @@ export interface WithdrawalWrite extends Withdrawal {
   readonly at: Date;
 }
 
-/** Call with a transaction of the platform tenant. */
+/** Withdraws and restores releases, in a transaction of the platform tenant. */
 export abstract class ReleaseRepository {
   abstract withdraw(tx: TenantTx, withdrawal: WithdrawalWrite): Promise<void>;
   abstract restore(tx: TenantTx, version: string): Promise<void>;

@@ -23,7 +23,7 @@ export interface PolicyWrite {
   readonly updatedAt: Date;
 }
 
-/** Call with a transaction of the platform tenant. */
+/** Stores version policies, in a transaction of the platform tenant. */
 export abstract class VersionPolicyRepository {
   abstract find(tx: TenantTx, key: PolicyKey): Promise<PolicyRow | undefined>;
   /** Locks this policy until the transaction ends, even if it does not exist yet. */

@@ -6,7 +6,7 @@ export class ListBreakers extends Query<readonly Breaker[]> {}
 
 export class ReleaseBreakers extends Command<readonly Breaker[]> {
   constructor(
-    /** Runs in the platform tenant. */
+    /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly reason: string,
     /** The breaker to release; undefined releases all open ones. */

@@ -2,10 +2,10 @@ import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 
 export interface Elevation {
-  /** Cluster IDs. */
+  /** The IDs of the clusters that the elevation covers. */
   readonly clusters: readonly string[];
   readonly by: string;
-  /** An ISO 8601 time. */
+  /** The time of the elevation, in ISO 8601. */
   readonly at: string;
   readonly reason: string;
 }

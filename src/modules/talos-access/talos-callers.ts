@@ -47,7 +47,7 @@ export class TalosCallers {
     private readonly planes: ControlPlaneRepository,
   ) {}
 
-  /** Throws TOKEN_INVALID or CLUSTER_NOT_FOUND. */
+  /** Authenticates a Talos API caller. Throws TOKEN_INVALID or CLUSTER_NOT_FOUND. */
   find(credential: TalosCredential): Promise<TalosCaller> {
     const key = JSON.stringify(credential);
     const known = this.known.get(key);

@@ -13,7 +13,7 @@ export interface TokenRow {
   readonly lastUsedAt: Date | null;
   /** The user's identity, set only for a login. */
   readonly subject: string | null;
-  /** Null means all of the tenant's clusters. */
+  /** The token's cluster scope; null means all of the tenant's clusters. */
   readonly clusters: readonly NamedCluster[] | null;
   readonly validFrom: Date | null;
 }
@@ -42,7 +42,7 @@ export abstract class TokenRepository {
   abstract findById(tx: TenantTx, id: string): Promise<TokenRow | undefined>;
   /** Whether a valid admin token or an admin role binding exists. */
   abstract hasAdmin(tx: TenantTx): Promise<boolean>;
-  /** Throws TOKEN_NAME_TAKEN | LOGIN_FAILED. */
+  /** Stores a token. Throws TOKEN_NAME_TAKEN, or LOGIN_FAILED for a reused login code. */
   abstract create(tx: TenantTx, token: NewToken): Promise<TokenRow>;
   /** Undefined if no valid API token has that name. Logins cannot be rotated. */
   abstract rotate(tx: TenantTx, name: string, secret: NewSecret, at: Date): Promise<TokenRow | undefined>;

@@ -45,7 +45,7 @@ const UsageView = z
   .meta({ id: 'Usage' });
 export type UsageReport = z.output<typeof UsageView>;
 
-/** No field needs quoting: names are DNS labels. */
+/** No CSV field needs quoting, because names are DNS labels. */
 export const usageCsv = ({ from, to, items }: UsageReport): string =>
   [
     'tenant,cluster,cluster_id,tier,hours,deleted,from,to',

@@ -10,7 +10,7 @@ export interface Readiness {
 }
 
 const CHECK_TIMEOUT_MS = 2000;
-/** Shorter than the default one-second timeout of a Kubernetes probe. */
+/** This check timeout is below the default one-second timeout of a Kubernetes probe. */
 const TOLERATED_TIMEOUT_MS = 500;
 
 @Injectable()

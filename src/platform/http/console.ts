@@ -42,7 +42,7 @@ export function serveConsole(fastify: FastifyInstance, { dir, isSecure }: Consol
         .headers({
           ...transport,
           'content-type': type,
-          // Asset names contain a content hash.
+          // Assets can be cached forever, because their names contain a content hash.
           'cache-control': 'public, max-age=31536000, immutable',
           'cross-origin-resource-policy': 'same-origin',
           vary: 'accept-encoding',

@@ -39,7 +39,7 @@ export interface RouteDeclaration {
   readonly query?: z.ZodObject;
   readonly body?: z.ZodObject;
   readonly status: number;
-  /** Absent if the response has no body. */
+  /** The response schema; absent if there is no body. */
   readonly response?: z.ZodType;
   /** Other success responses; undefined means no body. */
   readonly alternatives?: Readonly<Record<number, z.ZodType | undefined>>;

@@ -20,7 +20,7 @@ export class Lifecycle {
   private readonly started: Part[] = [];
   private stopping: Promise<void> | undefined;
 
-  /** Call before `start`, usually in a constructor or in onModuleInit. */
+  /** Registers a component. Call it before `start`, usually in a constructor or in onModuleInit. */
   register(part: Part): void {
     this.parts.push(part);
   }

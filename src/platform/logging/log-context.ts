@@ -7,7 +7,7 @@ export interface LogContext {
   readonly tenant?: string;
   /** The kind of object being reconciled, such as `cluster`. */
   readonly kind?: string;
-  /** Reconcile key: `cluster:<id>`. */
+  /** The reconcile key, such as `cluster:<id>`. */
   readonly key?: string;
 }
 

@@ -41,7 +41,7 @@ export function useLinkDialer(settings: {
       : { address: settings.LINK_DIALER_ADDRESS, keys: new DerivedKeys(settings.SECRETS_KEY) };
 }
 
-/** Undefined for a host that is dialed directly. */
+/** Returns the link proxy for a host; undefined if it is dialed directly. */
 export function linkProxyFor(host: string): LinkProxy | undefined {
   return dialer === undefined || !isLinked(host)
     ? undefined

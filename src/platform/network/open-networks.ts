@@ -22,7 +22,7 @@ export class OpenNetworks {
     this.listed = listOf(networks.filter((network) => network !== 'public'));
   }
 
-  /** False for hostnames, whose addresses can change. */
+  /** Whether the address is allowed. Hostnames never are, because their addresses can change. */
   holds(address: string): boolean {
     const family = isIP(address);
     if (family === 6 && TUNNEL.check(address, 'ipv6')) {

@@ -20,7 +20,7 @@ export interface NodeConfig {
   readonly clusterSecret: string;
   readonly clusterName: string;
   readonly endpoint: URL;
-  /** Absent if discovery is off. */
+  /** The discovery service URL; absent if discovery is off. */
   readonly discoveryEndpoint?: string;
   readonly kubernetesCa?: { readonly crt: string; readonly key: string };
   readonly acceptedKubernetesCas: readonly string[];

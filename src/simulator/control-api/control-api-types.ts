@@ -4,7 +4,7 @@ import type { BackendChoice } from '../machine/kube-backend';
 export interface MachineDisk {
   /** The device name without /dev/, such as `nvme0n1`. */
   readonly name: string;
-  /** The size in bytes. */
+  /** The disk size in bytes. */
   readonly size: number;
   readonly transport?: string;
   readonly cdrom?: boolean;
@@ -25,12 +25,12 @@ export interface PutMachineBody {
   readonly cpus?: number;
   readonly memoryBytes?: number;
   readonly diskBytes?: number;
-  /** Defaults to an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
+  /** The disks default to an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
   readonly disks?: readonly MachineDisk[];
-  /** The `v` prefix is optional. */
+  /** The Talos version, with an optional `v` prefix. */
   readonly talosVersion: string;
   readonly schematicId?: string;
-  /** Only the SideroLink arguments have an effect. */
+  /** Only the SideroLink kernel arguments have an effect. */
   readonly kernelArgs?: readonly string[];
 }
 
@@ -64,7 +64,7 @@ export interface MachineView {
   readonly addresses: readonly string[];
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;
-  /** Absent until the machine is part of a bootstrapped cluster. */
+  /** The Kubernetes backend; absent until the machine is part of a bootstrapped cluster. */
   readonly kubernetes?: BackendChoice;
   /** The machine was booted with `siderolink.api`. */
   readonly linked?: boolean;

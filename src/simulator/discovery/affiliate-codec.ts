@@ -10,7 +10,7 @@ export interface Affiliate {
   readonly nodename: string;
   readonly machineType: 'controlplane' | 'worker';
   readonly operatingSystem: string;
-  /** Set on control planes only. */
+  /** Only control planes have an API server port. */
   readonly apiServerPort?: number;
 }
 

@@ -12,7 +12,7 @@ const names = ({ discoveryEndpoint }: NodeConfig, url: string): boolean =>
 export class DiscoveryClients {
   private readonly sessions = new Map<string, ClusterSession>();
   private readonly decrypted = new WeakMap<Buffer, { secret: string; affiliate: Affiliate | undefined }>();
-  /** Keyed by machine ref. */
+  /** Announced records by machine ref. */
   private readonly announced = new Map<string, { config: NodeConfig; affiliate: Affiliate }>();
 
   constructor(

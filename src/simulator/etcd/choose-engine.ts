@@ -9,7 +9,7 @@ import { findEtcd, hasEtcdData, RealEtcd } from './real-etcd';
 export const ETCD_CHOICES = ['auto', 'real', 'modelled'] as const;
 export type EtcdChoice = (typeof ETCD_CHOICES)[number];
 
-/** Bytes 16 to 19 of a bbolt database. */
+/** The magic number at bytes 16 to 19 of a bbolt database. */
 const BBOLT_MAGIC = 'edda0ced';
 
 export class EngineChooser implements EtcdEngine {

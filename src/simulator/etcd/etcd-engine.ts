@@ -3,7 +3,7 @@ import type { EtcdStore } from './etcd-store';
 
 export interface EtcdMemberInfo {
   readonly id: bigint;
-  /** Empty until the member has started for the first time. */
+  /** The name is empty until the member first starts. */
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];

@@ -9,7 +9,7 @@ export interface EtcdItem {
 export interface EtcdEvent {
   readonly type: 'put' | 'delete';
   readonly key: string;
-  /** Set only for a put event. */
+  /** Only a put event has a value. */
   readonly value?: string;
   readonly modRevision: number;
 }
@@ -35,7 +35,7 @@ export class EtcdConflictError extends Error {
   }
 }
 
-/** No quorum, or no member answers. */
+/** etcd has no quorum, or no member responds. */
 export class EtcdUnavailableError extends Error {
   constructor(message = 'etcdserver: no leader') {
     super(message);

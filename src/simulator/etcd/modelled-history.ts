@@ -8,7 +8,7 @@ const SLACK_LINES = 20_000;
 interface Line {
   readonly r: number;
   readonly k?: string;
-  /** The value; absent for a deletion. */
+  /** The key's new value; absent for a deletion. */
   readonly v?: string;
 }
 

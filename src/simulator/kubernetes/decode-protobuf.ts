@@ -13,7 +13,7 @@ type Field =
   | { readonly name: string; readonly type: 'string' | 'bool' }
   | { readonly name: string; readonly type: 'texts' | 'blobs' }
   | { readonly name: string; readonly type: 'message'; readonly of: Message };
-/** By field number. Fields that are not listed are skipped. */
+/** A message's fields by protobuf field number. Unlisted fields are skipped. */
 type Message = Readonly<Record<number, Field>>;
 
 const string = (name: string): Field => ({ name, type: 'string' });

@@ -32,7 +32,7 @@ export interface KubernetesApiOptions {
   readonly manifests: readonly KubeObject[];
   /** Certificate names in addition to the standard ones. */
   readonly certSans: readonly string[];
-  /** Sent with every response; kubectl and helm print it. */
+  /** A warning header for every response; kubectl and helm print it. */
   readonly warning?: string;
   readonly latencyMs?: number;
 }

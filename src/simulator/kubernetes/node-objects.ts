@@ -10,7 +10,7 @@ export interface SimulatedNode {
   readonly allowScheduling?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
   readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
-  /** This version and the next have no `v` prefix. */
+  /** The Kubernetes and Talos versions have no `v` prefix. */
   readonly kubernetesVersion: string;
   /** Static pod versions by name; the kubelet's by default. */
   readonly podVersions?: Readonly<Record<string, string>>;

@@ -2,15 +2,15 @@ import { findResourceKind, type ResourceKind } from './resource-kinds';
 
 export interface ResourceRequest {
   readonly kind: ResourceKind;
-  /** Absent for cluster-wide kinds, and for a collection across namespaces. */
+  /** The namespace is absent for cluster-wide kinds, and for a collection across namespaces. */
   readonly namespace: string | undefined;
-  /** Absent for a collection. */
+  /** The object name; absent for a collection. */
   readonly name: string | undefined;
   /** A subresource, such as `status`. */
   readonly subresource: string | undefined;
 }
 
-/** Undefined when the path names no resource that is served. */
+/** Returns undefined if the path names no served resource. */
 export function parseRequestPath(pathname: string): ResourceRequest | undefined {
   const parts = pathname
     .split('/')

@@ -13,7 +13,7 @@ interface PodDraft {
   readonly annotations?: Readonly<Record<string, string>>;
   /** A drain skips the pod, because its DaemonSet would recreate it. */
   readonly ownedByDaemonSet?: true;
-  /** Absent for pods on the host's network. */
+  /** Pods on the host network have no pod IP. */
   readonly podIp?: string;
 }
 

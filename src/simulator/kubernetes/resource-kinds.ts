@@ -1,5 +1,5 @@
 export interface ResourceKind {
-  /** Empty for the core group. */
+  /** The API group; empty for the core group. */
   readonly group: string;
   readonly version: string;
   readonly kind: string;

@@ -5,7 +5,7 @@ import { isReady } from './node-health';
 
 export interface Column {
   readonly name: string;
-  /** Shown only with `-o wide`. */
+  /** The column is shown only with `-o wide`. */
   readonly wide?: true;
   readonly cell: (object: KubeObject, now: number) => string | number;
 }

@@ -26,7 +26,7 @@ export class MachineLink {
 
   private constructor(private readonly machine: Machine) {}
 
-  /** Undefined for a machine that was booted without `siderolink.api`. */
+  /** Returns undefined if the machine was booted without `siderolink.api`. */
   static of(machine: Machine): MachineLink | undefined {
     return bootsLinked(machine.record) ? new MachineLink(machine) : undefined;
   }

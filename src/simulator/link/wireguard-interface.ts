@@ -34,7 +34,7 @@ export class WireGuardInterface {
     return Number(await run('wg', 'show', NAME, 'listen-port'));
   }
 
-  /** Without a handshake, the age counts from the Unix epoch. */
+  /** The age of the last WireGuard handshake, counted from the Unix epoch if there was none. */
   async handshakeAgeMs(): Promise<number> {
     const [, seconds = '0'] = (await run('wg', 'show', NAME, 'latest-handshakes')).split(/\s/);
     return Date.now() - Number(seconds) * 1000;

@@ -10,7 +10,7 @@ export const DRAIN_MS = 250;
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
 export interface ProxyKeys extends KeyPairPem {
-  /** Absent in maintenance mode: no client certificate is asked for. */
+  /** The CAs of client certificates; absent in maintenance mode, which asks for none. */
   readonly clientCas?: readonly string[];
 }
 

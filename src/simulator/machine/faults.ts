@@ -16,7 +16,7 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
  */
 export interface Fault {
   readonly kind: FaultKind;
-  /** The delay of `slow`. */
+  /** The delay of the `slow` fault. */
   readonly delayMs?: number;
 }
 

@@ -27,7 +27,7 @@ export interface ContainerRequest {
 export interface RunningKubelet {
   /** Publishes changed labels and static pods. */
   update(node: SimulatedNode): Promise<void>;
-  /** Undefined while the cluster has no such Node. */
+  /** Returns undefined while the cluster has no such Node. */
   readNode(): Promise<KubeObject | undefined>;
   stop(): Promise<void>;
 }

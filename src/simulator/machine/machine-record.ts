@@ -43,7 +43,7 @@ export interface MachineRecord {
   diskWiped: boolean;
   /** The META partition, by key. */
   meta?: Readonly<Record<number, string>>;
-  /** Stored on the STATE partition. */
+  /** The node identity, stored on the STATE partition. */
   nodeId?: string;
 }
 

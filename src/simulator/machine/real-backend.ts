@@ -25,7 +25,7 @@ interface Launch {
 
 export class RealBackend implements KubeBackend {
   readonly choice = { kind: 'real' } as const;
-  /** Set while this machine's API server is up. */
+  /** The API client, set while this machine's API server is up. */
   private api: ApiClient | undefined;
 
   constructor(

@@ -39,7 +39,7 @@ export class SimulatedMachine implements Machine {
   etcd: EtcdService | undefined;
   kube: KubeServices | undefined;
   link: MachineLink | undefined;
-  /** Set while the config holds the machine in the `booting` stage. */
+  /** Why the config holds the machine in the `booting` stage, if it does. */
   bootBlocker: BootBlocker | undefined;
   /** Pulled images. A LifecycleService upgrade needs its image here. */
   readonly images = new Set<string>();
@@ -75,7 +75,7 @@ export class SimulatedMachine implements Machine {
     return this.record.installedVersion ?? this.record.talosVersion;
   }
 
-  /** Empty if the running image is not from an Image Factory. */
+  /** The running image's schematic; empty if it is not from an Image Factory. */
   get schematicId(): string {
     return this.record.installedSchematic ?? this.record.schematicId;
   }

@@ -16,7 +16,7 @@ export interface StaticPodState {
   readonly name: string;
   readonly phase: 'Pending' | 'Running';
   readonly ready: boolean;
-  /** Absent until the first container exists. */
+  /** The container ID is absent until the first container exists. */
   readonly containerID: string | undefined;
   readonly status: JsonObject;
 }

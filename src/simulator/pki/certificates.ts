@@ -1,5 +1,5 @@
 /** A Talos node's certificates: self-signed in maintenance mode, and later from the cluster's CA. */
-import 'reflect-metadata'; // @peculiar/x509 needs it before its own import
+import 'reflect-metadata'; // must be imported before @peculiar/x509
 import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 

@@ -1,5 +1,5 @@
 /** Serving and client certificates of the Kubernetes components, issued at each start as Talos does. */
-import 'reflect-metadata'; // @peculiar/x509 throws without it
+import 'reflect-metadata'; // must be imported before @peculiar/x509
 import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';

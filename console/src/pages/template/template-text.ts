@@ -17,7 +17,7 @@ function find(text: string, { kind, index = 0 }: Place): Document | undefined {
   return documents(text).filter((one) => isCollection(one.contents) && one.get('kind') === kind)[index];
 }
 
-/** Undefined unless the field is a string or number. */
+/** Returns a template field's value; undefined unless it is a string or number. */
 export function readField(text: string, place: Place): string | undefined {
   const value: unknown = find(text, place)?.getIn(place.path);
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;

@@ -4,7 +4,7 @@ import { asProblem, type Violation } from '../../api/problem';
 import { previewQuery, type Draft, type Preview } from '../../api/templates';
 
 export interface Validation {
-  /** Undefined while loading, or if the template is invalid. */
+  /** The preview is undefined while loading, or if the template is invalid. */
   readonly preview: Preview | undefined;
   readonly isPending: boolean;
   readonly violations: readonly Violation[];

@@ -10,7 +10,7 @@ export interface KubeVirtOptions {
   readonly zones: readonly string[];
   /** Empty means the default storage class. */
   readonly storageClass: string;
-  /** `bridge`, or the name of a binding plugin. */
+  /** The network binding: `bridge`, or the name of a plugin. */
   readonly binding: string;
   readonly requireSeparateHosts: boolean;
   readonly imageFactory: string;

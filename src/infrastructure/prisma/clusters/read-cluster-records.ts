@@ -27,7 +27,7 @@ export interface ClusterRecords {
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
   readonly breakers: readonly { readonly id: string }[];
-  /** Null until the cluster has secrets. */
+  /** The revision of the cluster's secrets; null until it has any. */
   readonly secretsRevision: number | null;
   /** Read from the step journal, because discovery cannot be queried once the machines are gone. */
   readonly affiliatesCleaned: boolean;

@@ -13,7 +13,7 @@ import type { SystemPrisma } from '../prisma-clients';
 export interface RecoveredCluster {
   readonly id: string;
   readonly tenantId: string;
-  /** The name as `tenant/cluster`. */
+  /** The cluster's name, as `tenant/cluster`. */
   readonly name: string;
   /** Whether the cluster's machines match its records. */
   readonly agrees: boolean;

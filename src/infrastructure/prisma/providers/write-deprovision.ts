@@ -30,7 +30,7 @@ export async function openGate(
   await syncDeprovisionTerms(tx, clusterId);
 }
 
-/** Call it in the transaction that changes a gate or the cluster's restore. */
+/** Copies the deprovision terms. Call it in the transaction that changes a deprovision gate or the restore. */
 export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<void> {
   const requests = await tx.machineRequest.findMany({
     where: {

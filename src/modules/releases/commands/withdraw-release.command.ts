@@ -4,7 +4,7 @@ import type { ReleaseView } from '../releases.schemas';
 
 export class WithdrawRelease extends Command<ReleaseView> {
   constructor(
-    /** Runs in the platform tenant. */
+    /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly version: string,
     readonly reason: string,
@@ -16,7 +16,7 @@ export class WithdrawRelease extends Command<ReleaseView> {
 
 export class RestoreRelease extends Command<ReleaseView> {
   constructor(
-    /** Runs in the platform tenant. */
+    /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly version: string,
   ) {

@@ -5,7 +5,7 @@ import type { NamedPolicy } from '../queries/version-policy.query';
 
 export class WriteVersionPolicy extends Command<void> {
   constructor(
-    /** Runs in the platform tenant. */
+    /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly named: NamedPolicy,
     readonly policy: PolicyPart,

@@ -12,7 +12,7 @@ export interface SupportRequest {
 /** The plaintext token is returned once and never stored. */
 export class OpenSupportSession extends Command<{ readonly row: SupportSessionRow; readonly token: string }> {
   constructor(
-    /** Runs in the tenant that the session accesses. */
+    /** The command runs in the tenant that the support session accesses. */
     readonly invocation: Invocation,
     readonly staff: Principal,
     readonly request: SupportRequest,

@@ -3,7 +3,7 @@ import type { Invocation } from '../invocation';
 
 export class CreateTenant extends Command<{ readonly id: string }> {
   constructor(
-    /** Runs in the platform tenant. */
+    /** The command runs in the platform tenant. */
     readonly invocation: Invocation,
     readonly name: string,
     readonly displayName: string,

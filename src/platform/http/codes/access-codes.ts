@@ -1,7 +1,7 @@
 import { gone, type ProblemCode } from './problem-code';
 
 export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
-  // authentication
+  // Authentication errors.
   TOKEN_MISSING: {
     status: 401,
     title: 'No token was sent',
@@ -44,7 +44,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     help: 'The platform maintains the machines of managed control planes. Contact the operator.',
   },
 
-  // tenancy
+  // Tenancy errors.
   TENANT_NOT_FOUND: { status: 404, title: 'Tenant not found', help: gone },
   TENANT_NAME_TAKEN: {
     status: 409,
@@ -69,7 +69,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     help: 'The platform can create only the first admin token without a delay. To view the clusters, open a support session: quorate support open. If the tenant has lost its admin tokens: quorate token create NAME --role admin --recovery WHY; the token becomes valid after 24 hours.',
   },
 
-  // user logins
+  // User login errors.
   ISSUER_NOT_FOUND: {
     status: 404,
     title: 'Identity provider not found',
@@ -114,7 +114,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     help: 'Remove it first: quorate member remove ISSUER:GROUP.',
   },
 
-  // support sessions
+  // Support session errors.
   SUPPORT_NOT_ALLOWED: {
     status: 409,
     title: 'Support access is not allowed',
