@@ -60,7 +60,7 @@ export class LinkModule implements OnModuleInit {
     @Inject(Outbox) private readonly outbox: Outbox,
   ) {
     const port = config.values.LINK_WIREGUARD_PORT;
-    // Without its interface the process is useless. It exits, and its supervisor starts a new one.
+    // The process is useless without its WireGuard interface, so it exits and its supervisor restarts it.
     this.device = new HostWireGuard(port, (error) => {
       this.logger.error('the WireGuard interface is gone', error);
       process.exit(1);

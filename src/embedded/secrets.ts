@@ -12,7 +12,7 @@ export interface Secrets {
   readonly operatorToken: string;
   readonly demoToken: string;
   readonly simulatorToken: string;
-  /** By provider: `platform` hosts managed control planes, and `demo-lab` belongs to the demo tenant. */
+  /** Join tokens by provider: `platform` hosts managed control planes, and `demo-lab` is the demo tenant's. */
   readonly joinTokens: Readonly<Record<string, string>>;
 }
 

@@ -6,7 +6,7 @@ import type { Target } from '../platform/network/machine-dialer';
 import { Places } from '../platform/places';
 import { listen, type Listener } from './link/listeners';
 
-/** A whole site, or a load balancer, can share one address. */
+/** The limit is high because a whole site, or a load balancer, can share one address. */
 const CONNECTIONS_PER_SOURCE = 5_000;
 
 export interface PublicPort extends Target {

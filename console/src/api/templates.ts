@@ -9,7 +9,7 @@ export interface Draft {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** Keyed by generation, because the preview depends on the current cluster spec. */
+/** The preview is keyed by generation, because it depends on the current cluster spec. */
 export const previewQuery = (tenant: string, draft: Draft, generation: number) =>
   queryOptions({
     queryKey: [tenant, 'Preview', generation, draft],

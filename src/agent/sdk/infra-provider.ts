@@ -17,7 +17,7 @@ export interface WorkRequest {
   /** Failure domains of the set's other machines; see `leastUsedDomain`. */
   readonly peerFailureDomains: readonly string[];
   readonly ordinal: number;
-  /** Shared by the machines of one cluster, for anti-affinity and network isolation. Older servers omit it. */
+  /** The cluster's ID, for anti-affinity and network isolation. Older servers omit it. */
   readonly clusterId?: string;
   /**
    * Deprovision: never stop the machine. The SDK has just checked that it is stopped or absent; if your infrastructure has a

@@ -59,7 +59,7 @@ export class PowerOperations {
     }
   }
 
-  /** Never rejects. A lost report is not repeated, because the server asks for the state again. */
+  /** Runs an operation and never rejects. A lost report is not resent, because the server asks again. */
   private async run(operation: wire.PowerOperation, elapsedMs: number): Promise<void> {
     const { requestId, machineRef, askedAt, action, startWithinMs } = operation;
     const log = this.log.with({ requestId, machineRef, action: wire.powerActionToJSON(action) });

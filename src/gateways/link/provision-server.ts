@@ -14,7 +14,7 @@ import { unaryHandler, type FaultHandler, type Listener } from './listeners';
 import type { PacketRelay } from './packet-relay';
 import { listenPublicly, type PublicPort } from '../public-grpc-port';
 
-/** A WireGuard packet is at most 1,312 bytes, and a provision request a few hundred. */
+/** The message limit: a WireGuard packet is at most 1,312 bytes, and a provision request a few hundred. */
 const MAX_MESSAGE_BYTES = 4096;
 /** Requires 32 bytes in canonical base64, so that each key has one encoding. */
 const PUBLIC_KEY = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;

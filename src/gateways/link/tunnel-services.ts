@@ -1,4 +1,4 @@
-/** What machines reach inside the tunnel. WireGuard authenticates the source address, which identifies machine and cluster. */
+/** The services inside the tunnel. WireGuard authenticates the source address, which identifies the machine. */
 import {
   Server,
   ServerCredentials,

@@ -7,7 +7,7 @@ import { createProviderService, type ProviderServiceParts } from './provider-ser
 
 /** Each agent uses one connection. Excess connections are closed, and retry on another replica. */
 const MAX_CONNECTIONS = 10_000;
-/** Agents always have a poll open, so an idle connection is unused. */
+/** Idle connections can be closed, because a working agent always has a poll open. */
 const IDLE_MS = 2 * 60_000;
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 /** After this drain time, unfinished calls are cancelled and agents retry on another replica. */

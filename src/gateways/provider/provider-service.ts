@@ -37,7 +37,7 @@ import type { JoinConfiguration } from '../../domain/link/join-configuration';
 
 const MAX_WAIT_SECONDS = 50;
 const MAX_WORK = 100;
-/** An agent needs two polls. The rest allows for broken connections that are not yet detected. */
+/** An agent needs two polls; the limit also allows for broken connections that are not yet detected. */
 const POLLS_PER_AGENT = 8;
 const NEXT_HEARTBEAT_SECONDS = 10;
 const MAX_PEM = 16_384;

@@ -12,7 +12,7 @@ export interface Visitor {
   readonly expiresAt: number;
 }
 
-/** Undefined without a valid client certificate, which TLS treats as optional. */
+/** Reads the client certificate's identity; undefined without a valid one, since TLS treats it as optional. */
 export function readVisitor(session: ServerHttp2Session): Visitor | undefined {
   const socket = session.socket as TLSSocket;
   const { raw } = socket.getPeerCertificate() as { readonly raw?: Buffer };

@@ -106,7 +106,7 @@ export class BullmqReconcileQueue extends ReconcileQueue {
   private async process(job: Job<Payload, void>, consume: (key: string) => Promise<void>): Promise<void> {
     const { key } = Payload.parse(job.data);
     if (job.name === 'wake') {
-      // Otherwise this job's deduplication ID would drop the wake-up that this run schedules.
+      // Remove this job's deduplication ID, or it would drop the wake-up that this reconcile schedules.
       await job.removeDeduplicationKey();
     }
     await consume(key);

@@ -19,7 +19,7 @@ const Page = z.object({
   items: z.array(z.object({ metadata: Metadata })).nullish(),
 });
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
-/** Annotations can take 256 KiB per object, and a page must fit the response limit. */
+/** Pages are small: annotations can take 256 KiB per object, and a page must fit the response limit. */
 const PAGE_SIZE = 50;
 /** One timeout for all pages, so that an endless list fails instead of hanging. */
 const LIST_TIMEOUT_MS = 20_000;

@@ -12,9 +12,9 @@ import { ObjectApi } from './object-api';
 import { restartSystemWorkloads } from './restart-system-workloads';
 import { runJob } from './run-job';
 
-/** Shorter than the reconcile step's deadline, so that the call times out first. */
+/** This timeout is shorter than the reconcile step's deadline, so that the call ends first. */
 const TIMEOUT_MS = 50_000;
-/** Never deleted, even if a manifest labels them. Kubernetes itself refuses to delete the first three. */
+/** These namespaces are never deleted, even if a manifest labels them. Kubernetes protects only the first three. */
 const SYSTEM_NAMESPACES: readonly string[] = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 
 const isSystemNamespace = ({ apiVersion, kind, name }: ObjectRef): boolean =>

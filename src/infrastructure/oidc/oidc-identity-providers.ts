@@ -169,7 +169,7 @@ const withoutDevices = (issuer: string, cause?: unknown): DomainError =>
     { cause },
   );
 
-/** Messages from the issuer or the library may quote the code, so they stay out of the answer. */
+/** Issuer and library messages may quote the login code, so they stay out of the response. */
 const loginFailed = (cause: unknown): DomainError =>
   cause instanceof DomainError ? cause : new DomainError('unauthenticated', 'LOGIN_FAILED', '', { cause });
 

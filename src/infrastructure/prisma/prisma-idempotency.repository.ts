@@ -7,7 +7,7 @@ import type { TenantTx } from '../../modules/tenancy/tenant-unit-of-work';
 import { clientOf } from './prisma-tenant-unit-of-work';
 
 const KEPT_MS = 24 * 3_600_000;
-/** A claim with no response after this long was left by a crashed process. */
+/** An idempotency key with no response after this long was claimed by a crashed process. */
 const ABANDONED_MS = 60_000;
 
 export class PrismaIdempotencyRepository extends IdempotencyRepository {

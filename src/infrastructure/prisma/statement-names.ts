@@ -2,7 +2,7 @@
 
 /** Prepared statements are limited, because each takes memory in every connection that has run it. */
 const MAX_STATEMENTS = 500;
-/** Longer parameter lists come from `IN` and bulk inserts, whose text changes with their size. */
+/** Statements with more parameters are not prepared: they are `IN` lists and bulk inserts, whose text varies. */
 const MAX_PARAMETERS = 24;
 
 /** The returned function gives '' for a statement that is not worth keeping, which is PostgreSQL's unnamed statement. */

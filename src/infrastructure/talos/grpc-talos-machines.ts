@@ -37,7 +37,7 @@ export interface GrpcTalosMachinesOptions {
 }
 
 const PROBE_TIMEOUT_MS = 5_000;
-/** Shorter than any reconcile step's deadline, so that the call times out first. */
+/** This timeout is shorter than any reconcile step's deadline, so that the call ends first. */
 const COMMAND_TIMEOUT_MS = 60_000;
 /** The timeout for calls that stop a service. Talos abandons them halfway when the deadline passes. */
 const SERVICE_TIMEOUT_MS = 3 * 60_000;

@@ -77,7 +77,7 @@ async function probe(
   identities: ClientIdentities,
 ): Promise<MachineFacts> {
   const { secrets, talosEndpoint, expectsMaintenance } = target;
-  // Only maintenance mode serves callers without a certificate. Asking that way first saves two handshakes.
+  // Only maintenance mode serves callers without a certificate. Trying that first saves two handshakes.
   const open =
     expectsMaintenance === true
       ? await maintenanceFacts(talosEndpoint, Date.now() + timeoutMs * (1 - CONTACT_SHARE))

@@ -100,7 +100,7 @@ export class TalosConnection {
     { target, options }: Route = routeTo(endpoint),
   ) {
     const { host } = splitEndpoint(endpoint);
-    // A server name must not be an address (RFC 6066); the identity check below looks at the dialled address instead.
+    // SNI must not be an IP address (RFC 6066); the identity check below uses the dialed address instead.
     const serverName: ChannelOptions = isIP(host) === 0 ? {} : { 'grpc.ssl_target_name_override': 'talos' };
     this.channel = new Channel(target, credentials, { ...OPTIONS, ...serverName, ...options });
     const shared = { channelOverride: this.channel };
@@ -120,7 +120,7 @@ export class TalosConnection {
     return new TalosConnection(endpoint, credentials);
   }
 
-  /** For maintenance mode only, where the machine's certificate is self-signed and cannot be verified. */
+  /** Connects to a machine in maintenance mode, whose self-signed certificate cannot be verified. */
   static unauthenticated(endpoint: string): TalosConnection {
     return new TalosConnection(endpoint, unverified());
   }

@@ -82,7 +82,7 @@ export class ClusterOperations {
     await this.outbox.append(tx, { kind: of, objectId: machineId ?? clusterId, change: 'updated', hintKey });
   }
 
-  /** For a sync without changes: the latest operation that applied the spec, running or finished. */
+  /** Returns the latest operation that applied the spec, running or finished, for a sync without changes. */
   async latest(tx: TenantTx, cluster: ClusterRow, requestedBy: string): Promise<OperationRow> {
     const newest = await this.operations.findNewest(tx, cluster.id);
     // If old operations were deleted, a new one tracks whether the cluster has converged.

@@ -44,7 +44,7 @@ export class IdempotencyInterceptor implements NestInterceptor {
     return next.handle().pipe(
       catchError((error: unknown) => from(this.release(tenant.id, scope, error))),
       concatMap((body: unknown) =>
-        // The request succeeded; an error here would make the client repeat it.
+        // Ignore a failure to store the response: the request succeeded, and an error would make the client repeat it.
         from(this.complete(tenant.id, scope, reply, body).catch(() => body)),
       ),
     );

@@ -3,7 +3,7 @@ import { HANDSHAKE_LIMIT_MS, linkStateOf, type ObservedLink } from '../../domain
 import type { WireGuardDevice } from './link-ports';
 import type { LinkRepository, Peer } from './link.repository';
 
-/** Talos provisions again after 30 seconds without a handshake. */
+/** UDP counts as blocked after this time. Talos provisions again after 30 seconds without a handshake. */
 const UDP_BLOCKED_AFTER_MS = 20_000;
 
 interface Entry {

@@ -12,6 +12,6 @@ export interface ProviderAgent {
 export interface AgentCall {
   readonly agent: ProviderAgent;
   readonly callId: string;
-  /** Sent with each call that depends on it, so that a downgraded agent is recognized at once. */
+  /** The agent declares power support on each call that needs it, so that a downgrade is recognized at once. */
   readonly supportsPower?: boolean | undefined;
 }

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { DomainError } from '../../domain/shared/errors';
 
 export const BODY_LIMIT_BYTES = 2 * 1024 * 1024;
-/** 32 MiB of files, with room for JSON escapes. */
+/** The template body limit: 32 MiB of files, with room for JSON escapes. */
 export const TEMPLATE_BODY_LIMIT_BYTES = 40 * 1024 * 1024;
 
 export const isTemplateRoute = (url = ''): boolean => url.includes('/templates:');

@@ -1,7 +1,7 @@
 /** Starts the components of a process in order, and stops them in reverse. */
 import { Injectable, Logger } from '@nestjs/common';
 
-/** In start order. Stopping runs in reverse, so requests end first and the database last. */
+/** Stages in start order. They stop in reverse, so requests end first and the database last. */
 export const STAGES = ['database', 'relay', 'gateways', 'workers', 'http'] as const;
 export type Stage = (typeof STAGES)[number];
 

@@ -1,4 +1,4 @@
-/** From 1.11 on a node refuses Kubernetes versions that its Talos does not support, and images without a version. */
+/** From Talos 1.11, a node refuses unsupported Kubernetes versions and images without a version. */
 import { versionOfImage, type V1Alpha1 } from './node-config';
 
 /** The lowest and highest Kubernetes minor for each Talos minor. */

@@ -1,6 +1,6 @@
 /**
- * The OpenAPI v3 documents of the API server, only as deep as `kubectl apply` looks: which paths take which kind, and
- * that the server itself validates fields. The schemas say nothing about fields.
+ * Minimal OpenAPI v3 documents for `kubectl apply`: which paths take which kind, and that the server validates fields.
+ * The schemas list no fields.
  */
 import type { JsonObject } from './kube-object';
 import { groupVersionOf, RESOURCE_KINDS, type ResourceKind } from './resource-kinds';

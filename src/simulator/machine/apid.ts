@@ -23,7 +23,7 @@ interface Listener {
 export class Apid {
   private listener: Listener | undefined;
   private readonly sockets = new Set<TLSSocket>();
-  /** Cached by the client's `address:port`, because reading a certificate costs more than answering a call. */
+  /** Certificates are cached by client `address:port`, because reading one costs more than serving a call. */
   private readonly certificates = new Map<string, PeerCertificate>();
 
   constructor(

@@ -21,7 +21,7 @@ const disksOf = ({ disks, diskBytes }: MachineRecord): readonly MachineDisk[] =>
 export const systemDiskOf = (record: MachineRecord): string | undefined =>
   record.installedVersion === undefined ? undefined : (record.systemDisk ?? 'vda');
 
-/** Undefined when the installer would fail. `install.diskSelector` is not evaluated: it takes the first writable disk. */
+/** The install disk; undefined if the installer would fail. Any `install.diskSelector` gets the first writable disk. */
 export function findInstallDisk(
   record: MachineRecord,
   { machine: { install } }: NodeConfig,

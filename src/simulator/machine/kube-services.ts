@@ -121,7 +121,7 @@ export class KubeServices {
     return this.backend?.manifests(this.config) ?? {};
   }
 
-  /** For a real control plane, an image is its binary. Without one, an upgrade halts before it changes anything. */
+  /** On a real control plane, a pull fetches the binary. If that fails, an upgrade halts before it changes anything. */
   async pull(image: string): Promise<void> {
     const version = STATIC_PODS.some((name) => image.includes(`/${name}:`))
       ? versionOfImage(image)

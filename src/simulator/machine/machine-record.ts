@@ -56,7 +56,7 @@ export class MachineFiles {
     const records: MachineRecord[] = [];
     for (const name of readdirSync(this.root)) {
       const file = path.join(this.root, name, 'machine.json');
-      // A directory without a record was being made or removed when the simulator died.
+      // A directory without a record was being created or removed when the simulator died.
       if (existsSync(file)) {
         records.push(JSON.parse(readFileSync(file, 'utf8')) as MachineRecord);
       } else {

@@ -11,7 +11,7 @@ const LOG_LINES = 200;
 const FIRST_BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 30_000;
 
-/** What the kubelet tells Talos about a static pod, whether or not its node registers. */
+/** A static pod's status as the kubelet reports it to Talos, even if the node is not registered. */
 export interface StaticPodState {
   readonly name: string;
   readonly phase: 'Pending' | 'Running';

@@ -18,7 +18,7 @@ export function relabel(pem: string): string {
   return pem.replaceAll('ED25519 PRIVATE KEY', 'PRIVATE KEY');
 }
 
-/** Talos makes such a certificate at every boot into maintenance mode; nobody can verify it. */
+/** Creates the self-signed certificate that Talos generates at each boot into maintenance mode. */
 export async function maintenanceCertificate(names: readonly string[]): Promise<KeyPairPem> {
   const keys = (await webcrypto.subtle.generateKey(ED25519, true, [
     'sign',

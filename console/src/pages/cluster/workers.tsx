@@ -8,7 +8,7 @@ import { toneOfMachine } from './machine-tone';
 import table from '../../ui/plain-table.module.css';
 import classes from './cluster.module.css';
 
-/** Larger sets show counts by state instead of icons. */
+/** Machine sets larger than this show counts by state instead of icons. */
 const MAX_ICONS = 25;
 
 export function Workers(ref: ClusterRef) {

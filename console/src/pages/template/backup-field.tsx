@@ -9,7 +9,7 @@ import { readField, writeField, type Place } from './template-text';
 const of = (kind: Place['kind'], ...path: string[]): Place => ({ kind, path });
 export const BACKUP = of('ControlPlane', 'bootstrapSpec', 'snapshot');
 
-/** Also sets the backup's versions, because older versions may not read its etcd data. */
+/** Sets the backup and its versions in the template, because older versions may not read its etcd data. */
 export const beginFrom = (text: string, { id, clusterId, talosVersion, kubernetesVersion }: Origin): string =>
   (
     [

@@ -12,10 +12,10 @@ export interface MachineOptions extends KubeVirtOptions {
 }
 
 const IMAGE_BYTES = 2 * 2 ** 30;
-/** A hung guest must be off well within the minute that a power cycle has. */
+/** The shutdown grace period: a hung guest must be off well within a power cycle's one-minute limit. */
 const SHUTDOWN_SECONDS = 15;
 
-/** In creation order: the machine comes last, so it never runs without its policy. */
+/** A machine's objects in creation order. The VM comes last, so it never runs without its NetworkPolicy. */
 export function machineManifests(request: WorkRequest, options: MachineOptions): Manifest[] {
   const { id, clusterId } = request;
   if (clusterId === undefined) {

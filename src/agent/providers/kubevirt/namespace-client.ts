@@ -113,7 +113,7 @@ function statusOf(error: unknown): V1Status {
   }
 }
 
-/** The status must name the object: a proxy or a missing API group answers 404 too. */
+/** Ignores an error only if its Status names the object: a proxy or a missing API group returns 404 too. */
 const ignore =
   (reason: string, name: string) =>
   (error: unknown): undefined => {

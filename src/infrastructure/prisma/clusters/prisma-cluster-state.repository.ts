@@ -158,7 +158,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     );
   }
 
-  /** Also clears an earlier reset, because a reconfigured machine has to be wiped again. */
+  /** Records the applied config and clears an earlier reset, because the machine must now be wiped again. */
   recordConfig(lease: Lease, machineId: string, configHash: string, configAppliedAt: Date): Promise<void> {
     return this.changeMachine(lease, machineId, { configHash, configAppliedAt, resetSentAt: null });
   }

@@ -307,7 +307,7 @@ function remediationOf(r: ClusterRecords['remediations'][number]): RemediationVi
   };
 }
 
-/** Only the tenant's own machines without a request can be named. Requested machines already have an owner. */
+/** The machines that a template may name: the tenant's own without a request. Requested ones have an owner. */
 function namedOf({ cluster, sets, named }: ClusterRecords): NamedMachineRow[] {
   const ids = sets.flatMap((set) => (set.source as { machineIds?: string[] }).machineIds ?? []);
   return ids.map((machineId) => {

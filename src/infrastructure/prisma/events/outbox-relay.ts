@@ -133,7 +133,7 @@ class Term {
     }
   }
 
-  /** Not awaited, so that a queue outage cannot delay watches. The keys stay due, and the sweep enqueues them again. */
+  /** Enqueues keys without waiting, so a queue outage cannot delay watches. The sweep retries keys that stay due. */
   private hint(source: 'relay' | 'sweep', keys: readonly string[]): void {
     if (keys.length === 0) {
       return;

@@ -23,7 +23,7 @@ const NEW_EPOCH: readonly string[] = [
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
   // Configs may have changed since the backup, so send them all again. An identical config is a no-op.
   `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
-  // Otherwise logins and support sessions that ended after the backup would be valid again.
+  // Revoke logins and sessions, or those that ended after the backup would be valid again.
   `UPDATE api_tokens SET revoked_at = now() WHERE subject IS NOT NULL AND revoked_at IS NULL`,
   `DELETE FROM browser_sessions`,
   `DELETE FROM backup_downloads`,

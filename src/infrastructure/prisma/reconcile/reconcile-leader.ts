@@ -92,7 +92,7 @@ export class ReconcileLeader {
     session.on('error', lost);
     session.on('end', lost);
     await session.connect();
-    // Without this, a dead database host would leave no leader until the kernel times out.
+    // Detect a dead database host, which would otherwise leave no leader until the kernel times out.
     endSilentConnections(2 * silentMs)(session);
     this.session = session;
     return session;

@@ -17,7 +17,7 @@ const OLDER_SESSIONS = ['quorate-leader'];
 const OLDER_WORKERS = `
   SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
 const POLL_MS = 1_000;
-/** A worker that loses its session reconnects after two seconds, so one poll without it proves nothing. */
+/** Several polls must agree that no old worker runs, because one that loses its session reconnects after 2 s. */
 const CONFIRMATIONS = 5;
 
 export class WorkerStandby {

@@ -21,7 +21,7 @@ export interface ProviderSeed {
 /** Seeds the first rows of an installation, across tenants. */
 export abstract class InstallationRepository {
   abstract ensureTenant(tenant: TenantSeed): Promise<string>;
-  /** Never changes an existing token. Returns whether the stored token is active and has this secret. */
+  /** Creates a token unless it exists. Returns whether the stored token is active and has this secret. */
   abstract ensureToken(tenantId: string, token: TokenSeed): Promise<boolean>;
   abstract ensureProvider(tenantId: string, provider: ProviderSeed): Promise<string>;
   /** Revokes the provider's other seeded join tokens. Returns whether this one is active: a revoked one stays revoked. */
