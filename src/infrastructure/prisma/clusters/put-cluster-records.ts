@@ -22,7 +22,7 @@ export function putManifest(tx: Tx, id: string, name: string, record?: ManifestR
   return tx.$executeRaw`UPDATE clusters SET manifests = (manifests - ${name}::text) || ${added}::jsonb WHERE id = ${id}::uuid`;
 }
 
-/** While a rotation runs, only the holder of the cluster's lease writes this column. */
+/** During a CA rotation, only the holder of the cluster's lease writes the `ca_rotation` column. */
 export async function putWorkloadRestart(tx: Tx, id: string, restart: WorkloadRestart): Promise<void> {
   const cluster = await tx.cluster.findUnique({ where: { id }, select: { caRotation: true } });
   if (cluster?.caRotation) {
