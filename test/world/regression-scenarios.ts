@@ -209,6 +209,44 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       { at: 1565786, kind: 'loseControlPlane', luck: 0.5485185233410448 },
     ],
   },
+  // A replaced machine came back, joined the etcd of its replacement, and was then destroyed.
+  {
+    seed: 299635870,
+    lagMs: 60000,
+    clusters: [
+      {
+        size: 'xs',
+        workers: 0,
+      },
+    ],
+    incidents: [
+      {
+        at: 48751,
+        kind: 'hangMachine',
+        luck: 0.22297449852339923,
+      },
+      {
+        at: 687407,
+        kind: 'changeKubernetes',
+        luck: 0.30762796103954315,
+      },
+      {
+        at: 714841,
+        kind: 'changeKubernetes',
+        luck: 0.37382273469120264,
+      },
+      {
+        at: 745015,
+        kind: 'hostOutage',
+        luck: 0.9312075963243842,
+      },
+      {
+        at: 898450,
+        kind: 'isolateMachine',
+        luck: 0.8409923729486763,
+      },
+    ],
+  },
   // A quorum loss was blamed on a config, which the machine was then denied after the restore.
   drawScenario(147_558_373),
   // A suspended server sent a first config to a machine that had been wiped meanwhile.

@@ -21,3 +21,15 @@ test.each([
     .build();
   expect(planBootstrap(snapshot).steps.map(({ type }) => type)).toEqual(resent ? ['Bootstrap'] : []);
 });
+
+test('etcd is not bootstrapped while a replaced machine could still join it', () => {
+  const given = aCluster(1)
+    .with({ bootstrapMachineId: 'new' })
+    .machine('new', 'waiting')
+    .machine('old', 'waiting')
+    .seen('old', { contact: 'unreachable' })
+    .leaving('old');
+  expect(planBootstrap(given.build())).toMatchObject({ steps: [], waiting: [{ on: 'old' }] });
+  given.seen('old', { contact: 'maintenance' });
+  expect(planBootstrap(given.build()).steps).toMatchObject([{ type: 'Bootstrap', target: 'new' }]);
+});

@@ -10,6 +10,8 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { hasConfig } from '../observe/machine-health';
+import { observeDepartures } from '../observe/observe-departures';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { unwipedMachines } from '../backups/plan-restore';
 import { whyKeepData } from '../remediation/last-copy';
@@ -75,6 +77,12 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   if (cluster.bootstrapMachineId === undefined || pinned === undefined || pinned.gone || isGivenUp) {
     return pin(machines, cluster.bootstrapMachineId ?? null);
   }
+  const leaving = cluster.bootstrapSentAt === undefined ? findUnwipedDeparture(snapshot) : undefined;
+  if (leaving !== undefined) {
+    const message =
+      'etcd cannot be bootstrapped until this machine is wiped or destroyed, because it could join';
+    return { steps: [], waiting: [{ on: leaving.hostname, message }] };
+  }
   const { restore } = cluster;
   return awaitsBootstrap(pinned) && !isStarting(snapshot, pinned)
     ? {
@@ -93,6 +101,12 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
         waiting: [{ on: pinned.hostname, message: 'etcd will be bootstrapped once the machine has booted' }],
       };
 }
+
+/** A machine that is being removed but still has its config would join a new etcd, and then break its quorum. */
+const findUnwipedDeparture = (snapshot: ClusterSnapshot): MachineView | undefined =>
+  observeDepartures(snapshot)
+    .map(({ machine }) => machine)
+    .find((machine) => !machine.gone && hasConfig(machine) && machine.facts?.contact !== 'maintenance');
 
 /**
  * Talos restarts etcd for every Bootstrap call until the data directory is filled, so a second call kills a slow start.
