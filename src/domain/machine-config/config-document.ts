@@ -1,10 +1,10 @@
-/** A machine config is a stream of YAML documents; numbers keep the spelling that their author gave them. */
+/** Parses and prints machine configs, which are YAML streams. Numbers keep their original spelling. */
 import { parseAllDocuments, stringify, type ScalarTag, type Tags, Scalar } from 'yaml';
 import { DomainError } from '../shared/errors';
 
 /**
- * A number whose spelling would change on its way through JavaScript (0o644, 0644, 1.10, 1_000). Talos reads many such
- * values as strings or as octal numbers, so they are passed on as written.
+ * A number that JavaScript would respell (0o644, 0644, 1.10, 1_000). It is kept as text, because Talos may read it as a
+ * string or as octal.
  */
 export class NumberText {
   constructor(readonly text: string) {}
@@ -32,7 +32,6 @@ const NUMBER =
 const typedNumber = (text: string): number | NumberText =>
   String(Number(text)) === text ? Number(text) : new NumberText(text);
 
-/** Undefined if the plain scalar is not a number. */
 export const readNumber = (text: string): number | NumberText | undefined =>
   NUMBER.test(text) ? typedNumber(text) : undefined;
 
@@ -49,12 +48,12 @@ const numberText: ScalarTag = {
 const UNPRINTED = /[\x7f-\x9f\u2028\u2029\ufeff]/g;
 const TAB_FIRST = /^\n*\t/;
 
-/** Prints strings with such characters, or a leading tab, as JSON strings. */
+/** Prints a string as JSON if it has `UNPRINTED` characters or a leading tab. */
 const escapedText: ScalarTag = {
   identify: (value) => typeof value === 'string' && (value.search(UNPRINTED) >= 0 || TAB_FIRST.test(value)),
   default: true,
   tag: 'tag:yaml.org,2002:str',
-  // Never matches when parsing.
+  // This tag is for printing only, so it never matches.
   test: /(?!)/,
   resolve: (text) => text,
   stringify: ({ value }) =>

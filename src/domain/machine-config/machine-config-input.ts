@@ -4,36 +4,33 @@ import type { SecretsBundle } from './secrets/secrets-bundle';
 
 export interface WeightedPatch {
   readonly name: string;
-  /** Applied low to high; later wins: 100.. cluster, 200.. set, 400 machine, 600 provider, 900 managed. */
+  /** Higher weights win. Bands: cluster 100, set 200, machine 400, provider 600, platform 900. */
   readonly weight: number;
   readonly origin: 'tenant' | 'provider' | 'managed';
-  /** YAML, possibly several documents. */
+  /** The patch as YAML, possibly several documents. */
   readonly content: string;
 }
 
-/** The input of the base config, before patches. */
 export interface MachineConfigBase {
   readonly clusterName: string;
   readonly role: 'control-plane' | 'worker';
   readonly hostname: string;
-  /** https URL that kubelets and clients use. */
+  /** The Kubernetes API URL for kubelets and clients. */
   readonly endpoint: string;
   /** The version that the machine runs or installs, without the `v` prefix. */
   readonly talosVersion: string;
   /** The Talos version at cluster creation. It fixes the config layout, which every later Talos can read. */
   readonly contractVersion: string;
-  /** Without the `v` prefix. */
   readonly kubernetesVersion: string;
   /** Per-component versions during an upgrade. */
   readonly kubernetesComponents?: ComponentVersions;
   readonly installDisk: string;
-  /** Image Factory schematic. */
   readonly schematicId: string;
-  /** host[:port] of the Image Factory, unless it is the public one. */
+  /** The Image Factory's host[:port]; absent for the public one. */
   readonly imageFactory?: string;
-  /** Extra names of the Talos and the Kubernetes API certificates. */
+  /** Extra SANs for the Talos and Kubernetes API certificates. */
   readonly certSANs: readonly string[];
-  /** https://host[:port]/ without path, or undefined for Talos's public default. */
+  /** The discovery service URL; undefined for Talos's public default. */
   readonly discoveryEndpoint?: string;
   readonly skipNodeRegistration: boolean;
   readonly secrets: SecretsBundle;

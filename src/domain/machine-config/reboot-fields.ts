@@ -1,6 +1,6 @@
 /**
- * Which changed fields make a machine reboot. Talos compares the v1alpha1 document alone: every other kind is applied to
- * the running machine. Source: `CanApplyImmediate` in Talos 1.13.
+ * Finds changed fields that need a reboot. Only v1alpha1 fields can; other documents apply live. Source:
+ * `CanApplyImmediate` in Talos 1.13.
  */
 import { minorsUp } from '../version/parse-version';
 import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-document';
@@ -22,7 +22,7 @@ const LIVE_FEATURES = [
 /** From 1.14 Talos accepts every change without a reboot, although some fields still take effect only at boot. */
 export const rebootsByItself = (talosVersion: string): boolean => (minorsUp('1.14', talosVersion) ?? 0) < 0;
 
-/** Paths such as `machine.files`, sorted; none means that the change is applied without a reboot. */
+/** Sorted paths such as `machine.files`. Empty if no reboot is needed. */
 export function fieldsThatReboot(before: readonly ConfigMap[], after: readonly ConfigMap[]): string[] {
   return changed(before.find(isV1Alpha1), after.find(isV1Alpha1), '').sort();
 }

@@ -1,4 +1,4 @@
-/** Which layout of the machine config a Talos version reads: its minor decides, patch releases never change it. */
+/** The Talos contract is the machine config layout. It depends only on the minor version. */
 import semver from 'semver';
 import { DomainError } from '../shared/errors';
 
@@ -6,7 +6,7 @@ import { DomainError } from '../shared/errors';
 const OLDEST = 8;
 const NEWEST = 14;
 
-/** Minor of Talos 1.x, 8 to 14. */
+/** A Talos 1.x minor version, 8 to 14. */
 export type TalosContract = number;
 
 export function isKnownContract(talosVersion: string): boolean {

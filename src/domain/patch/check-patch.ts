@@ -1,4 +1,4 @@
-/** May this patch be stored? Its shape is what Talos loads, and it touches nothing that Quorate owns. */
+/** Validates a patch: Talos must be able to load it, and it must not touch reserved fields. */
 import { DOCUMENT_KINDS, FIRST_CONTRACT_WITH_GAPS, kindSince } from '../machine-config/schema/document-kinds';
 import { compareVersions, minorOf } from '../version/parse-version';
 import type { Report } from '../yaml/report';
@@ -13,26 +13,26 @@ import { asMapping, looksLikeJsonPatch, readJsonPatch, type WrittenOperation } f
 import { reservedFor, type PatchTarget } from './reserved-fields';
 
 export interface PatchContext extends PatchTarget {
-  /** Without v; undefined when the template names none that is legible. */
+  /** The template's Talos version without `v`, if it is valid. */
   readonly talosVersion?: string;
-  /** The layout of the configs is not known yet: whether they take JSON6902 is judged with them. */
+  /** The cluster may exist with an older config layout, so JSON6902 support is checked later. */
   readonly mayExist?: true;
-  /** What names the patch in messages, such as `Workers[gpu].patches[0]`. */
+  /** The patch's path in messages, such as `Workers[gpu].patches[0]`. */
   readonly path: string;
-  /** Where the patch is named, for faults that have no place of their own. */
+  /** The patch's position, for errors that have none of their own. */
   readonly at: Place;
 }
 
 const FIRST_MINOR_WITH_GAPS = `1.${FIRST_CONTRACT_WITH_GAPS}`;
 
-/** From this minor on a generated config has several documents, and Talos refuses JSON6902 for such. */
+/** From this Talos minor on, configs have several documents and do not support JSON6902. */
 const FIRST_MINOR_OF_DOCUMENTS = '1.12';
 
 type Fault = { readonly code: string; readonly reason: string; readonly remedy: string };
 
 export function checkPatch(documents: readonly YamlNode[], context: PatchContext, report: Report): void {
   const checker = new PatchChecker(context, report);
-  // Talos skips null documents in a patch; one that holds nothing else is a mistake.
+  // Talos skips null documents. A patch with only those is an error.
   const written = documents.filter((document) => !isNull(document));
   if (written.length === 0) {
     checker.refuse(context.at, '', {
@@ -86,7 +86,7 @@ class PatchChecker {
   private checkOperation({ name, path, from, value }: WrittenOperation): void {
     const touchedBy = (policy: FieldPolicy): Touched[] => [
       ...findReservedAt(path.steps, value, policy, path.at),
-      // What is read lands where anybody may read it.
+      // Check the source too: a copy or move could expose a reserved value.
       ...(from === undefined ? [] : findReservedAt(from.steps, undefined, policy, from.at)),
     ];
     this.refuseTouched(touchedBy, `${name}: `);
@@ -180,7 +180,7 @@ class PatchChecker {
 
   private checkRepeated(document: YamlMap, kind: string | undefined, seen: Map<string, Place>): void {
     if (onlyDeletes(document)) {
-      // What is deleted may be given again.
+      // A deleted document may be defined again.
       return;
     }
     const name = entryOf(document, 'name')?.value;
@@ -228,7 +228,7 @@ class PatchChecker {
     }
   }
 
-  /** Anywhere in the document: what is not carried out would be sent to the machine as a field. */
+  /** Rejects unknown `$patch` directives, which would reach the machine as fields. */
   private checkDirectives(node: YamlNode): void {
     if (node.kind === 'list') {
       node.items.forEach((item) => this.checkDirectives(item));

@@ -1,4 +1,4 @@
-/** Fields of the document kinds that people get wrong most; kinds that are absent here are judged by the node. */
+/** Fields of the most error-prone document kinds. The machine validates the other kinds. */
 import { ANY, type FieldTree } from './machine-config-fields';
 
 export const DOCUMENT_FIELDS: Readonly<Record<string, FieldTree>> = {

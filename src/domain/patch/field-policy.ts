@@ -1,17 +1,20 @@
-/** A table of fields, each open to tenants or reserved for a reason; the deepest row that covers a field decides. */
+/** A policy marks each field as open to tenants or reserved. The most specific row applies. */
 import type { YamlNode } from '../yaml/yaml-tree';
 
 export type Verdict =
   | { readonly kind: 'open' }
-  /** Open to values for which `holds` is true; of a list, to such items. */
+  /** Allows only values, or list items, for which `holds` is true. */
   | { readonly kind: 'limited'; readonly holds: (value: YamlNode) => boolean; readonly why: string }
   | { readonly kind: 'reserved'; readonly why: string };
 
-/** A dotted path, or its steps where a key has dots of its own; list items are not a step. Documents begin with their kind. */
+/**
+ * A field is a dotted path, or an array if a key contains dots. It starts with the document kind and omits list
+ * indexes.
+ */
 export type PolicyRow = readonly [field: string | readonly string[], verdict: Verdict];
 
 export interface FieldPolicy {
-  /** Of the field itself, and of everything below it that has no row of its own. */
+  /** Applies to the field, and to descendants without their own row. */
   readonly verdict: Verdict;
   readonly below: ReadonlyMap<string, FieldPolicy>;
 }
@@ -24,7 +27,6 @@ export const limited = (holds: (value: YamlNode) => boolean, why: string): Verdi
   why,
 });
 
-/** One verdict for several fields below one path. */
 export const rows = (parent: string, keys: string, verdict: Verdict): PolicyRow[] =>
   keys.split(' ').map((key) => [`${parent}.${key}`, verdict]);
 
@@ -61,7 +63,7 @@ function inherit(draft: Draft, inherited: Verdict): FieldPolicy {
 export const stepInto = (policy: FieldPolicy, key: string): FieldPolicy =>
   policy.below.get(key) ?? { verdict: policy.verdict, below: new Map() };
 
-/** Every reserved or limited field at or below the policy's own, as dotted paths below `path`. */
+/** Lists the dotted paths of all reserved or limited fields in a policy. */
 export function listReserved(policy: FieldPolicy, path: string): string[] {
   const own = policy.verdict.kind === 'open' ? [] : [path];
   const below = [...policy.below].flatMap(([key, child]) =>

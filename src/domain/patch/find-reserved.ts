@@ -1,20 +1,20 @@
-/** Every reserved field that a patch document touches, with its place: setting, emptying and deleting all count. */
+/** Finds the reserved fields that a patch sets, empties or deletes. */
 import { entryOf, isNull, type Place, type YamlNode } from '../yaml/yaml-tree';
 import { listReserved, stepInto, type FieldPolicy, type Verdict } from './field-policy';
 import { repeatsPlatform } from './platform-values';
 
 export interface Touched {
-  /** Dotted, without positions in lists; documents begin with their kind. */
+  /** A dotted path without list indexes, starting with the document kind. */
   readonly field: string;
   readonly at: Place;
   readonly why: string;
-  /** The field itself is open; what the patch puts there is not. */
+  /** The field is open, but this value is not allowed. */
   readonly byValue: boolean;
-  /** The patch gives it the value that the platform sets anyway. */
+  /** The patch repeats the value that the platform sets. */
   readonly isRepeat?: true;
 }
 
-/** Keys that say which document is meant. */
+/** Keys that identify a document. */
 const IDENTITY_KEYS = new Set(['apiVersion', 'kind', 'name']);
 
 const isChange = ({ isRepeat }: Touched): boolean => isRepeat !== true;
@@ -34,7 +34,7 @@ export function findReservedOrRepeated(
   return walk(own.below.size === 0 ? document : withoutIdentity(document), own, kind, document.at);
 }
 
-/** For a part of a document, with the policy of its `field`. */
+/** Finds reserved fields in a subtree, given the policy for `field`. */
 export const findReservedBelow = (node: YamlNode, policy: FieldPolicy, field: string): Touched[] =>
   findReservedOrRepeatedBelow(node, policy, field).filter(isChange);
 
@@ -58,7 +58,7 @@ function walk(node: YamlNode, policy: FieldPolicy, field: string, at: Place): To
   if (node.kind === 'scalar') {
     return isNull(node) ? [] : [holding(policy, field, at)];
   }
-  // A deletion takes along what is below it.
+  // A deletion also removes all nested fields.
   const deletion = entryOf(node, '$patch');
   if (deletion !== undefined) {
     return [holding(policy, field, deletion.key.at)];
@@ -85,7 +85,7 @@ function checkWhole(node: YamlNode, verdict: Verdict, field: string, at: Place):
 
 const MAX_NAMES = 3;
 
-/** Something whole, some of which is reserved. */
+/** Reports a change to a whole subtree that contains reserved fields. */
 function holding(policy: FieldPolicy, field: string, at: Place): Touched {
   const { verdict } = policy;
   const names = listReserved(policy, field);
@@ -95,10 +95,10 @@ function holding(policy: FieldPolicy, field: string, at: Place): Touched {
   return { field: field === '' ? 'the whole config' : field, at, why, byValue: false };
 }
 
-/** Positions in lists are no step of a policy; a key of digits only makes the verdict stricter. */
+/** Matches list indexes, which policies omit. Mistaking a numeric key for one only makes the check stricter. */
 const POSITION = /^(?:-|\d+)$/;
 
-/** What a JSON pointer reaches: all of it is replaced, removed or read, whatever it holds. */
+/** Finds the reserved fields under a JSON pointer. An operation affects the whole subtree. */
 export function findReservedAt(
   pointer: readonly string[],
   value: YamlNode | undefined,

@@ -1,4 +1,4 @@
-/** Values that Talos would take or refuse only on the machine, and that can be judged before: subnets, installer tags. */
+/** Finds invalid subnets and installer tags before a patch reaches a machine. */
 import { describeNode, entryOf, isNull, type Place, type YamlMap, type YamlNode } from '../yaml/yaml-tree';
 
 export interface WrongValue {
@@ -22,7 +22,7 @@ export function findWrongValues(
 
 const SUBNET = /^[0-9a-fA-F:.]+\/\d{1,3}$/;
 
-/** Typed in Talos: a placeholder there fails when the patch is loaded, on every machine. */
+/** Talos parses subnets when it loads a patch, so a placeholder fails on every machine. */
 function wrongSubnets(document: YamlMap): WrongValue[] {
   const ingress = entryOf(document, 'ingress')?.value;
   const rules = ingress?.kind === 'list' ? ingress.items : [];
@@ -46,7 +46,7 @@ const notASubnet = (node: YamlNode, key: string): WrongValue => ({
   remedy: 'Use CIDR notation, such as 192.0.2.0/24.',
 });
 
-/** An image of another version would be installed first and upgraded away afterwards, for ever. */
+/** An installer tag for another Talos version would cause endless upgrades. */
 function wrongInstallerTag(document: YamlMap, talosVersion: string): WrongValue[] {
   const machine = entryOf(document, 'machine')?.value;
   const install = machine && entryOf(machine, 'install')?.value;

@@ -1,7 +1,7 @@
 /**
- * What a tenant may set on a control plane that runs on the platform's machines, and why not the rest. The tenant rules
- * its Kubernetes; the machine below is the platform's: no patch may run code there, read its files, lead its image
- * pulls elsewhere, take its resources, or cut the platform off. Later documents stand beside the fields they replace.
+ * The fields that a tenant may patch on a managed control plane. The platform owns the machines, so no patch may run
+ * code on them, read their files, redirect image pulls, exhaust their resources or lock the platform out. Newer
+ * document kinds are listed next to the fields that they replace.
  */
 import { entryOf, type YamlNode } from '../yaml/yaml-tree';
 import { limited, OPEN, reserved, rows, type PolicyRow, type Verdict } from './field-policy';
@@ -45,12 +45,12 @@ const CNI = limited(
   (value) => hasText(value, ['none', 'flannel']),
   'the custom CNI option fetches manifests; use none',
 );
-/** Talos writes to whatever is named there. */
+/** Talos writes to the watchdog device, so the path is restricted. */
 const WATCHDOG = limited((document) => {
   const device = entryOf(document, 'device')?.value;
   return device?.kind === 'scalar' && /^\/dev\/watchdog\d*$/.test(device.text);
 }, 'only /dev/watchdog devices are allowed');
-/** The rest of it is what flannel may do on the machine. */
+/** Flannel's other settings control what it may do on the machine. */
 const FLANNEL = limited(
   (document) =>
     document.kind === 'map' &&
@@ -72,7 +72,7 @@ const CONTROLLER_MANAGER_FLAGS =
   'horizontal-pod-autoscaler-sync-period horizontal-pod-autoscaler-downscale-stabilization ' +
   'horizontal-pod-autoscaler-tolerance horizontal-pod-autoscaler-cpu-initialization-period';
 const SCHEDULER_FLAGS = 'feature-gates';
-/** Of the configuration, what names no file and no server. */
+/** The scheduler config fields that name no file or server. */
 const SCHEDULER_CONFIG =
   'apiVersion kind profiles percentageOfNodesToScore podInitialBackoffSeconds podMaxBackoffSeconds';
 const PROXY_FLAGS = 'proxy-mode ipvs-scheduler ipvs-strict-arp nodeport-addresses';
@@ -83,7 +83,7 @@ const KUBELET_CONFIG =
 /** The taint that keeps the tenant's pods away. */
 const CONTROL_PLANE_TAINT = 'node-role.kubernetes.io/control-plane';
 
-/** One component in both spellings: its flags that are open, everything else about it reserved. */
+/** Policy rows for a component, as v1alpha1 section and as document. Unlisted flags and fields are reserved. */
 function component(
   path: string,
   kind: string,
@@ -116,7 +116,7 @@ const COMPONENTS: readonly PolicyRow[] = [
     ['config', reserved('settings that reference files or servers are not allowed')],
     ...SCHEDULER_CONFIG.split(' ').map((key): [string, Verdict] => [`config.${key}`, OPEN]),
   ]),
-  // kube-proxy and CoreDNS run on every node, those of the platform among them.
+  // kube-proxy and CoreDNS also run on the platform's machines.
   ...component('cluster.proxy', 'KubeProxyConfig', PROXY_FLAGS, [
     ['disabled', OPEN],
     ['enabled', OPEN],
@@ -144,7 +144,7 @@ const CLUSTER: readonly PolicyRow[] = [
   ...rows('cluster.network', 'dnsDomain podSubnets serviceSubnets', OPEN),
   ...rows('KubeNetworkConfig', 'dnsDomain podSubnets serviceSubnets', OPEN),
   ...rows('KubeNetworkConfig', 'nodeCIDRMaskSizeIPv4 nodeCIDRMaskSizeIPv6', OPEN),
-  // Applied inside the tenant's Kubernetes, where the tenant may do the same with kubectl.
+  // Inline manifests are safe: the tenant can apply the same with kubectl.
   ['cluster.inlineManifests', OPEN],
   ['KubeInlineManifestConfig', OPEN],
   ...rows('cluster', 'extraManifests extraManifestHeaders', FETCH),
@@ -183,7 +183,7 @@ const NODE: readonly PolicyRow[] = [
 
 const MACHINE: readonly PolicyRow[] = [
   ...['version', 'debug', 'persist'].map((field): PolicyRow => [field, OPEN]),
-  // Names in the certificate of the Talos API: they open nothing, and answer nobody who is not let in.
+  // Extra SANs in the Talos API certificate grant no access.
   ['machine.certSANs', OPEN],
   ['machine.features.hostDNS', OPEN],
   ['machine.features.kubePrism', reserved('control-plane components use it to reach the API server')],
@@ -199,7 +199,7 @@ const MACHINE: readonly PolicyRow[] = [
   ...['CRIBaseRuntimeSpecConfig', 'UdevRulesConfig', 'ContainerConfig', 'SecurityProfileConfig'].map(
     (kind): PolicyRow => [kind, CODE],
   ),
-  // Extensions are part of the image, and so the platform's.
+  // Extensions are part of the image, which the platform owns.
   ['ExtensionServiceConfig', reserved('the platform manages extensions on its machines')],
   ...rows('machine', 'sysctls sysfs kernel', KERNEL),
   ...['SysctlConfig', 'SysfsConfig', 'KernelModuleConfig', 'PCIDriverRebindConfig', 'OOMConfig'].map(

@@ -1,12 +1,11 @@
 /**
- * The fields of Talos's v1alpha1 machine config (1.8 to 1.14), for strict reading: Talos refuses unknown ones.
- * `ANY` is a value that Talos takes as it is, or that only the node can judge. Lists stand for their items.
+ * The fields of the v1alpha1 config in Talos 1.8 to 1.14, which rejects unknown ones. `ANY` marks a value that is not
+ * checked here. A list is described by its item type.
  */
 
 export const ANY = 'any';
 export type FieldTree = typeof ANY | { readonly [key: string]: FieldTree };
 
-/** Scalars and free-form values under one mapping. */
 const leaves = (names: string): Record<string, FieldTree> =>
   Object.fromEntries(names.split(' ').map((name) => [name, ANY]));
 

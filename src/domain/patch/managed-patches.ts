@@ -1,6 +1,6 @@
 /**
- * The platform's own patches of a managed cluster: KubeSpan between hosted control plane and the tenant's workers, the
- * etcd quota and authenticated metrics. They win over everything a tenant writes. Source: Talos configuration reference.
+ * The platform's patches for a managed cluster: KubeSpan, the etcd quota and authenticated metrics. They override all
+ * tenant patches. Source: Talos configuration reference.
  */
 import type { WeightedPatch } from '../machine-config/machine-config-input';
 import { minorsUp } from '../version/parse-version';
@@ -8,14 +8,13 @@ import { DEFAULT_ETCD_QUOTA_BYTES } from '../tiers/size-tiers';
 
 export interface ManagedPatchesInput {
   readonly role: 'control-plane' | 'worker';
-  /** Without v: what the cluster was created with, whose layout its configs keep. */
+  /** The Talos version at cluster creation, without `v`. It fixes the config layout. */
   readonly contractVersion: string;
   readonly etcdQuotaBytes?: number | undefined;
 }
 
 export const MANAGED_PATCH_WEIGHT = 900;
 
-/** The first Talos minor in which KubeSpan is a document of its own. */
 const KUBESPAN_DOCUMENT_SINCE = '1.13';
 
 export function managedPatches({
@@ -63,7 +62,7 @@ const KUBESPAN_FIELD = `machine:
       enabled: true
 `;
 
-/** Both components authenticate their readers. etcd's metrics are read on its client port, over mutual TLS. */
+/** Exposes controller manager and scheduler metrics, which need authentication. etcd's are read over mutual TLS. */
 const METRICS = `cluster:
   controllerManager:
     extraArgs:

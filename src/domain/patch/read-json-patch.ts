@@ -1,4 +1,4 @@
-/** A JSON6902 patch as it was written: its operations with their places, and what is wrong with their form. */
+/** Parses a JSON6902 patch into operations with source positions, and reports malformed ones. */
 import { JSON_PATCH_OPS } from '../machine-config/merge/json-patch';
 import { parsePointer } from '../machine-config/merge/json-pointer';
 import { entryOf, type Place, type YamlNode } from '../yaml/yaml-tree';
@@ -9,7 +9,7 @@ export interface WrittenPointer {
 }
 
 export interface WrittenOperation {
-  /** `operation 0`. */
+  /** The name in messages, such as `operation 0`. */
   readonly name: string;
   readonly path: WrittenPointer;
   readonly from?: WrittenPointer;
@@ -68,7 +68,7 @@ function readPointer(item: YamlNode, key: string): WrittenPointer | undefined {
   return node === undefined || steps === undefined ? undefined : { steps, at: node.at };
 }
 
-/** What the pointer reaches, as the mapping that a merge patch would write: `/machine/env/A` becomes machine: env: A:. */
+/** Converts a pointer and value to the equivalent merge patch: `/machine/env/A` becomes `machine: {env: {A: ...}}`. */
 export function asMapping({ steps, at }: WrittenPointer, value: YamlNode): YamlNode {
   return steps
     .filter((step) => !/^(?:-|\d+)$/.test(step))

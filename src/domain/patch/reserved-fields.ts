@@ -1,4 +1,4 @@
-/** What a patch may not touch, by whom it is from and what it reaches: one table for each case, with the reason of each row. */
+/** The fields that a patch may not touch, and why, by its author and target machines. */
 import type { YamlNode } from '../yaml/yaml-tree';
 import { limited, OPEN, policyOf, reserved, rows, type FieldPolicy, type PolicyRow } from './field-policy';
 import { HOSTED_CONTROL_PLANE, HOSTED_OTHERWISE } from './hosted-control-plane';
@@ -7,10 +7,7 @@ export interface PatchTarget {
   /** `any`: the patch reaches control planes and workers alike. */
   readonly role: 'control-plane' | 'worker' | 'any';
   readonly managed: boolean;
-  /**
-   * Who wrote it. What a provider says of a machine that it made is about its own machine; tenants decide nothing about
-   * the machines of others.
-   */
+  /** Who wrote the patch. A provider may configure its own machines; a tenant may not. */
   readonly author?: 'tenant' | 'provider';
 }
 
@@ -23,7 +20,7 @@ const ADMIN = 'the roles os:admin and os:impersonator would give a pod full cont
 const ROLES = new Set(['os:reader', 'os:operator', 'os:etcd:backup']);
 const harmlessRole = limited((role: YamlNode) => role.kind === 'scalar' && ROLES.has(role.text), ADMIN);
 
-/** The identity, keys and installation of any cluster that Quorate runs. */
+/** Reserved in every cluster: its identity, keys and installation. */
 const ALWAYS: readonly PolicyRow[] = [
   ...rows('cluster', 'id secret clusterName token', IDENTITY),
   ...rows('cluster', 'ca acceptedCAs serviceAccount aescbcEncryptionSecret secretboxEncryptionSecret', KEYS),
@@ -47,7 +44,7 @@ const LINK = reserved('it connects the managed control plane to the workers');
 const DISCOVERY = reserved('machines use it to discover each other');
 const EVENTS = reserved('a machine has only one SideroLink connection, which the platform manages');
 
-/** What the workers of a managed cluster share with the platform's machines, in both spellings. */
+/** Settings that a managed cluster's workers share with its control plane, as v1alpha1 fields and documents. */
 const SHARED: readonly PolicyRow[] = [
   ['cluster.controlPlane', ENDPOINT],
   ['cluster.aggregatorCA', KEYS],
@@ -62,7 +59,7 @@ const SHARED: readonly PolicyRow[] = [
 
 const MACHINE = reserved('the platform manages it on its machines');
 
-/** A provider knows the network and the disks of its machine; the cluster on it is not its own. */
+/** A provider may configure its machine's network and disks, but not the cluster. */
 const PROVIDED_CONTROL_PLANE: readonly PolicyRow[] = [
   ...SHARED,
   ['cluster.etcd', MACHINE],
@@ -96,7 +93,7 @@ const UNMANAGED_PROVIDED = policyOf(PROVIDED, OPEN);
 const WORKER_PROVIDED = policyOf([...PROVIDED, ...SHARED], OPEN);
 const MANAGED_PROVIDED = policyOf([...PROVIDED, ...PROVIDED_CONTROL_PLANE], OPEN);
 const reservedOnly = ALWAYS.filter(([, verdict]) => verdict.kind === 'reserved');
-/** Closed: what has no row is reserved, so that a field of a later Talos is not open because nobody knew of it. */
+/** Deny by default, so that fields added by a later Talos are reserved. */
 const MANAGED_HOSTED = policyOf([...HOSTED_CONTROL_PLANE, ...reservedOnly, ...SHARED], HOSTED_OTHERWISE);
 
 export function reservedFor({ role, managed, author }: PatchTarget): FieldPolicy {

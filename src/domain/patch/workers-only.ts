@@ -1,6 +1,6 @@
 /**
- * A patch of a whole managed cluster that is about machines reaches the tenant's own machines only: those of the control
- * plane are the platform's. Templates that were written for machines of one's own keep their meaning that way.
+ * In a managed cluster, a cluster-wide patch with reserved machine settings applies to workers only. This keeps
+ * templates written for unmanaged clusters working.
  */
 import { entryOf, isNull, type YamlNode } from '../yaml/yaml-tree';
 import { findReserved, findReservedOrRepeated } from './find-reserved';
@@ -10,11 +10,11 @@ const hosted = reservedFor({ role: 'control-plane', managed: true });
 const ofWorkers = reservedFor({ role: 'worker', managed: true });
 
 /**
- * The fields for which the patch is kept from the control plane. Undefined: it may reach all machines, or it is to be
- * refused, since it also says something of the cluster as a whole or of what workers share.
+ * The reserved fields that limit a patch to workers. Undefined if there are none, or if the patch also has cluster-wide
+ * or shared settings and must be refused.
  */
 export function fieldsOnlyForWorkers(documents: readonly YamlNode[]): readonly string[] | undefined {
-  // Repeats count first, so that a stored patch for workers never starts to reach the control plane.
+  // Count repeated platform values first, so that a stored workers-only patch never reaches the control plane.
   return onlyForWorkers(documents, findReservedOrRepeated) ?? onlyForWorkers(documents, findReserved);
 }
 
@@ -35,7 +35,7 @@ const kindOf = (document: YamlNode): string | undefined => {
   return kind?.kind === 'scalar' ? kind.text : undefined;
 };
 
-/** Documents of Kubernetes begin with Kube, but for the mesh of machines, which workers share anyway. */
+/** Kinds that start with `Kube` are cluster settings. That includes KubeSpan, which workers share. */
 function isOfMachine(document: YamlNode): boolean {
   const kind = kindOf(document);
   return document.kind === 'map' && (kind === undefined ? onlyMachine(document) : !kind.startsWith('Kube'));

@@ -1,4 +1,4 @@
-/** `systemExtensions` and `kernelArgs` of a template against what the Image Factory can make images of. */
+/** Checks a template's `systemExtensions` and `kernelArgs` against the Image Factory. */
 import { isManaged, type ClusterSpec } from '../cluster/cluster-spec';
 import type { Violation } from '../shared/errors';
 import { suggestKey } from '../yaml/suggest-key';
@@ -15,7 +15,7 @@ interface ImageField {
 
 const NONE: ImageVerdict = { violations: [], warnings: [] };
 
-/** Those that ask for something; an empty list is had everywhere. */
+/** Lists the non-empty `systemExtensions` and `kernelArgs` fields. */
 export function listImageFields(spec: ClusterSpec): ImageField[] {
   const documents = [
     { path: 'Cluster', of: spec },
@@ -29,7 +29,7 @@ export function listImageFields(spec: ClusterSpec): ImageField[] {
   ]);
 }
 
-/** `known`: as `ExtensionCatalogue.list` has them. */
+/** `known` is the result of `ExtensionCatalogue.list`. */
 export function checkImageFields(
   spec: ClusterSpec,
   known: readonly string[] | 'none' | 'unknown',

@@ -15,10 +15,10 @@ import type { ImageVerdict } from './check-image-fields';
 import { combineSchematic } from './schematic';
 
 interface Target {
-  /** Where the template sets its arguments. */
+  /** The template path that sets the kernel arguments. */
   readonly path: string;
   readonly args: readonly string[];
-  /** Whether its config gets these arguments to GRUB. */
+  /** Whether the machine's config passes these arguments to GRUB. */
   readonly delivers: (args: readonly string[]) => boolean;
 }
 
@@ -59,7 +59,7 @@ function violation(path: string, talosVersion: string, exists: boolean): Violati
   return { path, code: 'KERNEL_ARGS_IGNORED', reason, remedy: exists ? patch + order : patch };
 }
 
-/** By machine ID, or by set where machines have no names. */
+/** Keyed by machine ID, or by set for sets that list no machines. */
 function targetsOf(spec: ClusterSpec, contractVersion: string): Map<string, Target> {
   const documents = new Map(spec.machines.map((machine) => [machine.machineId, machine]));
   const configs = new Map<string, ConfigMap | undefined>();

@@ -1,29 +1,28 @@
 /**
- * What the image of a machine holds besides Talos: system extensions and arguments of the kernel. An Image Factory makes
- * the image, and names it by a hash of the text that is printed here.
+ * A schematic lists an image's system extensions and kernel arguments. The Image Factory builds the image and
+ * identifies it by the schematic's hash.
  */
 import { stringify } from 'yaml';
 import { isManaged, type ClusterSpec, type MachineSetSpec, type MachineSpec } from '../cluster/cluster-spec';
 
 export interface Schematic {
-  /** Sorted; as a factory lists them, `siderolabs/iscsi-tools`. */
+  /** Sorted extension names, such as `siderolabs/iscsi-tools`. */
   readonly extensions: readonly string[];
-  /** In the order in which the kernel reads them. */
+  /** Kernel arguments, in command-line order. */
   readonly kernelArgs: readonly string[];
 }
 
-/** Extensions and kernel arguments that the template asks for, and that the Image Factory was not shown yet. */
+/** A schematic that is not registered with the Image Factory yet. */
 export interface UnregisteredSchematic {
   readonly key: string;
-  /** What the factory is shown. */
+  /** The schematic as YAML. */
   readonly text: string;
-  /** No machine is waiting to install it, so the cluster does not wait for a failing factory. */
+  /** No machine needs this image now, so a failed registration blocks nothing. */
   readonly optional?: true;
-  /** The last attempt, when it failed. */
   readonly failure?: { readonly at: Date; readonly message: string };
 }
 
-/** Id of the schematic without extensions and arguments, at every factory. */
+/** The ID of the empty schematic, which is the same at every Image Factory. */
 export const PLAIN_SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
 type Overrides = Pick<ClusterSpec, 'systemExtensions' | 'kernelArgs'>;
@@ -39,8 +38,8 @@ export function wantedSchematic(
 }
 
 /**
- * Machine before set before cluster; each replaces the one above it. Undefined: the template says nothing, and a machine
- * keeps the image that it came with. The control plane of a managed cluster runs on images of the platform.
+ * Machine settings replace set settings, which replace cluster settings. Undefined if none is set: the machine keeps
+ * its image. Managed control planes use the platform's images.
  */
 export function combineSchematic(
   spec: ClusterSpec,
@@ -61,7 +60,7 @@ export function combineSchematic(
 export const isPlain = ({ extensions, kernelArgs }: Schematic): boolean =>
   extensions.length + kernelArgs.length === 0;
 
-/** As a factory writes it down before it hashes it: what is empty is left out, four blanks a level. */
+/** Prints a schematic as the Image Factory does for hashing: no empty fields, four-space indent. */
 export function printSchematic({ extensions, kernelArgs }: Schematic): string {
   const customization = {
     ...(kernelArgs.length > 0 && { extraKernelArgs: kernelArgs }),

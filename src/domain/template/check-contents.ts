@@ -1,4 +1,4 @@
-/** Checks the manifests, health checks and disk selectors of a template. Contents that are already stored pass. */
+/** Checks a template's manifests, health checks and disk selectors. Already stored content is accepted. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { findSelectorFault } from '../disk/disk-selector';
 import { readHealthCheck } from '../manifest/read-health-check';

@@ -1,6 +1,6 @@
 /**
- * Is the control plane managed? `ControlPlane.managed` says so. The flag `features.managedControlPlanes` of an Omni
- * branch that was public for a while means the same without a ControlPlane document, and is accepted with a warning.
+ * Detects a managed control plane from `ControlPlane.managed`. Also accepts, with a warning, the flag
+ * `features.managedControlPlanes` from an Omni branch, which needs no ControlPlane document.
  */
 import { CONTROL_PLANE_SET, type MachineSetSpec } from '../cluster/cluster-spec';
 import { openFields, type Fields, type Spot } from '../yaml/fields';
@@ -57,13 +57,13 @@ function readFlag(cluster: Spot | undefined, report: Report): Flag | undefined {
     return undefined;
   }
   const opened = openFields({ node: flag, path: FLAG }, { keys: ['enabled'] }, report);
-  // Every key of `features` is judged when the document is read; here only this one matters.
+  // Accept all keys here: `features` is validated when the Cluster document is read.
   const keys = features.kind === 'map' ? features.entries.map(({ key }) => key.text) : [];
   const fields = openFields({ node: features, path: 'Cluster.features' }, { keys }, report);
   return opened && fields && { fields, enabled: opened.flag('enabled') };
 }
 
-/** A misspelt or missing `enabled` beside other managed fields still shows what was meant. */
+/** `managed` with a missing or misspelled `enabled` still counts as managed. */
 function isManagedDocument(controlPlane: YamlNode): boolean {
   const managed = entryOf(controlPlane, 'managed')?.value;
   const enabled = managed && entryOf(managed, 'enabled')?.value;

@@ -22,13 +22,12 @@ import {
 } from './config-targets';
 
 export interface ResultContext {
-  /** As `ParsedTemplate.locate`. */
   readonly locate: (path: string) => Place | undefined;
   /** The Talos version at cluster creation, if the cluster exists. */
   readonly contractVersion?: string;
   /** The stored spec. Problems that it already has are only warnings, so the cluster can still be changed. */
   readonly before?: ClusterSpec | undefined;
-  /** Kubernetes has started, which fixes its network. */
+  /** The cluster is running, so its network settings are immutable. */
   readonly isRunning?: boolean;
 }
 
@@ -40,12 +39,12 @@ export interface ResultVerdict {
 type Inspect = (layer: Layer) => Finding[];
 
 const MAX_FINDINGS = 200;
-/** Room for the base config with its certificates. */
+/** Size reserved for the base config and its certificates. */
 const BASE_BYTES = 32 * 1024;
 
 export function checkResults(spec: ClusterSpec, context: ResultContext): ResultVerdict {
   const { contractVersion = spec.talosVersion, before, locate } = context;
-  // The version checks report these.
+  // The version checks report unknown Talos versions.
   if (![contractVersion, spec.talosVersion].every(isKnownContract)) {
     return { violations: [], warnings: [] };
   }
@@ -152,7 +151,7 @@ class Blame {
     }
   }
 
-  /** Blames the patch since which each finding has been there. */
+  /** Attributes each finding to the patch that introduced it. */
   add(target: ConfigTarget, inspect: Inspect, findings = inspect(target.top)): void {
     for (const finding of findings.slice(0, Math.max(0, MAX_FINDINGS - this.found.size))) {
       let layer = target.top;
@@ -176,7 +175,7 @@ class Blame {
   }
 }
 
-/** Lists are appended: the third item of the result may be the first of the patch. */
+/** Converts list indexes in the merged config to indexes in the patch, because lists are appended. */
 function ownPath(path: string, before: readonly ConfigMap[]): string {
   const steps = path.split('.');
   const ofKind = before.find((document) => identityOf(document).kind === steps[0]);

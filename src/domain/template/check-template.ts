@@ -1,4 +1,4 @@
-/** What only the whole template shows: set names, machines in two sets, unused Machine documents, odd control planes. */
+/** Cross-document checks: set names, machines in two sets, unused Machine documents and control-plane size. */
 import type { ClusterSpec, MachineSetSpec } from '../cluster/cluster-spec';
 import type { Report } from '../yaml/report';
 import type { Place } from '../yaml/yaml-tree';
@@ -26,7 +26,7 @@ export function checkTemplate(
   checkMembership(sets, report);
   checkMachines(spec, report);
   checkKernelArgs(spec, report);
-  // A count that other faults made is not worth a word.
+  // Skip the count warning if other errors may have caused the count.
   if (controlPlane !== undefined && report.violations.length === 0) {
     warnOfCount(controlPlane, report);
   }
@@ -46,7 +46,7 @@ function checkSetNames(workers: readonly Placed<MachineSetSpec>[], report: Repor
   }
 }
 
-/** One machine, one set: a machine in two of them would be installed twice. */
+/** A machine may be in only one set, or it would be installed twice. */
 function checkMembership(sets: readonly Placed<MachineSetSpec>[], report: Report): void {
   const owner = new Map<string, string>();
   for (const { value, path } of sets) {

@@ -10,7 +10,7 @@ import { isUsed, type ConfigTarget } from './config-targets';
 
 type Config = readonly ConfigMap[];
 
-/** The path begins with the document's kind, except in v1alpha1. */
+/** Reads a dotted path, which starts with the document kind except in v1alpha1. */
 function read(config: Config, path: string): ConfigValue | undefined {
   const [kind] = path.split('.');
   const document = config.find((one) => one['kind'] === kind);
@@ -26,7 +26,10 @@ const CONTROL_PLANE = [
   ...['KubeAPIServerConfig', 'KubeControllerManagerConfig', 'KubeSchedulerConfig', 'KubeProxyConfig'],
 ];
 
-/** Another tag would bypass the rules for version skew and downgrades. So would no image, which means Talos's default. */
+/**
+ * Image tags must match the template's Kubernetes version, or they would bypass the skew and downgrade rules. So would
+ * a missing image, which means Talos's default.
+ */
 export function checkImageTags(config: Config, { kubernetesVersion }: ClusterSpec): Finding[] {
   const isWorker = read(config, 'machine.type') === 'worker';
   const sections = isWorker ? KUBELET : [...KUBELET, ...CONTROL_PLANE];
@@ -48,7 +51,6 @@ export function checkImageTags(config: Config, { kubernetesVersion }: ClusterSpe
   });
 }
 
-/** The fixed hostname that patches set. */
 export function hostnameOf(config: Config): { readonly path: string; readonly name: string } | undefined {
   return [
     'machine.kubelet.extraArgs.hostname-override',
@@ -59,7 +61,7 @@ export function hostnameOf(config: Config): { readonly path: string; readonly na
     .find(({ name }) => name !== '' && name !== PLACEHOLDER_HOSTNAME);
 }
 
-/** Nodes register without their domain, unless told otherwise. */
+/** A Node's name omits the domain, unless the config asks for the full name. */
 function nodeNameOf(config: Config): string | undefined {
   const { path = '', name } = hostnameOf(config) ?? {};
   const isFull =
@@ -104,7 +106,7 @@ function networkOf(config: Config): Record<string, string[]> {
   return { ...subnetsOf(network), dnsDomain: [textIn(network['dnsDomain']) || 'cluster.local'] };
 }
 
-/** A second IP family can be appended, and a machine can be brought in line with the control plane. */
+/** Rejects network changes, except appending a second IP family or matching the control plane. */
 export function networkChanges(
   stored: readonly ConfigTarget[],
 ): (config: Config, before: Config) => Finding[] {

@@ -1,4 +1,4 @@
-/** Sorts the documents of a template by kind: exactly one Cluster, exactly one ControlPlane, any number of the rest. */
+/** Groups a template's documents by kind. Requires exactly one Cluster and one ControlPlane. */
 import type { Spot } from '../yaml/fields';
 import type { Report } from '../yaml/report';
 import { suggestKey } from '../yaml/suggest-key';
@@ -10,7 +10,7 @@ export interface TemplateDocuments {
   readonly controlPlane: Spot | undefined;
   readonly workers: readonly Spot[];
   readonly machines: readonly Spot[];
-  /** For faults about what is missing: the Cluster document, else the beginning. */
+  /** Where to report a missing document: the Cluster document, or else the start. */
   readonly first: Place;
 }
 

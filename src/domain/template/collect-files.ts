@@ -1,4 +1,4 @@
-/** The files that came with a template, by normalized path; how many and how large they may be. */
+/** Indexes a template's files by normalized path, and limits their number and size. */
 import type { Report } from '../yaml/report';
 import { resolveFilePath } from './resolve-file-path';
 import { inMib } from '../yaml/yaml-limits';
@@ -23,7 +23,7 @@ export function collectFiles(
   return new Map(
     entries.flatMap(([name, text]) => {
       const resolved = resolveFilePath(name, Infinity);
-      // A path that no template can name is never looked up.
+      // Ignore files whose path no template can reference.
       return resolved.kind === 'inside' ? [[resolved.path, text] as const] : [];
     }),
   );

@@ -10,14 +10,13 @@ import { checkEmptyValues } from '../machine-config/validate/check-empty-values'
 import type { Finding } from '../machine-config/validate/config-rules';
 import { DomainError } from '../shared/errors';
 
-/** A config after one more patch. Values that the patch leaves alone keep their identity. */
+/** The config after one more patch. Unchanged values are shared with the layer below. */
 export interface Layer {
-  /** Such as `Workers[gpu].patches[0]`; undefined for the base config and the platform's patches. */
+  /** The patch's path, such as `Workers[gpu].patches[0]`. Undefined for the base config and platform patches. */
   readonly path: string | undefined;
   readonly documents: ConfigMap[];
   /** The length of all patches so far. */
   readonly characters: number;
-  /** Why the patch could not be applied. */
   readonly error?: DomainError;
   /** Problems of the patch that the merged documents do not show. */
   readonly findings?: readonly Finding[];
@@ -27,7 +26,7 @@ export interface Layer {
 export interface ConfigTarget {
   readonly path: string;
   readonly set: MachineSetSpec;
-  /** A machine with settings of its own; absent for the rest of its set. */
+  /** Set for a machine with its own settings; absent for the rest of its set. */
   readonly machine?: MachineSpec;
   readonly machines: number;
   readonly top: Layer;
@@ -50,7 +49,7 @@ export function withPatch(below: Layer, content: string, path?: string): Layer {
   }
 }
 
-/** From the base config upwards. */
+/** Lists the layers, base config first. */
 export function layersOf(top: Layer): Layer[] {
   const layers = [];
   for (let layer: Layer | undefined = top; layer !== undefined; layer = layer.below) {

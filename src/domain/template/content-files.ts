@@ -1,6 +1,6 @@
-/** Where an exported template keeps its patches and manifests: inline while a reader takes them so, else in files. */
+/** Places an exported template's patches and manifests: inline if small enough, otherwise in files. */
 
-/** Well below what a template may hold (`yaml-limits`), so that what is exported can be read back. */
+/** Well below the limits in `yaml-limits.ts`, so that an export can be read back. */
 const INLINE_CHARACTERS = 256 * 1024;
 const INLINE_LINES = 5_000;
 
@@ -16,7 +16,7 @@ export class ContentFiles {
     this.inline = characters <= INLINE_CHARACTERS && lines <= INLINE_LINES;
   }
 
-  /** The field that holds the content: `inlineKey` itself, or `file` with a path of its own. */
+  /** Returns the field for the content: `inlineKey`, or `file` with a unique path. */
   place(inlineKey: string, folder: string, name: string, content: string): Placed {
     if (this.inline) {
       return { [inlineKey]: content };

@@ -1,2 +1,2 @@
-/** Under which the report remembers where a set lists a machine: indexes shift when an id beside it is unreadable. */
+/** The report path of a set's machine. Uses the ID, because indexes shift when an entry is invalid. */
 export const memberPath = (setPath: string, machineId: string): string => `${setPath}.machines{${machineId}}`;

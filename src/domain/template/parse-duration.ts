@@ -1,4 +1,4 @@
-/** Durations as Go writes them: 1h, 6h0m0s, 1.5h, 90s. */
+/** Parses Go durations: 1h, 6h0m0s, 1.5h, 90s. */
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = {
   h: 3600,
@@ -12,7 +12,7 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
 const WHOLE = /^\+?(?:\d{1,12}(?:\.\d{1,9})?(?:h|ms|m|s|us|µs|ns))+$/;
 const PART = /(\d+(?:\.\d+)?)(h|ms|m|s|us|µs|ns)/g;
 
-/** Seconds, or undefined when the text is no duration. */
+/** Returns seconds, or undefined for invalid text. */
 export function parseDuration(text: string): number | undefined {
   if (text === '0') {
     return 0;

@@ -1,6 +1,6 @@
 /**
- * The cluster template: a stream of YAML documents of four kinds, read strictly, with every fault at once. Versions
- * are checked for syntax here and against the release catalogue by `checkCreate` and `checkChange`.
+ * Parses a cluster template strictly and reports all errors at once. Checks only the syntax of versions; `checkCreate`
+ * and `checkChange` check them against the release catalog.
  */
 import type { ClusterSpec, MachineSetSpec, MachineSpec } from '../cluster/cluster-spec';
 import type { Violation } from '../shared/errors';
@@ -20,25 +20,22 @@ import { findInvisible, withInvisible } from '../yaml/find-invisible';
 
 export interface TemplateInput {
   readonly text: string;
-  /** As the caller names it, for messages. */
+  /** The template's file name, for messages. */
   readonly fileName?: string;
-  /** Relative path (posix, from the template's folder) to text. */
+  /** File contents by POSIX path, relative to the template. */
   readonly files?: Readonly<Record<string, string>>;
   /** How many folders the template is below its repository's root. Paths may go up that far. */
   readonly depth?: number | undefined;
-  /**
-   * The cluster may be there already, and keep the layout of an older Talos: `checkResults` says whether its configs take
-   * JSON6902 patches. Otherwise the template's Talos decides.
-   */
+  /** The cluster may exist with an older config layout, so `checkResults` decides whether JSON6902 is allowed. */
   readonly mayExist?: true;
 }
 
 export interface ParsedTemplate {
-  /** Present only when there are no violations. */
+  /** The parsed spec; absent if there are violations. */
   readonly spec?: ClusterSpec;
   readonly violations: readonly Violation[];
   readonly warnings: readonly Violation[];
-  /** What `locate` knows, except for places inside patches. */
+  /** Source positions by path, excluding those inside patches. */
   readonly places: ReadonlyMap<string, Place>;
   /** Where a path such as `Cluster.talos.version` was written. */
   locate(path: string): Place | undefined;
@@ -119,7 +116,7 @@ interface Sets {
   readonly workers: readonly Placed<MachineSetSpec>[];
 }
 
-/** A machine's patches are judged by the role of the set that lists it. */
+/** A machine's patches are validated for the role of its set. */
 function readMachines(documents: TemplateDocuments, sets: Sets, context: TemplateContext): MachineSpec[] {
   const source = sets.controlPlane?.source;
   const controlPlane = new Set(source?.kind === 'machines' ? source.machineIds : []);
@@ -134,7 +131,7 @@ function placed<T>(value: T | undefined, { path, node }: { path: string; node: Y
   return value === undefined ? [] : [{ value, path, at: node.at }];
 }
 
-/** Patches are judged by it, before the Cluster document is read; what is wrong with it is reported there. */
+/** Reads the Talos version early, for patch validation. Errors in it are reported later. */
 function peekTalosVersion(cluster: YamlNode | undefined): string | undefined {
   const talos = cluster && entryOf(cluster, 'talos')?.value;
   const version = talos && entryOf(talos, 'version')?.value;

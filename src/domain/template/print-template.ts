@@ -1,6 +1,6 @@
 /**
- * A spec as the template that makes it: `parseTemplate` of what is printed here gives the spec back, which is what lets
- * an export be synced again without a change. Long contents move into files beside the template.
+ * Prints a spec as a template that parses back to the same spec, so that syncing an export changes nothing. Long
+ * contents go into separate files.
  */
 import { Document } from 'yaml';
 import type {
@@ -21,7 +21,7 @@ import { ContentFiles } from './content-files';
 
 export interface PrintedTemplate {
   readonly template: string;
-  /** Relative path to text, for the folder of the template. */
+  /** File contents by path, relative to the template. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -50,7 +50,7 @@ function printDocument(fields: Fields): string {
   });
 }
 
-/** Fields left out say "not written", which is not the same as an empty list. */
+/** Drops undefined fields. An omitted field differs from an empty list. */
 function withoutAbsent(fields: Fields): Fields {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

@@ -21,7 +21,7 @@ export interface ClusterDocument extends Metadata, Overrides {
   readonly healthChecks: readonly HealthCheckSpec[];
 }
 
-/** A name becomes part of host names and paths. */
+/** The cluster name becomes part of hostnames and paths. */
 const NAME = /^[A-Za-z0-9_-]+$/;
 const MAX_NAME_LENGTH = 63;
 const HEALTH_CHECK_SECONDS = { min: 5, max: 24 * 3600, default: 30 };

@@ -1,4 +1,4 @@
-/** The text behind `file:` or `inline:`, as YAML documents with their places. Exactly one of the two is wanted. */
+/** Reads the content of `file:` or `inline:`. Exactly one must be set. */
 import { type Fields, type Spot, wrongType } from '../yaml/fields';
 import { printYaml } from '../yaml/print-yaml';
 import { readYaml } from '../yaml/read-yaml';
@@ -8,14 +8,14 @@ import type { TemplateContext } from './template-context';
 
 export interface Content {
   readonly text: string;
-  /** Absent when the text is not to be read as YAML, or cannot be. */
+  /** The parsed content; absent if it is invalid or not parsed as YAML. */
   readonly documents?: readonly YamlNode[];
-  /** Normalized path, when it came from a file. */
+  /** The normalized path, if the content came from a file. */
   readonly file?: string;
 }
 
 export interface ContentRules {
-  /** `inline`, or `job` for health checks. */
+  /** The key for inline content: `inline`, or `job` for health checks. */
   readonly inlineKey: string;
   readonly parse: boolean;
 }
@@ -97,7 +97,7 @@ function fits(text: string, spot: Spot, { budget, report }: TemplateContext): bo
 function readInline(spot: Spot, rules: ContentRules, context: TemplateContext): Content {
   const { node } = spot;
   if (node.kind !== 'scalar') {
-    // A list holds several documents.
+    // An inline list holds several documents, unless it is a JSON patch.
     const documents = node.kind === 'list' && !isJsonPatch(node.items) ? node.items : [node];
     return { text: printYaml(documents), documents };
   }
@@ -109,7 +109,10 @@ function isJsonPatch(items: readonly YamlNode[]): boolean {
   return items.some((item) => item.kind === 'map' && item.entries.some(({ key }) => key.text === 'op'));
 }
 
-/** Block scalars begin on the line after their indicator; their indentation is not kept, so columns count from it. */
+/**
+ * The offset of inline text in the template. A block scalar starts on the line after its indicator, and its columns
+ * ignore the indentation.
+ */
 function shiftOf(node: YamlScalar): { lines: number; columns: number } {
   const isBlock = node.style === 'BLOCK_LITERAL' || node.style === 'BLOCK_FOLDED';
   return { lines: node.at.line - (isBlock ? 0 : 1), columns: isBlock ? 0 : node.at.column };

@@ -1,4 +1,4 @@
-/** ControlPlane and Workers documents: where their machines come from, and how they change. */
+/** Reads ControlPlane and Workers documents. */
 import { CONTROL_PLANE_SET, type MachineSetSpec, type MachineSource } from '../cluster/cluster-spec';
 import { openFields, type Fields, type Spot } from '../yaml/fields';
 import { readName } from './read-cluster';

@@ -1,16 +1,16 @@
-/** `machines` or `machineClass`, never both; machine ids are UUIDs of any make, sizes are whole numbers or unlimited. */
+/** Reads a set's machine source: `machines` or `machineClass`, never both. */
 import type { MachineSource } from '../cluster/cluster-spec';
 import { openFields, readText, type Fields, type Spot } from '../yaml/fields';
 import type { Report } from '../yaml/report';
 import { memberPath } from './member-path';
 
-/** Version and variant bits are not looked at: firmware writes what it likes. */
+/** Accepts any UUID version and variant, because firmware does not follow the standard. */
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const UNLIMITED = new Set(['unlimited', 'Unlimited', 'infinity', '∞']);
 const OMNI_CLASS_NAME = /^[a-z0-9](?:[\w.-]*[a-z0-9])?$/i;
 const MAX_CLASS_SIZE = 10_000;
 
-/** Undefined when the document says nothing of machines. */
+/** Undefined if the document names no machine source. */
 export function readMachineSource(fields: Fields): MachineSource | undefined {
   const machines = fields.list('machines');
   const machineClass = fields.get('machineClass');
@@ -48,7 +48,7 @@ function readMachineIds(spots: readonly Spot[], report: Report): string[] {
   });
 }
 
-/** Lower-cased: UUIDs differ in case only by who printed them. */
+/** Returns the UUID in lower case, because tools print it in either case. */
 export function readMachineId(spot: Spot, report: Report): string | undefined {
   const text = readText(spot, report);
   if (text === undefined) {

@@ -1,4 +1,4 @@
-/** Machine documents: settings of one machine that a set of the template lists. */
+/** Reads Machine documents, which hold the settings of one machine. */
 import type { MachineSpec } from '../cluster/cluster-spec';
 import { openFields, type Fields, type Spot } from '../yaml/fields';
 import { readMachineId } from './read-machine-source';

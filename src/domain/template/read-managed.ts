@@ -1,4 +1,4 @@
-/** `managed` on the control plane: the platform runs it, so nothing else may say where its machines come from. */
+/** Reads `ControlPlane.managed`, which excludes every other machine source. */
 import type { MachineSource } from '../cluster/cluster-spec';
 import { findSizeTier, SIZE_TIERS } from '../tiers/size-tiers';
 import { openFields, type Fields } from '../yaml/fields';
@@ -17,7 +17,6 @@ export const EXCLUDED = [
 ] as const;
 const PROVIDER = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
-/** Undefined when the control plane is not managed. */
 export function readManaged(controlPlane: Fields): MachineSource | undefined {
   const spot = controlPlane.get('managed');
   const fields = spot && openFields(spot, MANAGED_FIELDS, controlPlane.report);
@@ -25,7 +24,7 @@ export function readManaged(controlPlane: Fields): MachineSource | undefined {
     return undefined;
   }
   if (fields === undefined) {
-    // Refused already; what was meant is plain.
+    // The error is already reported. Continue with the defaults.
     return { kind: 'managed', provider: DEFAULT_PROVIDER, size: DEFAULT_SIZE };
   }
   if (!isEnabled(fields)) {
@@ -40,11 +39,11 @@ function isEnabled(fields: Fields): boolean {
   if (enabled !== undefined || fields.has('enabled')) {
     return enabled !== false;
   }
-  // A misspelt `enable` has its own fault already, with the same remedy.
+  // The misspelling `enable` is already reported, with the same fix.
   if (!fields.has('enable')) {
     fields.require('enabled', 'Set managed.enabled to true, or to false to use your own machines.');
   }
-  // What else stands in the document is judged as what was meant.
+  // Treat the control plane as managed, to validate the rest of the document.
   return true;
 }
 

@@ -1,4 +1,4 @@
-/** Labels and annotations: maps of texts, bounded, without the prefixes that belong to the platform. */
+/** Reads labels and annotations, with size limits and without the platform's reserved prefixes. */
 import { type Fields, type Spot, wrongType } from '../yaml/fields';
 import { isNull, type YamlEntry } from '../yaml/yaml-tree';
 
@@ -40,7 +40,7 @@ function readEntry(entry: YamlEntry, spot: Spot, fields: Fields): [[string, stri
     wrongType({ node: entry.value, path }, 'a string', fields.report);
     return undefined;
   }
-  // Blanks at the ends would never match a selector, and nobody would see why.
+  // Trim the value: invisible whitespace would keep selectors from matching.
   const value = isNull(entry.value) ? '' : entry.value.text.trim();
   const fault = faultOf(key, value);
   if (fault !== undefined) {

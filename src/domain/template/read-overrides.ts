@@ -1,4 +1,4 @@
-/** `systemExtensions` and `kernelArgs`: absent or null inherits, an empty list clears, and both are kept apart. */
+/** Reads `systemExtensions` and `kernelArgs`. Absent or null inherits; an empty list clears. */
 import type { Fields } from '../yaml/fields';
 
 export interface Overrides {

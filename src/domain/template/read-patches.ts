@@ -1,4 +1,4 @@
-/** Patches of one scope: named, from a file or inline, loadable by Talos, free of what the platform owns. */
+/** Reads and validates the patches of one template document. */
 import type { PatchSpec } from '../cluster/cluster-spec';
 import { checkPatch } from '../patch/check-patch';
 import type { PatchTarget } from '../patch/reserved-fields';
@@ -50,7 +50,7 @@ function readPatch(spot: Spot, role: PatchTarget['role'], context: TemplateConte
       ? true
       : undefined;
   const version = { ...(talosVersion !== undefined && { talosVersion }), ...(mayExist && { mayExist }) };
-  // A text with YAML faults yields no documents; those faults are reported already.
+  // Invalid YAML yields no documents, and is already reported.
   if (content.documents !== undefined && content.documents.length > 0) {
     const target = { role: workersOnly ? 'worker' : role, managed } as const;
     checkPatch(content.documents, { ...target, path: spot.path, at: spot.node.at, ...version }, report);
@@ -83,7 +83,7 @@ function reachesOnlyWorkers(
   return true;
 }
 
-/** Names are labels for people; the same file twice in one list is odd, not wrong. */
+/** Makes duplicate patch names unique: listing a file twice is allowed. */
 function withUniqueNames(patches: readonly PatchSpec[]): PatchSpec[] {
   const taken = new Set<string>();
   return patches.map((patch) => {

@@ -1,4 +1,4 @@
-/** A duration field with its bounds; out of bounds is a fault, never silently clamped. */
+/** Reads a duration field. A value out of bounds is an error, not clamped. */
 import type { Fields } from '../yaml/fields';
 import { parseDuration } from './parse-duration';
 
@@ -6,7 +6,7 @@ export interface SecondsBounds {
   readonly min: number;
   readonly max: number;
   readonly default: number;
-  /** 0 is allowed although below min, and means off. */
+  /** Allows 0, meaning off, although it is below `min`. */
   readonly zeroIsOff?: boolean;
 }
 

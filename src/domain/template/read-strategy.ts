@@ -1,4 +1,4 @@
-/** Rolling strategies. `type: Unset` is the same as none; a `rolling` block counts even when `type` is left out. */
+/** Reads rolling strategies. `type: Unset` means none; a `rolling` block applies even without `type`. */
 import type { RollingStrategy } from '../cluster/cluster-spec';
 import { openFields, type Fields } from '../yaml/fields';
 
@@ -26,7 +26,7 @@ export function readStrategy(parent: Fields, key: string): RollingStrategy | und
   return type === 'Rolling' ? { maxParallelism } : undefined;
 }
 
-/** 0 would hold every change back for ever without saying so. */
+/** A `maxParallelism` of 0 would silently block every change. */
 function readParallelism(rolling: Fields): number | undefined {
   const text = rolling.text('maxParallelism');
   if (text === undefined) {

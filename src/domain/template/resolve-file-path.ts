@@ -1,4 +1,4 @@
-/** File references stay inside the template's repository; what leaves it is refused before anybody opens anything. */
+/** Resolves file references, and rejects paths outside the template's repository before any file is opened. */
 
 export type FilePath =
   | { readonly kind: 'inside'; readonly path: string }

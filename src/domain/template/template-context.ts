@@ -1,19 +1,18 @@
-/** What every reader of a template shares: the report, and the files that were sent beside the template. */
+/** State shared by all template readers: the report and the attached files. */
 import type { Fault, Report } from '../yaml/report';
 import type { YamlNode } from '../yaml/yaml-tree';
 import { inMib, MIB } from '../yaml/yaml-limits';
 
 export interface TemplateContext {
   readonly report: Report;
-  /** Normalized relative path to text. */
+  /** File contents by normalized relative path. */
   readonly files: ReadonlyMap<string, string>;
-  /** As in `TemplateInput`. */
   readonly depth: number;
   readonly mayExist?: true;
-  /** Files that were read already, so that one that is named often is parsed, and its faults told, once. */
+  /** Caches parsed files, so that each is parsed and its errors are reported once. */
   readonly parsedFiles: Map<string, readonly YamlNode[]>;
   readonly budget: ContentBudget;
-  /** Without v, when legible. */
+  /** The template's Talos version without `v`, if it is valid. */
   readonly talosVersion?: string;
   readonly managed: boolean;
 }
@@ -21,12 +20,12 @@ export interface TemplateContext {
 export const MAX_CONTENT_CHARACTERS = 32 * MIB;
 export const MAX_CONTENTS = 10_000;
 
-/** All patches and manifests of one template together: a large file that is named a thousand times counts each time. */
+/** Limits the total size of a template's patches and manifests. A file counts each time it is referenced. */
 export class ContentBudget {
   private characters = 0;
   private contents = 0;
 
-  /** False from the content on that no longer fits. */
+  /** Returns false once the budget is exceeded. */
   take(characters: number): boolean {
     this.characters += characters;
     this.contents += 1;

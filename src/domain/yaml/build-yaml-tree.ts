@@ -1,4 +1,4 @@
-/** From the parser's nodes to the tree: aliases and merge keys are resolved, duplicate keys and bombs refused. */
+/** Builds the tree from parser nodes. Resolves aliases and merge keys; rejects duplicate keys and alias bombs. */
 import {
   isAlias,
   isMap,
@@ -17,14 +17,14 @@ import type { Place, ScalarStyle, YamlEntry, YamlMap, YamlNode, YamlScalar } fro
 
 export class TreeBuilder {
   private readonly anchors = new Map<string, Node>();
-  /** An anchor may be set again: an alias keeps the one that stood before it, also where it is expanded later. */
+  /** The node that each alias refers to. Anchors can be redefined, so it is the last one before the alias. */
   private readonly targets = new Map<Alias, Node>();
   private readonly open = new Set<Node>();
   private aliasNodes = 0;
   private aliasDepth = 0;
-  /** The alias of the document itself under which everything is built at present. */
+  /** The position of the outermost alias being expanded. */
   private expanding: Place | undefined;
-  /** Aliases went beyond the limit: what was built since is not what was written. */
+  /** Alias expansion exceeded its limit, so the tree is incomplete. */
   overrun = false;
 
   constructor(
@@ -101,7 +101,7 @@ export class TreeBuilder {
     return { kind: 'map', entries: [...own.values(), ...inherited], at };
   }
 
-  /** `<<`: one mapping or a list of them; the first to name a key wins, and own keys win over all. */
+  /** Applies the `<<` merge key. The mapping's own keys win, then the earliest source. */
   private merge(value: YamlNode, into: Map<string, YamlEntry>): void {
     const sources = value.kind === 'list' ? value.items : [value];
     for (const source of sources) {

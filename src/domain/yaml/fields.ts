@@ -1,4 +1,4 @@
-/** Reads mappings strictly: unknown keys are faults with a suggestion, wrong types say what was found and wanted. */
+/** Reads mappings strictly, reporting unknown keys with a suggestion, and wrong types. */
 import type { Report } from './report';
 import { suggestKey } from './suggest-key';
 import { describeNode, entryOf, isNull, type Place, type YamlNode } from './yaml-tree';
@@ -11,7 +11,7 @@ export interface Spot {
 
 export interface Known {
   readonly keys: readonly string[];
-  /** Remedies for keys that people write for a reason we know. */
+  /** Suggested fixes for commonly mistaken keys. */
   readonly hints?: Readonly<Record<string, string>>;
 }
 
@@ -29,7 +29,7 @@ export class Fields {
     return this.spot.node.at;
   }
 
-  /** Absent and null are the same: not said. */
+  /** Treats a null value as absent. */
   get(key: string): Spot | undefined {
     const entry = entryOf(this.spot.node, key);
     return entry === undefined || isNull(entry.value)
@@ -41,7 +41,7 @@ export class Fields {
     return this.get(key) !== undefined;
   }
 
-  /** Where a fault is seen best: a simple value itself, else the key above it. */
+  /** Where to report an error: at a scalar value, otherwise at its key. */
   placeOf(key: string): Place {
     const entry = entryOf(this.spot.node, key);
     const isSimple = entry?.value.kind === 'scalar' && !isNull(entry.value);
@@ -68,7 +68,7 @@ export class Fields {
     });
   }
 
-  /** Refuses with a fault when the key is not said. */
+  /** Reports an error if the key is absent. */
   require(key: string, remedy: string): Spot | undefined {
     const spot = this.get(key);
     if (spot === undefined) {
@@ -123,7 +123,7 @@ export function readText(spot: Spot, report: Report): string | undefined {
   return spot.node.text;
 }
 
-/** YAML 1.1 spellings are accepted where a truth value is wanted, as Go's YAML readers do. */
+/** Accepts YAML 1.1 booleans, as Go's YAML parsers do. */
 const TRUE = new Set(['true', 'True', 'TRUE', 'yes', 'Yes', 'YES', 'on', 'On', 'ON', 'y', 'Y']);
 const FALSE = new Set(['false', 'False', 'FALSE', 'no', 'No', 'NO', 'off', 'Off', 'OFF', 'n', 'N']);
 

@@ -1,4 +1,4 @@
-/** Names characters that look like a space or like nothing. They come with text pasted from web pages and chats. */
+/** Finds invisible characters, which often come from text pasted from web pages or chats. */
 import type { Violation } from '../shared/errors';
 
 const INVISIBLE = /(?! )[\p{Zs}\p{Zl}\p{Zp}\p{Cf}]/u;
@@ -16,7 +16,7 @@ const NAMES: Readonly<Record<string, string>> = {
   FEFF: 'a byte order mark',
 };
 
-/** The first of each line, except in comments. */
+/** Reports the first invisible character of each line, except in comments. */
 export function findInvisible(text: string, file: string): Violation[] {
   const lines = INVISIBLE.test(text) ? text.replace(/^\ufeff/, '').split(/\r\n?|\n/) : [];
   return lines
@@ -33,7 +33,7 @@ export function findInvisible(text: string, file: string): Violation[] {
     .slice(0, MAX_PER_FILE);
 }
 
-/** In a file with errors such characters are a likely cause, so they are listed first. */
+/** Lists invisible characters first in a file with errors, because they are a likely cause. */
 export function withInvisible(violations: readonly Violation[], warnings: readonly Violation[]): Violation[] {
   const files = new Set(violations.map(({ file }) => file));
   return [...warnings.filter(({ code, file }) => code === CODE && files.has(file)), ...violations];

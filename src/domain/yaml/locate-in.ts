@@ -1,7 +1,7 @@
-/** Where a dotted path stands in documents, as near as it can be told: keys by name, items by position. */
+/** Finds the closest source position of a dotted path in YAML documents. */
 import { entryOf, type Place, type YamlNode } from './yaml-tree';
 
-/** The path of a document that has a kind begins with it. */
+/** A path starts with the document's kind, if it has one. */
 export function locateIn(documents: readonly YamlNode[], path: string): Place | undefined {
   const steps = path.split('.');
   const ofKind = documents.find((document) => kindOf(document) === steps[0]);

@@ -1,4 +1,4 @@
-/** Prints a tree so that every scalar reads back as it was written: plain stays plain, quoted stays quoted. */
+/** Prints a YAML tree, keeping each scalar plain or quoted as it was written. */
 import { Document, Pair, Scalar, YAMLMap, YAMLSeq, type Node } from 'yaml';
 import { isNull, type YamlNode, type YamlScalar } from './yaml-tree';
 

@@ -1,4 +1,4 @@
-/** Reads a stream of YAML documents written by an untrusted tenant: bounded, every fault with its place and what to do. */
+/** Parses untrusted YAML within size limits, and reports each error with its position and fix. */
 import { Composer, LineCounter, type Document, type YAMLError } from 'yaml';
 import { TEMPLATING_REMEDY, TreeBuilder } from './build-yaml-tree';
 import type { Report } from './report';
@@ -8,14 +8,11 @@ import type { Place, YamlNode } from './yaml-tree';
 export interface YamlSource {
   readonly text: string;
   readonly file: string;
-  /** Where the text stands inside a larger one: added to every place. */
+  /** The text's offset in an enclosing file, added to every position. */
   readonly shift?: { readonly lines: number; readonly columns: number };
 }
 
-/**
- * The documents that could be read; faults go to the report, and no document is returned when the text has syntax
- * faults, since what follows one is guesswork.
- */
+/** Returns the parsed documents and adds errors to the report. Returns none after a syntax error. */
 export function readYaml(source: YamlSource, report: Report): readonly YamlNode[] {
   const text = normalize(source.text);
   const at = (line: number, column: number): Place => shifted(source, line, column);
@@ -37,7 +34,7 @@ export function readYaml(source: YamlSource, report: Report): readonly YamlNode[
   if ('tooDeepAt' in parsed) {
     const reason = `Values nest deeper than ${MAX_DEPTH} levels.`;
     const fault = { path: '', code: 'YAML_DEPTH', reason, remedy: 'Flatten the structure.' };
-    // The counter has seen nothing when the raw text was refused.
+    // Compute the position from the text: the line counter may not have run.
     report.refuse(placeOf(text, parsed.tooDeepAt, at), fault);
     return [];
   }
@@ -91,7 +88,7 @@ function reportSyntax(faults: readonly YAMLError[], context: SyntaxContext): voi
   const lines = new Set<number>();
   for (const fault of faults) {
     const at = context.place(fault.pos[0]);
-    // The parser finds several faults in what is one mistake.
+    // Report one error per line: one mistake often causes several.
     if (lines.has(at.line)) {
       continue;
     }
@@ -109,7 +106,7 @@ function reportSyntax(faults: readonly YAMLError[], context: SyntaxContext): voi
   }
 }
 
-/** Separators in a literal block are content; this is asked only when the text is broken anyway. */
+/** Finds an indented `---`. That is valid in a literal block, so call this only for invalid YAML. */
 function indentedSeparator(text: string): number | undefined {
   const found = /^[ \t]+(---[ \t]*)$/m.exec(text);
   return found === null ? undefined : found.index + found[0].indexOf('-');

@@ -1,4 +1,4 @@
-/** Collects every fault of one text instead of stopping at the first, with the places of what was read. */
+/** Collects all errors and warnings of one input, with source positions. */
 import { counted } from '../shared/counted';
 import type { Violation } from '../shared/errors';
 import { locateIn } from './locate-in';
@@ -6,11 +6,11 @@ import type { Place, YamlNode } from './yaml-tree';
 
 export type Fault = Omit<Violation, keyof Place>;
 
-/** More than this helps nobody; the rest is counted. */
+/** Errors beyond this limit are only counted. */
 const MAX_FAULTS = 200;
 
 export class Report {
-  /** Nodes that aliases have added to everything read for this report. */
+  /** The total number of nodes that alias expansion has added. */
   aliasNodes = 0;
   private readonly refused: Violation[] = [];
   private readonly warned: Violation[] = [];
@@ -36,12 +36,12 @@ export class Report {
     this.places.set(path, at);
   }
 
-  /** Documents that stand at the path, for places inside of them. */
+  /** Stores the documents at a path, so that `locate` can find positions in them. */
   rememberContent(path: string, documents: readonly YamlNode[]): void {
     this.contents.set(path, documents);
   }
 
-  /** `Cluster.patches[0]`, or inside of its content `Cluster.patches[0]: machine.files.0`. */
+  /** Accepts `Cluster.patches[0]`, or a path inside its content: `Cluster.patches[0]: machine.files.0`. */
   locate(path: string): Place | undefined {
     const [outer = '', ...inner] = path.split(': ');
     const documents = this.contents.get(outer);

@@ -2,7 +2,7 @@ const BATCH_CHARACTERS = 32 * 1024;
 
 /** Splits a long YAML stream into batches of whole documents. In column 1, `---` always starts a document. */
 export function splitDocuments(text: string): string[] {
-  // A directive belongs to the document after it.
+  // Do not split a stream with directives, which belong to the following document.
   if (/^%/m.test(text)) {
     return [text];
   }

@@ -1,4 +1,4 @@
-/** "Did you mean": the known word nearest to what was written, or nothing when none is near. */
+/** Suggests the known key closest to a misspelled one, if any is close. */
 
 export function suggestKey(written: string, known: readonly string[]): string | undefined {
   const lower = written.normalize('NFKC').toLowerCase().replace(/[-_]/g, '');
@@ -15,7 +15,7 @@ export function suggestKey(written: string, known: readonly string[]): string | 
   return ranked[0]?.key;
 }
 
-/** Levenshtein, one row at a time. Words are short: callers pass at most a key and its candidates. */
+/** Levenshtein distance. Inputs are short keys, so quadratic time is fine. */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i += 1) {

@@ -1,10 +1,10 @@
-/** How much YAML a tenant may send: refused before any expensive work, without recursion on their nesting. */
+/** Limits on tenant YAML, checked before any expensive work and without recursion. */
 import { Lexer, Parser, type CST } from 'yaml';
 
 export const MIB = 1024 * 1024;
 export const MAX_TEXT_BYTES = 16 * MIB;
 export const MAX_DEPTH = 64;
-/** Words, signs and blanks. A multi-line string counts once. The parser needs about 250 bytes for each. */
+/** The maximum number of lexer tokens. The parser needs about 250 bytes for each. */
 export const MAX_LEXEMES = 1_000_000;
 /** Nodes that aliases may add to one document, and to all that are read together. */
 export const MAX_ALIAS_NODES = 10_000;
@@ -26,7 +26,7 @@ export const tooLarge = (reason: string): { code: string; reason: string; remedy
   remedy: 'Split it into several files.',
 });
 
-/** `- - - -` and `? ? ? ?` nest on one line. */
+/** Matches excessive nesting on one line, such as `- - - -` or `? ? ? ?`. */
 const STAIRS = new RegExp(`^[ \\t]*(?:[-?:][ \\t]+){${MAX_DEPTH}}`, 'm');
 
 type Parsed =
@@ -50,7 +50,7 @@ export function parseBounded(text: string, onNewLine: (offset: number) => void):
       return { tooManyParts: true };
     }
     tokens.push(...parser.next(lexeme));
-    // Stops a tower early; the finished tree is measured exactly below.
+    // Stop deep nesting early. The exact depth is checked on the finished tree.
     if (parser.stack.length > 2 * MAX_DEPTH) {
       return { tooDeepAt: parser.offset };
     }

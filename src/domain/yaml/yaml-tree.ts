@@ -1,10 +1,9 @@
-/** YAML as people wrote it: every scalar keeps its text (1.30 stays 1.30, off stays off) and every node its place. */
+/** A YAML tree that keeps each scalar's text (1.30 stays 1.30) and each node's source position. */
 
 export interface Place {
   readonly file: string;
-  /** 1-based. */
+  /** Line and column count from 1. */
   readonly line: number;
-  /** 1-based. */
   readonly column: number;
 }
 
@@ -14,7 +13,7 @@ export interface YamlScalar {
   readonly kind: 'scalar';
   readonly text: string;
   readonly style: ScalarStyle;
-  /** Written with the tag `!!str`. */
+  /** The scalar has the tag `!!str`. */
   readonly taggedString?: true;
   readonly at: Place;
 }
@@ -48,7 +47,7 @@ export function entryOf(node: YamlNode, key: string): YamlEntry | undefined {
   return node.kind === 'map' ? node.entries.find((entry) => entry.key.text === key) : undefined;
 }
 
-/** For messages: what the node is, in a word. */
+/** Describes a node for error messages. */
 export function describeNode(node: YamlNode): string {
   if (isNull(node)) {
     return 'nothing';

@@ -1,4 +1,4 @@
-/** One patch as its author wrote it, applied to the documents of a config: strategic merge, or JSON6902. */
+/** Applies one strategic merge or JSON6902 patch to a config. */
 import { DomainError } from '../../shared/errors';
 import { Report } from '../../yaml/report';
 import { readYaml } from '../../yaml/read-yaml';
@@ -16,12 +16,11 @@ export function applyPatch(documents: readonly ConfigMap[], text: string): Confi
   return readPatch(text)(documents);
 }
 
-/** The patch, read once and applied to any number of configs. */
+/** Parses a patch, with caching, into a function that applies it. */
 export const readPatch = memoizeText(20 * 1024 * 1024, parsePatch);
 
 interface Patch {
   (documents: readonly ConfigMap[]): ConfigMap[];
-  /** The documents of a strategic merge patch. */
   readonly documents?: readonly ConfigMap[];
 }
 

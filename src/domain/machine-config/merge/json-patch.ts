@@ -148,7 +148,7 @@ function remove(target: ConfigValue, [step, ...deeper]: Pointer, name: string): 
 const valueAt = (target: ConfigValue, pointer: Pointer, name: string): ConfigValue =>
   pointer.reduce((at, step) => memberOf(at, step, name), target);
 
-/** Own members only: `/constructor` and `/__proto__` are keys like any other, and absent unless written. */
+/** Reads own properties only, so that `/constructor` and `/__proto__` are ordinary keys. */
 function memberOf(target: ConfigValue, step: string, name: string): ConfigValue {
   if (Array.isArray(target)) {
     const index = indexOf(step, name);
@@ -157,7 +157,7 @@ function memberOf(target: ConfigValue, step: string, name: string): ConfigValue 
   return isMap(target) && Object.hasOwn(target, step) ? (target[step] as ConfigValue) : absent(name, step);
 }
 
-/** fromEntries defines properties: a key named __proto__ stays a key. */
+/** Uses fromEntries, so that `__proto__` stays an ordinary key. */
 const withEntry = (map: ConfigMap, key: string, value: ConfigValue): ConfigMap =>
   Object.hasOwn(map, key)
     ? Object.fromEntries(Object.entries(map).map(([k, v]) => [k, k === key ? value : v]))

@@ -1,6 +1,5 @@
 /** JSON pointers (RFC 6901): `/machine/files/0/path`, with ~1 for a slash and ~0 for a tilde. */
 
-/** Undefined if the text is not a JSON pointer. */
 export function parsePointer(text: string): readonly string[] | undefined {
   if (text === '') {
     return [];

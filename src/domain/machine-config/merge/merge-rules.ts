@@ -1,6 +1,6 @@
 /** Fields with special strategic merge rules, from the struct tags of Talos's config types. */
 
-/** Lists have their elements addressed as `[]`; the key of a rule is `<kind>:<path>`, v1alpha1 has no kind. */
+/** Rules are keyed by `<kind>:<path>`. The kind is empty for v1alpha1, and `[]` stands for list items. */
 export type MergeRule =
   | { readonly how: 'replace' }
   /** A list element is identified by the first of these keys that it has. */

@@ -1,4 +1,4 @@
-/** `$patch: delete` in a strategic merge patch: what it points at, and how that is removed. */
+/** Finds and applies `$patch: delete` directives in a strategic merge patch. */
 import { DomainError } from '../../shared/errors';
 import {
   describeDocument,
@@ -48,7 +48,6 @@ export function splitDeletes(document: ConfigMap): Split {
   return { deletes, rest: deletes.length > 0 && onlyNames ? undefined : rest };
 }
 
-/** Undefined if the value contained only deletes. */
 function withoutDeletes(
   map: ConfigMap,
   document: DocumentIdentity,
@@ -142,7 +141,7 @@ function removeAt(
   const [key = '', ...deeper] = path;
   const below = shape?.kind === 'fields' ? shape.fields.get(key) : undefined;
   if (!Object.hasOwn(map, key)) {
-    // A schema field exists even when empty, so deleting it succeeds. A missing user-defined key does not exist.
+    // Deleting an unset schema field succeeds. Deleting a missing user-defined key fails.
     if (deeper.length === 0 && wanted.element === undefined && below !== undefined) {
       return map;
     }

@@ -21,9 +21,8 @@ interface Place {
 }
 
 /**
- * Documents of the patch are matched by apiVersion, kind and name; one that matches nothing is appended. Within a
- * document `$patch: delete` is carried out before the rest is merged.
- * @throws DomainError `invalid` when it deletes what is absent, or puts one type over another.
+ * Matches documents by apiVersion, kind and name, and appends unmatched ones. `$patch: delete` runs before the merge.
+ * @throws DomainError `invalid` if the patch deletes a missing value or changes a value's type.
  */
 export function mergeDocuments(documents: readonly ConfigMap[], patch: readonly ConfigMap[]): ConfigMap[] {
   let result = [...documents];
@@ -50,14 +49,14 @@ function mergeMaps(left: ConfigMap, right: ConfigMap, at: Place): ConfigMap {
     const before = Object.hasOwn(left, key) ? left[key] : undefined;
     return [key, mergeValues(before, value, { ...at, path: [...at.path, key] })];
   });
-  // fromEntries defines properties: a key named __proto__ stays a key.
+  // Uses fromEntries, so that `__proto__` stays an ordinary key.
   return Object.fromEntries([...Object.entries(left), ...merged]);
 }
 
 function mergeValues(left: ConfigValue | undefined, right: ConfigValue, at: Place): ConfigValue {
   const rule = mergeRule(at.kind, at.path);
   if (left === undefined || left === null) {
-    // Elements with one key merge even within a patch.
+    // List items with the same key are merged even within one patch.
     return Array.isArray(right) && rule !== undefined ? mergeLists([], right, rule, at) : right;
   }
   if (right === null) {

@@ -23,7 +23,7 @@ export function baseClusterSection(input: MachineConfigBase, contract: TalosCont
   };
 }
 
-/** A literal IPv6 endpoint means a cluster of IPv6 only. */
+/** An IPv6 literal as endpoint selects IPv6-only subnets. */
 function subnets(endpoint: string): ConfigMap {
   return isIpv6(hostOf(endpoint))
     ? { podSubnets: ['fc00:db8:10::/56'], serviceSubnets: ['fc00:db8:20::/112'] }

@@ -61,7 +61,7 @@ function install(input: MachineConfigBase, contract: TalosContract): ConfigMap {
 
 function features(contract: TalosContract): ConfigMap {
   return {
-    // Always on, and omitted, since Talos 1.12.
+    // Since Talos 1.12 these features are always on, and omitted.
     ...(contract <= 11 ? { rbac: true, stableHostname: true, apidCheckExtKeyUsage: true } : {}),
     diskQuotaSupport: true,
     kubePrism: { enabled: true, port: KUBE_PRISM_PORT },

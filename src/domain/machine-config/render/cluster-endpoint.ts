@@ -15,7 +15,7 @@ export function withEndpoint(documents: ConfigMap[], input: MachineConfigInput):
     return documents;
   }
   const main = documents.find(isV1Alpha1) ?? {};
-  // A patch has replaced the section with documents, and Talos refuses both together. The issuer must not move.
+  // A patch replaced `cluster.apiServer` with documents, and Talos refuses both. Keep the issuer as the endpoint.
   if (role === 'control-plane' && valueAt(main, 'cluster.apiServer') === undefined) {
     return mergeDocuments(documents, [{ cluster: { controlPlane: { endpoint: issuer } } }]);
   }

@@ -1,16 +1,15 @@
-/** Where Talos gets its installer for a version; machines install and upgrade themselves from it. */
+/** Builds the name of the Talos installer image for a version. */
 import { talosContract } from '../talos-contract';
 
-/** First minor of Talos 1.x whose installer carries the platform in its name; the platform is fixed at every upgrade. */
+/** From this Talos 1.x minor on, the installer image's name includes the platform. */
 const NAMES_PLATFORM = 10;
 
 export const PUBLIC_IMAGE_FACTORY = 'factory.talos.dev';
 
 export interface Installer {
   readonly schematicId: string;
-  /** Without the `v` prefix. */
   readonly talosVersion: string;
-  /** host[:port] of an Image Factory other than the public one. */
+  /** The Image Factory's host[:port]; absent for the public one. */
   readonly imageFactory?: string;
 }
 

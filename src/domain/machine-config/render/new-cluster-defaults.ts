@@ -17,6 +17,6 @@ export function newClusterDefaults(talosVersion: string): WeightedPatch[] {
     { apiVersion, kind: 'FilesystemTrimConfig', interval: '168h0m0s' },
     { apiVersion, kind: 'SecurityProfileConfig', workloadIsolation: true },
   ]);
-  // Weight 0: every other patch overrides it.
+  // With weight 0, every other patch overrides these defaults.
   return [{ name: 'talos-defaults', weight: 0, origin: 'managed', content }];
 }

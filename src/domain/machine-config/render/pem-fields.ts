@@ -11,7 +11,7 @@ export const keyPair = ({ crt, key }: CertificateAndKey): { crt: string; key: st
   key: base64Pem(key),
 });
 
-/** Empty except during a CA rotation. */
+/** The `acceptedCAs` field, which is set only during a CA rotation. */
 export function acceptedCas(secrets: SecretsBundle, of: keyof Authorities): ConfigMap {
   const accepted = alsoTrusted(secrets, of).map((crt) => ({ crt: base64Pem(crt) }));
   return accepted.length === 0 ? {} : { acceptedCAs: accepted };

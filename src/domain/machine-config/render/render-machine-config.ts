@@ -1,6 +1,6 @@
 /**
- * One machine's config: the base that Talos itself would generate for its version, then every patch by weight. Always
- * rendered from scratch, since appended lists make a second application of the same patch a different config.
+ * Renders a machine's config: Talos's default base, then every patch by weight. Always starts from scratch, because
+ * patches append to lists and so are not idempotent.
  */
 import { DomainError } from '../../shared/errors';
 import { applyPatch } from '../merge/apply-patch';
@@ -14,8 +14,8 @@ import { mergeDocuments } from '../merge/strategic-merge';
 import { talosContract } from '../talos-contract';
 
 /**
- * The YAML text to hand to Talos; equal inputs give equal text.
- * @throws DomainError `invalid` when a patch cannot be applied; it names the patch.
+ * Deterministic: equal inputs give equal YAML.
+ * @throws DomainError `invalid`, naming the patch that cannot be applied.
  */
 export function renderMachineConfig(input: MachineConfigInput): string {
   return printConfigDocuments(renderDocuments(input));
@@ -31,7 +31,6 @@ function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   return settleDocuments(withEndpoint(documents, input), input);
 }
 
-/** The install disk that patches name, if any. */
 export function patchedInstallDisk(input: MachineConfigInput): string | undefined {
   const main = renderDocuments({ ...input, installDisk: '' }).find(isV1Alpha1) ?? {};
   const disk = valueAt(main, 'machine.install.disk');
@@ -45,7 +44,7 @@ export const installDiskPatch = (disk: string): WeightedPatch => ({
   content: JSON.stringify({ machine: { install: { disk } } }),
 });
 
-/** Resolves what the platform and the patches both set. */
+/** Resolves settings that both the platform and the patches set. */
 export function settleDocuments(
   documents: ConfigMap[],
   input: Pick<MachineConfigInput, 'talosVersion' | 'hostname' | 'keepsHostname'>,
@@ -60,7 +59,7 @@ export function settleDocuments(
   });
 }
 
-/** Talos refuses KubeSpan in both spellings, even if they agree. */
+/** Talos refuses KubeSpan set in both v1alpha1 and KubeSpanConfig, even if they agree. */
 function withOneKubeSpan(documents: ConfigMap[]): ConfigMap[] {
   const field = valueAt(documents.find(isV1Alpha1) ?? {}, 'machine.network.kubespan');
   return JSON.stringify(field) === '{"enabled":true}' &&
@@ -69,7 +68,6 @@ function withOneKubeSpan(documents: ConfigMap[]): ConfigMap[] {
     : documents;
 }
 
-/** The config documents before patches. */
 export function baseDocuments(input: MachineConfigBase): ConfigMap[] {
   const contract = talosContract(input.contractVersion);
   const v1alpha1: ConfigMap = {
@@ -79,7 +77,7 @@ export function baseDocuments(input: MachineConfigBase): ConfigMap[] {
     machine: baseMachineSection(input, contract),
     cluster: baseClusterSection(input, contract),
   };
-  // A fixed host name excludes `auto`: Talos refuses both together.
+  // Omit `auto`: Talos refuses it together with a fixed hostname.
   const hostname = { apiVersion: 'v1alpha1', kind: 'HostnameConfig', hostname: input.hostname };
   return contract >= 12 ? [v1alpha1, hostname] : [v1alpha1];
 }
@@ -105,7 +103,7 @@ function installerIn(documents: readonly ConfigMap[]): string | undefined {
   return typeof image === 'string' && image !== '' ? image : undefined;
 }
 
-/** Stable: patches of one weight keep the order in which they were given. */
+/** A stable sort: patches of equal weight keep their order. */
 function byWeight(patches: readonly WeightedPatch[]): WeightedPatch[] {
   return [...patches].sort((a, b) => a.weight - b.weight);
 }

@@ -71,7 +71,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   ZswapConfig: 'maxPoolPercent:i shrinkerEnabled:b',
 };
 
-/** Undefined for a kind whose fields are not known here. */
+/** Field types by document kind. */
 export const DOCUMENT_SHAPES: ReadonlyMap<string, FieldsShape> = new Map(
   Object.entries(FIELDS).map(([kind, written]) => [kind, readShape(`apiVersion kind ${written}`)]),
 );

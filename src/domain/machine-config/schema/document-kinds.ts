@@ -34,7 +34,7 @@ const FIRST_MINOR = new Map(
 
 export const DOCUMENT_KINDS: readonly string[] = [...FIRST_MINOR.keys()];
 
-/** From this minor on the list may be incomplete, so unknown kinds are left to the machine. */
+/** From this Talos minor on, the list of kinds may be incomplete, so the machine validates unknown ones. */
 export const FIRST_CONTRACT_WITH_GAPS: TalosContract = 14;
 
 /** The Talos 1.x minor that introduced the kind; undefined for an unknown kind. */

@@ -1,4 +1,4 @@
-/** Every key that Talos knows in the v1alpha1 document, and of which type its value is. */
+/** The fields of Talos's v1alpha1 document and their types. */
 import { readShape } from './field-shape';
 
 const PAIR = '(crt key)';

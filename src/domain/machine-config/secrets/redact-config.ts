@@ -50,7 +50,7 @@ export function secretValues(text: string): readonly string[] {
   ]);
 }
 
-/** A value that was commented out is as secret as one that was not. */
+/** Matches secrets in YAML comments, which must be redacted too. */
 const COMMENTED = /^(\s*#.*?(?:password|passphrase|secret|token|auth|key)["']?\s*[:=]\s*)\S.*$/gim;
 
 function readDocuments(text: string): readonly Document[] | undefined {
@@ -88,7 +88,7 @@ class SecretFinder {
 
   private visit(node: Node, path: Path): void {
     if (isAlias(node)) {
-      // The secret's text is at the anchor, whose own key may look harmless.
+      // Redact the alias's anchor too: it holds the secret, possibly under a harmless key.
       const target = this.follow(node, path.slice(-2).join('.'));
       if (target !== undefined) {
         this.visit(target, path);
@@ -106,7 +106,7 @@ class SecretFinder {
     const text = (name: string): string | undefined =>
       textOf(pairs.find(({ key }) => textOf(key) === name)?.value);
     const isSecretManifest = text('kind') === 'Secret';
-    // {op, path, value} of a JSON6902 patch, and {name, value} of a container's environment.
+    // Handles JSON6902 `{op, path, value}` and environment `{name, value}` entries.
     const pointed = text('op') === undefined ? undefined : parsePointer(text('path') ?? '');
     for (const { key, value } of pairs) {
       const name = textOf(key) ?? '';
@@ -142,7 +142,7 @@ class SecretFinder {
     if (variable !== undefined && isSecretName(variable)) {
       this.redact(node, `"${variable}=${REDACTED}"`);
     } else if (text.includes('\n') && redactConfig(text) !== text) {
-      // A manifest or a file inside the config.
+      // The value is an embedded manifest or file.
       this.redact(node, IN_PLACE);
     }
   }
@@ -177,7 +177,7 @@ class SecretFinder {
 
   private redact(node: Scalar, by: string): void {
     const [start, end] = node.range ?? [0, 0];
-    // A block scalar ends with its line.
+    // A block scalar's range includes its final newline, so keep one.
     const isBlock = node.type === 'BLOCK_LITERAL' || node.type === 'BLOCK_FOLDED';
     this.spots.push({ start, end, value: textOf(node) ?? '', by: isBlock ? `${by}\n` : by });
   }

@@ -8,7 +8,7 @@ const DIFF = /\s+diff:\s[\s\S]*/;
 const UNKNOWN_KEYS = /(unknown keys found during decoding:)([\s\S]*)/;
 /** Go's YAML decoder quotes the first characters of a value of the wrong type. */
 const TRUNCATED = /`([^`]{1,10})\.\.\.`/g;
-/** Shorter values would match parts of ordinary words, so they are hidden only between quotes. */
+/** Secrets shorter than this would match parts of ordinary words, so they are hidden only between quotes. */
 const SHORTEST = 4;
 const MAX_LENGTH = 16_384;
 
@@ -25,7 +25,7 @@ export function redactMessage(message: string, config: string): string {
     .replace(/[^\s"`]+/g, (word) => (holdsSecret(word) ? REDACTED : word));
 }
 
-/** The value itself, as Go quotes it, each of its lines, and the right side of `NAME=value`. */
+/** The forms in which a message may quote a secret: whole, Go-quoted, by line, or after `NAME=`. */
 function spellings(value: string): readonly string[] {
   if (value.length < SHORTEST) {
     return value === '' ? [] : [`"${value}"`, `\`${value}\``];

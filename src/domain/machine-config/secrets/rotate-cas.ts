@@ -20,7 +20,7 @@ export function rotateCas(bundle: SecretsBundle, fresh: Authorities): SecretsBun
   return { ...rest, certs: { ...rest.certs, ...next }, former: { os: os.crt, k8s: k8s.crt } };
 }
 
-/** PEM certificates that are trusted besides the one that issues. */
+/** The trusted CA certificates other than the issuing one, as PEM. */
 export function alsoTrusted({ next, former }: SecretsBundle, of: keyof Authorities): readonly string[] {
   return [next?.[of].crt, former?.[of]].filter((crt) => crt !== undefined);
 }

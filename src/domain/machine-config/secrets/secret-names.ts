@@ -1,9 +1,9 @@
 /** Recognizes secret names and values in Talos fields, environment variables and manifests. */
 
-/** Compared without case, `-`, `_` and `.`: `oidc-client-secret`, `TS_AUTHKEY` and `privateKey` are such names. */
+/** Suffixes of secret names, ignoring case, `-`, `_` and `.`. Matches `TS_AUTHKEY` and `privateKey`. */
 const SECRET =
   /(?:passwords?|passwd|passphrase|secrets?|tokens?|(?:api|auth|private|access|secret|preshared|encryption|signing|license)keys?|credentials?|identitytoken)$/;
-/** Secret only as a whole name, not as a suffix. */
+/** Names that mark a secret only as a whole, not as a suffix. */
 const EXACT = new Set(['auth', 'authorization', 'pwd', 'dockerconfigjson', 'psk']);
 
 export function isSecretName(name: string): boolean {

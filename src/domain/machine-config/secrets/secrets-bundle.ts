@@ -1,9 +1,9 @@
 /** The secrets of one cluster, in the shape of Talos's secrets.yaml. Values are PEM text, not base64. */
 
 export interface CertificateAndKey {
-  /** PEM with its trailing newline. */
+  /** The PEM certificate, with its trailing newline. */
   readonly crt: string;
-  /** PEM; Ed25519 keys carry Talos's label `ED25519 PRIVATE KEY`. */
+  /** The PEM key. Ed25519 keys use Talos's label `ED25519 PRIVATE KEY`. */
   readonly key: string;
 }
 
@@ -24,7 +24,7 @@ export interface SecretsBundle {
     readonly etcd: CertificateAndKey;
     readonly k8s: CertificateAndKey;
     readonly k8sAggregator: CertificateAndKey;
-    /** RSA 4096, PKCS#1 PEM. */
+    /** An RSA 4096 key, as PKCS#1 PEM. */
     readonly k8sServiceAccountKey: string;
     readonly os: CertificateAndKey;
   };

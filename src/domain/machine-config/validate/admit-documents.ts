@@ -1,6 +1,5 @@
 /**
- * The rules that only a sync applies. The reconciler uses `validateDocuments` alone, so a rule added here never stops
- * a stored cluster.
+ * Config rules checked only on template sync. The reconciler skips them, so a new rule never blocks a stored cluster.
  */
 import { isV1Alpha1, type ConfigMap } from '../config-document';
 import { talosContract } from '../talos-contract';

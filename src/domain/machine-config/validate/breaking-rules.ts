@@ -17,7 +17,7 @@ import {
 } from './field-rule';
 import { CIDR } from './value-formats';
 
-/** From `WriteUserFiles` in Talos. */
+/** The paths where Talos may create files. Source: `WriteUserFiles`. */
 const CREATABLE =
   /^\/*var\/|^\/etc\/kubernetes\/manifests\/[^/]+$|^\/etc\/cri\/conf\.d\/20-customization\.part$/;
 
@@ -44,7 +44,6 @@ const checkFamilies: Check<ConfigValue> = (list) => {
   return new Set(families).size < families.length && 'can have only one IPv4 and one IPv6 subnet';
 };
 
-/** The cluster's subnets, with Talos's defaults. */
 export const subnetsOf = ({
   podSubnets,
   serviceSubnets,
@@ -85,7 +84,7 @@ const checkNodeMask: Check<ConfigValue> = (cidr, { main }) => {
   );
 };
 
-/** The DNS service gets the tenth address. */
+/** The DNS Service takes the tenth address of the service subnet. */
 const checkServiceSize: Check<ConfigValue> = (cidr) =>
   prefixesIn([cidr]).some(({ bytes, bits }) => 8 * bytes.length - bits < 4) &&
   'is too small for the address of the DNS service';

@@ -1,4 +1,4 @@
-/** Empty values that talosctl refuses in a patch. The merge keeps the earlier value, so its result does not show them. */
+/** Finds empty values that talosctl refuses in a patch. They do not show in the merged config. */
 import { identityOf, isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 import { shapeAt, shapeBelow } from '../schema/document-fields';
 import type { FieldShape } from '../schema/field-shape';

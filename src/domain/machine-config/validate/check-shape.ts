@@ -7,7 +7,6 @@ import { parseAddress, parsePrefix } from '../../shared/ip-address';
 export interface ShapeOptions {
   /** False if a newer Talos may have fields and enum values that are not listed here. */
   readonly isComplete: boolean;
-  /** Enum values are case-insensitive. */
   readonly anyCase?: boolean;
 }
 
@@ -46,7 +45,6 @@ const WANTED = {
   },
 } as const;
 
-/** Whether the text is in CIDR notation. */
 export const isSubnet = (text: string): boolean => parsePrefix(text) !== undefined;
 
 /** An IPv6 address may have a zone. */

@@ -1,4 +1,4 @@
-/** What Talos requires of a complete config beyond known keys: each rule says why a machine would refuse it. */
+/** Talos's rules for a complete config, beyond field names and types. */
 import { identityOf, isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 
 export interface Finding {
@@ -157,7 +157,7 @@ function checkDiscovery(document: ConfigMap): Finding[] {
   ];
 }
 
-/** From 1.11 on the machine reads the Kubernetes version from the tag, even beside a digest. */
+/** Talos 1.11 and later read the Kubernetes version from the image tag, even with a digest. */
 function checkImage(document: ConfigMap, path: string): Finding[] {
   const image = valueAt(document, path);
   return typeof image !== 'string' || image === '' || /:v\d+\.\d+\.\d+[^@/]*(@|$)/.test(image)
@@ -171,7 +171,6 @@ function checkPersist(document: ConfigMap): Finding[] {
     : [];
 }
 
-/** Finds duplicate and conflicting documents. */
 export function checkTogether(documents: readonly ConfigMap[]): Finding[] {
   const v1alpha1 = documents.find((d) => identityOf(d).kind === '') ?? {};
   const hostname = documents.find((d) => identityOf(d).kind === 'HostnameConfig');

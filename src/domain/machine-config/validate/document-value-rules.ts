@@ -63,7 +63,6 @@ function checkLink({ addresses, routes }: ConfigMap, kind: string): Finding[] {
   ];
 }
 
-/** Volume document kinds, with their default volume type. */
 const VOLUMES: Readonly<Record<string, string>> = {
   RawVolumeConfig: 'partition',
   SwapVolumeConfig: 'partition',
@@ -99,7 +98,6 @@ function checkVolume(document: ConfigMap, kind: string): Finding[] {
   ];
 }
 
-/** Kinds for which Talos does not require a name. */
 const NAMELESS = ['TrustedRootsConfig', 'PCIDriverRebindConfig'];
 
 const REQUIRED: Readonly<Record<string, string>> = {

@@ -10,7 +10,7 @@ export interface RuleContext {
   readonly contract: TalosContract;
 }
 
-/** Returns what is wrong, or a falsy value. */
+/** A check returns an error message, or a falsy value if there is none. */
 export type Check<T> = (value: T, context: RuleContext) => string | false | undefined;
 
 /**
@@ -27,7 +27,7 @@ export const numberIn = (value: ConfigValue | undefined): number =>
   value instanceof NumberText
     ? Number(value.text.replaceAll('_', '').replace(/^0(?=[0-7]+$)/, '0o'))
     : Number(textIn(value));
-/** Neither absent nor empty. */
+/** Whether a value is present and not empty. */
 export const isGiven = (value: ConfigValue | undefined): boolean =>
   isMap(value)
     ? Object.values(value).some(isGiven)

@@ -1,4 +1,4 @@
-/** Whether a Talos of a given version would take this config: the checks that `talosctl validate` makes for metal. */
+/** Validates a config for a Talos version, like `talosctl validate --mode metal`. */
 import { DomainError, type Violation } from '../../shared/errors';
 import {
   describeDocument,

@@ -21,11 +21,11 @@ const VIP = reserved('the gateway provides the cluster endpoint');
 const NOT_DELETED = limited((value) => value.kind === 'scalar', 'workers do not have this label');
 const LOAD_BALANCER_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers';
 
-/** What has a meaning on a worker. */
+/** The fields that apply to a worker. */
 const OF_MACHINE = policyOf(
   [
     ['cluster', NOT_FOR_WORKERS],
-    // Each kubelet derives its DNS settings from these.
+    // Each kubelet derives its DNS settings from these fields.
     ...rows('cluster.network', 'dnsDomain podSubnets serviceSubnets', OPEN),
     ...rows('machine', 'controlPlane features.kubernetesTalosAPIAccess', NOT_FOR_WORKERS),
     ...rows('machine.network.interfaces', 'vip vlans.vip', VIP),
@@ -53,7 +53,7 @@ export class PatchConverter {
     private readonly notes: ConversionNote[],
   ) {}
 
-  /** From the Cluster document. */
+  /** Converts a patch of the Cluster document. */
   split(entry: YAMLMap, path: string): { hosted: YAMLMap[]; workers: YAMLMap[] } {
     const hosted = this.forControlPlane(entry, path);
     const workers = this.forWorkers(hosted.rest);
@@ -62,7 +62,7 @@ export class PatchConverter {
     return { hosted: rewritten(entry, hosted), workers: isWhole ? [entry] : inlined(entry, workers.allowed) };
   }
 
-  /** From the ControlPlane document. `heir` is the Workers document that takes over its machines, if any. */
+  /** Converts a ControlPlane patch. `heir` is the Workers document that takes over its machines, if any. */
   share(entry: YAMLMap, path: string, heir: string | undefined): { hosted: YAMLMap[]; workers: YAMLMap[] } {
     const hosted = this.forControlPlane(entry, path);
     const lost = heir === undefined ? hosted.reasons : this.forWorkers(hosted.rest).reasons;
@@ -70,7 +70,7 @@ export class PatchConverter {
     return { hosted: rewritten(entry, hosted), workers: rewritten(entry, this.forWorkers(this.read(entry))) };
   }
 
-  /** From the Machine document of a control-plane machine. Only its cluster settings can stay on the control plane. */
+  /** Converts a control-plane Machine's patch. Only its cluster settings can stay on the control plane. */
   shareOfMachine(entry: YAMLMap, path: string): { hosted: YAMLMap[]; workers: YAMLMap[] } {
     const hosted = this.forControlPlane(entry, path);
     const lost = this.forWorkers(hosted.rest).reasons;
@@ -94,7 +94,7 @@ export class PatchConverter {
     };
   }
 
-  /** From a Workers document, or the Machine document of a worker. */
+  /** Converts a patch of a Workers document or a worker's Machine document. */
   keep(entry: YAMLMap, path: string): YAMLMap[] {
     const parts = partitionPatch(this.read(entry), WORKER);
     this.noteMoves(path, parts.reasons, parts.reasons, '');
@@ -113,7 +113,7 @@ export class PatchConverter {
     const documents = this.read(entry);
     const field = ['cluster', 'network', 'cni', 'name'];
     const custom = documents.find((document) => document.getIn(field) === 'custom');
-    // Dropping it would install flannel next to the user's CNI.
+    // Set a custom CNI to `none`: dropping the field would install flannel next to it.
     if (custom !== undefined) {
       Object.assign(custom.getIn(field, true) as Scalar, { value: 'none', source: 'none' });
       custom.setIn(field.with(-1, 'urls'), createNode([]));

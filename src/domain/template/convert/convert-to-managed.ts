@@ -20,13 +20,13 @@ export interface ManagedOptions {
 }
 
 export interface Conversion {
-  /** Empty if the input could not be read. */
+  /** The converted template; empty if the input is invalid. */
   readonly template: string;
   readonly notes: ConversionNote[];
   readonly violations: Violation[];
 }
 
-/** Errors about what the conversion drops or moves. */
+/** Error codes that the conversion fixes by dropping or moving fields. */
 const CONVERTIBLE = [
   'PATCH_RESERVED_FIELD',
   'PATCH_INSTALLER_TAG',
@@ -169,7 +169,7 @@ class TemplateConverter {
     }
   }
 
-  /** Returns its patches for the control plane. */
+  /** Converts a Machine document, and returns its patches for the control plane. */
   private convertMachine(machine: YAMLMap, becomesWorker: boolean): YAMLMap[] {
     const path = `Machine[${nameOf(machine)}]`;
     const parts = patchesOf(machine).map((entry, i) =>
@@ -201,7 +201,7 @@ class TemplateConverter {
       this.addWorkers('workers', cluster);
     }
     for (const set of this.ofKind('Workers')) {
-      // A set's own list replaces the cluster's.
+      // A set's own extensions or kernel arguments replace the cluster's.
       for (const pair of images.filter(({ key }) => !isSeq(set.get(textOfNode(key))))) {
         set.delete(textOfNode(pair.key));
         set.items.push(pair.clone());

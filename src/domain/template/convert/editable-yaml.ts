@@ -85,7 +85,7 @@ export function printEditable(documents: readonly Document[]): string {
     .join('');
 }
 
-/** A copy with other items. The comments of the collection itself stay. */
+/** Copies a collection with new items, keeping its comments. */
 export function withItems<T extends Node>(node: T, items: readonly unknown[]): T {
   return Object.assign(
     Object.create(Object.getPrototypeOf(node) as object, Object.getOwnPropertyDescriptors(node)) as T,

@@ -17,7 +17,7 @@ type Files = ReadonlyMap<string, string>;
 export function moveKernelArgs(set: YAMLMap, machines: readonly YAMLMap[], files: Files): ConversionNote[] {
   const documents = [set, ...machines].flatMap(patchesOf).flatMap((entry) => readEntry(entry, files));
   const sets = (key: string): boolean => documents.some((document) => document.hasIn([...INSTALL, key]));
-  // With its own installer or command line setting, the template has already chosen.
+  // Leave a template alone if it sets its own installer image or `grubUseUKICmdline`.
   if (!sets('extraKernelArgs') || sets('grubUseUKICmdline') || sets('image')) {
     return [];
   }

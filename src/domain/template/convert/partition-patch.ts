@@ -11,7 +11,6 @@ import { textOfNode, withItems } from './editable-yaml';
 export interface Partition<T> {
   readonly allowed: T[];
   readonly rest: T[];
-  /** Why each field of `rest` is not allowed. */
   readonly reasons: Touched[];
 }
 
@@ -29,7 +28,7 @@ const treeOf = (node: unknown): YamlNode =>
 const whole = <T>(item: T, reasons: Touched[]): Partition<T> =>
   reasons.length === 0 ? { allowed: [item], rest: [], reasons } : { allowed: [], rest: [item], reasons };
 
-/** Joins the parts of the children, and wraps each side that is not empty. */
+/** Merges the children's partitions, and wraps each non-empty side. */
 function wrapped<T, U>(parts: readonly Partition<T>[], wrap: (items: T[]) => U[]): Partition<U> {
   const side = (items: T[]): U[] => (items.length === 0 ? [] : wrap(items));
   return {
@@ -88,7 +87,7 @@ function ofNode(node: unknown, scope: Scope): Partition<unknown> {
     : whole(node, reasons);
 }
 
-/** Both sides keep the `identity` keys. */
+/** Partitions a mapping. Both parts keep the `identity` keys. */
 function ofMap(
   map: YAMLMap,
   { policy, field, find }: Scope,

@@ -5,7 +5,7 @@ import { itemsAt, parseEditable, prependComments, printEditable, textOfNode } fr
 
 export const patchesOf = (document: YAMLMap): YAMLMap[] => itemsAt(document, 'patches').filter(isMap);
 
-/** Returns copies, which the caller may edit. */
+/** Returns editable copies of a patch's documents. */
 export function readEntry(entry: YAMLMap, files: ReadonlyMap<string, string>): Document[] {
   const inline = entry.get('inline', true) as Node | undefined;
   if (isMap(inline) || isSeq(inline)) {
@@ -19,7 +19,7 @@ export function readEntry(entry: YAMLMap, files: ReadonlyMap<string, string>): D
   return parseEditable(text).filter(({ contents }) => !isScalar(contents));
 }
 
-/** A file may be shared with other templates, so a part of it goes into the template instead. */
+/** Inlines a changed patch, because other templates may share its file. */
 export function inlined(entry: YAMLMap, documents: readonly Document[]): YAMLMap[] {
   if (documents.length === 0) {
     return [];
