@@ -1,4 +1,4 @@
-/** A template with the files that it names: read here, because the server opens no files. */
+/** Reads a template and the files that it references, because the server opens no files. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { CliError, usageError } from '../cli-error';
@@ -14,7 +14,7 @@ export interface TemplateBody {
   readonly depth?: number;
 }
 
-/** The server's limits. It cuts off a larger body before it can explain. */
+/** The server's size limits, checked here because the server drops a larger body without an explanation. */
 const MIB = 1024 * 1024;
 const MAX_FILE_BYTES = 16 * MIB;
 const MAX_TOTAL_BYTES = 32 * MIB;

@@ -1,12 +1,12 @@
 /**
- * Which files beside a template it names: `file:` of patches, manifests and health checks. The server decides what is
- * valid; here it only matters which files to send along.
+ * Finds the `file:` references of a template's patches, manifests and health checks, to upload them. The server does
+ * the validation.
  */
 import { isAlias, isCollection, isMap, isScalar, isSeq, Lexer, parseAllDocuments, type Document } from 'yaml';
 
 const PLACES = [['patches'], ['kubernetes', 'manifests'], ['kubernetes', 'healthchecks']] as const;
 
-/** `./patches//a.yaml` -> `patches/a.yaml`; undefined for what is absolute or goes up more than `depth` folders. */
+/** Normalizes `./patches//a.yaml` to `patches/a.yaml`. Undefined if absolute or more than `depth` folders up. */
 export function insidePath(written: string, depth = 0): string | undefined {
   if (/^(?:[/\\~]|[A-Za-z]:|[a-z][a-z0-9+.-]*:)/.test(written) || /[\\\0]/.test(written)) {
     return undefined;
@@ -41,7 +41,7 @@ function filesAt(document: Document, path: readonly string[]): string[] {
   });
 }
 
-/** As the server has them: what it refuses for its size is not worth the minutes and the memory of a parser here. */
+/** The server's limit. A larger template would take minutes to parse here, only to be refused. */
 const MAX_LEXEMES = 1_000_000;
 
 function isRefusedForSize(text: string): boolean {
@@ -55,9 +55,9 @@ function isRefusedForSize(text: string): boolean {
   return lexemes > MAX_LEXEMES;
 }
 
-/** In order of appearance, normalized, without those outside the folder; nothing when the text is no YAML. */
+/** Lists normalized file references in order, except those outside the folder. Empty for invalid YAML. */
 export function referencedFiles(text: string, depth = 0): string[] {
-  // Most templates name none, and parsing is most of what a large one costs here. Escapes could spell the word otherwise.
+  // Skip the costly parse if the word `file` cannot occur, even through escapes. Most templates have no files.
   if (!/file|\\[xuU]/.test(text) || isRefusedForSize(text)) {
     return [];
   }
@@ -66,7 +66,7 @@ export function referencedFiles(text: string, depth = 0): string[] {
   return [...new Set(written.map((name) => insidePath(name, depth)).filter((path) => path !== undefined))];
 }
 
-/** The cluster that a template is about, for the question before a deletion. */
+/** Reads the template's cluster name, for the confirmation prompt before a deletion. */
 export function clusterNameOf(text: string): string | undefined {
   const documents = [
     ...parseAllDocuments(text.replace(/^\uFEFF/, ''), { uniqueKeys: false, logLevel: 'silent' }),

@@ -35,7 +35,7 @@ export class TemplateFolder {
   private readonly repository: string | undefined;
   private readonly bases: readonly string[];
 
-  /** Both are real paths. */
+  /** `folder` and `cwd` must have their symlinks resolved. */
   constructor(
     folder: string,
     private readonly cwd: string,
@@ -46,7 +46,7 @@ export class TemplateFolder {
     this.bases = [folder, this.repository ?? folder, startsAtCwd ? cwd : folder];
   }
 
-  /** Undefined if there is no such file inside, which the server then reports with its line. */
+  /** Returns undefined if the file is not in an allowed folder; the server then reports it with its line. */
   find(name: string): string | undefined {
     const found = [...new Set(this.bases.flatMap((base) => this.findFrom(base, name) ?? []))];
     if (found.length > 1) {

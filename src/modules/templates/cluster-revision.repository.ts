@@ -2,7 +2,6 @@ import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { ClusterRow } from '../clusters/cluster.repository';
 
-/** The number of revisions kept per cluster. */
 export const REVISIONS_KEPT = 20;
 
 /** An earlier spec of a cluster. */
@@ -14,7 +13,7 @@ export interface ClusterRevision {
 }
 
 export abstract class ClusterRevisionRepository {
-  /** Returns the newest revision first. */
+  /** Lists a cluster's revisions, newest first. */
   abstract list(tx: TenantTx, clusterId: string): Promise<readonly ClusterRevision[]>;
   abstract find(tx: TenantTx, clusterId: string, generation: number): Promise<ClusterSpec | undefined>;
   /** Saves the current spec before a change, and drops the oldest revision over the limit. */

@@ -41,7 +41,7 @@ export interface SyncOptions extends ChangeTerms {
 }
 
 export interface ReviewedTemplate extends CompiledTemplate {
-  /** The cluster as it was at the review. */
+  /** The cluster as it was when the template was reviewed. */
   readonly existing: ClusterRow | undefined;
   readonly review: TemplateReview;
 }
@@ -60,7 +60,7 @@ export class SyncPlanner {
     private readonly quotas: QuotaRepository,
   ) {}
 
-  /** The slow checks. They hold no database connection. */
+  /** Runs the slow template checks without holding a database connection. */
   async review(tenantId: string, source: TemplateSource, withDiffs = false): Promise<ReviewedTemplate> {
     const compiled = await this.compile(tenantId, source);
     const existing = await this.work.run(tenantId, (tx) => this.clusters.find(tx, compiled.spec.name));
@@ -69,7 +69,7 @@ export class SyncPlanner {
     return { ...compiled, existing, review };
   }
 
-  /** Reviews again if another sync has changed the cluster meanwhile. */
+  /** Locks the cluster, and reviews the template again if another sync has changed it. */
   private async locked(tx: TenantTx, reviewed: ReviewedTemplate): Promise<ReviewedTemplate> {
     const existing = await this.clusters.lock(tx, reviewed.spec.name);
     const isSame =

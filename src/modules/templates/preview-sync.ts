@@ -14,10 +14,10 @@ import type { ChangeTerms, CompiledTemplate, TemplateReview } from './ports/temp
 export interface SyncPreview {
   /** What a sync would do; absent when it would be refused. */
   readonly plan: SyncPlan | undefined;
-  /** Why it would be refused, with its violations. */
+  /** Why the sync would be refused, with its violations. */
   readonly refusal: DomainError | undefined;
   readonly spec: ClusterSpec;
-  /** There is a cluster of that name. */
+  /** Whether a cluster of that name exists. */
   readonly exists: boolean;
   readonly groups: readonly ConfigGroup[];
   readonly consequences: readonly Consequence[];
@@ -44,7 +44,7 @@ export function previewSync(
   };
 }
 
-/** @throws DomainError where a sync would: a dry run fails as the real one does. */
+/** Throws the preview's refusal, so that a dry run fails as the real sync would. */
 export function unlessRefused(preview: SyncPreview): SyncPreview {
   if (preview.refusal !== undefined) {
     throw preview.refusal;

@@ -11,7 +11,7 @@ import { previewToken, type SyncPreview } from './preview-sync';
 import { PreviewTemplate } from './queries/template.query';
 import { TemplateRunner } from './ports/template-runner';
 
-/** @throws DomainError when the spec cannot be changed like that. */
+/** Edits a cluster spec. Throws DomainError if the change is not possible. */
 export type Revision = (spec: ClusterSpec) => ClusterSpec;
 
 export interface RevisionTerms extends ChangeTerms {

@@ -1,4 +1,3 @@
-/** What a template sync would change. */
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { SpecChange } from '../../domain/cluster/diff-cluster-spec';
 import type { Violation } from '../../domain/shared/errors';

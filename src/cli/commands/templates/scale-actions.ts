@@ -1,4 +1,3 @@
-/** Commands that change a cluster's machine counts or control-plane size. */
 import type { SyncPreview } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import type { Terminal } from '../../terminal/terminal';

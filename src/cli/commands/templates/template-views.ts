@@ -1,4 +1,3 @@
-/** Read-only template commands: diff, render, export and history. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ExportedTemplate, RenderedTemplate, SyncPreview, Violation } from '../../api/api-types';
@@ -92,7 +91,7 @@ export async function exportTemplate(
       `quorate template export ${name}${generation === undefined ? '' : ` --generation ${generation}`} --dir ${name}`,
     );
   }
-  // Outside double quotes an escape would change the value, and the export would no longer match the cluster.
+  // Requote first: outside double quotes, escaping a control character would change the exported value.
   const template =
     printable(exported.template) === exported.template
       ? exported.template
@@ -147,7 +146,7 @@ function writeFiles(
   }
   for (const { file, text } of targets) {
     mkdirSync(path.dirname(file), { recursive: true });
-    // Patches may hold secrets.
+    // The files are owner-only, because patches may hold secrets.
     writeFileSync(file, text, { mode: 0o600 });
   }
   terminal.err(`Wrote ${targets.map(({ file }) => path.relative(terminal.cwd, file)).join(', ')}\n`);

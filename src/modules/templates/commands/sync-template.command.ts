@@ -12,7 +12,7 @@ export interface SyncedTemplate {
   readonly warnings: readonly Violation[];
 }
 
-/** Makes the cluster what the template says: creates it, changes it, or finds nothing to do. */
+/** Creates or updates a cluster to match its template, or does nothing if it already matches. */
 export class SyncTemplate extends Command<SyncedTemplate> {
   constructor(
     readonly invocation: Invocation,

@@ -1,5 +1,5 @@
-/** What tenants may know of the platform's hidden providers: their public aliases, and nothing more. */
+/** The public aliases of the platform's providers, which is all that tenants may know about them. */
 export abstract class ManagedCatalogue {
-  /** In alphabetical order. */
+  /** Lists the aliases alphabetically. */
   abstract aliases(): Promise<readonly string[]>;
 }

@@ -15,9 +15,9 @@ export interface TemplateSource {
 
 export interface Place {
   readonly file: string;
-  /** 1-based. */
+  /** The line number, from 1. */
   readonly line: number;
-  /** 1-based. */
+  /** The column number, from 1. */
   readonly column: number;
 }
 
@@ -57,7 +57,7 @@ export interface TemplateReview {
 
 /** Risks that the caller explicitly accepts. */
 export interface ChangeTerms {
-  /** Never honored for a managed cluster. */
+  /** Allows a downgrade, except on a managed cluster. */
   readonly allowDowngrade: boolean;
   /** Upgrade a control plane of one machine although there is no verified backup. */
   readonly allowUnprotected: boolean;
@@ -72,9 +72,9 @@ export interface SpecChangeRequest extends Pick<ChangeTerms, 'allowDowngrade'> {
   readonly kubernetesSpan: VersionSpan | undefined;
 }
 
-/** The port to the template and version rules. */
+/** Compiles templates and checks them against the version rules. */
 export abstract class TemplateCompiler {
-  /** Throws TEMPLATE_INVALID with every fault of the text. */
+  /** Compiles a template. Throws TEMPLATE_INVALID with all of its errors. */
   abstract compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate>;
   /** Checks a new cluster against the tenant's current version policy. */
   abstract checkCreate(tenantId: string, compiled: CompiledTemplate): Promise<TemplateVerdict>;

@@ -6,6 +6,6 @@ export type TaskResult<K extends TaskName> = Awaited<ReturnType<(typeof TEMPLATE
 
 /** Runs template tasks so that one tenant's large template does not delay the others. */
 export abstract class TemplateRunner {
-  /** @throws DomainError RATE_LIMITED if the tenant has too many waiting; TEMPLATE_INVALID if one exceeds its limits. */
+  /** Throws RATE_LIMITED if the tenant has too many queued tasks, or TEMPLATE_INVALID if a task exceeds its limits. */
   abstract run<K extends TaskName>(tenantId: string, task: K, input: TaskInput<K>): Promise<TaskResult<K>>;
 }

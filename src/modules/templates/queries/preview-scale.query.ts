@@ -2,7 +2,6 @@ import { Query } from '@nestjs/cqrs';
 import type { ScaleRequest } from '../../../domain/cluster/resize-spec';
 import type { SyncPreview } from '../preview-sync';
 
-/** Previews a change of machine counts or size. */
 export class PreviewScale extends Query<SyncPreview> {
   constructor(
     readonly tenantId: string,

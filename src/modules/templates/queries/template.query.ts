@@ -15,7 +15,7 @@ export class CheckTemplate extends Query<SyncPlan> {
   }
 }
 
-/** What a sync would do to the machines, also when it would be refused. */
+/** Previews a sync's effect on the machines, even if the sync would be refused. */
 export class PreviewTemplate extends Query<SyncPreview> {
   constructor(
     readonly tenantId: string,
@@ -29,7 +29,7 @@ export class PreviewTemplate extends Query<SyncPreview> {
 export interface TemplateStatus {
   readonly name: string;
   readonly cluster: ClusterRow | undefined;
-  /** The cluster's spec is what the template says. */
+  /** Whether the cluster's spec matches the template. */
   readonly inSync: boolean;
   readonly operation: OperationRow | undefined;
 }
