@@ -168,7 +168,7 @@ export const ACCESS_MATRIX = [
   { resource: 'freeze', verb: 'set', reach: { 'platform-admin': 'own' } },
   { resource: 'freeze', verb: 'end', reach: { 'platform-admin': 'own' } },
   { resource: 'operation', verb: 'list', reach: readers },
-  // Platform admins read only remediations: see operations.handler.ts.
+  // Of a tenant's operations, platform admins may read only machine replacements.
   { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...managedAdmins } },
   { resource: 'event', verb: 'list', reach: readers },
   // Only the tenant's admins and the platform can read the audit log.

@@ -11,7 +11,7 @@ export interface Principal {
   readonly tenantName: string;
   readonly role: AccessRole;
   readonly isPlatform: boolean;
-  /** Set for an operator in a support session in this tenant. */
+  /** The support session, if the caller is an operator using one. */
   readonly support?: SupportGrant;
   /** Limits the token to these clusters; absent for the whole tenant. */
   readonly clusters?: readonly NamedCluster[];

@@ -27,7 +27,7 @@ export interface MachineSetSpec {
   readonly patches: readonly PatchSpec[];
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  /** Undefined inherits the extensions; an empty list clears them. */
+  /** System extensions. Undefined inherits them; an empty list clears them. */
   readonly systemExtensions?: readonly string[];
   readonly kernelArgs?: readonly string[];
   readonly updateStrategy?: RollingStrategy;

@@ -63,7 +63,7 @@ const providerChange = (provider: string): Violation => ({
   remedy: `Set it back to ${provider}, or create a new cluster with another name.`,
 });
 
-/** `was`: the set's previous source; undefined if it has no machines. */
+/** Refuses a change of a set's machine source. `was` is undefined if the set has no machines. */
 function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec): Violation[] {
   if (was === undefined || describeSource(was) === describeSource(set.source)) {
     return [];
@@ -81,7 +81,7 @@ function refuseSourceChange(was: MachineSource | undefined, set: MachineSetSpec)
   ];
 }
 
-/** Includes the class, because two classes may use different providers. */
+/** Describes a machine source, including its class: two classes may use different providers. */
 function describeSource(source: MachineSource): string {
   switch (source.kind) {
     case 'managed':

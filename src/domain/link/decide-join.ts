@@ -2,7 +2,7 @@
 
 export interface JoinClaim {
   readonly publicKey: string;
-  /** Null if the machine presents the token of its machine request instead of a join token. */
+  /** The join token's ID; null if the machine uses its machine request's token. */
   readonly joinTokenId: string | null;
   /** The tenant's machine with the claimed UUID, or the request's machine. */
   readonly machine: { readonly inCluster: boolean; readonly hasConfig: boolean } | undefined;

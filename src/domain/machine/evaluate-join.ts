@@ -5,10 +5,7 @@
 import { compareVersions, minorOf, readVersion } from '../version/parse-version';
 import type { MachineFacts } from './machine-facts';
 
-/**
- * Undefined if the machine may join, or its version is unknown.
- * @param target the cluster's Talos version.
- */
+/** Why the machine may not join a cluster on Talos `target`. Undefined if it may, or its version is unknown. */
 export function whyNotJoin(facts: MachineFacts | undefined, target: string): string | undefined {
   const { contact, isInstalled, talosVersion, minTalosVersion } = facts ?? {};
   const version = talosVersion ?? minTalosVersion ?? '';

@@ -43,7 +43,7 @@ const CHECKS: readonly Check[] = [
   { type: 'TalosReady', of: EVERY, evaluate: evaluateReadiness },
 ];
 
-/** @param facts undefined if the machine was never probed. */
+/** Evaluates each health check. `facts` is undefined if the machine was never probed. */
 export function evaluateMachineConditions(
   facts: MachineFacts | undefined,
   role: MachineRole,

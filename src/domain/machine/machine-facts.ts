@@ -86,7 +86,7 @@ export interface MachineFacts {
   /** The machine's discovery identity, which equals its affiliate ID. */
   readonly nodeId?: string;
   readonly services?: Readonly<Record<string, ServiceFact>>;
-  /** Absent on workers, or if etcd does not answer. */
+  /** The etcd member's status. Absent on workers, or if etcd does not answer. */
   readonly etcd?: EtcdFacts;
   /** Readiness of each static pod, such as `kube-apiserver`. Available without a Node. */
   readonly staticPods?: Readonly<Record<string, boolean>>;

@@ -8,7 +8,7 @@ export interface Presence {
   readonly destroyed?: true;
   /** The provider's inventory no longer lists the machine. */
   readonly unlisted?: true;
-  /** Absent if the provider does not support power operations. */
+  /** The machine's power status; absent if the provider has no power operations. */
   readonly power?: MachinePower;
 }
 

@@ -56,7 +56,7 @@ function messageLines(message: string): string[] {
     .split('\n', MAX_CAUSES);
 }
 
-/** `Invalid value: VALUE: reason`, where VALUE is JSON or a Go literal, possibly a whole pod template. */
+/** Removes VALUE from `Invalid value: VALUE: reason`. It is JSON or a Go literal, possibly a whole pod template. */
 function withoutInvalidValue(message: string): string {
   const prefix = 'Invalid value';
   if (!message.startsWith(`${prefix}: `)) {

@@ -16,7 +16,7 @@ const Job = z.object({
   }),
 });
 
-/** Undefined unless the text is one Job with a container. */
+/** Returns the Job; undefined unless the text is one Job with a container. */
 export function readHealthCheck(text: string): z.output<typeof Job> | undefined {
   const report = new Report();
   const [node, ...others] =

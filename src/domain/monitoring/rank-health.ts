@@ -20,7 +20,7 @@ const LIMITS: readonly (readonly [MetricName, number, string])[] = [
   ['diskRatio', 0.8, 'High disk use'],
 ];
 
-/** @param latest undefined without a recent sample. */
+/** @param latest the most recent sample, if there is one. */
 export function rankHealth(latest: Sample | undefined, lastDay: Uptime): HealthRank {
   if (latest === undefined) {
     return { score: MAX_SIGNAL_SCORE + 1, concern: 'No recent data' };

@@ -125,7 +125,7 @@ class PatchChecker {
     }
   }
 
-  /** Undefined for the v1alpha1 document, which has neither apiVersion nor kind. */
+  /** The document's kind; undefined for v1alpha1, which has none. */
   private kindOf(document: YamlMap): { readonly name: string } | undefined | 'unreadable' {
     const kind = entryOf(document, 'kind');
     const apiVersion = entryOf(document, 'apiVersion');

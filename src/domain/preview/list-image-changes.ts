@@ -5,9 +5,9 @@ import { combineSchematic, type Schematic } from '../schematic/schematic';
 export interface ImageChange {
   readonly machineSet: string;
   readonly role: MachineSetSpec['role'];
-  /** Set for a machine with its own extensions or kernel arguments. */
+  /** The machine's ID, if it has its own extensions or kernel arguments. */
   readonly machine?: string;
-  /** Undefined: no image is specified, so the machine keeps its current one. */
+  /** The wanted image. If undefined, the machine keeps its current one. */
   readonly image: Schematic | undefined;
 }
 

@@ -21,7 +21,7 @@ export type ConfigEffect = 'install' | 'none' | 'live' | 'reboot' | 'remove';
 /** Machines whose configs differ by names and addresses only. */
 export interface ConfigGroup {
   readonly machineSet: string;
-  /** Set for a machine with its own settings; absent for the rest of its set. */
+  /** The machine with its own settings; absent for the rest of its set. */
   readonly machine?: string;
   readonly role: 'control-plane' | 'worker';
   readonly machines: number;

@@ -36,7 +36,7 @@ export type ClaimRefusal =
 export const isSuperseded = (known: KnownMachine, { ref, machineId }: ReportedMachine): boolean =>
   known.ref === ref && known.machineId !== machineId && known.requestId === null && known.clusterId === null;
 
-/** Undefined if the claim is allowed. A machine first seen in an inventory has no owner until it is claimed. */
+/** Why the claim is refused, if it is. A machine first seen in an inventory has no owner until it is claimed. */
 export function checkMachineClaim({
   requestId,
   providerId,

@@ -11,9 +11,9 @@ export interface InventoryItem {
   readonly addresses: readonly string[];
   readonly talosEndpoint: string;
   readonly kubernetesEndpoint: string;
-  /** Set by the server, for a machine that was provisioned to connect by SideroLink. */
+  /** The SideroLink address that the server assigned to a provisioned machine. */
   readonly linkAddress?: string;
-  /** Null if the provider has only one failure domain. */
+  /** The machine's failure domain; null if the provider has only one. */
   readonly failureDomain: string | null;
 }
 

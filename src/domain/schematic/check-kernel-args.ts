@@ -96,7 +96,7 @@ function reachesGrub(config: ConfigMap, args: readonly string[], talosVersion: s
   );
 }
 
-/** Undefined when a patch does not apply, which `checkResults` reports. */
+/** Renders the config; undefined if a patch does not apply, which `checkResults` reports. */
 function render(
   spec: ClusterSpec,
   role: MachineSetSpec['role'],

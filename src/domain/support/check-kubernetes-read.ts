@@ -23,7 +23,7 @@ const DISCOVERY = /^\/(?:version|healthz|livez|readyz|api(?:\/v1)?|apis(?:\/[^/]
 const PREFIX = /^\/(?:api\/v1|apis\/([^/]+)\/v\w+)(?:\/namespaces\/[^/]+(?=\/))?\//;
 
 /**
- * @param path without the query.
+ * Allows only listed reads. `path` excludes the query.
  * @throws FORBIDDEN
  */
 export function checkKubernetesRead(method: string, path: string): 'discovery' | 'resource' {

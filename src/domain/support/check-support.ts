@@ -5,7 +5,7 @@ export const SUPPORT_SECONDS = { default: 3600, longest: 8 * 3600 } as const;
 
 export interface NamedCluster {
   readonly name: string;
-  /** Undefined if the tenant has no cluster with this name. */
+  /** The tenant's cluster with this name, if any. */
   readonly found: { readonly id: string; readonly managed: boolean } | undefined;
 }
 

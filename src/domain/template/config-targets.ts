@@ -26,7 +26,7 @@ export interface Layer {
 export interface ConfigTarget {
   readonly path: string;
   readonly set: MachineSetSpec;
-  /** Set for a machine with its own settings; absent for the rest of its set. */
+  /** The machine with its own settings; absent for the rest of its set. */
   readonly machine?: MachineSpec;
   readonly machines: number;
   readonly top: Layer;
@@ -106,7 +106,7 @@ export function listConfigTargets(spec: ClusterSpec, contractVersion: string): C
   });
 }
 
-/** False for a set whose listed machines all have settings of their own. */
+/** Whether any machine gets this config. False if all listed machines of a set have their own settings. */
 export const isUsed = ({ set: { source }, machines }: ConfigTarget): boolean =>
   machines > 0 || source.kind !== 'machines' || source.machineIds.length === 0;
 

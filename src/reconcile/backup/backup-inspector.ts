@@ -12,7 +12,7 @@ const POLL_MS = 60_000;
 export type InspectionOutcome = 'whole' | 'broken' | 'unread' | 'restores' | 'does-not-restore';
 
 export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | 'archive' | 'keys' | 'now'> {
-  /** Absent if this host has no etcd binary. */
+  /** Runs restore drills; absent if this host has no etcd binary. */
   readonly drill?: RestoreDrill;
   readonly log: ReconcileLog;
   readonly ended: (outcome: InspectionOutcome) => void;

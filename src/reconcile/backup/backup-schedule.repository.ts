@@ -78,7 +78,7 @@ export abstract class BackupScheduleRepository {
   abstract endReading(backup: StoredBackup, at: Date, next: Date, broken?: string): Promise<void>;
   /** Claims the newest intact backup of the cluster that has waited longest for a restore drill. */
   abstract claimDrill(now: Date, again: Date): Promise<StoredBackup | undefined>;
-  /** `found` is the restored etcd's content; undefined if the drill failed. */
+  /** Records a restore drill. `found` is the restored content; undefined if the drill failed. */
   abstract endDrill(backup: StoredBackup, at: Date, next: Date, found?: DrilledContent): Promise<void>;
 
   abstract listKept(clusterId: string): Promise<KeptBackup[]>;

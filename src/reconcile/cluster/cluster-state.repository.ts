@@ -94,7 +94,7 @@ export type KubernetesChange = Partial<
 
 /** A partial update of a machine's config state. */
 export interface ConfigState {
-  /** null: the machine's config is unknown, so it will be sent the desired one. */
+  /** The applied config's hash. Null means unknown, so the desired config is sent again. */
   readonly hash?: string | null;
   readonly change?: ConfigChange | null;
   readonly rejection?: ConfigRejection;

@@ -10,7 +10,7 @@ export interface TalosTarget {
   readonly role: 'control-plane' | 'worker';
   /** The UUID that a machine in maintenance mode must report to get a config. */
   readonly machineId?: string;
-  /** Absent until the cluster has secrets. The machine can then only be in maintenance mode. */
+  /** The cluster's secrets. Until they exist, the machine can only be in maintenance mode. */
   readonly secrets?: SecretsBundle;
   /** Whether a probe also counts the konnectivity agents. */
   readonly konnectivity?: boolean;

@@ -164,7 +164,7 @@ class SecretFinder {
     }
   }
 
-  /** Undefined if the alias was already followed under this name. */
+  /** Resolves an alias, unless it was already followed under this name. */
   private follow(alias: Alias, name: string): Node | undefined {
     const target = alias.resolve(this.document);
     const names = target && (this.followed.get(target) ?? new Set());

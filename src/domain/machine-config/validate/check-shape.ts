@@ -5,7 +5,7 @@ import type { FieldShape } from '../schema/field-shape';
 import { parseAddress, parsePrefix } from '../../shared/ip-address';
 
 export interface ShapeOptions {
-  /** False if a newer Talos may have fields and enum values that are not listed here. */
+  /** Whether all fields and enum values of this Talos version are known. */
   readonly isComplete: boolean;
   readonly anyCase?: boolean;
 }

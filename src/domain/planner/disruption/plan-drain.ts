@@ -101,7 +101,7 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   );
 }
 
-/** False after an upgrade halts, so that a drained machine is uncordoned. */
+/** Whether the machine awaits a Talos upgrade. False after a halt, so that it is uncordoned. */
 function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { behind, failed } = observeRollout(snapshot);
   return failed.length === 0 && behind.includes(machine);

@@ -54,7 +54,7 @@ export interface ClusterView {
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
   readonly etcdUpkeep?: EtcdUpkeep;
-  /** Set from a platform restore until an operator releases the cluster. */
+  /** The hold after a platform restore, until an operator releases the cluster. */
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;
@@ -145,7 +145,7 @@ export interface MachineSetView {
   readonly replicas: number;
   /** The set was removed from the template, and is deleted with its last machine. */
   readonly retired: boolean;
-  /** Absent if the set lists its machines by ID, or its machine class or provider alias does not exist. */
+  /** Where new machines come from. Absent if the set lists machine IDs, or its class or provider alias is missing. */
   readonly supply?: SetSupply;
   readonly requestSet?: RequestSetView;
   /** The config rejection that reverted this set to its last good patches. */

@@ -218,7 +218,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RecordFailedInstall: 10 * SECOND,
   PinBootstrap: 10 * SECOND,
   Bootstrap: 4 * MINUTE,
-  // Includes uploading a snapshot of up to several gigabytes.
+  // Recovery uploads a snapshot of up to several gigabytes.
   Recover: 30 * MINUTE,
   RecordBootstrapped: 10 * SECOND,
   AskForBackup: 10 * SECOND,
@@ -232,7 +232,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RequestDeprovision: 10 * SECOND,
   MarkRemoval: 10 * SECOND,
   MarkStrays: 10 * SECOND,
-  // Includes the transfer of etcd leadership.
+  // Leaving etcd includes a leadership transfer.
   LeaveEtcd: 5 * MINUTE,
   RemoveMember: 2 * MINUTE,
   RecordLeft: 10 * SECOND,

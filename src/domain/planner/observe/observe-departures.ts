@@ -12,7 +12,7 @@ import {
 
 export interface Departure {
   readonly machine: MachineView;
-  /** Absent for machines that the template lists by ID. */
+  /** The machine's request; absent if the template listed the machine by ID. */
   readonly request?: MachineRequestView;
   readonly requestedAt: Date;
   /** The machine's removal now waits only for its provider. */

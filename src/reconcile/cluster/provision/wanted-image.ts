@@ -19,7 +19,7 @@ export interface WantedImage {
   readonly wanted?: string;
   /** An image used for installs and upgrades. Unlike `wanted`, it triggers no upgrade. */
   readonly preferred?: string;
-  /** Set until the Image Factory has registered the schematic. */
+  /** The schematic, while it is not registered with the Image Factory. */
   readonly missing?: UnregisteredSchematic;
   /** The key under which the factory's response is stored. */
   readonly key?: string;
