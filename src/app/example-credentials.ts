@@ -38,7 +38,7 @@ export async function activeExampleTokens(store: PrismaInstallationRepository): 
   return active;
 }
 
-/** Runs at server start. An unavailable database does not stop the start. */
+/** Checks for example credentials at server start. An unavailable database does not stop the start. */
 export async function checkExampleCredentials(
   { SECRETS_KEY, SECRETS_KEY_SECOND }: Pick<ConfigValues, 'SECRETS_KEY' | 'SECRETS_KEY_SECOND'>,
   store: PrismaInstallationRepository,

@@ -230,7 +230,7 @@ export class SimulatedDataCenter implements MachineWorld {
     });
   }
 
-  /** Returns false if there is no such machine. */
+  /** Injects a fault. Returns false if there is no such machine. */
   async setFault(ref: string | undefined, fault: Fault): Promise<boolean> {
     const machine = ref === undefined ? undefined : this.machines.get(ref);
     if (ref !== undefined && machine === undefined) {

@@ -26,7 +26,7 @@ interface ActionButtonProps extends Omit<ButtonProps, 'disabled'> {
   readonly children: ReactNode;
 }
 
-/** Stays focusable when disabled, so keyboard users can read the reason. */
+/** A button that stays focusable when disabled, so keyboard users can read the reason. */
 export function ActionButton({ refused, onClick, children, ...button }: ActionButtonProps) {
   const isRefused = refused !== undefined;
   const press: MouseEventHandler = (event) => {

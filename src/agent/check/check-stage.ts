@@ -81,7 +81,7 @@ export class CheckStage {
     return this.service.inventories.slice(this.earlier);
   }
 
-  /** Waits until `is` holds. Throws BrokenPromise on timeout. */
+  /** Waits until the condition `is` returns true. Throws BrokenPromise on timeout. */
   async until(what: string, is: () => boolean, ms: number): Promise<void> {
     const end = performance.now() + ms;
     while (!is()) {

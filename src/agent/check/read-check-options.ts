@@ -28,7 +28,7 @@ export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
-/** Returns undefined for --help. Throws UsageError. */
+/** Parses the check's arguments; undefined for --help. Throws UsageError. */
 export function readCheckOptions(argv: readonly string[]): CheckOptions | undefined {
   const { values, positionals } = parse(argv);
   if (values.help) {

@@ -47,7 +47,7 @@ export class AgentSession {
 
   constructor(private readonly options: SessionOptions) {}
 
-  /** Waits for registration if needed, then makes one attempt. */
+  /** Waits for registration if needed, then makes the call once. */
   async call<Req, Res>(method: Method<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
     const { identity, connection } = await unlessAborted(this.stand(), limits.signal);
     try {

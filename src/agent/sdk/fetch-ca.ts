@@ -21,7 +21,7 @@ export interface CaSource {
   readonly backOff?: BackOff;
 }
 
-/** Retries until the file exists or the signal is aborted. */
+/** Downloads the CA, retrying until the file exists or the signal is aborted. */
 export async function fetchCa({
   caUrl,
   caFile,

@@ -44,7 +44,7 @@ export class ProviderConnection {
     this.client = new Client(endpoint, secure, OPTIONS);
   }
 
-  /** Rejects with grpc's ServiceError, or with the signal's reason. */
+  /** Makes a call. Rejects with gRPC's ServiceError, or with the signal's abort reason. */
   async call<Req, Res>(method: Method<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
     this.calls += 1;
     try {

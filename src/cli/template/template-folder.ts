@@ -30,7 +30,7 @@ function repositoryOf(folder: string): string | undefined {
 }
 
 export class TemplateFolder {
-  /** How many levels a path may go up. */
+  /** How many folders a `file:` path may go up from the template. */
   readonly depth: number;
   private readonly repository: string | undefined;
   private readonly bases: readonly string[];

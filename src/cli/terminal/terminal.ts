@@ -20,7 +20,7 @@ export interface Terminal {
   /** Prompts on stderr, so that stdout holds only data. `hidden` turns off the echo. */
   ask(question: string, hidden?: boolean): Promise<string>;
   now(): number;
-  /** Returns early when the signal is aborted. */
+  /** Sleeps for `ms`, or until the signal is aborted. */
   pause(ms: number, signal?: AbortSignal): Promise<void>;
   /** Calls back on the first Ctrl-C; a second one exits. Returns an unsubscribe function. */
   onInterrupt(callback: () => void): () => void;

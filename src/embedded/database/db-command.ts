@@ -60,7 +60,7 @@ async function diff(url: string, from: DiffTarget, format: 'sql' | 'summary'): P
   process.exitCode = result.exitCode;
 }
 
-/** Uses DATABASE_URL if it is set, and a temporary PostgreSQL otherwise. */
+/** Runs `work` on DATABASE_URL if it is set, and on a temporary PostgreSQL otherwise. */
 async function withAnyDatabase(work: (url: string) => Promise<void>): Promise<void> {
   if (process.env.DATABASE_URL !== undefined) {
     return work(process.env.DATABASE_URL);

@@ -10,7 +10,7 @@ export abstract class AffiliateRepository {
   abstract ping(): Promise<void>;
   /** Lists the IDs of clusters that have secrets. */
   abstract clusterIds(): Promise<readonly string[]>;
-  /** Omits expired records and endpoints. */
+  /** Lists a cluster's affiliates, without expired records and endpoints. */
   abstract list(clusterKey: string): Promise<readonly StoredAffiliate[]>;
   /** @throws DomainError `limited` if the cluster has too many affiliates. */
   abstract update(clusterKey: string, update: AffiliateUpdate): Promise<void>;

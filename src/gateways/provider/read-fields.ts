@@ -78,7 +78,7 @@ export function readWords(value: string, maxLength: number): string {
   return words.length <= maxLength ? words : `${words.slice(0, maxLength - 1).replace(CONTROL, '')}…`;
 }
 
-/** Rejects tokens outside the database's integer range. */
+/** Rejects fencing tokens outside the database's integer range. */
 export function readFencingToken(path: string, value: bigint): bigint {
   return value <= MAX_FENCING_TOKEN
     ? value

@@ -134,7 +134,7 @@ export const ClusterMachineView = z
   })
   .meta({ id: 'ClusterMachine' });
 
-/** Shows managed machines without their location. */
+/** Presents a cluster machine, without the location of a managed one. */
 export function presentClusterMachine(
   row: ClusterMachineRow,
   viewer: Viewer,

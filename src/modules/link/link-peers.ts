@@ -51,7 +51,7 @@ export class LinkPeers {
     return mayReconnect ? 'Unknown' : linkStateOf({ identified: peer.identified, seenAt }, this.now());
   }
 
-  /** Returns false only after this process has seen the tunnel stay down. */
+  /** Whether the tunnel may be up; false only after this process has seen it stay down. */
   mayBeUp(address: string): boolean {
     const entry = this.entries.get(address);
     return (

@@ -75,7 +75,7 @@ export abstract class MachineRequestRepository {
   ): Promise<ClaimedRequest | undefined>;
   /** Extends an unexpired lease, and returns its new expiry. */
   abstract renewLease(tx: TenantTx, held: HeldRequest, leaseMs: number): Promise<Date | undefined>;
-  /** Does not find requests of other providers. */
+  /** Finds a machine request, but only among this provider's. */
   abstract find(tx: TenantTx, providerId: string, requestId: string): Promise<RequestRow | undefined>;
   /** Like `find`, but locks the request until the transaction ends. */
   abstract findForReport(

@@ -18,7 +18,7 @@ const MINUTE_MS = 60_000;
 const INTERVAL_MS = 60 * MINUTE_MS;
 /** The claim outlasts the Image Factory timeout. When it expires, another replica takes over. */
 const CLAIM_MS = 5 * MINUTE_MS;
-/** Retries after 5, 10, 20 and 40 minutes, then hourly. */
+/** A failed refresh is retried after 5, 10, 20 and 40 minutes, then hourly. */
 const FIRST_RETRY_MS = 5 * MINUTE_MS;
 
 /** Refreshes releases from an Image Factory every hour, from one replica. */

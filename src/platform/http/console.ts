@@ -20,7 +20,7 @@ export interface ConsoleOptions {
   readonly isSecure: boolean;
 }
 
-/** Does nothing if the console is not built. */
+/** Serves the console's files, if it is built. */
 export function serveConsole(fastify: FastifyInstance, { dir, isSecure }: ConsoleOptions): void {
   const page = path.join(dir, 'index.html');
   if (!existsSync(page)) {
@@ -82,7 +82,7 @@ function isPage({ url, headers }: FastifyRequest): boolean {
   return wantsHtml && !/^\/(api|assets|problems)(\/|$)/.test(url.split('?')[0] ?? '');
 }
 
-/** Allows same-origin scripts only. Runtime style tags need the nonce. */
+/** The content security policy: same-origin scripts only. Runtime style tags need the nonce. */
 const policy = (nonce: string): string =>
   [
     "default-src 'none'",

@@ -145,7 +145,7 @@ function ownedBy({ metadata: { name = '', uid = '' } }: KubeObject, object: Kube
   return { ...object, metadata: { ...object.metadata, ownerReferences } };
 }
 
-/** A patch that leaves alone what users and controllers have set. */
+/** Builds a Node patch for labels and taints that keeps those set by users and controllers. */
 function labelsAndTaints(stored: KubeObject, wanted: KubeObject): object {
   const owned = (key: string): string[] => JSON.parse(stored.metadata.annotations?.[key] ?? '[]') as string[];
   const { labels = {} } = wanted.metadata;

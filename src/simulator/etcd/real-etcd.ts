@@ -31,7 +31,7 @@ export function findEtcd(binary: string | undefined): string | undefined {
   return isSupportedEtcd(result.stdout) ? candidate : undefined;
 }
 
-/** Takes the output of `etcd --version`. Learners need 3.4. */
+/** Checks the output of `etcd --version` for 3.4 or newer, which learners need. */
 export function isSupportedEtcd(output: string): boolean {
   const version = /etcd Version: (\d+)\.(\d+)/.exec(output);
   return version !== null && (Number(version[1]) > 3 || Number(version[2]) >= 4);

@@ -9,7 +9,7 @@ import { peerUrl, type EtcdSeat } from './etcd-engine';
 
 const canRestore = (tool: string): boolean => spawnSync(tool, ['snapshot', 'restore', '--help']).status === 0;
 
-/** Returns false if neither tool is installed. */
+/** Restores a snapshot. Returns false if neither etcdutl nor etcdctl is installed. */
 export function restoreSnapshot(etcd: string, seat: EtcdSeat, snapshotFile: string): boolean {
   const names = ['etcdutl', 'etcdctl'];
   const tool = [...names.map((name) => path.join(path.dirname(etcd), name)), ...names].find(canRestore);

@@ -46,7 +46,7 @@ async function seedOnce(registry: Registry, manifests: readonly KubeObject[]): P
   }
 }
 
-/** Retries until etcd has quorum or the signal is aborted. */
+/** Creates the cluster's initial objects, retrying until etcd has quorum or the signal is aborted. */
 export async function seedCluster(
   registry: Registry,
   manifests: readonly KubeObject[],

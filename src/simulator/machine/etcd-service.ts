@@ -35,7 +35,7 @@ export class EtcdService {
     return `${this.seat.dataDir}.snapshot`;
   }
 
-  /** Resolves when this machine's member is a voter. */
+  /** Starts etcd, and resolves when this machine's member is a voter. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.world.engine.kind === 'real') {
       await openEtcdTlsPort(this.machine, this.config, signal);

@@ -57,7 +57,7 @@ export class KubeServices {
     this.startKubelet();
   }
 
-  /** Returns at once; only components whose settings changed restart later. */
+  /** Applies a config and returns at once. Components whose settings changed restart later. */
   configure(next: NodeConfig): void {
     const before = this.config;
     this.config = next;

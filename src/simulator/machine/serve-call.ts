@@ -16,7 +16,7 @@ const DEFAULT_DELAY_MS = 3_000;
 
 type Call = Pick<ServerUnaryCall<unknown, unknown>, 'metadata' | 'getPeer'>;
 
-/** Resolves with the caller, or never if the machine hangs. */
+/** Authorizes a call and returns its caller. Never resolves if the machine has the `hang` fault. */
 async function admit(machine: Machine, method: string, call: Call): Promise<Caller> {
   const { fault } = machine;
   if (fault.kind === 'hang') {

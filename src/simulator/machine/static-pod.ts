@@ -45,7 +45,7 @@ export class StaticPodRunner {
     private readonly log: (text: string) => void,
   ) {}
 
-  /** Resolves after the first attempt, successful or not. */
+  /** Starts the pod, and resolves after the first attempt, successful or not. */
   async start(): Promise<void> {
     if (this.life !== undefined) {
       return;

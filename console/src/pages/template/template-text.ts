@@ -26,7 +26,7 @@ export function readField(text: string, place: Place): string | undefined {
 export const hasField = (text: string, place: Place): boolean =>
   find(text, place)?.hasIn(place.path) === true;
 
-/** Preserves comments, key order and indentation. */
+/** Writes a template field, preserving comments, key order and indentation. */
 export function writeField(text: string, place: Place, value: string | number): string {
   const found = find(text, place);
   if (found === undefined) {

@@ -14,7 +14,7 @@ export class ControlApiClient {
     this.base = url.replace(/\/+$/, '');
   }
 
-  /** Returns undefined if the resource is not found. */
+  /** Calls the control API; undefined if the resource is not found. */
   async call<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T | undefined> {
     let response: Response;
     let text: string;

@@ -120,7 +120,7 @@ export async function releaseMachineRow(tx: Tx, clusterId: string, machineId: st
   await tx.machineMark.deleteMany({ where: { clusterId, machineId } });
 }
 
-/** Keeps a set that was added back to the template in the meantime. */
+/** Deletes a machine set, unless it was added back to the template meanwhile. */
 export async function forgetMachineSetRows(tx: Tx, machineSetId: string): Promise<void> {
   const { count } = await tx.machineSet.deleteMany({ where: { id: machineSetId, replicas: 0 } });
   if (count > 0) {

@@ -144,7 +144,7 @@ class Term {
     });
   }
 
-  /** Returns at once if a notification arrived since the last poll. */
+  /** Waits for the next poll, unless a notification arrived since the last one. */
   private async pause(forMs: number): Promise<void> {
     if (!this.notified && !this.over) {
       await new Promise<void>((resolve) => {

@@ -231,7 +231,7 @@ async function moveMachines(
     WHERE m.provider_id = ${providerId}::uuid AND m.id = i."machineId"`;
 }
 
-/** Skips existing rows, which a concurrent report may have inserted. */
+/** Inserts new machines, skipping any that a concurrent report has inserted. */
 async function insertAppeared(
   tx: TenantTx,
   providerId: string,

@@ -1,7 +1,7 @@
 import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** Does nothing if the session has ended or expired. */
+/** Ends a support session, unless it has already ended or expired. */
 export class EndSupportSession extends Command<void> {
   constructor(
     readonly invocation: Invocation,
