@@ -18,7 +18,7 @@ export class LinkTokenMask {
   private contentLeft = 0;
   private previous = '';
 
-  /** Changes the chunk in place. Headers are skipped, because Talos cuts a log into messages at any byte. */
+  /** Masks tokens in place. Message headers are skipped, because Talos splits a log into messages at any byte. */
   apply(chunk: Buffer): void {
     for (let at = 0; at < chunk.length; ) {
       if (this.contentLeft === 0) {

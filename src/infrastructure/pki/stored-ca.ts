@@ -29,7 +29,7 @@ export class StoredCa {
     return (await this.load()).authority;
   }
 
-  /** `names` holds DNS names and IP addresses. */
+  /** Issues a server certificate for these DNS names and IP addresses. */
   async issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey> {
     const authority = await this.authority();
     const { crt, key } = await authority.issue({

@@ -52,7 +52,7 @@ export interface FleetCluster {
   readonly message: string;
   /** When the last reconcile ended, if any. */
   readonly passedAt: Date | null;
-  /** The start time of each active signal. */
+  /** When each of the cluster's attention signals, such as `stuck`, began. */
   readonly signals: Readonly<Partial<Record<FleetSignal, string>>>;
   readonly createdAt: Date;
 }

@@ -12,7 +12,7 @@ export interface AgentCertificate {
 export abstract class ProviderCa {
   /** The public root certificate of the server and the agents, in PEM. */
   abstract caPem(): Promise<string>;
-  /** `names` holds DNS names and IP addresses. */
+  /** Issues a server certificate for these DNS names and IP addresses. */
   abstract issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey>;
   /**
    * The URI SAN identifies the agent. Only the request's key is used.

@@ -14,7 +14,7 @@ export interface TalosCallerId {
 export abstract class TalosProxyCa {
   /** The public CA certificate, in PEM. */
   abstract caPem(): Promise<string>;
-  /** `names` holds DNS names and IP addresses. */
+  /** Issues a server certificate for these DNS names and IP addresses. */
   abstract issueServerCertificate(names: readonly string[]): Promise<CertificateWithKey>;
   abstract issueCallerCertificate(caller: TalosCallerId, ttlSeconds: number): Promise<CertificateWithKey>;
 }
