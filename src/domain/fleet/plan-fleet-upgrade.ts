@@ -38,7 +38,7 @@ export interface FleetUpgradeTerms extends AskedVersions {
   readonly soakMs: number;
   /** Number of concurrent cluster upgrades. */
   readonly atOnce: number;
-  /** Number of failures that halts the run. */
+  /** The number of failed clusters that halts the fleet upgrade. */
   readonly stopAfter: number;
 }
 
@@ -164,7 +164,7 @@ function stageOf({ stages, soakMs }: FleetUpgradeView, members: readonly FleetMe
   return { number: stages.length + 1, limit: total };
 }
 
-/** A stage's cluster limit, at least one. */
+/** Converts a rollout stage, `3` or `10%`, to a number of clusters, at least one. */
 export function limitOf(share: string, total: number): number {
   const number = parseInt(share, 10);
   return Math.max(1, share.endsWith('%') ? Math.ceil((total * number) / 100) : number);

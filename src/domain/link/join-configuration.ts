@@ -1,4 +1,4 @@
-/** The kernel arguments and config documents that connect Talos to the link role. */
+/** The kernel arguments and config documents that connect Talos to SideroLink. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import type { Schematic } from '../schematic/schematic';
 import type { WeightedPatch } from '../machine-config/machine-config-input';
@@ -66,7 +66,7 @@ const KUBE_PRISM = 'machine: {features: {kubePrism: {enabled: true}}}\n';
 const VOLUME = `{provider: luks2, keys: [{slot: 0, kms: {endpoint: "grpc://${serverEndpoint('kms')}"}}]}`;
 const ENCRYPTION = `machine: {systemDiskEncryption: {state: ${VOLUME}, ephemeral: ${VOLUME}}}\n`;
 
-/** The platform's patches for a linked machine. */
+/** The platform's patches for a machine connected through SideroLink. */
 export function linkPatches(
   linkUrl: string,
   role: 'control-plane' | 'worker',

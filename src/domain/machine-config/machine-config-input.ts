@@ -37,7 +37,7 @@ export interface MachineConfigBase {
 }
 
 export interface MachineConfigInput extends MachineConfigBase {
-  /** Replaces `endpoint` on machines that run KubePrism. It needs no SNI. */
+  /** An API endpoint that needs no SNI, used instead of `endpoint` by machines with KubePrism. */
   readonly kubePrismEndpoint?: string;
   /** The service-account issuer, where it differs from `endpoint`. */
   readonly issuer?: string;

@@ -15,11 +15,11 @@ const Status = z.object({
 const MAX_CAUSES = 10;
 const MAX_CAUSE_LENGTH = 1_000;
 
-/** Server-side apply reports these client errors as HTTP 500. */
+/** Schema errors, which server-side apply reports as HTTP 500. */
 const APPLY_SCHEMA_ERROR =
   /^failed to (?:create typed patch object|convert new object) \([^)]*\)(?: to proper version)?: (?:errors:\s*|unable to convert unstructured object to [^:]*: )?/;
 const CREATE_SCHEMA_ERROR = /^\w+ in version "\w+" cannot be handled as a \w+: /;
-/** Admission reports these as Forbidden, but they can resolve without a change to the object. */
+/** Errors that admission reports as Forbidden, but that can resolve without changing the object. */
 const MISSING_DEPENDENCY =
   /error looking up service account|because it is being terminated|no PriorityClass with name|RuntimeClass "[^"]{1,253}" not found|status unknown for quota|custom resource definition is terminating|not yet ready to handle request/;
 

@@ -14,7 +14,7 @@ export type Verdict =
 export type PolicyRow = readonly [field: string | readonly string[], verdict: Verdict];
 
 export interface FieldPolicy {
-  /** Applies to the field, and to descendants without their own row. */
+  /** The verdict for the field, and for descendants without their own row. */
   readonly verdict: Verdict;
   readonly below: ReadonlyMap<string, FieldPolicy>;
 }

@@ -20,7 +20,7 @@ import { planSpaceRecovery } from './etcd/plan-space-recovery';
 
 export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'RestoreStart', decide: planRestoreStart },
-  // Ranks above membership changes, which a NOSPACE alarm blocks.
+  // NOSPACE recovery ranks above membership changes, which the alarm blocks.
   { name: 'EtcdSpaceRecovery', decide: planSpaceRecovery },
   { name: 'MembershipRepair', decide: planMembershipRepair },
   { name: 'MachineRemoval', decide: planMachineRemoval },

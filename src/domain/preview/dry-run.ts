@@ -47,7 +47,7 @@ export function previewReplacement(machine: string, refused: readonly Refusal[])
     : [harmless(`no change: replacement is currently blocked (${no.reason})`)];
 }
 
-/** Resuming starts the steps that the pause holds. */
+/** Previews resuming a paused cluster. */
 export function previewResume(refused: readonly Refusal[], isDeleting: boolean): Consequence[] {
   const consequences = refused
     .filter(({ reason }) => reason === 'Paused')

@@ -60,7 +60,7 @@ export interface Inventory {
   /** Listed IDs that exist at the owner's other providers. */
   readonly idsElsewhere: ReadonlySet<string>;
   readonly now: Date;
-  /** How long ago the listing began. Later changes are not in it. Older agents do not report this. */
+  /** How long ago the inventory listing began. Older agents do not report this. */
   readonly ageMs?: number | undefined;
   /** Inventories can be delayed or concurrent, so sightings and misses more recent than this do not count again. */
   readonly settleMs: number;

@@ -63,6 +63,6 @@ const FOR_SEVERAL = [
   '/time.TimeService/',
 ];
 
-/** Talos can merge responses only for these services. */
+/** Whether Talos can merge the method's responses from several machines. */
 export const isForSeveral = (method: string): boolean =>
   FOR_SEVERAL.some((service) => method.startsWith(service));

@@ -85,7 +85,7 @@ function isSameMinor({ version }: Offer, target: RefusedTalos): boolean {
   return asked !== undefined && minorOf(asked.text) === minorOf(version);
 }
 
-/** The offer that needs the smallest Kubernetes change; on a tie, the newer Talos. */
+/** The Talos version that needs the smallest Kubernetes change; on a tie, the newer one. */
 function nearestTo(kubernetesVersion: string, offers: readonly Offer[]): Offer | undefined {
   const distance = ({ kubernetes: { min, max } }: Offer): number =>
     compareVersions(kubernetesVersion, min) < 0

@@ -24,7 +24,7 @@ const META_BUCKET = Buffer.from('meta');
 const COMPACTION_KEYS: readonly string[] = ['finishedCompactRev', 'scheduledCompactRev'];
 /** Revision increment used if the snapshot's revision is already ahead of the clock. */
 const FALLBACK_BUMP = 1_000_000_000n;
-/** Snapshots also come from tenants' machines. These limits are far above what etcd writes. */
+/** Limits for untrusted snapshots from tenants' machines, far above what etcd writes. */
 const MAX_NODE_BYTES = 256 * 1024;
 const MAX_DEPTH = 3;
 

@@ -178,7 +178,7 @@ export interface ManifestRecord {
   readonly mode: ManifestSpec['mode'];
   /** Hash of the content that was last applied. */
   readonly hash?: string;
-  /** Replaces `hash` when a restore has undone the last apply. */
+  /** The content hash of an apply that a restore has undone. Replaces `hash`. */
   readonly revertedHash?: string;
   readonly appliedAt?: Date;
   /** The YAML version used to parse the applied content. Absent in records of release 0.1, which used 1.2. */

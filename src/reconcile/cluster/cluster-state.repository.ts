@@ -240,7 +240,7 @@ export abstract class ClusterStateRepository {
   abstract recordReset(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Call before sending the Talos upgrade. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
-  /** A null failure means success, and clears the upgrade record. */
+  /** Records an upgrade's failure. Null means success, and clears the upgrade record. */
   abstract recordUpgradeEnd(
     lease: Lease,
     machineId: string,

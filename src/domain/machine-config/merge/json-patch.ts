@@ -16,7 +16,7 @@ interface Operation {
   readonly path: Pointer;
   readonly from: Pointer | undefined;
   readonly value: ConfigValue | undefined;
-  /** Names the operation and its path in error messages. */
+  /** The operation and its path, for error messages. */
   readonly name: string;
 }
 

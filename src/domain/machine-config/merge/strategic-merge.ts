@@ -132,7 +132,7 @@ function isScalar(value: ConfigValue): boolean {
 
 /** Zero values do not override. `false` is not a zero value, nor is `0` in a string field. */
 function isZero(value: ConfigValue, { kind, path }: Place): boolean {
-  // Talos holds these numbers as pointers, so it can tell 0 from unset.
+  // In ZswapConfig and BondConfig, Talos stores numbers as pointers, so 0 differs from unset.
   const isOptional = kind === 'ZswapConfig' || (kind === 'BondConfig' && path[0] !== 'mtu');
   const isNought = !isOptional && (value === 0 || (value instanceof NumberText && Number(value.text) === 0));
   return value === '' || (isNought && ['integer', 'any'].includes(shapeAt(kind, path)?.kind ?? 'text'));

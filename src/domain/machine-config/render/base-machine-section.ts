@@ -61,7 +61,7 @@ function install(input: MachineConfigBase, contract: TalosContract): ConfigMap {
 
 function features(contract: TalosContract): ConfigMap {
   return {
-    // Since Talos 1.12 these features are always on, and omitted.
+    // Since Talos 1.12, RBAC, stable hostnames and key usage checks are always on.
     ...(contract <= 11 ? { rbac: true, stableHostname: true, apidCheckExtKeyUsage: true } : {}),
     diskQuotaSupport: true,
     kubePrism: { enabled: true, port: KUBE_PRISM_PORT },

@@ -12,7 +12,7 @@ export function isSecretName(name: string): boolean {
   return SECRET.test(plain) || EXACT.has(plain) || /^[A-Z0-9_]*_KEY$/.test(name);
 }
 
-/** Under these parents `key` is a private key. Elsewhere it is an ordinary Kubernetes field. */
+/** Parent fields under which `key` is a private key, not an ordinary Kubernetes field. */
 const HOLDERS = new Set([
   'ca',
   'aggregatorCA',

@@ -4,7 +4,7 @@ import { shapeAt, shapeBelow } from '../schema/document-fields';
 import type { FieldShape } from '../schema/field-shape';
 import type { Finding } from './config-rules';
 
-/** An empty selector erases the earlier one in Talos, and these kinds need one. */
+/** Document kinds that need a selector. In Talos, an empty selector erases the earlier one. */
 const SELECTORS = new Map([
   ['ExistingVolumeConfig', 'discovery.volumeSelector'],
   ['LinkAliasConfig', 'selector'],

@@ -14,7 +14,7 @@ import { nodeNameOf } from '../../machine/reported-names';
 /** The actor recorded for a restore that remediation started. */
 export const REBUILD_ACTOR = 'platform';
 
-/** If a machine is still up this long after its reset, the call is considered lost. */
+/** A reset call is considered lost if the machine is still up after this time. */
 const RESET_AGAIN_MS = 5 * 60_000;
 
 /** Starting a restore has top priority: it makes all plans for the old etcd obsolete. */

@@ -14,7 +14,7 @@ import type { RecoveryView } from '../model/recovery-view';
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;
 
-/** Describes each difference between the machines and the records. Empty means safe to release. */
+/** Lists how the machines differ from the restored database. If empty, the cluster can be released. */
 export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryView): string[] {
   const machines = livingMachines(snapshot);
   const unseen = machines.filter(({ factsAt }) => factsAt === undefined || factsAt <= at);

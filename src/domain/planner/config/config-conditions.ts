@@ -34,7 +34,7 @@ export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
     : { type, status: 'False', ...cause };
 }
 
-/** Describes the config rejections of these machines, and of sets that reverted to their last good patches. */
+/** Describes the config rejections of machines, and of sets that reverted to their last good patches. */
 function describeRejections({ sets }: ClusterSnapshot, machines: readonly MachineView[]): Cause | undefined {
   const rejections = machines.flatMap((m) => {
     const rejection = currentRejection(m);

@@ -303,7 +303,7 @@ export interface SentUpgrade {
   readonly target: string;
   readonly sentAt: Date;
   readonly schematicId?: string;
-  /** The boot ID when the call was sent. A different one means the machine has rebooted. */
+  /** The boot ID before the upgrade. A different one means the machine has rebooted. */
   readonly bootId: string;
   readonly failure?: 'RolledBack' | 'UpgradeTimedOut';
 }

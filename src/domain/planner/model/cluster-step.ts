@@ -144,7 +144,7 @@ export type ClusterStep =
       'EndUpgrade',
       { readonly machineId: string; readonly failure: 'RolledBack' | 'UpgradeTimedOut' | null }
     >
-  /** Starts the Jobs of these checks, or reads their status. */
+  /** Starts the health check Jobs, or reads their status. */
   | Of<
       'RunHealthChecks',
       { readonly round: string; readonly names: readonly string[]; readonly viaMachineId: string }
@@ -278,7 +278,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   DeleteCluster: 20 * SECOND,
 };
 
-/** These steps act on one machine each and can run concurrently. */
+/** Steps that act on one machine each and can run concurrently. */
 const PARALLEL: readonly ClusterStepType[] = [
   'ApplyConfig',
   'EndConfigChange',

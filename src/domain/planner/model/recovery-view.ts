@@ -1,6 +1,6 @@
 /** A cluster whose records come from a platform backup. */
 export interface RecoveryView {
   readonly at: Date;
-  /** The time of the platform backup that the records come from. */
+  /** When the restored platform backup was taken. */
   readonly backupAt: Date;
 }

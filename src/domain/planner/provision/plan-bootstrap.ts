@@ -71,7 +71,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
       'the provider reports this machine missing, but etcd may have started on it; bootstrap is blocked until it is confirmed destroyed';
     return { steps: [], waiting: [{ on: pinned.hostname, message }] };
   }
-  // Do not bootstrap a pinned machine that is being removed and was never called.
+  // Do not bootstrap the chosen machine if it is being removed and got no Bootstrap call yet.
   const isGivenUp =
     cluster.bootstrapSentAt === undefined && pinned !== undefined && !machines.includes(pinned);
   if (cluster.bootstrapMachineId === undefined || pinned === undefined || pinned.gone || isGivenUp) {

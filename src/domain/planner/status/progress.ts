@@ -23,7 +23,7 @@ const STAGES = [
   [KUBERNETES_STAGE, 'KubernetesUpToDate'],
 ] as const;
 
-/** These conditions are trivially true with no machines, so they count only after bootstrap. */
+/** Conditions that are trivially true with no machines, so they count only after bootstrap. */
 const VACUOUS: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate'];
 
 /** A stage is done when its condition is true. The first unfinished stage is the running one. */

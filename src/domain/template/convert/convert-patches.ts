@@ -25,7 +25,7 @@ const LOAD_BALANCER_LABEL = 'node.kubernetes.io/exclude-from-external-load-balan
 const OF_MACHINE = policyOf(
   [
     ['cluster', NOT_FOR_WORKERS],
-    // Each kubelet derives its DNS settings from these fields.
+    // Workers need the network fields: the kubelet derives its DNS settings from them.
     ...rows('cluster.network', 'dnsDomain podSubnets serviceSubnets', OPEN),
     ...rows('machine', 'controlPlane features.kubernetesTalosAPIAccess', NOT_FOR_WORKERS),
     ...rows('machine.network.interfaces', 'vip vlans.vip', VIP),

@@ -1,4 +1,4 @@
-/** Starts etcd on the pinned machine, empty or from an uploaded snapshot. */
+/** Bootstraps etcd on the chosen machine, empty or from an uploaded snapshot. */
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { StepTools } from '../step-tools';

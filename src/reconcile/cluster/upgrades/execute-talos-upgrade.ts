@@ -56,7 +56,7 @@ export async function upgradeTalos(
   };
   const call = { observed: from, target: to, managed: rows.cluster.managed, image, beforeReboot };
   await talos.upgrade(target, call).then(
-    // Up to Talos 1.12 the call returns after the image pull, which must not count against the reboot.
+    // Restart the reboot timeout: up to Talos 1.12, the upgrade call includes the image pull.
     () => store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() }),
     (error: unknown) => notSent(tools, machine, lease, error),
   );
