@@ -44,7 +44,10 @@ export function checkUpdate({ id, data, endpoints, ttlMs }: AffiliateUpdate): vo
   demand(ttlMs > 0 && ttlMs <= MAX_TTL_MS, 'ttl must be positive and at most 30 minutes');
 }
 
-/** Surplus endpoints replace the oldest, because Talos stops watching for up to 15 minutes after a refused update. */
+/**
+ * Updates a discovery record. Too many endpoints evict the oldest instead of failing, because Talos stops watching for
+ * up to 15 minutes after a refused update.
+ */
 export function updatedAffiliate(
   before: StoredAffiliate | undefined,
   update: AffiliateUpdate,

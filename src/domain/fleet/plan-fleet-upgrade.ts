@@ -44,7 +44,7 @@ export interface FleetUpgradeTerms extends AskedVersions {
 
 export interface FleetUpgradeView extends FleetUpgradeTerms {
   readonly state: FleetUpgradeState;
-  /** Failures that an operator acknowledged by resuming. */
+  /** The number of failed clusters that an operator acknowledged by resuming. */
   readonly forgiven: number;
   /** The clusters, in rollout order. */
   readonly members: readonly FleetMember[];
@@ -140,7 +140,7 @@ interface Stage {
   readonly number: number;
   /** How many clusters may be upgraded up to and including this stage. */
   readonly limit: number;
-  /** The stage has ended; the next one starts at this time. */
+  /** Set once the rollout stage has ended: when the next one starts. */
   readonly until?: Date;
 }
 

@@ -119,7 +119,7 @@ const agent = (role: Role): object => ({
     'service-account-token-path': '/credentials/token',
     // Only workers take the default route: a control-plane node may have no route to their pods.
     'agent-identifiers': `host=$(NODE_IP)${role === 'worker' ? '&default-route=true' : ''}`,
-    // Each connection goes to a random server. Redialing finds new servers without a count in the machine config.
+    // Keep redialing: each connection reaches a random konnectivity server, so the agent finds new ones.
     'sync-forever': true,
     'sync-interval': '3s',
     // The default verbosity logs every packet.
@@ -141,7 +141,7 @@ const agent = (role: Role): object => ({
   volumeMounts: [CREDENTIALS_MOUNT],
 });
 
-/** kube-proxy uses the slice of the Service's address family. */
+/** One EndpointSlice per IP family. kube-proxy uses the one that matches the Service. */
 function serviceEndpoints(): object[] {
   const ports = [{ name: 'https', port: PORTS.apiProxy, protocol: 'TCP' }];
   const slice = (name: string, addressType: keyof typeof NODE_LOCAL_API): object => ({

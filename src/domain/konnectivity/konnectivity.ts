@@ -9,7 +9,7 @@ export const KONNECTIVITY_IMAGES = {
   haproxy: 'docker.io/library/haproxy:3.2.4-alpine',
 } as const;
 
-/** Agents connect to the cluster's API endpoint. This ALPN protocol routes them to the server's port instead. */
+/** The ALPN protocol that routes agents from the cluster's API endpoint to the konnectivity server. */
 export const KONNECTIVITY_ALPN = 'konnectivity';
 
 /** Host-network ports; a registered control-plane node uses all of them. Only `server` accepts remote connections. */

@@ -34,7 +34,7 @@ current() { for file in $files; do cmp -s $file /credentials/\${file##*/} || ret
 const PREPARE = `chown ${NOBODY} ${SOCKET_DIRECTORY}
 until copy; do sleep 1; done
 `;
-/** The server reads its credentials only at start, and a graceful stop waits for every open stream. */
+/** Restarts the server to reload credentials. Kills it, because a graceful stop waits for every open stream. */
 const RELOAD = `while sleep 5; do
   current || { copy && kill -KILL $(pidof proxy-server); } || true
 done
@@ -120,7 +120,7 @@ const CONFIG = {
   },
   cluster: {
     apiServer: {
-      // The endpoints of the `kubernetes` Service come from a manifest instead.
+      // The `kubernetes` Service's endpoints come from a manifest, not from the API server.
       extraArgs: { 'egress-selector-config-file': EGRESS_FILE, 'endpoint-reconciler-type': 'none' },
       extraVolumes: [{ hostPath: DIRECTORY, mountPath: DIRECTORY, readonly: true }],
     },

@@ -46,7 +46,7 @@ function classify(code: number, message: string): ObjectFault {
   return code >= 500 || [401, 408, 409, 429].includes(code) ? 'transient' : 'rejected';
 }
 
-/** The value after "got" is not escaped and may span lines, so everything after it is dropped. */
+/** Splits an API error into lines. Drops everything after "got", because that value is unescaped and may span lines. */
 function messageLines(message: string): string[] {
   return message
     .replace(APPLY_SCHEMA_ERROR, '')

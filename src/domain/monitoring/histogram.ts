@@ -1,6 +1,6 @@
 /** Cumulative Prometheus histograms. */
 
-/** Counts by upper bound, as in the `le` label. */
+/** Histogram counts by upper bound, as in the `le` label. */
 export type Buckets = Readonly<Record<string, number>>;
 
 /** The quantile of the combined increase of several histograms, interpolated like `histogram_quantile`. */

@@ -1,6 +1,6 @@
 /** The metrics kept for each control plane, and how samples combine over time. An absent value is a gap. */
 
-/** Values are stored by position: only append to this list. */
+/** Metric values are stored by position: only append to this list. */
 export const METRIC_NAMES = [
   'requestsPerSecond',
   'errorsPerSecond',

@@ -41,7 +41,7 @@ export function gridOf(range: MetricsRange, now: number, intervalMs: number): Gr
   return { hourly, from, stepMs, times: Array.from({ length }, (_, index) => from + index * stepMs) };
 }
 
-/** One entry for each time of the grid; undefined where nothing was collected. */
+/** One sample per grid time; undefined where nothing was collected. */
 export function onGrid(samples: readonly Sample[], { times, stepMs }: Grid): (Sample | undefined)[] {
   const steps = new Map<number, Rollup>();
   for (const sample of samples) {

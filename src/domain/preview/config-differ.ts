@@ -21,7 +21,7 @@ const MAX_EDITS = 1000;
 const MAX_REPEATED_CHARACTERS = 4096;
 
 interface Section {
-  /** Compared by reference, to detect whether a patch touched the section. */
+  /** The section's value, compared by reference to detect whether a patch changed it. */
   readonly value: ConfigValue;
   readonly document: ConfigMap;
 }
@@ -95,7 +95,7 @@ function compareSections(name: string, before?: Section, after?: Section): Chang
   if (before?.value === after?.value || JSON.stringify(olds) === JSON.stringify(news)) {
     return undefined;
   }
-  // A section that is added or removed leaves its parent in place.
+  // When a config section is added or removed, keep its parent key on both sides of the diff.
   const parent = /^(machine|cluster)\./.exec(name)?.[1];
   const empty = parent === undefined ? '' : `${parent}:\n`;
   const [left = '', right = ''] = [olds, news].map(

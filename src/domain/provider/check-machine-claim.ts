@@ -32,7 +32,7 @@ export type ClaimRefusal =
   | 'MACHINE_IN_USE'
   | 'MACHINE_IDENTITY_CHANGED';
 
-/** The reference now names a new machine. The old one was seen only in an inventory, and never had a request or a cluster. */
+/** The provider reused the reference for a new machine, and the old one never had a request or a cluster. */
 export const isSuperseded = (known: KnownMachine, { ref, machineId }: ReportedMachine): boolean =>
   known.ref === ref && known.machineId !== machineId && known.requestId === null && known.clusterId === null;
 

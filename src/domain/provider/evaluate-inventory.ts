@@ -17,7 +17,7 @@ export interface InventoryItem {
   readonly failureDomain: string | null;
 }
 
-/** A machine without a usable address still exists. If it is known, it keeps its address. */
+/** An inventory entry. One without a usable address still exists, and keeps its known address. */
 export type ListedMachine = InventoryItem | Pick<InventoryItem, 'ref' | 'machineId'>;
 
 export const hasAddress = (item: ListedMachine): item is InventoryItem => 'talosEndpoint' in item;
@@ -62,7 +62,7 @@ export interface Inventory {
   readonly now: Date;
   /** How long ago the inventory listing began. Older agents do not report this. */
   readonly ageMs?: number | undefined;
-  /** Inventories can be delayed or concurrent, so sightings and misses more recent than this do not count again. */
+  /** Inventory results more recent than this do not count twice, because listings can be delayed or concurrent. */
   readonly settleMs: number;
 }
 

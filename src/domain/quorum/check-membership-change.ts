@@ -36,7 +36,7 @@ export type Verdict =
   | { readonly allowed: true; readonly arithmetic: Arithmetic }
   | { readonly allowed: false; readonly reason: Refusal; readonly arithmetic?: Arithmetic };
 
-/** The maximum age of a member list. One this far in the future indicates a clock change. */
+/** The maximum age of an etcd member list. A timestamp this far in the future indicates a clock change. */
 export const MEMBERSHIP_FRESH_MS = 10_000;
 
 interface Circumstances {

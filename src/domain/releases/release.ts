@@ -46,7 +46,7 @@ export function findMinor(catalogue: ReleaseCatalogue, version: string): TalosMi
   return catalogue.minors.find((known) => known.minor === minor);
 }
 
-/** Newest release of a minor that may be chosen, pre-releases aside. */
+/** The newest allowed release of a Talos minor, excluding pre-releases. */
 export function latestOfMinor(catalogue: ReleaseCatalogue, minor: string): TalosRelease | undefined {
   return newest(catalogue.releases.filter((release) => minorOf(release.version) === minor));
 }
@@ -59,7 +59,7 @@ function newest(releases: readonly TalosRelease[]): TalosRelease | undefined {
     >((best, next) => (best === undefined || compareVersions(next.version, best.version) > 0 ? next : best), undefined);
 }
 
-/** Community support of a minor ends on the day the next minor is released. Undefined while none is. */
+/** When a Talos minor's community support ended: at the next minor's release. Undefined if it is the newest. */
 export function supportEndedOn(catalogue: ReleaseCatalogue, version: string): string | undefined {
   const own = minorOf(version);
   const later = catalogue.minors

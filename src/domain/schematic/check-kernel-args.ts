@@ -40,7 +40,7 @@ export function checkKernelArgs(
     }
     const old = stored?.get(key);
     const unchanged = (old?.args ?? storedArgs.get(path))?.join(' ') === args.join(' ');
-    // An existing machine installs the new image before it gets the new config.
+    // The old config must pass the arguments too: a machine installs the new image before it gets the new config.
     if (!delivers(args) || (!unchanged && old?.delivers(args) === false)) {
       (unchanged ? warned : refused).add(path);
     }

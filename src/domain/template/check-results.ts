@@ -167,7 +167,7 @@ class Blame {
 
   private report(layer: Layer, target: ConfigTarget, { code, remedy, ...finding }: Finding): void {
     const path = layer.path === undefined ? target.path : `${layer.path}: ${finding.path}`.replace(/: $/, '');
-    // The path includes the field, unless a platform patch or a removed patch is the cause.
+    // The error path includes the field, unless a platform patch or a removed patch is the cause.
     const conflict = layer.below === undefined ? '' : 'Conflict with platform settings: ';
     const reason = `${layer.path === undefined ? `${conflict}${finding.path} ` : ''}${finding.reason} (Talos ${this.spec.talosVersion}).`;
     const at = this.locate(path) ?? this.locate(layer.path ?? target.path);

@@ -76,7 +76,7 @@ function checkTarget(
 const isBeyond = (version: string, next: string | undefined): boolean =>
   next !== undefined && (minorsUp(next, version) ?? 0) > 0;
 
-/** Newer versions; only the latest of each minor that is too far ahead. */
+/** Newer versions to list. Minors that are too far ahead are represented by their latest release. */
 function worthNaming(current: string, ascending: readonly string[]): string[] {
   const above = ascending.filter((version) => compareVersions(version, current) > 0);
   return above.filter((version, index) => {

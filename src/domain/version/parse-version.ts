@@ -69,7 +69,7 @@ export function minorOf(version: string): string {
   return `${major}.${minor}`;
 }
 
-/** How many minors b is above a; undefined across majors. */
+/** How many minor versions `b` is above `a`; undefined if their majors differ. */
 export function minorsUp(a: string, b: string): number | undefined {
   const from = mustRead(a).semver;
   const to = mustRead(b).semver;

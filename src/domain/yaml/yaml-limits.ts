@@ -6,11 +6,11 @@ export const MAX_TEXT_BYTES = 16 * MIB;
 export const MAX_DEPTH = 64;
 /** The maximum number of lexer tokens. The parser needs about 250 bytes for each. */
 export const MAX_LEXEMES = 1_000_000;
-/** Nodes that aliases may add to one document, and to all that are read together. */
+/** How many YAML nodes aliases may add to one document, and to the whole input. */
 export const MAX_ALIAS_NODES = 10_000;
 export const MAX_TOTAL_ALIAS_NODES = 500_000;
 
-/** Rounds up, so that a size over a limit never looks equal to it. */
+/** Formats MiB, rounded up so that a size over a limit never looks equal to it. */
 export const inMib = (bytes: number): string => `${Math.ceil((bytes / MIB) * 10) / 10} MiB`;
 
 export function checkTextSize(text: string): { code: string; reason: string; remedy: string } | undefined {

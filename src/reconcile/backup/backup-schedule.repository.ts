@@ -35,7 +35,7 @@ export interface BackupTask {
 
 export interface TakenBackup extends StoredSnapshot {
   readonly id: string;
-  /** The backup contains all writes before this time. */
+  /** The backup contains all etcd writes before this time. */
   readonly takenAt: Date;
   readonly verifiedAt: Date;
 }
@@ -55,7 +55,7 @@ export interface StoredBackup extends BackupName {
 }
 
 export abstract class BackupScheduleRepository {
-  /** Creates schedules for bootstrapped clusters, and marks deleted ones. */
+  /** Creates backup schedules for bootstrapped clusters, and marks those of deleted clusters. */
   abstract keepSchedules(now: Date): Promise<void>;
   /** Lists due backups, most overdue first, with a limit per tenant. */
   abstract listDue(now: Date): Promise<DueTurn[]>;

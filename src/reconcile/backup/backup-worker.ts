@@ -146,7 +146,7 @@ export class BackupWorker {
     }
   }
 
-  /** Deletes each stored object before its row, so that none is untracked. */
+  /** Deletes each backup's stored object before its database row, so that none is left untracked. */
   private async sweep(): Promise<void> {
     const { repository, archive, keys, now, log } = this.parts;
     const goneBefore = new Date(now().getTime() - KEPT_AFTER_DELETION_MS);

@@ -26,7 +26,7 @@ const LEAF = { flags: 0, position: 4, keySize: 8, valueSize: 12 } as const;
 const BRANCH = { position: 0, keySize: 4, child: 8 } as const;
 
 export const META_BYTES = 80;
-/** A bucket's value starts with its root page and a sequence number. Root page 0 means that the page follows inline. */
+/** A bbolt bucket starts with its root page and a sequence number. Root page 0 means that the page follows inline. */
 export const BUCKET_HEADER_BYTES = 16;
 
 export interface BoltMeta {
@@ -78,10 +78,10 @@ const checksum = (page: Buffer): bigint =>
 
 export const isBranch = (node: Buffer): boolean => node.readUInt16LE(PAGE.flags) === BRANCH_PAGE;
 
-/** A large node continues on overflow pages. */
+/** The page count of a B+tree node. A large one continues on overflow pages. */
 export const pagesOf = (node: Buffer): number => 1 + node.readUInt32LE(PAGE.overflow);
 
-/** Pads a node to whole pages and numbers it. */
+/** Pads a B+tree node to whole pages and sets its page ID. */
 export function toPages(node: Buffer, id: number, pageSize: number): Buffer {
   const count = Math.ceil(node.length / pageSize);
   const pages = Buffer.concat([node], count * pageSize);
@@ -129,7 +129,7 @@ export function encodeLeaf(entries: readonly LeafEntry[]): Buffer {
   return Buffer.concat([head, ...sorted.flatMap(({ key, value }) => [key, value])]);
 }
 
-/** etcd has about a dozen buckets and half as many meta keys. The limit bounds what a forged node can expand to. */
+/** Limits the entries of a forged B+tree node. etcd has only about a dozen buckets and fewer meta keys. */
 const MAX_ELEMENTS = 64;
 
 function elementOffsets(node: Buffer): number[] {

@@ -88,7 +88,7 @@ function markCompacted(leaf: Buffer, wanted: bigint): Buffer {
 
 type LeafChange = (leaf: Buffer) => Buffer;
 
-/** Copy-on-write update of one small top-level bucket. */
+/** Copy-on-write update of one small top-level bbolt bucket. */
 class TreeUpdate {
   readonly appended: Buffer[] = [];
   pageCount: number;

@@ -9,6 +9,6 @@ export abstract class EtcdMaintenance {
   abstract compact(target: ConfiguredTarget, facts: MachineFacts | undefined): Promise<void>;
   /** The member serves no requests during defragmentation. */
   abstract defragment(target: ConfiguredTarget): Promise<void>;
-  /** Clears the alarms of all members. Refuses if one of them is not NOSPACE. */
+  /** Clears the etcd alarms of all members. Refuses if any alarm is not NOSPACE. */
   abstract disarm(target: ConfiguredTarget): Promise<void>;
 }

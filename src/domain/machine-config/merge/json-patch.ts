@@ -188,7 +188,7 @@ function isSame(a: ConfigValue, b: ConfigValue): boolean {
   return numberOf(a) === numberOf(b);
 }
 
-/** Numbers are equal by value, whatever their spelling. */
+/** JSON patch compares numbers by value, not by spelling. */
 const numberOf = (value: ConfigValue): ConfigValue =>
   value instanceof NumberText ? Number(value.text.replaceAll('_', '')) : value;
 

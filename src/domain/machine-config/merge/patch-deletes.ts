@@ -14,7 +14,7 @@ import {
 import { shapeAt } from '../schema/document-fields';
 import type { FieldShape } from '../schema/field-shape';
 
-/** The first other `key: value` of a list element names the element to remove. */
+/** In a list item with `$patch: delete`, the first other `key: value` selects the item to remove. */
 interface ElementSelector {
   readonly key: string;
   readonly value: string;

@@ -39,7 +39,7 @@ function redactDocuments(text: string): string {
   return redacted.replaceAll(COMMENTED, `$1${REDACTED}`);
 }
 
-/** The values that `redactConfig` hides, and those inside the files and manifests among them. */
+/** The secret values of a config, including those in embedded files and manifests. */
 export function secretValues(text: string): readonly string[] {
   const values = (readDocuments(text) ?? []).flatMap((document) =>
     new SecretFinder(document).find().map(({ value }) => value),

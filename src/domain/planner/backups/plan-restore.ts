@@ -97,7 +97,7 @@ export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
 const isSince = ({ resetSentAt }: MachineView, begunAt: Date | undefined): boolean =>
   resetSentAt !== undefined && begunAt !== undefined && resetSentAt >= begunAt;
 
-/** The backup brings back the Nodes of deleted machines, so the last step removes them. */
+/** Ends the restore by removing the Nodes of deleted machines, which the backup brought back. */
 function planRestoreEnd({ machines, cluster }: ClusterSnapshot): Decision {
   const via = machines.find(
     (m) => !m.gone && m.role === 'control-plane' && m.facts?.kubernetesReady === true,

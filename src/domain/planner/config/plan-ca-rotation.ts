@@ -15,7 +15,7 @@ import { observeRollout } from '../observe/observe-talos-versions';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
 
-/** Phase descriptions, indexed by the number of phases left. */
+/** CA rotation phase descriptions, indexed by the number of phases left. */
 const PHASES = [
   'the old CAs are no longer trusted',
   'the new CAs sign certificates',

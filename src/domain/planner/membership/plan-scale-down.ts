@@ -142,7 +142,7 @@ function give(
     ? NOTHING
     : {
         ...wait(`cannot scale down: ${QUORUM_MESSAGES[verdict.reason]}`),
-        // Without a member list only a repair or a rebuild can help, so they must not wait for this removal.
+        // Without a member list only a repair or a rebuild can help, so this removal must not block them.
         ...(membership.known && { holds: `${first.name} is waiting to leave the control plane` }),
         refused: [refusalOf(first.giveUp.type, first.name, verdict)],
       };

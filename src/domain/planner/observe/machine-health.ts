@@ -1,7 +1,7 @@
 /** Predicates over one machine's state. */
 import type { MachineView } from '../model/cluster-snapshot';
 
-/** Also true if the machine might have a config: a response can be lost, and a platform restore can lose the record. */
+/** Whether the machine has, or may have, a config: a response can be lost, as can the record in a platform restore. */
 export const hasConfig = ({
   configAppliedAt,
   configSent,

@@ -69,7 +69,7 @@ function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribut
     // The removal time is not recorded, so the deadline counts from when the machine became unreachable.
     const silentSince = m.facts?.contact === 'unreachable' ? m.history.unhealthySince : undefined;
     const end = planMachineTeardown(snapshot, m, undefined, silentSince ?? snapshot.now);
-    // Without a removal time, the drain cannot wait for an API server either.
+    // The removal time is not recorded, so the drain does not wait for an unavailable API server.
     return withNodeCleanup(snapshot, m, withDrain(snapshot, m, new Date(0), end));
   });
 }

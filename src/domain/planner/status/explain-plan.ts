@@ -8,7 +8,7 @@ import type { ConditionType } from '../../shared/condition-names';
 import { UPGRADES } from './condition-queries';
 
 const UPDATES: readonly ConditionType[] = [...UPGRADES, 'ConfigUpToDate'];
-/** The conditions that show the progress of each state. */
+/** The conditions that show progress in each cluster state. */
 const UNDER_WAY: Partial<Record<ClusterState, readonly ConditionType[]>> = {
   Upgrading: UPGRADES,
   Updating: ['ConfigUpToDate'],

@@ -28,7 +28,7 @@ export function moveKernelArgs(set: YAMLMap, machines: readonly YAMLMap[], files
   const shared = takeArgs(set, files);
   return [set, ...machines].flatMap((owner): ConversionNote[] => {
     const own = owner === set ? [] : takeArgs(owner, files);
-    // A machine's list replaces its set's, whereas patches append.
+    // A machine's `kernelArgs` replace its set's, whereas patches append.
     const hasList = isSeq(owner.get('kernelArgs'));
     const added = owner === set || hasList || own.length > 0 ? [...shared, ...own] : [];
     if (added.length === 0) {

@@ -38,7 +38,7 @@ export async function beginRestore(
     }
   } catch (error) {
     const broken = damageOf(error);
-    // A new cluster keeps retrying, because without its backup it would start empty.
+    // A new cluster keeps retrying the restore, because without its backup it would start empty.
     if (broken === undefined || (rows.cluster.bootstrappedAt ?? restore.superseded) === undefined) {
       throw error;
     }
@@ -154,7 +154,7 @@ async function departedNodes(
 /** Timeout of the Node cleanup: a restored webhook without its pods may reject every Node change. */
 const NODES_LIMIT_MS = 60 * 60_000;
 
-/** The event reports the lost period, from the backup to the start of the restore. */
+/** Ends the restore. Its event reports the period of lost writes. */
 export async function endRestore(
   tools: StepTools,
   { viaMachineId, staleNodes }: StepOf<'EndRestore'>,

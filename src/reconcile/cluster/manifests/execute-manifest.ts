@@ -115,7 +115,7 @@ type Attempt = Pick<Failure, 'message' | 'final' | 'fault'>;
 /** A kind or namespace that is missing for this long is probably misspelled. The operation fails; retries continue. */
 const DEPENDENCY_TIMEOUT_MS = 15 * 60_000;
 
-/** Changed content starts a new series of failures. */
+/** Records a manifest failure. Changed content resets the time of the first failure. */
 function nextFailure(previous: Failure | undefined, attempt: Attempt, hash: string, at: Date): Failure {
   const since = previous?.hash === hash ? (previous.since ?? previous.at) : at;
   const isOverdue = attempt.fault === 'dependency' && at.getTime() - since.getTime() >= DEPENDENCY_TIMEOUT_MS;

@@ -104,7 +104,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundin
       ...(configRejection && !isRetried(configRejection, rows.cluster) && { configRejection }),
       role: set.role,
       kubernetes: kubernetesOf(rows, set.role, machine),
-      // The Kubernetes versions are recorded just before the first config is sent.
+      // Recorded Kubernetes versions imply a sent config: they are written just before the first one.
       ...(machine.kubernetes && { configSent: true }),
       locked: isLocked || lock !== undefined,
       ...(kept && { kept }),

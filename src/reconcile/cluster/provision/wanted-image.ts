@@ -58,7 +58,7 @@ function registration(
   schematic: Schematic,
 ): WantedImage {
   const text = printSchematic(schematic);
-  // The key includes the factory, so that a new factory gets the schematic too.
+  // The key includes the Image Factory's host, so that a new factory gets the schematic too.
   const key = `${factory ?? ''} ${createHash('sha256').update(text).digest('hex')}`.trim();
   const answer = schematics[key];
   return answer !== undefined && 'id' in answer

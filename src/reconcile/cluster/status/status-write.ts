@@ -148,7 +148,7 @@ function failureOf({ kind }: OperationRow, plan: Turn, before: ClusterRow): Oper
   if (broken !== undefined) {
     return { code: UPGRADE_FAILURES[broken.reason] ?? broken.reason, message: broken.message };
   }
-  // An existing rejection fails only operations that change the template.
+  // A rejection from before this reconcile fails only operations that change the template.
   const concerns = (c: ConditionDraft): boolean => CHANGES.includes(kind) || !isOld(c);
   const manifests = plan.conditions.find((c) => c.reason === 'ManifestRefused' && concerns(c));
   if (manifests !== undefined) {
