@@ -247,6 +247,44 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       },
     ],
   },
+  // A machine joined etcd while it was being removed, and its reset deadline passed before the member could go.
+  {
+    seed: 684089423,
+    lagMs: 30000,
+    clusters: [
+      {
+        size: 'm',
+        workers: 1,
+      },
+    ],
+    incidents: [
+      {
+        at: 469431,
+        kind: 'providerLies',
+        luck: 0.27151873614639044,
+      },
+      {
+        at: 674277,
+        kind: 'resize',
+        luck: 0.5176164184231311,
+      },
+      {
+        at: 797159,
+        kind: 'destroyMachine',
+        luck: 0.28235651599243283,
+      },
+      {
+        at: 814555,
+        kind: 'resize',
+        luck: 0.6007701531052589,
+      },
+      {
+        at: 817306,
+        kind: 'hostOutage',
+        luck: 0.4418708358425647,
+      },
+    ],
+  },
   // A quorum loss was blamed on a config, which the machine was then denied after the restore.
   drawScenario(147_558_373),
   // A suspended server sent a first config to a machine that had been wiped meanwhile.

@@ -5,7 +5,12 @@
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
-import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
+import {
+  controlPlaneSet,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membership-change';
@@ -79,13 +84,24 @@ function endOf(snapshot: ClusterSnapshot, { machine, request, requestedAt }: Dep
     const because = 'the machine is no longer an etcd member';
     return { steps: [step('RecordLeft', hostname, because, { machineId })], waiting: [] };
   }
-  const ofMachine = planMachineTeardown(snapshot, machine, request, removal?.leftAt ?? requestedAt);
+  const ofMachine = planMachineTeardown(
+    snapshot,
+    machine,
+    request,
+    resettableSince(snapshot, machine, removal?.leftAt ?? requestedAt),
+  );
   const ofRequest = request === undefined ? NOTHING : planRequestTeardown(request, true);
   const end = {
     steps: [...ofMachine.steps, ...ofRequest.steps],
     waiting: [...ofMachine.waiting, ...ofRequest.waiting],
   };
   return withNodeCleanup(snapshot, machine, end);
+}
+
+/** A machine can join etcd after it was recorded as having left, and cannot be reset until its member is removed. */
+function resettableSince({ cluster }: ClusterSnapshot, { facts }: MachineView, leftAt: Date): Date {
+  const removedAt = cluster.membershipChange?.sentAt ?? leftAt;
+  return facts?.contact === 'configured' && removedAt > leftAt ? removedAt : leftAt;
 }
 
 function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequestView[] {
