@@ -10,12 +10,13 @@ export function planSchematics({ unregistered, now }: ClusterSnapshot): Contribu
   const isDue = ({ failure }: UnregisteredSchematic): boolean =>
     failure === undefined || now.getTime() - failure.at.getTime() >= FACTORY_RETRY_MS;
   const because = "the template's schematic is not registered with the Image Factory yet";
+  const failures = unregistered
+    .filter((one) => !isDue(one) && one.optional !== true)
+    .map(({ failure }) => failure?.message ?? '');
   return {
     steps: unregistered
       .filter(isDue)
       .map(({ key, text }) => step('RegisterSchematic', 'the Image Factory', because, { key, text })),
-    waiting: unregistered
-      .filter((one) => !isDue(one) && one.optional !== true)
-      .map(({ failure }) => ({ on: 'the Image Factory', message: failure?.message ?? '' })),
+    waiting: [...new Set(failures)].map((message) => ({ on: 'the Image Factory', message })),
   };
 }

@@ -195,6 +195,14 @@ describe('the control plane', () => {
     );
   });
 
+  test('an Image Factory failure is shown once for all schematics', () => {
+    const failure = { at: T0, message: 'timed out' };
+    const unregistered = ['a', 'b'].map((key) => ({ key, text: '', failure }));
+    expect(planCluster({ ...three().at(T0).build(), unregistered }).explain.waiting).toEqual([
+      { on: 'the Image Factory', message: 'timed out' },
+    ]);
+  });
+
   test('leadership moves off the leader before its turn', () => {
     const [step] = planCluster(three('a').build()).steps;
     expect(step).toMatchObject({ forfeitLeadership: true, from: OLD, to: NEW, bootId: 'boot' });
