@@ -67,7 +67,6 @@ const countSamples = async (stack) =>
 
 async function lifecycle(stack, count, { tenants, idleMs, killShare }) {
   const clusters = spread('scale', count, await createTenants(stack, tenants));
-  const emptyMb = stack.memory().quorate;
   const phases = {};
   const phase = async (name, work) => {
     phases[name] = await measured(stack, work);
@@ -99,15 +98,15 @@ async function lifecycle(stack, count, { tenants, idleMs, killShare }) {
   assert.equal(backups, count, `only ${backups} of ${count} clusters have a final backup`);
   // An inventory that was listed just before a machine was destroyed can record it again, until the next ones miss it.
   const [{ records }] = await stack.query('SELECT count(*)::int AS records FROM machines');
-  return { count, phases, samples, records, memory, emptyMb };
+  return { count, phases, samples, records, memory };
 }
 
 const cpuPerCluster = ({ count, phases }, name) =>
   (phases[name].quorate + phases[name].postgres + phases[name].redis) / count;
-const memoryPerCluster = ({ count, memory, emptyMb }) => (memory.quorate - emptyMb) / count;
+const memoryPerCluster = ({ count, memory }) => (memory.quorate + memory.postgres) / count;
 
 function reportsOf(result, baseline) {
-  const { count, phases, samples, records, memory, emptyMb } = result;
+  const { count, phases, samples, records, memory } = result;
   const versus = (read) =>
     result === baseline ? 'baseline' : `${ratio(read(result), read(baseline))}; target <= 1.2x`;
   return [
@@ -120,12 +119,7 @@ function reportsOf(result, baseline) {
     ),
     report(
       `${count} clusters, memory`,
-      `Quorate ${memory.quorate.toFixed(0)} MB, PostgreSQL ${memory.postgres.toFixed(0)} MB`,
-      `Quorate without clusters: ${emptyMb.toFixed(0)} MB`,
-    ),
-    report(
-      `${count} clusters, added memory per cluster`,
-      `${memoryPerCluster(result).toFixed(2)} MB`,
+      `Quorate ${memory.quorate.toFixed(0)} MB, PostgreSQL ${memory.postgres.toFixed(0)} MB, ${memoryPerCluster(result).toFixed(1)} MB per cluster`,
       versus(memoryPerCluster),
     ),
     report(`${count} clusters, metrics samples while idle`, String(samples)),
