@@ -110,7 +110,7 @@ export function listConfigTargets(spec: ClusterSpec, contractVersion: string): C
 export const isUsed = ({ set: { source }, machines }: ConfigTarget): boolean =>
   machines > 0 || source.kind !== 'machines' || source.machineIds.length === 0;
 
-/** Finds the config that a target's machines have in another version of the template. */
+/** Finds the config that the same machines have in another version of the template. */
 export function counterpartsIn(
   others: readonly ConfigTarget[],
 ): (target: ConfigTarget) => ConfigTarget | undefined {

@@ -47,7 +47,7 @@ export function entryOf(node: YamlNode, key: string): YamlEntry | undefined {
   return node.kind === 'map' ? node.entries.find((entry) => entry.key.text === key) : undefined;
 }
 
-/** Describes a node for error messages. */
+/** Describes a YAML node for error messages. */
 export function describeNode(node: YamlNode): string {
   if (isNull(node)) {
     return 'nothing';

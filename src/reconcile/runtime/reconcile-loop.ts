@@ -192,7 +192,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     const outcome = this.failure(acquired, error);
     if (acquired.failures + 1 >= FAILURES_BEFORE_CONDITION) {
       await this.parts.reconciler.showFailure(error, acquired.lease).catch((cause: unknown) => {
-        // The database itself may be the cause. The original failure is already logged.
+        // Recording fails too if the database is down. The reconcile's error is already logged.
         this.parts.log.warn({ key: acquired.lease.key, error: reasonOf(cause) }, 'cannot record failure');
       });
     }
