@@ -38,9 +38,9 @@ export async function uuidAt(endpoint: string, timeoutMs: number): Promise<strin
 
 /** Old firmware byte-swaps the first three fields; Quorate accepts both forms. */
 export function isSameMachine(id: string, uuid: string): boolean {
-  const [told, own] = [id.toLowerCase(), uuid.toLowerCase()];
+  const [reported, own] = [id.toLowerCase(), uuid.toLowerCase()];
   const turned = own
     .split('-')
     .map((field, n) => (n < 3 ? (field.match(/../g) ?? []).reverse().join('') : field));
-  return told === own || told === turned.join('-');
+  return reported === own || reported === turned.join('-');
 }

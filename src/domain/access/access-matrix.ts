@@ -26,7 +26,7 @@ const readers = { ...clusterReaders, 'support-viewer': 'own', 'support-operator'
 const handlers = { ...clusterOperators, 'support-operator': 'own' } as const;
 const support = { 'support-viewer': 'own', 'support-operator': 'own' } as const;
 const admins = { admin: 'own' } as const;
-const staff = { 'platform-support': 'any', 'platform-admin': 'any' } as const;
+const platformRoles = { 'platform-support': 'any', 'platform-admin': 'any' } as const;
 /** Operators may act on platform-owned objects in a tenant's cluster. */
 const managedAdmins = { 'platform-admin': 'any' } as const;
 /** Read-only access to all audit logs. */
@@ -34,11 +34,11 @@ const auditors = { 'platform-admin': 'any', 'platform-auditor': 'any' } as const
 const operatorsOwn = { 'platform-support': 'own', 'platform-admin': 'own' } as const;
 
 export const ACCESS_MATRIX = [
-  { resource: 'tenant', verb: 'list', reach: { ...readers, ...staff, ...auditors } },
-  { resource: 'tenant', verb: 'get', reach: { ...readers, ...staff, ...auditors } },
+  { resource: 'tenant', verb: 'list', reach: { ...readers, ...platformRoles, ...auditors } },
+  { resource: 'tenant', verb: 'get', reach: { ...readers, ...platformRoles, ...auditors } },
   { resource: 'tenant', verb: 'create', reach: { 'platform-admin': 'any' } },
 
-  { resource: 'quota', verb: 'get', reach: { ...everyone, ...staff } },
+  { resource: 'quota', verb: 'get', reach: { ...everyone, ...platformRoles } },
   { resource: 'quota', verb: 'write', reach: { 'platform-admin': 'any' } },
 
   { resource: 'token', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
@@ -65,11 +65,11 @@ export const ACCESS_MATRIX = [
   { resource: 'role-binding', verb: 'delete', reach: { ...admins, 'platform-admin': 'own' } },
 
   // All tenant members see support sessions. Platform operators open them; only platform admins elevate them.
-  { resource: 'support-session', verb: 'list', reach: { ...everyone, ...staff, ...auditors } },
-  { resource: 'support-session', verb: 'open', reach: staff },
+  { resource: 'support-session', verb: 'list', reach: { ...everyone, ...platformRoles, ...auditors } },
+  { resource: 'support-session', verb: 'open', reach: platformRoles },
   { resource: 'support-session', verb: 'elevate', reach: { 'platform-admin': 'any' } },
-  { resource: 'support-session', verb: 'end', reach: { ...admins, ...staff } },
-  { resource: 'support-consent', verb: 'get', reach: { ...everyone, ...staff } },
+  { resource: 'support-session', verb: 'end', reach: { ...admins, ...platformRoles } },
+  { resource: 'support-consent', verb: 'get', reach: { ...everyone, ...platformRoles } },
   { resource: 'support-consent', verb: 'give', reach: admins },
   { resource: 'support-consent', verb: 'withdraw', reach: admins },
 
@@ -117,11 +117,11 @@ export const ACCESS_MATRIX = [
   { resource: 'talos-api', verb: 'read', reach: clusterReaders, managed: support },
   { resource: 'talos-api', verb: 'operate', reach: clusterOperators, managed: {} },
 
-  { resource: 'metrics', verb: 'get', reach: readers, managed: { ...readers, ...staff } },
+  { resource: 'metrics', verb: 'get', reach: readers, managed: { ...readers, ...platformRoles } },
   { resource: 'metrics', verb: 'discover', reach: clusterReaders },
   // Logs name objects inside the cluster, which viewers cannot otherwise see.
   { resource: 'logs', verb: 'get', reach: { ...clusterOperators, ...support } },
-  { resource: 'usage', verb: 'get', reach: { ...everyone, ...staff } },
+  { resource: 'usage', verb: 'get', reach: { ...everyone, ...platformRoles } },
 
   { resource: 'backup', verb: 'list', reach: clusterReaders },
   { resource: 'backup', verb: 'create', reach: clusterOperators },
@@ -180,7 +180,7 @@ export const ACCESS_MATRIX = [
   { resource: 'release', verb: 'list', reach: { ...readers, ...operatorsOwn } },
   { resource: 'release', verb: 'withdraw', reach: { 'platform-admin': 'own' } },
   { resource: 'release', verb: 'restore', reach: { 'platform-admin': 'own' } },
-  { resource: 'version-policy', verb: 'get', reach: staff },
+  { resource: 'version-policy', verb: 'get', reach: platformRoles },
   { resource: 'version-policy', verb: 'write', reach: { 'platform-admin': 'any' } },
 ] as const satisfies readonly AccessRow[];
 

@@ -12,8 +12,8 @@ test.each([
   { ...base, maker: 'platform', role: 'platform-admin', forClusters: true, is: 'TOKEN_ROLE_INVALID' },
   { ...base, role: 'operator', forClusters: true, is: undefined },
   { ...base, role: 'admin', forClusters: true, is: 'TOKEN_ROLE_INVALID' },
-] as const)('$maker makes $role, for clusters: $forClusters → $is', ({ is, ...wish }) => {
-  const admit = (): void => admitTokenRole(wish);
+] as const)('$maker makes $role, for clusters: $forClusters → $is', ({ is, ...input }) => {
+  const admit = (): void => admitTokenRole(input);
   if (is === undefined) {
     expect(admit).not.toThrow();
   } else {
@@ -22,21 +22,21 @@ test.each([
 });
 
 test.each([
-  { name: 'a tenant makes what it likes', wish: base, hasAdmin: true, begins: undefined },
+  { name: 'a tenant makes what it likes', input: base, hasAdmin: true, begins: undefined },
   {
     name: 'the platform makes the first admin',
-    wish: { ...base, maker: 'visitor', role: 'admin' },
+    input: { ...base, maker: 'visitor', role: 'admin' },
     hasAdmin: false,
     begins: undefined,
   },
   {
     name: 'another admin works after the tenant could object',
-    wish: { ...base, maker: 'visitor', role: 'admin', recovery: 'lost' },
+    input: { ...base, maker: 'visitor', role: 'admin', recovery: 'lost' },
     hasAdmin: true,
     begins: later,
   },
-] as const)('$name', ({ wish, hasAdmin, begins }) => {
-  expect(admitTokenMaker(wish, { hasAdmin, now })).toEqual(begins);
+] as const)('$name', ({ input, hasAdmin, begins }) => {
+  expect(admitTokenMaker(input, { hasAdmin, now })).toEqual(begins);
 });
 
 test.each([
@@ -44,8 +44,8 @@ test.each([
   { role: 'operator', hasAdmin: false, recovery: undefined },
   { role: 'viewer', hasAdmin: true, recovery: 'lost' },
 ] as const)('the platform makes no $role where there is an admin: $hasAdmin', ({ hasAdmin, ...one }) => {
-  const wish = { ...base, ...one, maker: 'visitor' } as const;
-  expect(() => admitTokenMaker(wish, { hasAdmin, now })).toThrow(
+  const input = { ...base, ...one, maker: 'visitor' } as const;
+  expect(() => admitTokenMaker(input, { hasAdmin, now })).toThrow(
     expect.objectContaining({ code: 'TENANT_HAS_ADMIN' }),
   );
 });

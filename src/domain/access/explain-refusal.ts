@@ -40,10 +40,10 @@ function helpFor({ role, access, tenantName, ownTenant }: AccessRefusal): string
   }
   const tenantRoles = TENANT_ROLES.filter((one) => reach[one] !== undefined);
   if (tenantRoles.length === 0) {
-    const staff = PLATFORM_ROLES.filter((one) => reach[one] !== undefined);
-    return staff.length === 0
+    const platformRoles = PLATFORM_ROLES.filter((one) => reach[one] !== undefined);
+    return platformRoles.length === 0
       ? 'Only a support session can do this: run quorate support open as a platform operator, then pass its --context.'
-      : `Use a platform token with the role ${listed(staff)}.`;
+      : `Use a platform token with the role ${listed(platformRoles)}.`;
   }
   if (!isPlatformRole(role)) {
     const isForAll = isClusterRole(role) && reach['cluster-operator'] === undefined;

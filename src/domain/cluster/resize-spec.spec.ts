@@ -30,8 +30,8 @@ test.each<[string, ClusterSpec, ScaleRequest, unknown[] | string]>([
   ['named machines', managed, { machines: { metal: 3 } }, 'MACHINES_NAMED'],
   ['a number for a managed control plane', managed, { machines: { 'control-planes': 5 } }, 'SIZE_WANTED'],
   ['a size for machines of a class', own, { size: 'm' }, 'COUNT_WANTED'],
-])('%s', (_, before, wish, expected) => {
-  const { spec, violations } = resizeSpec(before, wish);
+])('%s', (_, before, input, expected) => {
+  const { spec, violations } = resizeSpec(before, input);
   expect(violations.map(({ code }) => code).join() || sizes(spec)).toEqual(expected);
 });
 
@@ -40,8 +40,8 @@ test('what stays as it is stays the same value, so that a sync finds nothing to 
 });
 
 test('a refusal offers what would be accepted', () => {
-  const remedies = (wish: ScaleRequest): string[] =>
-    resizeSpec(managed, wish).violations.map(({ remedy }) => remedy);
+  const remedies = (input: ScaleRequest): string[] =>
+    resizeSpec(managed, input).violations.map(({ remedy }) => remedy);
   expect(remedies({ machines: { 'control-planes': 3 } })).toEqual(['Choose a size: m (3), l (3).']);
   expect(remedies({ machines: { cpu: 1 } })).toEqual([
     'Use one of control-planes, gpu, metal, or add the set to the template.',

@@ -21,11 +21,11 @@ export function resizeSpec(before: ClusterSpec, { size, machines = {} }: ScaleRe
   violations.push(...unknown.map((name) => setUnknown(name, sets)));
   const resized = (set: MachineSetSpec): MachineSetSpec => {
     const count = machines[set.name];
-    const wish = {
+    const input = {
       ...(count !== undefined && { count }),
       ...(size !== undefined && set.name === CONTROL_PLANE_SET && { size }),
     };
-    const { source, fault } = resizeSource(set.source, wish);
+    const { source, fault } = resizeSource(set.source, input);
     if (fault !== undefined) {
       const path = setPath(set);
       violations.push({ path, ...fault });

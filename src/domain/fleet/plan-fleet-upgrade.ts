@@ -255,11 +255,11 @@ export function isBehind(asked: AskedVersions, has: Required<AskedVersions>): bo
   const steps = (['talosVersion', 'kubernetesVersion'] as const).map((part) =>
     stepBetween(has[part], asked[part] ?? has[part]),
   );
-  return steps.every((step) => step !== 'away') && steps.includes('up');
+  return steps.every((step) => step !== 'unsupported') && steps.includes('up');
 }
 
-function stepBetween(from: string, to: string): 'none' | 'up' | 'away' {
+function stepBetween(from: string, to: string): 'none' | 'up' | 'unsupported' {
   const minorOf = (version: string): number => Number(version.split('.')[1]);
   const order = compareVersions(from, to);
-  return order === 0 ? 'none' : order < 0 && minorOf(to) - minorOf(from) <= 1 ? 'up' : 'away';
+  return order === 0 ? 'none' : order < 0 && minorOf(to) - minorOf(from) <= 1 ? 'up' : 'unsupported';
 }

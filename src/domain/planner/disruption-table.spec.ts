@@ -94,8 +94,8 @@ test('the rows of this test are those of the table, in its order', () => {
   expect(rows.filter((name) => WISHES.some(({ row }) => row === name))).toEqual(WISHES.map(({ row }) => row));
 });
 
-test.each(WISHES)('$row alone: $step', (wish) => {
-  expect(planOf(wish)).toEqual([wish.step]);
+test.each(WISHES)('$row alone: $step', (input) => {
+  expect(planOf(input)).toEqual([input.step]);
 });
 
 test.each(

@@ -68,8 +68,8 @@ function parseJson(text: string): unknown {
 /** Node's `fetch failed` error holds the real reason in its `cause`. */
 function reasonOf(error: unknown): string {
   const { cause } = error as { readonly cause?: unknown };
-  const told = cause instanceof Error ? cause : error;
-  return told instanceof Error ? told.message : String(told);
+  const source = cause instanceof Error ? cause : error;
+  return source instanceof Error ? source.message : String(source);
 }
 
 export const unavailable = (message: string, cause?: unknown): DomainError =>

@@ -96,7 +96,7 @@ function renewed(live: unknown, object: KubernetesObject): RenewedObject {
   try {
     return renewObject(live, object);
   } catch (error) {
-    const told = `${object.kind} ${object.name}: its metadata.managedFields cannot be read`;
-    throw new DomainError('refused', 'KUBERNETES_REFUSED', told, { cause: error });
+    const detail = `${object.kind} ${object.name}: its metadata.managedFields cannot be read`;
+    throw new DomainError('refused', 'KUBERNETES_REFUSED', detail, { cause: error });
   }
 }

@@ -41,8 +41,8 @@ export async function writeTalos(
     },
   );
   const request = { containerd: NAMESPACES.system, source: { imageName: pulled } };
-  const told = await collect(connection.lifecycle.upgrade(request, { deadline }));
-  const parts = told.flatMap(({ progress }) => progress?.response ?? []);
+  const responses = await collect(connection.lifecycle.upgrade(request, { deadline }));
+  const parts = responses.flatMap(({ progress }) => progress?.response ?? []);
   const exitCode = parts.flatMap((part) => (part.$case === 'exitCode' ? [part.value] : [])).at(-1);
   if (exitCode !== 0) {
     const words = parts.flatMap((part) => (part.$case === 'message' ? [part.value] : [])).at(-1);

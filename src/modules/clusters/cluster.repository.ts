@@ -150,7 +150,7 @@ export abstract class ClusterRepository {
     tx: TenantTx,
     by: { name: string } | { id: string },
   ): Promise<ClusterOverview | undefined>;
-  abstract list(tx: TenantTx, page: PageRequest, wish?: ClusterFilter): Promise<Page<ClusterOverview>>;
+  abstract list(tx: TenantTx, page: PageRequest, input?: ClusterFilter): Promise<Page<ClusterOverview>>;
   abstract count(tx: TenantTx): Promise<readonly ClusterGroup[]>;
   abstract listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>>;
   abstract create(tx: TenantTx, cluster: NewCluster): Promise<ClusterRow>;

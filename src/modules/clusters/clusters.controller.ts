@@ -40,10 +40,10 @@ export class ClustersController {
   @Route(listClusters)
   async list(@Checked() call: Call<typeof listClusters>): Promise<ResponseOf<typeof listClusters>> {
     const { pageSize: _size, pageToken: _token, state: states, ...rest } = call.query;
-    const wish = { ...rest, states };
-    const scope = [call.tenant.id, 'clusters', wish];
+    const input = { ...rest, states };
+    const scope = [call.tenant.id, 'clusters', input];
     const page = await this.queries.execute(
-      new ListClusters(call.tenant.id, this.pages.read(scope, call.query), wish),
+      new ListClusters(call.tenant.id, this.pages.read(scope, call.query), input),
     );
     return this.pages.write(scope, { ...page, items: page.items.map((row) => presentCluster(row, call)) });
   }

@@ -32,16 +32,16 @@ export function refuse(refusal: Refusal | undefined): void {
 
 export function refuseUpgradeHold(
   cluster: ClusterOverview,
-  wish: 'paused' | 'aborted' | 'resumed',
+  input: 'paused' | 'aborted' | 'resumed',
 ): Refusal | undefined {
   const { name, deleteRequestedAt } = cluster;
   if (deleteRequestedAt !== null) {
     return { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
   }
-  if (wish !== 'aborted' && upgradeHoldOf(cluster)?.kind === 'aborted') {
+  if (input !== 'aborted' && upgradeHoldOf(cluster)?.kind === 'aborted') {
     return { code: 'UPGRADE_ABORTED', reason: `the upgrade of cluster ${name} was aborted` };
   }
-  return wish === 'aborted' && !isUpgradeOpen(cluster)
+  return input === 'aborted' && !isUpgradeOpen(cluster)
     ? { code: 'NOTHING_TO_ABORT', reason: `no upgrade of cluster ${name} is in progress` }
     : undefined;
 }

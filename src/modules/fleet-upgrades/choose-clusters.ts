@@ -34,9 +34,9 @@ export class ClusterChoice {
   ) {}
 
   /** Selects the clusters to upgrade. Throws FLEET_UPGRADE_EMPTY, or the refusal of the first clusters tried. */
-  async choose(wish: FleetUpgradeRequest): Promise<Candidate[]> {
-    const versions = versionsOf(wish);
-    const chosen = (await this.repository.candidates(wish.tenants)).filter((one) => isBehind(versions, one));
+  async choose(input: FleetUpgradeRequest): Promise<Candidate[]> {
+    const versions = versionsOf(input);
+    const chosen = (await this.repository.candidates(input.tenants)).filter((one) => isBehind(versions, one));
     if (chosen.length === 0) {
       throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no cluster is eligible for these versions');
     }

@@ -13,14 +13,14 @@ import type {
 export class StartFleetUpgrade extends Command<FleetUpgradeRow> {
   constructor(
     readonly invocation: Invocation,
-    readonly wish: FleetUpgradeRequest,
+    readonly input: FleetUpgradeRequest,
   ) {
     super();
   }
 }
 
 export class PreviewFleetUpgrade extends Query<Consequence[]> {
-  constructor(readonly wish: FleetUpgradeRequest) {
+  constructor(readonly input: FleetUpgradeRequest) {
     super();
   }
 }

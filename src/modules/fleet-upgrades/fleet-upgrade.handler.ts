@@ -30,12 +30,12 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, wish }: StartFleetUpgrade): Promise<FleetUpgradeRow> {
-    const members = await this.choice.choose(wish);
+  async execute({ invocation, input }: StartFleetUpgrade): Promise<FleetUpgradeRow> {
+    const members = await this.choice.choose(input);
     return this.work.run(invocation.tenantId, async (tx) => {
-      const run = { ...wish, by: invocation.actor, startedAt: new Date() };
+      const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
-      const { reason, talosVersion, kubernetesVersion } = wish;
+      const { reason, talosVersion, kubernetesVersion } = input;
       await this.audit.append(tx, {
         ...invocation,
         action: 'fleet-upgrade.start',
@@ -52,10 +52,10 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
 export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpgrade> {
   constructor(private readonly choice: ClusterChoice) {}
 
-  async execute({ wish }: PreviewFleetUpgrade): Promise<Consequence[]> {
-    const members = await this.choice.choose(wish);
+  async execute({ input }: PreviewFleetUpgrade): Promise<Consequence[]> {
+    const members = await this.choice.choose(input);
     const total = members.length;
-    const limits = [...wish.stages.map((share) => Math.min(total, limitOf(share, total))), total];
+    const limits = [...input.stages.map((share) => Math.min(total, limitOf(share, total))), total];
     return limits.flatMap((limit, index) => {
       const before = Math.max(0, ...limits.slice(0, index));
       const some = members.slice(before, limit).map(({ name }) => name);

@@ -52,7 +52,7 @@ export abstract class FleetUpgradeRepository {
   /** Throws FLEET_UPGRADE_OPEN if another fleet upgrade is in progress. */
   abstract create(
     tx: TenantTx,
-    wish: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
+    input: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
     members: readonly NewMember[],
   ): Promise<string>;
   /**

@@ -23,7 +23,7 @@ import {
   presentFleetUpgradeCluster,
   resumeFleetUpgrade,
   startFleetUpgrade,
-  wishOf,
+  toRequest,
 } from './fleet-upgrades.schemas';
 
 type Upgrade = ResponseOf<typeof getFleetUpgrade>;
@@ -48,12 +48,12 @@ export class FleetUpgradesController {
   async start(
     @Checked() call: Call<typeof startFleetUpgrade>,
   ): Promise<Answer<ResponseOf<typeof startFleetUpgrade>>> {
-    const wish = wishOf(call.body);
+    const input = toRequest(call.body);
     if (call.query.dryRun === 'true') {
-      const foreseen = await this.queries.execute(new PreviewFleetUpgrade(wish));
+      const foreseen = await this.queries.execute(new PreviewFleetUpgrade(input));
       return new Answer(presentDryRun(foreseen), { status: 200 });
     }
-    const started = await this.commands.execute(new StartFleetUpgrade(invocationOf(call), wish));
+    const started = await this.commands.execute(new StartFleetUpgrade(invocationOf(call), input));
     return new Answer(presentFleetUpgrade(started), {});
   }
 

@@ -51,7 +51,7 @@ const StartBody = z
     error: 'or kubernetesVersion must be given',
   });
 
-export const wishOf = (body: z.output<typeof StartBody>): FleetUpgradeRequest => ({
+export const toRequest = (body: z.output<typeof StartBody>): FleetUpgradeRequest => ({
   ...body,
   talosVersion: body.talosVersion ?? null,
   kubernetesVersion: body.kubernetesVersion ?? null,

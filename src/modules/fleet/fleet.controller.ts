@@ -31,9 +31,9 @@ export class FleetController {
     @Checked() call: Call<typeof listFleetClusters>,
   ): Promise<ResponseOf<typeof listFleetClusters>> {
     const { pageSize: _size, pageToken: _token, state: states, ...rest } = call.query;
-    const wish = { ...rest, states };
-    const scope = ['fleet-clusters', wish];
-    const page = await this.queries.execute(new ListFleetClusters(this.pages.read(scope, call.query), wish));
+    const input = { ...rest, states };
+    const scope = ['fleet-clusters', input];
+    const page = await this.queries.execute(new ListFleetClusters(this.pages.read(scope, call.query), input));
     return this.pages.write(scope, { ...page, items: page.items.map(presentFleetCluster) });
   }
 

@@ -102,7 +102,7 @@ export interface ProviderSilence {
 
 export abstract class FleetRepository {
   abstract count(): Promise<FleetFigures>;
-  abstract clusters(page: PageRequest, wish: FleetFilter): Promise<Page<FleetCluster>>;
+  abstract clusters(page: PageRequest, input: FleetFilter): Promise<Page<FleetCluster>>;
   /** Lists operations that ended within the last day, slowest first. */
   abstract operations(page: PageRequest, kind: string | undefined): Promise<Page<FleetOperation>>;
   /** Agents of platform providers, oldest heartbeat first. */

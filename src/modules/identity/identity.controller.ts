@@ -61,8 +61,8 @@ export class IdentityController {
 
   @Route(beginDeviceLogin)
   async beginDevice(@Req() request: FastifyRequest): Promise<ResponseOf<typeof beginDeviceLogin>> {
-    const wish = parsePart('body', beginDeviceLogin.body, request.body ?? {});
-    return this.signIn.beginDevice(wish as z.output<typeof beginDeviceLogin.body>);
+    const input = parsePart('body', beginDeviceLogin.body, request.body ?? {});
+    return this.signIn.beginDevice(input as z.output<typeof beginDeviceLogin.body>);
   }
 
   @Route(finishDeviceLogin)

@@ -10,7 +10,7 @@ const Challenge = z.string().regex(/^[\w-]{43}$/);
 /** A login code lists every group behind the login, possibly hundreds. */
 export const LoginCode = z.string().min(1).max(12_000);
 
-const wished = {
+const scopeFields = {
   issuer: z.string().max(31).optional().describe('Required if there are several identity providers.'),
   tenant: z.string().max(63).optional().describe('Required for users with roles in several tenants.'),
   cluster: z
@@ -57,7 +57,7 @@ export const beginLogin = declareRoute({
   description: 'For programs on the same machine, and pages of this installation. No cookie is set.',
   access: 'public',
   query: z.strictObject({
-    ...wished,
+    ...scopeFields,
     redirect: z.string().max(500).describe('http://127.0.0.1:PORT/..., or a page under the public URL.'),
     state: z.string().max(200).describe('Returned unchanged.'),
     challenge: Challenge.describe('SHA-256 of a verifier (PKCE, S256).'),
@@ -83,7 +83,7 @@ export const beginDeviceLogin = declareRoute({
   tag: 'Identity',
   summary: 'Starts a device login, which the user confirms in a browser on another machine',
   access: 'public',
-  body: z.strictObject(wished),
+  body: z.strictObject(scopeFields),
   status: 201,
   secret: true,
   response: z

@@ -14,14 +14,14 @@ import {
 } from './identity-providers';
 import { SignInRepository, type OfferedRole } from './sign-in.repository';
 
-export interface LoginWish {
+export interface LoginScope {
   readonly issuer?: string | undefined;
   readonly tenant?: string | undefined;
   /** Limits the login to this cluster and the roles granted on it. */
   readonly cluster?: string | undefined;
 }
 
-export interface LoginRequest extends LoginWish {
+export interface LoginRequest extends LoginScope {
   /** The final redirect target: a local program or a page of this installation. */
   readonly redirect: string;
   /** The client's OAuth state, which is returned to it. */
@@ -41,7 +41,7 @@ interface Pending extends LoginRequest, Expiring {
   readonly verifier: string;
 }
 
-interface PendingDevice extends LoginWish, Expiring {
+interface PendingDevice extends LoginScope, Expiring {
   readonly issuer: string;
   /** The ID of the token that the login will create. */
   readonly id: string;
@@ -130,11 +130,11 @@ export class SignIn {
     return granted;
   }
 
-  async beginDevice(wish: LoginWish): Promise<StartedDeviceLogin> {
-    const issuer = this.find(wish.issuer);
+  async beginDevice(input: LoginScope): Promise<StartedDeviceLogin> {
+    const issuer = this.find(input.issuer);
     const { deviceCode, ...shown } = await this.providers.beginDevice(issuer);
     const expiresAt = Date.now() + shown.expiresInSeconds * 1000;
-    const pending: PendingDevice = { ...wish, issuer: issuer.name, id: newId(), deviceCode, expiresAt };
+    const pending: PendingDevice = { ...input, issuer: issuer.name, id: newId(), deviceCode, expiresAt };
     return { ...shown, code: this.keys.seal('device-login', JSON.stringify(pending)) };
   }
 
@@ -149,16 +149,16 @@ export class SignIn {
   private async grant(
     issuer: Issuer,
     person: Person,
-    wish: LoginWish & { readonly id: string },
+    input: LoginScope & { readonly id: string },
   ): Promise<Granted> {
     const offered = await this.directory.offered(person, issuer.realm);
-    const { tenantId, bindingIds } = choose(offered, person, wish);
+    const { tenantId, bindingIds } = choose(offered, person, input);
     const { subject } = person;
     return {
-      id: wish.id,
+      id: input.id,
       tenantId,
       bindingIds,
-      cluster: wish.cluster,
+      cluster: input.cluster,
       subject: `${issuer.name}:${subject}`,
       expiresAt: Date.now() + CODE_MS,
     };
@@ -193,7 +193,7 @@ export class SignIn {
 function choose(
   offered: readonly OfferedRole[],
   person: Person,
-  { tenant, cluster }: LoginWish,
+  { tenant, cluster }: LoginScope,
 ): Pick<Granted, 'tenantId' | 'bindingIds'> {
   const names = [...new Set(offered.map(({ tenantName }) => tenantName))];
   const wanted = tenant ?? (names.length === 1 ? names[0] : undefined);

@@ -49,7 +49,7 @@ export type ClassSource =
   | { readonly selector: Labels };
 
 export abstract class MachineRepository {
-  abstract list(tx: TenantTx, page: PageRequest, wish: MachineFilter): Promise<Page<MachineRow>>;
+  abstract list(tx: TenantTx, page: PageRequest, input: MachineFilter): Promise<Page<MachineRow>>;
   abstract findById(tx: TenantTx, id: string): Promise<MachineRow | undefined>;
   /** Locks the machine until the transaction ends. Throws MACHINE_NOT_FOUND. */
   abstract lock(tx: TenantTx, id: string): Promise<MachineRow>;

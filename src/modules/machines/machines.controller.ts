@@ -29,10 +29,10 @@ export class MachinesController {
   @Route(listMachines)
   async machines(@Checked() call: Call<typeof listMachines>): Promise<ResponseOf<typeof listMachines>> {
     const { search, provider, contact, free } = call.query;
-    const wish = { search, provider, contact, free: free === undefined ? undefined : free === 'true' };
-    const scope = [call.tenant.id, 'machines', wish];
+    const input = { search, provider, contact, free: free === undefined ? undefined : free === 'true' };
+    const scope = [call.tenant.id, 'machines', input];
     const page = await this.queries.execute(
-      new ListMachines(call.tenant.id, this.pages.read(scope, call.query), wish),
+      new ListMachines(call.tenant.id, this.pages.read(scope, call.query), input),
     );
     return this.pages.write(scope, { ...page, items: page.items.map(presentMachine) });
   }

@@ -144,7 +144,7 @@ export class SyncPlanner {
     refuse(review.configs, templateInvalid);
     await this.quotas.admit(tx, 'clusters', 1);
     await this.admitMachines(tx, wantedMachines(spec));
-    const told = [...warnings, ...verdict.warnings];
+    const allWarnings = [...warnings, ...verdict.warnings];
     const source = await this.findSource(tx, compiled);
     return {
       token,
@@ -153,7 +153,7 @@ export class SyncPlanner {
       existing,
       action: 'create',
       changes: [],
-      warnings: told,
+      warnings: allWarnings,
       ...(source && { source }),
     };
   }

@@ -4,9 +4,9 @@ import type { Revision } from './stored-template';
 
 /** @throws DomainError CHANGE_REFUSED, listing every set that cannot be scaled as requested. */
 export const withSizes =
-  (wish: ScaleRequest): Revision =>
+  (input: ScaleRequest): Revision =>
   (before) => {
-    const { spec, violations } = resizeSpec(before, wish);
+    const { spec, violations } = resizeSpec(before, input);
     if (violations.length > 0) {
       const message = 'the change was refused; nothing was changed';
       throw new DomainError('refused', 'CHANGE_REFUSED', message, { violations });

@@ -6,11 +6,11 @@ export interface UpgradeRequest {
   readonly kubernetesVersion?: string | undefined;
 }
 
-export function withVersions(wish: UpgradeRequest): Revision {
+export function withVersions(input: UpgradeRequest): Revision {
   const bare = (version: string): string => version.replace(/^v/, '');
   return (spec) => ({
     ...spec,
-    talosVersion: bare(wish.talosVersion ?? spec.talosVersion),
-    kubernetesVersion: bare(wish.kubernetesVersion ?? spec.kubernetesVersion),
+    talosVersion: bare(input.talosVersion ?? spec.talosVersion),
+    kubernetesVersion: bare(input.kubernetesVersion ?? spec.kubernetesVersion),
   });
 }

@@ -49,8 +49,8 @@ export class UpgradesController {
 
   @Route(pauseUpgrade)
   async pauseUpgrade(@Checked() call: Call<typeof pauseUpgrade>): Promise<ResponseOf<typeof pauseUpgrade>> {
-    const wish = { kind: 'paused', reason: call.body.reason } as const;
-    return this.hold(new SetUpgradeHold(invocationOf(call), call.params.cluster, wish));
+    const input = { kind: 'paused', reason: call.body.reason } as const;
+    return this.hold(new SetUpgradeHold(invocationOf(call), call.params.cluster, input));
   }
 
   @Route(resumeUpgrade)
@@ -62,8 +62,8 @@ export class UpgradesController {
 
   @Route(abortUpgrade)
   async abortUpgrade(@Checked() call: Call<typeof abortUpgrade>): Promise<ResponseOf<typeof abortUpgrade>> {
-    const wish = { kind: 'aborted', reason: call.body.reason } as const;
-    return this.hold(new SetUpgradeHold(invocationOf(call), call.params.cluster, wish));
+    const input = { kind: 'aborted', reason: call.body.reason } as const;
+    return this.hold(new SetUpgradeHold(invocationOf(call), call.params.cluster, input));
   }
 
   @Route(retryUpgrade)

@@ -173,14 +173,14 @@ export class WatchSession {
 
 /** Keeps only the last change of each object, because frames show the current state. */
 function lastOfEach(changes: readonly PublishedChange[]): readonly PublishedChange[] {
-  const told = new Map<string, PublishedChange>();
+  const merged = new Map<string, PublishedChange>();
   for (const change of changes) {
     const key = `${change.kind} ${change.objectId}`;
-    const isNew = change.change === 'updated' && told.get(key)?.change === 'created';
-    told.delete(key); // Use the last change's position, so that a resumed watch gets no duplicates.
-    told.set(key, isNew ? { ...change, change: 'created' } : change);
+    const isNew = change.change === 'updated' && merged.get(key)?.change === 'created';
+    merged.delete(key); // Use the last change's position, so that a resumed watch gets no duplicates.
+    merged.set(key, isNew ? { ...change, change: 'created' } : change);
   }
-  return [...told.values()];
+  return [...merged.values()];
 }
 
 function idOf(object: object): { id?: string } {

@@ -89,9 +89,9 @@ export class BackupInspector {
     if (backup === undefined) {
       return false;
     }
-    const store = { isAway: false };
+    const store = { isUnavailable: false };
     try {
-      const snapshot = this.read(backup, () => (store.isAway = true));
+      const snapshot = this.read(backup, () => (store.isUnavailable = true));
       const found = await drill.run(snapshot, this.ending.signal);
       await repository.endDrill(backup, now(), this.later(DRILL_EVERY_MS), found);
       ended('restores');
@@ -99,7 +99,7 @@ export class BackupInspector {
       if (this.ending.signal.aborted) {
         return false;
       }
-      if (store.isAway) {
+      if (store.isUnavailable) {
         return this.unread(backup, error);
       }
       log.warn({ backup: backup.id, error: reasonOf(error) }, 'restore drill failed');
@@ -109,14 +109,17 @@ export class BackupInspector {
     return true;
   }
 
-  /** `away` is called if the store or key is unavailable, which is not the backup's fault. */
-  private async *read({ id, clusterId }: StoredBackup, away: () => void): AsyncGenerator<Uint8Array> {
+  /** `onUnavailable` is called if the store or key is unavailable, which is not the backup's fault. */
+  private async *read(
+    { id, clusterId }: StoredBackup,
+    onUnavailable: () => void,
+  ): AsyncGenerator<Uint8Array> {
     const { archive, keys } = this.parts;
     try {
       yield* archive.read({ id, clusterId }, await keys.load(clusterId));
     } catch (error) {
       if (damageOf(error) === undefined) {
-        away();
+        onUnavailable();
       }
       throw error;
     }

@@ -10,7 +10,7 @@ export type BackupReason = (typeof BACKUP_REASONS)[number];
 
 export interface DueTurn extends DueBackup {
   /** The backup goes to a tenant's bucket, which may be slow or hang. */
-  readonly away: boolean;
+  readonly external: boolean;
 }
 
 export interface BackupTask {

@@ -13,7 +13,7 @@ import { INTERRUPTED, takeBackup, type BackupOutcome, type BackupTools } from '.
 export interface BackupWorkerOptions {
   readonly limits: BackupLimits;
   /** Separate slots for tenant buckets, which may hang. */
-  readonly awayLimits: BackupLimits;
+  readonly tenantBucketLimits: BackupLimits;
   readonly everyMs: number;
   /** The claim duration, after which another worker takes over. Renewed three times per period. */
   readonly claimMs: number;
@@ -26,7 +26,7 @@ const DELETED_AGAIN_MS = 3_600_000;
 
 export const BACKUP_WORKER_DEFAULTS: BackupWorkerOptions = {
   limits: { total: 4, perTenant: 2 },
-  awayLimits: { total: 8, perTenant: 1 },
+  tenantBucketLimits: { total: 8, perTenant: 1 },
   everyMs: 5_000,
   claimMs: 60_000,
   limitMs: 30 * 60_000,
@@ -39,7 +39,7 @@ export interface BackupWorkerParts extends BackupTools {
 
 export class BackupWorker {
   private readonly ending = new AbortController();
-  private readonly running = new Map<string, { tenantId: string; away: boolean; done: Promise<void> }>();
+  private readonly running = new Map<string, { tenantId: string; external: boolean; done: Promise<void> }>();
   private timer: NodeJS.Timeout | undefined;
   private looking: Promise<void> = Promise.resolve();
   private claiming: Promise<void> = Promise.resolve();
@@ -92,7 +92,7 @@ export class BackupWorker {
     const due = (await repository.listDue(now())).filter(({ clusterId }) => !this.running.has(clusterId));
     const chosen = this.ending.signal.aborted ? [] : [...this.choose(due, false), ...this.choose(due, true)];
     this.hasBacklog = due.length > chosen.length;
-    for (const { clusterId, away } of chosen) {
+    for (const { clusterId, external } of chosen) {
       const task = await repository.claim(clusterId, now(), this.claimedUntil());
       if (task !== undefined) {
         const done = this.run(task).finally(() => {
@@ -100,17 +100,17 @@ export class BackupWorker {
           // Ignore errors here: the next poll retries and reports them.
           this.fillSlots('free-slot').catch(() => undefined);
         });
-        this.running.set(clusterId, { tenantId: task.tenantId, away, done });
+        this.running.set(clusterId, { tenantId: task.tenantId, external, done });
       }
     }
   }
 
-  private choose(due: readonly DueTurn[], away: boolean): DueTurn[] {
-    const running = [...this.running.values()].filter((one) => one.away === away);
+  private choose(due: readonly DueTurn[], external: boolean): DueTurn[] {
+    const running = [...this.running.values()].filter((one) => one.external === external);
     return chooseBackups(
-      due.filter((turn) => turn.away === away),
+      due.filter((turn) => turn.external === external),
       running.map(({ tenantId }) => tenantId),
-      away ? this.options.awayLimits : this.options.limits,
+      external ? this.options.tenantBucketLimits : this.options.limits,
     );
   }
 

@@ -35,9 +35,11 @@ function selects(budget: KubeObject, pod: KubeObject): boolean {
 /** Whether the budget allows an eviction. All pods count as healthy; percentages round up, as in Kubernetes. */
 function canSpare(budget: KubeObject, pods: readonly KubeObject[]): boolean {
   const count = pods.filter((pod) => selects(budget, pod)).length;
-  const away = textAt(budget, 'spec.maxUnavailable');
+  const maxUnavailable = textAt(budget, 'spec.maxUnavailable');
   const stay = textAt(budget, 'spec.minAvailable');
-  return away === undefined ? count - amount(stay ?? '0', count) >= 1 : amount(away, count) >= 1;
+  return maxUnavailable === undefined
+    ? count - amount(stay ?? '0', count) >= 1
+    : amount(maxUnavailable, count) >= 1;
 }
 
 const amount = (text: string, of: number): number =>

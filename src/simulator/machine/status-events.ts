@@ -14,11 +14,11 @@ export async function* statusEvents(
   const look = async (): Promise<Buffer> => Buffer.from((await machineStatus(machine))[0]?.proto ?? []);
   // An empty event marks the start of the stream.
   yield { metadata: undefined, data: undefined, id: '', actorId: '' };
-  let told = withPast ? undefined : await look();
+  let lastSent = withPast ? undefined : await look();
   for (let count = 1; !gone.aborted; await pause(LOOK_EVERY_MS, gone).catch(() => undefined)) {
     const value = await look();
-    if (told?.equals(value) !== true) {
-      told = value;
+    if (lastSent?.equals(value) !== true) {
+      lastSent = value;
       const data = { typeUrl: 'talos/runtime/machine.MachineStatusEvent', value };
       yield { metadata: undefined, data, id: `${machine.bootId}-${count++}`, actorId: '' };
     }

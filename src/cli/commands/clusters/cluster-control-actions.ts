@@ -46,14 +46,14 @@ export async function rotateCa(
   { reason, grace, ...flags }: ReasonFlags & WaitFlags & Confirmation & { readonly grace?: string },
 ): Promise<void> {
   durationFlag('--timeout', flags.timeout);
-  const wish = { reason, ...(grace !== undefined && { graceSeconds: secondsFlag('--grace', grace, '7d') }) };
+  const input = { reason, ...(grace !== undefined && { graceSeconds: secondsFlag('--grace', grace, '7d') }) };
   const session = await openSession(terminal, flags);
   await session.api.get<Cluster>(clusterPath(session, name)); // fail before prompting if the cluster does not exist
   await confirmName(terminal, name, flags, {
     doing: 'rotating the CAs of',
     danger: `You will need to download new kubeconfigs for ${name} and restart pods that use the Kubernetes API.`,
   });
-  const operation = await session.api.post<Operation>(clusterPath(session, name, ':rotate-ca'), wish);
+  const operation = await session.api.post<Operation>(clusterPath(session, name, ':rotate-ca'), input);
   return finishOperation(session, operation, flags);
 }
 

@@ -23,9 +23,9 @@ export async function listMachines(
 ): Promise<void> {
   const session = await openSession(terminal, flags);
   const { api } = session;
-  const wish = { search, provider, contact, free: free === true ? 'true' : undefined };
-  const read = () => api.list<Machine>(api.inTenant('machines'), wish);
-  const isFiltered = Object.values(wish).some((value) => value !== undefined);
+  const input = { search, provider, contact, free: free === true ? 'true' : undefined };
+  const read = () => api.list<Machine>(api.inTenant('machines'), input);
+  const isFiltered = Object.values(input).some((value) => value !== undefined);
   const shape = (now: number) => ({
     ...machineShape(now),
     ...(isFiltered && { none: 'No matching machines.' }),

@@ -91,7 +91,7 @@ export async function exportTemplate(
       `quorate template export ${name}${generation === undefined ? '' : ` --generation ${generation}`} --dir ${name}`,
     );
   }
-  // Requote first: outside double quotes, escaping a control character would change the exported value.
+  // Double-quote strings that have control characters: YAML reads escapes only inside double quotes.
   const template =
     printable(exported.template) === exported.template
       ? exported.template

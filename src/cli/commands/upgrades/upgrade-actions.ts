@@ -14,7 +14,7 @@ export interface VersionFlags extends SessionFlags {
   readonly allowUnprotected?: boolean;
 }
 
-const wishOf = ({ talos, kubernetes, allowUnprotected = false }: VersionFlags): object => ({
+const toRequest = ({ talos, kubernetes, allowUnprotected = false }: VersionFlags): object => ({
   ...(talos !== undefined && { talosVersion: talos }),
   ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
   allowUnprotected,
@@ -23,7 +23,7 @@ const wishOf = ({ talos, kubernetes, allowUnprotected = false }: VersionFlags): 
 export async function planUpgrade(terminal: Terminal, name: string, flags: VersionFlags): Promise<void> {
   const session = await openSession(terminal, flags);
   const path = clusterPath(session, name, '/upgrade:plan');
-  const plan = await session.api.post<UpgradePlan>(path, wishOf(flags));
+  const plan = await session.api.post<UpgradePlan>(path, toRequest(flags));
   const shape = { noun: 'cluster', name: (p: UpgradePlan) => p.cluster, columns: [] };
   await printOne(terminal, session.format, plan, shape, planText);
 }
@@ -39,7 +39,7 @@ export async function startUpgrade(
   durationFlag('--timeout', flags.timeout);
   const session = await openSession(terminal, flags);
   const path = clusterPath(session, name, '/upgrade:start');
-  const { warnings, ...operation } = await session.api.post<SyncedTemplate>(path, wishOf(flags));
+  const { warnings, ...operation } = await session.api.post<SyncedTemplate>(path, toRequest(flags));
   warn(terminal, warnings);
   const finish = operation.unchanged ? finishUnchanged : finishOperation;
   return finish(session, operation, flags);

@@ -53,21 +53,21 @@ const mayProceed = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   currentRejection(machine) === undefined;
 
 function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
-  const away = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
+  const inFlight = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
   const waiting = livingMachines(snapshot).filter(
-    (m) => waitsForReboot(m) && mayProceed(snapshot, m) && !away.includes(m),
+    (m) => waitsForReboot(m) && mayProceed(snapshot, m) && !inFlight.includes(m),
   );
-  const count = away.length + waiting.length;
+  const count = inFlight.length + waiting.length;
   if (count === 0) {
     return undefined;
   }
   const hold = upgradeHoldOf(snapshot);
-  if (hold !== undefined && away.length === 0) {
+  if (hold !== undefined && inFlight.length === 0) {
     const message = `${counted(count, 'machine keeps', 'machines keep')} an older config: ${describeHold(hold)}`;
     return { reason: heldReason(hold), message };
   }
   return {
-    reason: away.length > 0 ? 'Rebooting' : 'WaitingForReboot',
+    reason: inFlight.length > 0 ? 'Rebooting' : 'WaitingForReboot',
     message: counted(
       count,
       'machine needs a reboot to apply its config',

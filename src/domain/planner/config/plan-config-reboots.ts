@@ -61,10 +61,10 @@ function ofWorkers(
 ): Contribution {
   const living = livingMachines(snapshot).filter((m) => m.setId === set.id);
   const waiting = open.filter((m) => m.setId === set.id && (isMachineReady(m) || isRemediable(snapshot, m)));
-  const away = living.filter(
+  const unavailable = living.filter(
     (m) => isUpgrading(m) || m.configChange !== undefined || (!isMachineReady(m) && !waiting.includes(m)),
   ).length;
-  const free = Math.max(0, set.updateParallelism - away);
+  const free = Math.max(0, set.updateParallelism - unavailable);
   return joinContributions(
     waiting
       .sort((a, b) => begunFirst(a, b) || unhealthyFirst(snapshot)(a, b) || byHostname(a, b))

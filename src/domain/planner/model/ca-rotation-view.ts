@@ -11,7 +11,7 @@ export interface CaRotationView extends Hold {
 export interface WorkloadRestart {
   readonly since: Date;
   readonly triedAt: Date;
-  /** The restart succeeded or was abandoned. */
+  /** The restart of kube-system workloads succeeded or was abandoned. */
   readonly done: boolean;
   readonly failure?: string;
 }

@@ -10,7 +10,7 @@ import { step } from '../model/cluster-step';
 export const RESTART_RETRY_MS = 60_000;
 /** Time for a new kubelet to register. Must be shorter than the limit after which a machine is replaced. */
 export const REGISTRATION_GRACE_MS = 3 * 60_000;
-/** Time to register for a machine never seen with a Node. Must be shorter than the startup limit. */
+/** How long a kubelet may take to register its first Node. Must be shorter than the machine startup limit. */
 export const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
 
 export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {

@@ -110,8 +110,8 @@ function configuredCondition(snapshot: ClusterSnapshot): ConditionDraft {
 /** TalosUpToDate does not affect Ready: the control plane serves during a rolling upgrade. */
 function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'TalosUpToDate';
-  const { target, ahead, behind, failed, inFlight: away } = observeRollout(snapshot);
-  const inFlight = away.filter((m) => m.upgrade?.kind === 'upgrade');
+  const { target, ahead, behind, failed, inFlight: disrupted } = observeRollout(snapshot);
+  const inFlight = disrupted.filter((m) => m.upgrade?.kind === 'upgrade');
   const names = (machines: readonly MachineView[]): string => machines.map((m) => m.hostname).join(', ');
   const [broken] = failed;
   if (broken?.upgrade?.failure !== undefined) {

@@ -28,11 +28,11 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
   const isRolling =
     !hasHalted(conditions) &&
     conditions.some(({ type, reason }) => UPGRADES.includes(type) && reason === 'Upgrading');
-  const away = machines.find(isUpgrading);
-  if (away?.upgrade?.kind === 'config') {
+  const upgrading = machines.find(isUpgrading);
+  if (upgrading?.upgrade?.kind === 'config') {
     return 'Updating';
   }
-  if (away !== undefined || isRestarting(snapshot) || (isTrue(conditions, 'Ready') && isRolling)) {
+  if (upgrading !== undefined || isRestarting(snapshot) || (isTrue(conditions, 'Ready') && isRolling)) {
     return 'Upgrading';
   }
   if (isReconfiguring(snapshot) && !isTrue(conditions, 'Ready')) {

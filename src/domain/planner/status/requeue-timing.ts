@@ -34,9 +34,9 @@ export function requeueAfter(
   if (isTrue(conditions, 'Ready') && waiting.length === 0 && !isChanging) {
     return MAX_POLL_MS;
   }
-  const away = msSinceReboot(snapshot);
-  if (away !== undefined) {
-    return Math.min(BOOT_POLL_MS, Math.max(MIN_POLL_MS, away * SHARE_OF_REBOOT));
+  const rebootingMs = msSinceReboot(snapshot);
+  if (rebootingMs !== undefined) {
+    return Math.min(BOOT_POLL_MS, Math.max(MIN_POLL_MS, rebootingMs * SHARE_OF_REBOOT));
   }
   const isReady = isTrue(conditions, 'Ready');
   const moving =

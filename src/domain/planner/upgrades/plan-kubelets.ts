@@ -48,8 +48,8 @@ function ofSet(
 ): Contribution {
   const living = livingMachines(snapshot).filter((m) => m.setId === id);
   // Machines that are down for other reasons also count against the parallelism.
-  const away = living.filter((m) => inFlight.includes(m) || !isMachineReady(m)).length;
-  const free = Math.max(0, upgradeParallelism - away);
+  const unavailable = living.filter((m) => inFlight.includes(m) || !isMachineReady(m)).length;
+  const free = Math.max(0, upgradeParallelism - unavailable);
   const because = `upgrading set ${name}, ${upgradeParallelism} at a time`;
   return joinContributions(
     able

@@ -26,12 +26,12 @@ export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeKubernetes(snapshot);
   const sent = joinContributions(snapshot.machines.map((machine) => followUp(snapshot, machine)));
   const next = rollout.failed.length === 0 ? nextParts(snapshot, rollout) : NOTHING;
-  const away = rollout.inFlight.find((m) => m.role === 'control-plane');
+  const upgrading = rollout.inFlight.find((m) => m.role === 'control-plane');
   return {
     ...next,
     followUps: sent.steps,
     waiting: [...sent.waiting, ...next.waiting],
-    ...(away && { inFlight: `${away.hostname}: ${doing(away)}` }),
+    ...(upgrading && { inFlight: `${upgrading.hostname}: ${doing(upgrading)}` }),
   };
 }
 

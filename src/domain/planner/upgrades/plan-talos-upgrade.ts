@@ -43,12 +43,12 @@ export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   // A failed machine halts the upgrade until a retry or a new target version.
   const goesOn = rollout.failed.length === 0 && snapshot.cluster.bootstrappedAt !== undefined;
   const next = goesOn ? nextMachines(snapshot, rollout) : NOTHING;
-  const away = rollout.inFlight.find((m) => m.role === 'control-plane');
+  const upgrading = rollout.inFlight.find((m) => m.role === 'control-plane');
   return {
     ...next,
     followUps: sent.steps,
     waiting: [...sent.waiting, ...next.waiting],
-    ...(away?.upgrade && { inFlight: `${away.hostname}: ${doing(away.upgrade)}` }),
+    ...(upgrading?.upgrade && { inFlight: `${upgrading.hostname}: ${doing(upgrading.upgrade)}` }),
   };
 }
 
@@ -142,10 +142,10 @@ function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Roll
     (m) => m.setId === set.id && !m.locked && (isMachineReady(m) || isRemediable(snapshot, m)),
   );
   // Workers that are down for other reasons also count against the parallelism.
-  const away = living.filter(
+  const unavailable = living.filter(
     (m) => (rollout.inFlight.includes(m) && !hasReturned(m)) || (!isMachineReady(m) && !waiting.includes(m)),
   ).length;
-  const free = Math.max(0, set.upgradeParallelism - away);
+  const free = Math.max(0, set.upgradeParallelism - unavailable);
   const because = `upgrading set ${set.name}, ${set.upgradeParallelism} at a time`;
   return joinContributions(
     waiting

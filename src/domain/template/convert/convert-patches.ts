@@ -62,11 +62,15 @@ export class PatchConverter {
     return { hosted: rewritten(entry, hosted), workers: isWhole ? [entry] : inlined(entry, workers.allowed) };
   }
 
-  /** Converts a ControlPlane patch. `heir` is the Workers document that takes over its machines, if any. */
-  share(entry: YAMLMap, path: string, heir: string | undefined): { hosted: YAMLMap[]; workers: YAMLMap[] } {
+  /** Converts a ControlPlane patch. `successor` is the Workers document that takes over its machines, if any. */
+  share(
+    entry: YAMLMap,
+    path: string,
+    successor: string | undefined,
+  ): { hosted: YAMLMap[]; workers: YAMLMap[] } {
     const hosted = this.forControlPlane(entry, path);
-    const lost = heir === undefined ? hosted.reasons : this.forWorkers(hosted.rest).reasons;
-    this.noteMoves(path, hosted.reasons, lost, heir ?? '');
+    const lost = successor === undefined ? hosted.reasons : this.forWorkers(hosted.rest).reasons;
+    this.noteMoves(path, hosted.reasons, lost, successor ?? '');
     return { hosted: rewritten(entry, hosted), workers: rewritten(entry, this.forWorkers(this.read(entry))) };
   }
 

@@ -36,7 +36,7 @@ const CONVERTIBLE = [
   'INVISIBLE_CHARACTER',
   'TOO_MANY_FAULTS',
 ];
-const HEIR = 'former-control-plane';
+const SUCCESSOR = 'former-control-plane';
 const PLATFORM_MACHINES = 'the platform provides the control-plane machines';
 
 export function convertToManaged(input: TemplateInput, options: ManagedOptions): Conversion {
@@ -131,27 +131,27 @@ class TemplateConverter {
       [...this.ofKind('Cluster'), controlPlane, ...machines]
         .flatMap(patchesOf)
         .some((entry) => this.patches.allowsWorkloads(entry));
-    const heir =
-      runsWorkloads && sizeOf(controlPlane) !== 0 ? this.addWorkers(HEIR, controlPlane) : undefined;
-    const heirPath = heir && `Workers[${HEIR}]`;
+    const successor =
+      runsWorkloads && sizeOf(controlPlane) !== 0 ? this.addWorkers(SUCCESSOR, controlPlane) : undefined;
+    const successorPath = successor && `Workers[${SUCCESSOR}]`;
     for (const pair of controlPlane.items.filter(({ key }) =>
       EXCLUDED.some((one) => one === textOfNode(key)),
     )) {
       controlPlane.delete(pair.key);
-      heir?.items.push(pair);
-      const reason = heir
-        ? `now in ${heirPath}, so that these machines keep running your workloads`
+      successor?.items.push(pair);
+      const reason = successor
+        ? `now in ${successorPath}, so that these machines keep running your workloads`
         : PLATFORM_MACHINES;
       this.notes.push({
-        action: heir ? 'moved' : 'dropped',
+        action: successor ? 'moved' : 'dropped',
         path: `ControlPlane.${textOfNode(pair.key)}`,
         reason,
       });
     }
     const parts = patchesOf(controlPlane).map((entry, i) =>
-      this.patches.share(entry, `ControlPlane.patches[${i}]`, heirPath),
+      this.patches.share(entry, `ControlPlane.patches[${i}]`, successorPath),
     );
-    const kept = new Set(heir && machinesOf(heir));
+    const kept = new Set(successor && machinesOf(successor));
     const ofMachines = machines.flatMap((machine) =>
       this.convertMachine(machine, kept.has(nameOf(machine).toLowerCase())),
     );
@@ -160,9 +160,9 @@ class TemplateConverter {
       ofMachines.map((entry) => [JSON.stringify(entry.get('inline') ?? entry.get('file')), entry]),
     );
     setItems(controlPlane, 'patches', [...parts.flatMap(({ hosted }) => hosted), ...distinct.values()]);
-    if (heir !== undefined) {
+    if (successor !== undefined) {
       setItems(
-        heir,
+        successor,
         'patches',
         parts.flatMap(({ workers }) => workers),
       );

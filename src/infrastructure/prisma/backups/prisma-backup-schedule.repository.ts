@@ -61,16 +61,16 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
   /** Lists one batch for tenant buckets and one for the platform's store, so that neither starves the other. */
   listDue(now: Date): Promise<DueTurn[]> {
     return this.prisma.$queryRaw<DueTurn[]>`
-      SELECT "clusterId", "tenantId", "dueAt", away FROM (
-        SELECT due.*, row_number() OVER (PARTITION BY away ORDER BY turn, "dueAt") AS place FROM (
-          SELECT s.cluster_id AS "clusterId", s.tenant_id AS "tenantId", s.due_at AS "dueAt", a.away,
-                 row_number() OVER (PARTITION BY s.tenant_id, a.away ORDER BY s.due_at) AS turn
+      SELECT "clusterId", "tenantId", "dueAt", external FROM (
+        SELECT due.*, row_number() OVER (PARTITION BY external ORDER BY turn, "dueAt") AS place FROM (
+          SELECT s.cluster_id AS "clusterId", s.tenant_id AS "tenantId", s.due_at AS "dueAt", a.external,
+                 row_number() OVER (PARTITION BY s.tenant_id, a.external ORDER BY s.due_at) AS turn
           FROM backup_schedules s JOIN clusters c ON c.id = s.cluster_id
           CROSS JOIN LATERAL (SELECT
             EXISTS (SELECT FROM backup_buckets b WHERE b.tenant_id = c.tenant_id AND b.left_at IS NULL)
             AND NOT EXISTS (SELECT FROM machine_sets m
                             WHERE m.cluster_id = c.id AND m.role = 'control-plane' AND m.source_kind = 'managed')
-            AS away) a
+            AS external) a
           WHERE s.due_at <= ${now} AND (s.claimed_until IS NULL OR s.claimed_until < ${now})
             AND c.bootstrapped_at IS NOT NULL
         ) due WHERE turn <= ${SEEN_PER_TENANT}

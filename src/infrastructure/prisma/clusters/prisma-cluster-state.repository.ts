@@ -78,7 +78,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   constructor(
     private readonly prisma: SystemPrisma,
     private readonly fenced: FencedWrites,
-    private readonly told?: ClusterEvent,
+    private readonly pendingEvent?: ClusterEvent,
   ) {
     super();
   }
@@ -96,18 +96,18 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.fenced.run(lease, async (tx) => {
       const client = systemClientOf(tx);
       await work(client);
-      if (this.told !== undefined) {
-        await recordEvent(client, lease, this.told);
+      if (this.pendingEvent !== undefined) {
+        await recordEvent(client, lease, this.pendingEvent);
       }
     });
   }
 
   private changeCluster(lease: Lease, id: string, cluster: ClusterFields): Promise<void> {
-    return writeRowChange(this.prisma, lease, { id, cluster }, this.told);
+    return writeRowChange(this.prisma, lease, { id, cluster }, this.pendingEvent);
   }
 
   private changeMachine(lease: Lease, id: string, machine: MachineFields): Promise<void> {
-    return writeRowChange(this.prisma, lease, { id, machine }, this.told);
+    return writeRowChange(this.prisma, lease, { id, machine }, this.pendingEvent);
   }
 
   writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void> {

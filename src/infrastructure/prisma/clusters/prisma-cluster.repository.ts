@@ -48,8 +48,8 @@ export class PrismaClusterRepository extends ClusterRepository {
     return findOverview(tx, by);
   }
 
-  list(tx: TenantTx, page: PageRequest, wish: ClusterFilter = {}): Promise<Page<ClusterOverview>> {
-    return listOverviews(tx, page, wish);
+  list(tx: TenantTx, page: PageRequest, input: ClusterFilter = {}): Promise<Page<ClusterOverview>> {
+    return listOverviews(tx, page, input);
   }
 
   count(tx: TenantTx): Promise<readonly ClusterGroup[]> {

@@ -33,7 +33,7 @@ const FLEET = Prisma.sql`
            'not-backed-up', ${since('@.reason == "BackupMissed"')},
            'stuck', c.stuck->0->>'since',
            'failing', ${since('@.type == "Reconciling"')},
-           'unpublished', untold.since,
+           'unpublished', backlog.since,
            'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,
            'in-pass', CASE WHEN k.lease_expires_at >= now() THEN k.started_at END)) AS signals
   FROM clusters c
@@ -41,7 +41,7 @@ const FLEET = Prisma.sql`
   LEFT JOIN reconcile_keys k ON k.key = 'cluster:' || c.id
   LEFT JOIN (
     SELECT hint_key, min(created_at) AS since FROM outbox WHERE seq IS NULL AND hint_key IS NOT NULL GROUP BY 1
-  ) untold ON untold.hint_key = 'cluster:' || c.id
+  ) backlog ON backlog.hint_key = 'cluster:' || c.id
   CROSS JOIN LATERAL (
     SELECT jsonb_path_query_array(c.conditions, '$[*] ? (@.status != "True")') AS conditions OFFSET 0
   ) bad
@@ -88,12 +88,12 @@ export class PrismaFleetRepository extends FleetRepository {
     return figures;
   }
 
-  async clusters({ size, after }: PageRequest, wish: FleetFilter): Promise<Page<FleetCluster>> {
-    const isDown = wish.order.startsWith('-');
-    const key = KEYS[wish.order.replace('-', '')] ?? Prisma.sql`"createdAt"`;
+  async clusters({ size, after }: PageRequest, input: FleetFilter): Promise<Page<FleetCluster>> {
+    const isDown = input.order.startsWith('-');
+    const key = KEYS[input.order.replace('-', '')] ?? Prisma.sql`"createdAt"`;
     const rows = await this.prisma.$queryRaw<Keyed<FleetCluster>[]>`
       SELECT *, (${key})::text AS key FROM (${FLEET}) fleet
-      WHERE ${wanted(wish)} AND ${beyond(key, isDown, after)}
+      WHERE ${wanted(input)} AND ${beyond(key, isDown, after)}
       ORDER BY ${key} ${direction(isDown)}, id ${direction(isDown)} LIMIT ${size + 1}`;
     return cutPage(rows, size, (row) => [row.key, row.id]);
   }
@@ -143,8 +143,8 @@ function beyond(
     : Prisma.sql`(${key}, ${id}) ${isDown ? Prisma.sql`<` : Prisma.sql`>`} (${last}, ${lastId}::uuid)`;
 }
 
-function wanted(wish: FleetFilter): Prisma.Sql {
-  const { search, states, waitsFor, signal, talosVersion, kubernetesVersion } = wish;
+function wanted(input: FleetFilter): Prisma.Sql {
+  const { search, states, waitsFor, signal, talosVersion, kubernetesVersion } = input;
   return Prisma.join(
     [
       Prisma.sql`true`,

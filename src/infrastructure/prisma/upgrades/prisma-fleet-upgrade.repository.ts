@@ -69,12 +69,12 @@ export class PrismaFleetUpgradeRepository extends FleetUpgradeRepository {
 
   async create(
     tx: TenantTx,
-    { tenants, stages, ...wish }: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
+    { tenants, stages, ...input }: FleetUpgradeRequest & { readonly by: string; readonly startedAt: Date },
     members: readonly NewMember[],
   ): Promise<string> {
     const { tenantId } = tx;
     const id = newId();
-    const data = { ...wish, id, tenantId, tenants: [...tenants], stages: [...stages] };
+    const data = { ...input, id, tenantId, tenants: [...tenants], stages: [...stages] };
     await translateUnique(clientOf(tx).fleetUpgrade.create({ data, select: { id: true } }), {
       fleet_upgrades_one_open_key: () =>
         new DomainError('refused', 'FLEET_UPGRADE_OPEN', 'another fleet upgrade is in progress'),

@@ -6,7 +6,7 @@ export class RestoreCluster extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    readonly wish: { readonly backup: string; readonly reason: string },
+    readonly input: { readonly backup: string; readonly reason: string },
   ) {
     super();
   }

@@ -22,7 +22,7 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, cluster: name, wish }: RestoreCluster): Promise<OperationRow> {
+  execute({ invocation, cluster: name, input }: RestoreCluster): Promise<OperationRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       if (cluster.deleteRequestedAt !== null) {
@@ -32,16 +32,16 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
         throw new DomainError('refused', 'RESTORE_RUNNING', `cluster ${name} is already being restored`);
       }
       const target = { ...cluster.spec, clusterId: cluster.id };
-      const backup = await this.backups.find(tx, wish.backup);
+      const backup = await this.backups.find(tx, input.backup);
       if (backup === undefined) {
-        throw new DomainError('not-found', 'BACKUP_NOT_FOUND', `there is no backup ${wish.backup}`);
+        throw new DomainError('not-found', 'BACKUP_NOT_FOUND', `there is no backup ${input.backup}`);
       }
       const refusal = checkSource(backup, { target, foreignNamed: false });
       if (refusal !== undefined) {
         throw new DomainError('refused', 'RESTORE_REFUSED', refusal.message, { help: refusal.remedy });
       }
       await this.clusters.restore(tx, cluster.id, {
-        ...restoreOf(backup, invocation, wish.reason, new Date()),
+        ...restoreOf(backup, invocation, input.reason, new Date()),
         ...(cluster.restore && { superseded: cluster.restore, formerNodes: cluster.restore.formerNodes }),
       });
       const operation = await this.operations.start(tx, cluster, 'restore', invocation.actor);
@@ -50,7 +50,7 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
         action: 'cluster.restore',
         object: `cluster/${name}`,
         outcome: 'allowed',
-        detail: { backup: backup.id, reason: wish.reason, operation: operation.id },
+        detail: { backup: backup.id, reason: input.reason, operation: operation.id },
       });
       return operation;
     });

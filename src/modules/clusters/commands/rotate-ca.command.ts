@@ -7,7 +7,7 @@ export class RotateCa extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    readonly wish: { readonly reason: string; readonly graceSeconds: number },
+    readonly input: { readonly reason: string; readonly graceSeconds: number },
   ) {
     super();
   }

@@ -17,11 +17,11 @@ export class RotateCaHandler implements ICommandHandler<RotateCa> {
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, cluster: name, wish }: RotateCa): Promise<OperationRow> {
+  execute({ invocation, cluster: name, input }: RotateCa): Promise<OperationRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       refuse(refuseCaRotation(cluster));
-      const { reason, graceSeconds } = wish;
+      const { reason, graceSeconds } = input;
       const now = Date.now();
       const word = {
         by: invocation.actor,
@@ -36,7 +36,7 @@ export class RotateCaHandler implements ICommandHandler<RotateCa> {
         action: 'cluster.rotate-ca',
         object: `cluster/${name}`,
         outcome: 'allowed',
-        detail: { ...wish, operation: operation.id },
+        detail: { ...input, operation: operation.id },
       });
       return operation;
     });

@@ -30,8 +30,8 @@ export class ListClustersHandler implements IQueryHandler<ListClusters> {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  execute({ tenantId, page, wish }: ListClusters): Promise<Page<ClusterOverview>> {
-    return this.work.run(tenantId, (tx) => this.clusters.list(tx, page, wish));
+  execute({ tenantId, page, input }: ListClusters): Promise<Page<ClusterOverview>> {
+    return this.work.run(tenantId, (tx) => this.clusters.list(tx, page, input));
   }
 }
 

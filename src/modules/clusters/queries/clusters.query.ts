@@ -13,7 +13,7 @@ export class ListClusters extends Query<Page<ClusterOverview>> {
   constructor(
     readonly tenantId: string,
     readonly page: PageRequest,
-    readonly wish: ClusterFilter,
+    readonly input: ClusterFilter,
   ) {
     super();
   }

@@ -22,8 +22,8 @@ export class CountFleetHandler implements IQueryHandler<CountFleet> {
 export class ListFleetClustersHandler implements IQueryHandler<ListFleetClusters> {
   constructor(private readonly fleet: FleetRepository) {}
 
-  execute({ page, wish }: ListFleetClusters): Promise<Page<FleetCluster>> {
-    return this.fleet.clusters(page, wish);
+  execute({ page, input }: ListFleetClusters): Promise<Page<FleetCluster>> {
+    return this.fleet.clusters(page, input);
   }
 }
 

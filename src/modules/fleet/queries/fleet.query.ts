@@ -13,7 +13,7 @@ export class CountFleet extends Query<FleetFigures> {}
 export class ListFleetClusters extends Query<Page<FleetCluster>> {
   constructor(
     readonly page: PageRequest,
-    readonly wish: FleetFilter,
+    readonly input: FleetFilter,
   ) {
     super();
   }

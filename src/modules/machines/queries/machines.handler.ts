@@ -16,8 +16,8 @@ export class ListMachinesHandler implements IQueryHandler<ListMachines> {
     private readonly machines: MachineRepository,
   ) {}
 
-  execute({ tenantId, page, wish }: ListMachines): Promise<Page<MachineRow>> {
-    return this.work.run(tenantId, (tx) => this.machines.list(tx, page, wish));
+  execute({ tenantId, page, input }: ListMachines): Promise<Page<MachineRow>> {
+    return this.work.run(tenantId, (tx) => this.machines.list(tx, page, input));
   }
 }
 

@@ -6,7 +6,7 @@ export class ListMachines extends Query<Page<MachineRow>> {
   constructor(
     readonly tenantId: string,
     readonly page: PageRequest,
-    readonly wish: MachineFilter,
+    readonly input: MachineFilter,
   ) {
     super();
   }

@@ -8,7 +8,7 @@ export class ScaleCluster extends Command<SyncedTemplate> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    readonly wish: ScaleRequest,
+    readonly input: ScaleRequest,
     /** The token of the confirmed preview. If undefined, the change is not checked against a preview. */
     readonly previewToken: string | undefined,
   ) {

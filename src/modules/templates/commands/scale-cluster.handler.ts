@@ -8,8 +8,8 @@ import type { SyncedTemplate } from './sync-template.command';
 export class ScaleClusterHandler implements ICommandHandler<ScaleCluster> {
   constructor(private readonly own: StoredTemplate) {}
 
-  execute({ invocation, cluster, wish, previewToken }: ScaleCluster): Promise<SyncedTemplate> {
+  execute({ invocation, cluster, input, previewToken }: ScaleCluster): Promise<SyncedTemplate> {
     const terms = { allowDowngrade: false, allowUnprotected: false, previewToken };
-    return this.own.sync(invocation, cluster, withSizes(wish), terms);
+    return this.own.sync(invocation, cluster, withSizes(input), terms);
   }
 }

@@ -8,8 +8,8 @@ import { PreviewScale } from './preview-scale.query';
 export class PreviewScaleHandler implements IQueryHandler<PreviewScale> {
   constructor(private readonly own: StoredTemplate) {}
 
-  execute({ tenantId, cluster, wish }: PreviewScale): Promise<SyncPreview> {
+  execute({ tenantId, cluster, input }: PreviewScale): Promise<SyncPreview> {
     const terms = { allowDowngrade: false, allowUnprotected: false };
-    return this.own.preview(tenantId, cluster, withSizes(wish), terms);
+    return this.own.preview(tenantId, cluster, withSizes(input), terms);
   }
 }

@@ -6,7 +6,7 @@ export class PreviewScale extends Query<SyncPreview> {
   constructor(
     readonly tenantId: string,
     readonly cluster: string,
-    readonly wish: ScaleRequest,
+    readonly input: ScaleRequest,
   ) {
     super();
   }

@@ -28,13 +28,13 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
     request,
   }: CreateToken): Promise<{ row: TokenRow; token: string }> {
     const { name, role, recovery } = request;
-    const wish = { maker, role, forClusters: request.clusters !== undefined, recovery };
-    admitTokenRole(wish);
+    const input = { maker, role, forClusters: request.clusters !== undefined, recovery };
+    admitTokenRole(input);
     const token = newApiToken();
     const now = new Date();
     const made = await this.work.run(invocation.tenantId, async (tx) => {
       const hasAdmin = maker === 'visitor' && (await this.tokens.hasAdmin(tx));
-      const validFrom = admitTokenMaker(wish, { hasAdmin, now });
+      const validFrom = admitTokenMaker(input, { hasAdmin, now });
       const begins = (validFrom ?? now).getTime();
       const expiresAt =
         request.ttlSeconds === undefined ? null : new Date(begins + request.ttlSeconds * 1000);

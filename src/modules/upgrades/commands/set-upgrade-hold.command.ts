@@ -8,7 +8,7 @@ export class SetUpgradeHold extends Command<ClusterRow> {
     readonly invocation: Invocation,
     readonly cluster: string,
     /** Undefined resumes a paused upgrade. An aborted one needs a retry instead. */
-    readonly wish: { readonly kind: 'paused' | 'aborted'; readonly reason: string } | undefined,
+    readonly input: { readonly kind: 'paused' | 'aborted'; readonly reason: string } | undefined,
   ) {
     super();
   }

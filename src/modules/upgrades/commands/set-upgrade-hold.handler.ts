@@ -12,7 +12,7 @@ import { refuse, refuseUpgradeHold } from '../../clusters/evaluate-cluster-actio
 import { upgradeHoldOf } from '../../clusters/upgrade-run';
 import { SetUpgradeHold } from './set-upgrade-hold.command';
 
-type Wish = NonNullable<SetUpgradeHold['wish']>;
+type HoldRequest = NonNullable<SetUpgradeHold['input']>;
 
 const ACTIONS = {
   paused: 'cluster.pause-upgrade',
@@ -29,33 +29,33 @@ export class SetUpgradeHoldHandler implements ICommandHandler<SetUpgradeHold> {
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, cluster: name, wish }: SetUpgradeHold): Promise<ClusterRow> {
+  execute({ invocation, cluster: name, input }: SetUpgradeHold): Promise<ClusterRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
-      if (isAlready(cluster, wish)) {
+      if (isAlready(cluster, input)) {
         return cluster;
       }
-      refuse(refuseUpgradeHold(cluster, wish?.kind ?? 'resumed'));
+      refuse(refuseUpgradeHold(cluster, input?.kind ?? 'resumed'));
       const { talosVersion, kubernetesVersion } = cluster.spec;
       const hold: StoredUpgradeHold | null =
-        wish === undefined
+        input === undefined
           ? null
-          : { ...wish, by: invocation.actor, at: new Date().toISOString(), talosVersion, kubernetesVersion };
+          : { ...input, by: invocation.actor, at: new Date().toISOString(), talosVersion, kubernetesVersion };
       const row = await this.clusters.setUpgradeHold(tx, cluster.id, hold);
       await this.operations.tell(tx, cluster.id);
       await this.audit.append(tx, {
         ...invocation,
-        action: ACTIONS[wish?.kind ?? 'resumed'],
+        action: ACTIONS[input?.kind ?? 'resumed'],
         object: `cluster/${name}`,
         outcome: 'allowed',
-        detail: { ...(wish && { reason: wish.reason }) },
+        detail: { ...(input && { reason: input.reason }) },
       });
       return row;
     });
   }
 }
 
-function isAlready(cluster: ClusterRow, wish: Wish | undefined): boolean {
+function isAlready(cluster: ClusterRow, input: HoldRequest | undefined): boolean {
   const hold = upgradeHoldOf(cluster);
-  return hold?.kind === wish?.kind && (wish?.kind !== 'paused' || hold?.reason === wish.reason);
+  return hold?.kind === input?.kind && (input?.kind !== 'paused' || hold?.reason === input.reason);
 }

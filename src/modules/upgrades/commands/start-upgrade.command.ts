@@ -9,7 +9,7 @@ export class StartUpgrade extends Command<SyncedTemplate> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    readonly wish: UpgradeRequest,
+    readonly input: UpgradeRequest,
     readonly terms: ChangeTerms,
   ) {
     super();

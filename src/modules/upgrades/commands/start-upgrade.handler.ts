@@ -8,7 +8,7 @@ import type { SyncedTemplate } from '../../templates/commands/sync-template.comm
 export class StartUpgradeHandler implements ICommandHandler<StartUpgrade> {
   constructor(private readonly own: StoredTemplate) {}
 
-  execute({ invocation, cluster, wish, terms }: StartUpgrade): Promise<SyncedTemplate> {
-    return this.own.sync(invocation, cluster, withVersions(wish), terms);
+  execute({ invocation, cluster, input, terms }: StartUpgrade): Promise<SyncedTemplate> {
+    return this.own.sync(invocation, cluster, withVersions(input), terms);
   }
 }

@@ -19,13 +19,13 @@ export class PlanUpgradeHandler implements IQueryHandler<PlanUpgrade> {
     private readonly own: StoredTemplate,
   ) {}
 
-  async execute({ tenantId, cluster: name, wish, terms }: PlanUpgrade): Promise<UpgradePlan> {
+  async execute({ tenantId, cluster: name, input, terms }: PlanUpgrade): Promise<UpgradePlan> {
     const { cluster, machines } = await this.work.run(tenantId, async (tx) => {
       const found = existing(await this.clusters.find(tx, name), name);
       const page = await this.clusters.listMachines(tx, found.id, { size: MACHINES, after: undefined });
       return { cluster: found, machines: page.items };
     });
-    const preview = await this.own.preview(tenantId, name, withVersions(wish), terms);
+    const preview = await this.own.preview(tenantId, name, withVersions(input), terms);
     const dated = (hold: StoredHold): Hold => ({ ...hold, at: new Date(hold.at) });
     const held = upgradeHoldOf({ ...cluster, spec: preview.spec });
     const holds = [...(cluster.pause === null ? [] : [dated(cluster.pause)]), ...(held ? [held] : [])];

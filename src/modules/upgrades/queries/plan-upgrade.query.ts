@@ -17,7 +17,7 @@ export class PlanUpgrade extends Query<UpgradePlan> {
   constructor(
     readonly tenantId: string,
     readonly cluster: string,
-    readonly wish: UpgradeRequest,
+    readonly input: UpgradeRequest,
     readonly terms: ChangeTerms,
   ) {
     super();

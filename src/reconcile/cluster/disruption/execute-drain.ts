@@ -30,12 +30,12 @@ export async function drainNode(
   const before = machine.drain;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const begun: Drain = { startedAt: now(), left: [], ...before, triedAt: now() };
-  const told = {
+  const event = {
     type: 'Normal',
     reason: 'Draining',
     message: `${hostname}: draining the node`,
   } as const;
-  await (before === undefined ? store.withEvent(told) : store).recordDrain(lease, machineId, begun);
+  await (before === undefined ? store.withEvent(event) : store).recordDrain(lease, machineId, begun);
   const left = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
   if (typeof left !== 'string') {
     const ended = left.length === 0 ? { endedAt: now() } : {};

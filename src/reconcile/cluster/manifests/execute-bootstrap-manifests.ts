@@ -53,7 +53,7 @@ export async function syncBootstrapManifests(
   const [message] = renewal.failures.map(oneLine);
   const kept = renewal.kept.slice(0, MOST_KEPT).map(oneLine);
   const others = kept.length === 0 ? '' : `; kept fields with other managers: ${firstFew(kept)}`;
-  const told =
+  const event =
     message === undefined
       ? normal(
           'ManifestsSynced',
@@ -62,6 +62,6 @@ export async function syncBootstrapManifests(
       : ({ type: 'Warning', reason: 'ManifestFailed', message } as const);
   const failure = message === undefined ? {} : { failure: { since: before?.failure?.since ?? at, message } };
   await store
-    .withEvent(told)
+    .withEvent(event)
     .recordBootstrapManifests(lease, id, { talosVersion, kubernetesVersion, at, kept, ...failure });
 }

@@ -63,9 +63,9 @@ export function remediate(
 ): Promise<void> {
   const { requestId, target: hostname, reason, because: message, attempt, arithmetic, restoreFrom } = step;
   const start = { requestId, hostname, reason, message, attempt, arithmetic, at: now() };
-  const told = `${hostname}: ${message}; replacing the machine (attempt ${attempt})`;
+  const notice = `${hostname}: ${message}; replacing the machine (attempt ${attempt})`;
   return store
-    .withEvent(warning('Remediating', told))
+    .withEvent(warning('Remediating', notice))
     .remediate(lease, rows.cluster, findSet(rows, step.setId), {
       ...start,
       ...(restoreFrom && { restoreFrom, isRequested: step.isRequested === true }),
@@ -149,8 +149,8 @@ export function forgetRequest(
   { requestId, forced, target, because }: StepOf<'ForgetRequest'>,
   lease: Lease,
 ): Promise<void> {
-  const told = warning('EndForced', `${target}: ${because}; its machine may still exist`);
-  return (forced ? store.withEvent(told) : store).forgetRequest(lease, requestId, forced);
+  const notice = warning('EndForced', `${target}: ${because}; its machine may still exist`);
+  return (forced ? store.withEvent(notice) : store).forgetRequest(lease, requestId, forced);
 }
 
 const warning = (reason: string, message: string): ClusterEvent => ({ type: 'Warning', reason, message });

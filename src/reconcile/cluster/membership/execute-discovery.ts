@@ -25,7 +25,7 @@ export async function lookAtAffiliates(tools: StepTools, rows: ClusterRows, leas
   await store.recordDiscoveryCheck(
     lease,
     rows.cluster.id,
-    affiliates === 'away'
+    affiliates === 'unavailable'
       ? { lookedAt, stale: before, failure: UNAVAILABLE }
       : { lookedAt, stale: findStaleAffiliates(rows.machines, affiliates, before, lookedAt) },
   );
@@ -44,7 +44,7 @@ export async function deleteAffiliates(
   const done = await unlessUnavailable(() =>
     Promise.all(affiliateIds.map((id) => discovery.delete(cluster.id, id))),
   );
-  if (done === 'away') {
+  if (done === 'unavailable') {
     return store.recordDiscoveryCheck(lease, rows.cluster.id, {
       lookedAt: now(),
       stale,
@@ -66,18 +66,18 @@ export async function cleanAffiliates(tools: StepTools, rows: ClusterRows, lease
     const affiliates = await discovery.list(cluster.id, cluster.secret);
     return Promise.all(affiliates.map((affiliate) => discovery.delete(cluster.id, affiliate.id)));
   });
-  if (done === 'away') {
+  if (done === 'unavailable') {
     await store.recordEvent(lease, { type: 'Warning', reason: 'AffiliatesLeft', message: UNAVAILABLE });
   }
 }
 
-async function unlessUnavailable<T>(work: () => Promise<T>): Promise<T | 'away'> {
+async function unlessUnavailable<T>(work: () => Promise<T>): Promise<T | 'unavailable'> {
   try {
     return await work();
   } catch (error) {
     if (!(error instanceof DomainError) || error.kind !== 'unavailable') {
       throw error;
     }
-    return 'away';
+    return 'unavailable';
   }
 }

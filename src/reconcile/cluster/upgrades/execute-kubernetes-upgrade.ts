@@ -109,9 +109,9 @@ export async function upgradeComponent(
     return store.recordConfig(lease, machineId, next.hash, now());
   }
   const failure = 'ComponentRefused';
-  const told = `${machine.hostname}: rejected ${name} ${to}: ${oneLine(message)}`;
+  const detail = `${machine.hostname}: rejected ${name} ${to}: ${oneLine(message)}`;
   await store
-    .withEvent({ type: 'Warning', reason: failure, message: told })
+    .withEvent({ type: 'Warning', reason: failure, message: detail })
     .recordKubernetes(lease, machineId, { versions: before, sent: { ...sent, failure } });
 }
 
