@@ -31,7 +31,12 @@ test.each([
   { machine: 'cp-1', first: 'no change: replacement is currently blocked (Kept)' },
   { machine: 'cp-2', first: 'cp-2 is drained for up to 5 minutes' },
 ])('a replacement of $machine', ({ machine, first }) => {
-  expect(previewReplacement(machine, refused)[0]?.what).toBe(first);
+  expect(previewReplacement(machine, refused, false)[0]?.what).toBe(first);
+});
+
+test('replacing the only control-plane machine warns of data loss', () => {
+  expect(textOf(previewReplacement('cp-1', [], true))).toMatch(/^! .*later changes are lost$/m);
+  expect(textOf(previewReplacement('cp-1', [], false))).not.toContain('backup');
 });
 
 test('the end of a pause lets those steps begin that it holds', () => {

@@ -34,7 +34,12 @@ export function previewForcedEnd({
   ];
 }
 
-export function previewReplacement(machine: string, refused: readonly Refusal[]): Consequence[] {
+export function previewReplacement(
+  machine: string,
+  refused: readonly Refusal[],
+  isOnlyMember: boolean,
+): Consequence[] {
+  const rebuild = `if ${machine} has been unreachable for 15 minutes, etcd is restored from its newest backup and later changes are lost`;
   const no = refused.find(({ action, target }) => action === 'Remediate' && target === machine);
   return no === undefined
     ? [
@@ -43,6 +48,7 @@ export function previewReplacement(machine: string, refused: readonly Refusal[])
           what: `${machine} is wiped, released and replaced by a new machine`,
           destructive: true,
         },
+        ...(isOnlyMember ? [{ what: rebuild, destructive: true }] : []),
       ]
     : [harmless(`no change: replacement is currently blocked (${no.reason})`)];
 }

@@ -41,13 +41,15 @@ export class PreviewMachineEndHandler implements IQueryHandler<PreviewMachineEnd
       const found = await this.clusters.findMachineByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb }, machine);
+      const { items } = await this.clusters.listMachines(tx, cluster.id, ALL);
       if (verb === 'remediate') {
         const running = await this.operations.findUnfinished(tx, cluster.id, 'remediate');
         refuseUnlessReplaceable(cluster, machine, running);
-        return previewReplacement(machine.name, cluster.explain.refused ?? []);
+        const members = items.filter(({ role }) => role === 'control-plane');
+        const isOnlyMember = machine.role === 'control-plane' && members.length === 1;
+        return previewReplacement(machine.name, cluster.explain.refused ?? [], isOnlyMember);
       }
       refuseUnlessForceable(cluster, machine);
-      const { items } = await this.clusters.listMachines(tx, cluster.id, ALL);
       return previewForcedEnd({
         machine: machine.name,
         cluster: cluster.name,
