@@ -67,7 +67,10 @@ export const INVARIANTS = {
   keepsQuorum: (world, { kind, machine }, { etcd, wasAvailable, voters, connected }) => {
     const isOurs = wasAvailable && etcd?.isAvailable === false && isLiving(world, machine);
     // Downtime of a single member was accepted. `keepsKeys` checks that it returns.
-    const isAccepted = voters === 1 && (kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot');
+    const isRestart = kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot';
+    const { name, restore } = clusterOf(world, machine.clusterId) ?? {};
+    const isRequestedRebuild = restore !== null && world.replacedOnRequest.has(name as string);
+    const isAccepted = voters === 1 && (isRestart || isRequestedRebuild);
     return isOurs && !isAccepted && world.clock.now - world.center.lastFaultAt > RECENT_FAULT_MS
       ? `${kind} took ${nameOf(machine)} down: etcd had ${connected} of ${voters} voters, and has ${etcd.connected.length} of ${etcd.voters.length}`
       : undefined;

@@ -285,6 +285,29 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       },
     ],
   },
+  // A user has the only control-plane machine replaced while it runs, cut off from the platform.
+  {
+    seed: 895101754,
+    lagMs: 30000,
+    clusters: [
+      {
+        size: 'xs',
+        workers: 0,
+      },
+    ],
+    incidents: [
+      {
+        at: 268689,
+        kind: 'isolatePlatform',
+        luck: 0.009993357118219137,
+      },
+      {
+        at: 1210801,
+        kind: 'replace',
+        luck: 0.3533154984470457,
+      },
+    ],
+  },
   // A quorum loss was blamed on a config, which the machine was then denied after the restore.
   drawScenario(147_558_373),
   // A suspended server sent a first config to a machine that had been wiped meanwhile.
