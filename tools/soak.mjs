@@ -64,9 +64,9 @@ const results = await Promise.all(
 if (!simulationOnly) {
   const jest = ['node_modules/jest/bin/jest.js', ...KILL_TESTS, '--selectProjects', 'e2e', 'contract'];
   results.push(await runScript(jest, { QUORATE_SOAK: '1', E2E_SEED: String(seed) }));
-  results.push(
-    await runScript(['node_modules/jest/bin/jest.js', '--runInBand', '--selectProjects', 'services']),
-  );
+  // Timers of the in-process servers outlive these tests, and would keep jest running.
+  const services = ['--runInBand', '--forceExit', '--selectProjects', 'services'];
+  results.push(await runScript(['node_modules/jest/bin/jest.js', ...services]));
 }
 if (results.includes(false)) {
   console.error(`The soak test failed. To repeat it: ${repeat}`);
