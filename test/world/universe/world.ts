@@ -128,7 +128,7 @@ export class World implements Surroundings {
   private provide(tenantId: string, about: { name: string; alias?: string; hidden?: boolean }): string {
     const providerId = newId();
     this.database.table('provider').insert({ id: providerId, tenantId, ...about });
-    const { doors } = this;
+    const { serverPorts } = this;
     const faults = {
       awayUntil: 0,
       failingUntil: 0,
@@ -141,11 +141,11 @@ export class World implements Surroundings {
     this.agentFaults.set(providerId, faults);
     const agentId = newId();
     const identity = { agentId, agentName: 'agent', providerId, tenantId, ofPlatform: about.hidden === true };
-    new Agent(this, { ...NATURE, name: `agent-of-${about.name}` }, identity, doors, faults).start();
+    new Agent(this, { ...NATURE, name: `agent-of-${about.name}` }, identity, serverPorts, faults).start();
     return providerId;
   }
 
-  private get doors(): ServerPorts {
+  private get serverPorts(): ServerPorts {
     const work = new PrismaTenantUnitOfWork(this.database.app);
     const requests = new PrismaMachineRequestRepository();
     const audit = { append: () => Promise.resolve() };
