@@ -308,6 +308,39 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
       },
     ],
   },
+  // etcd was lost right after a machine left it, and that machine's reset deadline passed before the restore.
+  {
+    seed: 895103192,
+    lagMs: 5000,
+    clusters: [
+      {
+        size: 'xl',
+        workers: 0,
+      },
+    ],
+    incidents: [
+      {
+        at: 458288,
+        kind: 'cutFromPlatform',
+        luck: 0.15938022057525814,
+      },
+      {
+        at: 478610,
+        kind: 'resize',
+        luck: 0.08775756973773241,
+      },
+      {
+        at: 627720,
+        kind: 'hangTalosApi',
+        luck: 0.9390686452388763,
+      },
+      {
+        at: 850242,
+        kind: 'loseControlPlane',
+        luck: 0.3883050817530602,
+      },
+    ],
+  },
   // A quorum loss was blamed on a config, which the machine was then denied after the restore.
   drawScenario(147_558_373),
   // A suspended server sent a first config to a machine that had been wiped meanwhile.

@@ -98,10 +98,15 @@ function endOf(snapshot: ClusterSnapshot, { machine, request, requestedAt }: Dep
   return withNodeCleanup(snapshot, machine, end);
 }
 
-/** A machine can join etcd after it was recorded as having left, and cannot be reset until its member is removed. */
+/**
+ * A machine that left etcd is not reset while it is, or may be, a member again. That ends when its member is removed or
+ * a restore begins, so the deadline of a reachable machine counts from then.
+ */
 function resettableSince({ cluster }: ClusterSnapshot, { facts }: MachineView, leftAt: Date): Date {
-  const removedAt = cluster.membershipChange?.sentAt ?? leftAt;
-  return facts?.contact === 'configured' && removedAt > leftAt ? removedAt : leftAt;
+  const unblockedAt = [cluster.membershipChange?.sentAt, cluster.restore?.begunAt];
+  return facts?.contact === 'configured'
+    ? new Date(Math.max(leftAt.getTime(), ...unblockedAt.map((at) => at?.getTime() ?? 0)))
+    : leftAt;
 }
 
 function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequestView[] {
