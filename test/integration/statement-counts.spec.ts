@@ -85,7 +85,8 @@ describe('statements of a reconcile pass', () => {
     {
       what: 'to update a machine with an event',
       most: 1,
-      work: () => store.withEvent(events[0]).recordReset(lease, newId(), new Date()),
+      work: () =>
+        store.withEvent(events[0]).recordReset(lease, newId(), { firstAt: new Date(), lastAt: new Date() }),
     },
     {
       what: 'for an effect with its event',

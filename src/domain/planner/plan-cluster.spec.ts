@@ -2,7 +2,7 @@ import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test
 import { BOOTSTRAP_SETTLE_MS } from './provision/plan-bootstrap';
 import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './config/config-status';
 import { planCluster } from './plan-cluster';
-import { ASKING_LIMIT_MS, RESET_DEADLINE_MS } from './teardown/plan-machine-teardown';
+import { RESET_DEADLINE_MS, RESET_RETRY_MS } from './teardown/plan-machine-teardown';
 
 /** `Type target` of each step, in order. */
 const stepsOf = (given: SnapshotBuilder): string[] =>
@@ -490,11 +490,23 @@ describe('taking a cluster apart', () => {
       steps: ['ResetMachine a'],
     },
     {
-      name: 'but not for ever',
+      name: 'a lost reset is repeated even if the teardown was paused past the deadline',
       given: aCluster(1)
         .with(deleted)
-        .at(later(RESET_DEADLINE_MS))
-        .machine('a', 'ready', { resetSentAt: T0 })
+        .at(later(RESET_RETRY_MS))
+        .machine('a', 'ready', { resetSentAt: T0, resetAttempts: { firstAt: T0, lastAt: T0 } })
+        .leaving('a'),
+      steps: ['ResetMachine a'],
+    },
+    {
+      name: 'a machine that ignores repeated resets is deprovisioned',
+      given: aCluster(1)
+        .with(deleted)
+        .at(later(2 * RESET_DEADLINE_MS))
+        .machine('a', 'ready', {
+          resetSentAt: later(RESET_DEADLINE_MS),
+          resetAttempts: { firstAt: T0, lastAt: later(RESET_DEADLINE_MS) },
+        })
         .leaving('a'),
       steps: ['OpenGate a'],
     },
@@ -527,9 +539,49 @@ describe('taking a cluster apart', () => {
       steps: ['ResetMachine a'],
     },
     {
-      name: 'one that answers and takes no reset does not hold it for ever',
-      given: aCluster(1).with(deleted).at(later(ASKING_LIMIT_MS)).machine('a', 'ready').leaving('a'),
+      name: 'a reachable machine is reset however long the teardown was paused',
+      given: aCluster(1)
+        .with(deleted)
+        .at(later(10 * RESET_RETRY_MS))
+        .machine('a', 'ready')
+        .leaving('a'),
+      steps: ['ResetMachine a'],
+    },
+    {
+      name: 'a failed reset is retried after a long pause',
+      given: aCluster(1)
+        .with(deleted)
+        .at(later(10 * RESET_RETRY_MS))
+        .machine('a', 'ready', { resetAttempts: { firstAt: T0, lastAt: later(1000) } })
+        .leaving('a'),
+      steps: ['ResetMachine a'],
+    },
+    {
+      name: 'reset calls that failed before the teardown began do not count',
+      given: aCluster(1)
+        .with(deleted)
+        .at(later(RESET_RETRY_MS))
+        .machine('a', 'ready', { resetAttempts: { firstAt: later(-RESET_RETRY_MS), lastAt: T0 } })
+        .leaving('a'),
+      steps: ['ResetMachine a'],
+    },
+    {
+      name: 'a machine whose reset calls keep failing is deprovisioned',
+      given: aCluster(1)
+        .with(deleted)
+        .at(later(RESET_RETRY_MS))
+        .machine('a', 'ready', { resetAttempts: { firstAt: T0, lastAt: later(RESET_RETRY_MS) } })
+        .leaving('a'),
       steps: ['OpenGate a'],
+    },
+    {
+      name: 'a machine that became unreachable late in the teardown gets the full deadline',
+      given: aCluster(1)
+        .with(deleted)
+        .at(later(RESET_RETRY_MS))
+        .machine('a', 'down', { history: { silentSince: later(RESET_RETRY_MS - 1000) } })
+        .leaving('a'),
+      steps: [],
     },
     {
       name: 'a machine that took a config whose answer was lost is wiped, too',

@@ -19,6 +19,7 @@ import type {
   MembershipChange,
   RemediationView,
   Removal,
+  ResetAttempts,
   RestoreView,
   SentUpgrade,
   StrayMember,
@@ -116,6 +117,7 @@ export interface MachineRow extends Presence {
   readonly configChange?: ConfigChange;
   readonly configAppliedAt?: Date;
   readonly resetSentAt?: Date;
+  readonly resetAttempts?: ResetAttempts;
   readonly upgrade?: SentUpgrade;
   /** Kubernetes versions and upgrade state. Absent until the machine's first config. */
   readonly kubernetes?: MachineKubernetes;

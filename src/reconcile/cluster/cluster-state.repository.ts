@@ -16,6 +16,7 @@ import type {
   MachineSetView,
   MembershipChange,
   SentComponent,
+  ResetAttempts,
   SentUpgrade,
 } from '../../domain/planner/model/cluster-snapshot';
 import type { WorkloadRestart } from '../../domain/planner/model/ca-rotation-view';
@@ -237,7 +238,9 @@ export abstract class ClusterStateRepository {
   ): Promise<void>;
   abstract recordBootstrapManifests(lease: Lease, clusterId: string, made: BootstrapManifests): Promise<void>;
   abstract recordHealthChecks(lease: Lease, clusterId: string, round: HealthCheckRound): Promise<void>;
-  abstract recordReset(lease: Lease, machineId: string, at: Date): Promise<void>;
+  /** Records that the machine accepted the latest reset call. */
+  abstract recordReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
+  abstract recordFailedReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
   /** Call before sending the Talos upgrade. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
   /** Records an upgrade's failure. Null means success, and clears the upgrade record. */

@@ -32,11 +32,12 @@ import { beginRestore, createSecrets, endRestore, recover } from './backups/exec
 import { repairMachine } from './remediation/execute-repair';
 import { rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
+import { resetMachine } from './teardown/execute-reset';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { endpointUrl } from './config/machine-config-inputs';
 import { patchesHash } from './config/reverted-patches';
-import { findMachine, findSet, targetOf } from './step-target';
+import { findSet } from './step-target';
 import { outdatedSchematics } from './provision/wanted-image';
 import type { StepTools } from './step-tools';
 import {
@@ -46,11 +47,6 @@ import {
   disarmEtcdAlarm,
   endEtcdUpkeep,
 } from './etcd/execute-etcd-upkeep';
-
-/** Partitions that hold a machine's identity and data; without them it comes back in maintenance mode. */
-const WIPED_PARTITIONS = ['STATE', 'EPHEMERAL'];
-/** Volumes that are directories on EPHEMERAL, unless a VolumeConfig (Talos 1.14+) gives them partitions. */
-const MOVABLE_VOLUMES = ['ETCD', 'CRI', 'KUBELET', 'LOG'];
 
 export async function executeStep(
   tools: StepTools,
@@ -162,7 +158,7 @@ export async function executeStep(
     case 'RemoveTraces':
       return removeTraces(tools, step, rows, lease);
     case 'ResetMachine':
-      return reset(tools, step.machineId, rows, lease);
+      return resetMachine(tools, step.machineId, rows, lease);
     case 'UpgradeTalos':
       return upgradeTalos(tools, step, rows, lease);
     case 'RebootIntoConfig':
@@ -225,16 +221,4 @@ async function registerSchematic(
   );
   const outdated = outdatedSchematics(rows, around.imageFactory);
   await store.recordSchematic(lease, rows.cluster.id, { [key]: answer }, outdated);
-}
-
-async function reset(tools: StepTools, machineId: string, rows: ClusterRows, lease: Lease): Promise<void> {
-  const machine = findMachine(rows, machineId);
-  await tools.talos.reset(await targetOf(tools, rows, machine), {
-    wipeLabels: WIPED_PARTITIONS,
-    wipeIfDedicated: MOVABLE_VOLUMES,
-    reboot: true,
-  });
-  await tools.store
-    .withEvent(normal('MachineReset', `${machine.hostname}: wiping the machine`))
-    .recordReset(lease, machineId, tools.now());
 }

@@ -84,29 +84,13 @@ function endOf(snapshot: ClusterSnapshot, { machine, request, requestedAt }: Dep
     const because = 'the machine is no longer an etcd member';
     return { steps: [step('RecordLeft', hostname, because, { machineId })], waiting: [] };
   }
-  const ofMachine = planMachineTeardown(
-    snapshot,
-    machine,
-    request,
-    resettableSince(snapshot, machine, removal?.leftAt ?? requestedAt),
-  );
+  const ofMachine = planMachineTeardown(snapshot, machine, request, removal?.leftAt ?? requestedAt);
   const ofRequest = request === undefined ? NOTHING : planRequestTeardown(request, true);
   const end = {
     steps: [...ofMachine.steps, ...ofRequest.steps],
     waiting: [...ofMachine.waiting, ...ofRequest.waiting],
   };
   return withNodeCleanup(snapshot, machine, end);
-}
-
-/**
- * A machine that left etcd is not reset while it is, or may be, a member again. That ends when its member is removed or
- * a restore begins, so the deadline of a reachable machine counts from then.
- */
-function resettableSince({ cluster }: ClusterSnapshot, { facts }: MachineView, leftAt: Date): Date {
-  const unblockedAt = [cluster.membershipChange?.sentAt, cluster.restore?.begunAt];
-  return facts?.contact === 'configured'
-    ? new Date(Math.max(leftAt.getTime(), ...unblockedAt.map((at) => at?.getTime() ?? 0)))
-    : leftAt;
 }
 
 function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequestView[] {

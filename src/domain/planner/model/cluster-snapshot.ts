@@ -228,7 +228,9 @@ export interface MachineView extends Presence {
   readonly wantedSchematic?: string;
   /** The machine's image is not available from the Image Factory yet. */
   readonly awaitsImage?: true;
+  /** When the machine last accepted a reset call. */
   readonly resetSentAt?: Date;
+  readonly resetAttempts?: ResetAttempts;
   readonly configRejection?: ConfigRejection;
   readonly configChange?: ConfigChange;
   /** The template or an operator locked the machine against changes. */
@@ -246,6 +248,12 @@ export interface MachineView extends Presence {
   readonly linked?: true;
   readonly removal?: Removal;
   readonly drain?: Drain;
+}
+
+/** When the first and the latest call to reset a machine were made, including calls that failed. */
+export interface ResetAttempts {
+  readonly firstAt: Date;
+  readonly lastAt: Date;
 }
 
 /** The machine's Node is cordoned and its pods are being evicted. */

@@ -10,8 +10,8 @@ import { CONFIG_SETTLE_MS } from '../config/config-status';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
 export const RESET_DEADLINE_MS = 5 * 60_000;
-/** Reset deadline of a reachable machine. In a cluster deletion it may first wait two deadlines for the workers. */
-export const ASKING_LIMIT_MS = 3 * RESET_DEADLINE_MS;
+/** How long reset calls to a reachable machine must keep failing before it is deprovisioned without a wipe. */
+export const RESET_RETRY_MS = 3 * RESET_DEADLINE_MS;
 
 /** A machine still running this long after a reset call has lost the call, for example in a power cut. */
 const RESET_FORGOTTEN_MS = 60_000;
@@ -32,23 +32,32 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
   if (contact === 'maintenance' && !mayStillInstall(now, machine)) {
     return 'ResetConfirmed';
   }
-  const isToBeAsked =
-    contact === 'configured' &&
-    (machine.resetSentAt === undefined || hasForgotten(now, machine, requestedAt));
-  const since = (isToBeAsked ? undefined : machine.resetSentAt) ?? requestedAt;
-  if (now.getTime() - since.getTime() >= (isToBeAsked ? ASKING_LIMIT_MS : RESET_DEADLINE_MS)) {
-    return 'ResetSkipped';
+  const triedMs = resetTriedMs(machine, requestedAt);
+  const needsCall =
+    machine.resetSentAt === undefined
+      ? triedMs < RESET_RETRY_MS
+      : triedMs < RESET_DEADLINE_MS && hasLostReset(now, machine);
+  if (contact === 'configured' && needsCall) {
+    return 'reset';
   }
-  return isToBeAsked ? 'reset' : WAITING;
+  const since = machine.resetSentAt ?? latest(requestedAt, machine.history.silentSince);
+  return now.getTime() - since.getTime() >= RESET_DEADLINE_MS ? 'ResetSkipped' : WAITING;
 }
 
-/** Whether to repeat a lost reset call. Only until the reset deadline. */
-function hasForgotten(now: Date, { facts, resetSentAt = now }: MachineView, requestedAt: Date): boolean {
-  return (
-    facts?.stage === 'running' &&
-    now.getTime() - resetSentAt.getTime() >= RESET_FORGOTTEN_MS &&
-    now.getTime() - requestedAt.getTime() < RESET_DEADLINE_MS
-  );
+const latest = (one: Date, other = one): Date => (other > one ? other : one);
+
+/**
+ * The time between the first and the latest reset call of this teardown. It grows only when a call is made, so a paused
+ * or blocked teardown does not use up a reachable machine's deadline.
+ */
+function resetTriedMs({ resetAttempts }: MachineView, requestedAt: Date): number {
+  return resetAttempts === undefined
+    ? 0
+    : resetAttempts.lastAt.getTime() - latest(requestedAt, resetAttempts.firstAt).getTime();
+}
+
+function hasLostReset(now: Date, { facts, resetSentAt = now }: MachineView): boolean {
+  return facts?.stage === 'running' && now.getTime() - resetSentAt.getTime() >= RESET_FORGOTTEN_MS;
 }
 
 export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boolean {
@@ -65,7 +74,7 @@ function mayStillInstall(now: Date, { configAppliedAt, resetSentAt }: MachineVie
   );
 }
 
-/** Deadlines count from `requestedAt`, when the machine's removal or the cluster's teardown began. */
+/** Plans a machine's next teardown step. `requestedAt` is when its removal or the cluster's teardown began. */
 export function planMachineTeardown(
   snapshot: ClusterSnapshot,
   machine: MachineView,

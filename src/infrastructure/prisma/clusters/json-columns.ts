@@ -8,6 +8,7 @@ import type {
   Drain,
   MembershipChange,
   Removal,
+  ResetAttempts,
   RestoreView,
   StrayMember,
   UpgradeHold,
@@ -47,6 +48,11 @@ export function removalFrom(stored: unknown): Removal {
     ...dated('leaveAskedAt', leaveAskedAt),
     ...dated('leftAt', leftAt),
   };
+}
+
+export function resetAttemptsFrom(stored: unknown): ResetAttempts {
+  const { firstAt, lastAt } = stored as Record<keyof ResetAttempts, string>;
+  return { firstAt: new Date(firstAt), lastAt: new Date(lastAt) };
 }
 
 export function schematicsFrom(stored: unknown): ClusterRow['schematics'] {

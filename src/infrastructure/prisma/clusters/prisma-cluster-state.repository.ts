@@ -7,6 +7,7 @@ import type {
   DiscoveryCheck,
   Drain,
   MembershipChange,
+  ResetAttempts,
   SentUpgrade,
 } from '../../../domain/planner/model/cluster-snapshot';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
@@ -160,7 +161,12 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   /** Records the applied config and clears an earlier reset, because the machine must now be wiped again. */
   recordConfig(lease: Lease, machineId: string, configHash: string, configAppliedAt: Date): Promise<void> {
-    return this.changeMachine(lease, machineId, { configHash, configAppliedAt, resetSentAt: null });
+    return this.changeMachine(lease, machineId, {
+      configHash,
+      configAppliedAt,
+      resetSentAt: null,
+      resetAttempts: null,
+    });
   }
 
   pinBootstrap(
@@ -345,8 +351,12 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.changeMachine(lease, machineId, { drain });
   }
 
-  recordReset(lease: Lease, machineId: string, resetSentAt: Date): Promise<void> {
-    return this.changeMachine(lease, machineId, { resetSentAt });
+  recordReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
+    return this.changeMachine(lease, machineId, { resetSentAt: resetAttempts.lastAt, resetAttempts });
+  }
+
+  recordFailedReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
+    return this.changeMachine(lease, machineId, { resetAttempts });
   }
 
   recordUpgradeSent(lease: Lease, machineId: string, { sentAt, ...upgrade }: SentUpgrade): Promise<void> {

@@ -111,6 +111,7 @@ export async function releaseMachineRow(tx: Tx, clusterId: string, machineId: st
     drain: Prisma.DbNull,
     history: {},
     resetSentAt: null,
+    resetAttempts: Prisma.DbNull,
     factsAt: null,
   };
   await tx.machine.updateMany({

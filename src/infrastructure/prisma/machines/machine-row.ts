@@ -7,7 +7,7 @@ import type { MachinePower, PowerState } from '../../../domain/provider/power';
 import type { MachineRow } from '../../../reconcile/cluster/cluster-rows';
 import { kubernetesFrom } from '../upgrades/machine-kubernetes-statements';
 import type { ClusterRecords } from '../clusters/read-cluster-records';
-import { drainFrom, given, historyFrom, removalFrom } from '../clusters/json-columns';
+import { drainFrom, given, historyFrom, removalFrom, resetAttemptsFrom } from '../clusters/json-columns';
 
 export function machineOf(
   m: ClusterRecords['machines'][number],
@@ -42,6 +42,7 @@ export function machineOf(
     ...given('configHash', m.configHash),
     ...given('configAppliedAt', m.configAppliedAt),
     ...given('resetSentAt', m.resetSentAt),
+    ...(m.resetAttempts !== null && { resetAttempts: resetAttemptsFrom(m.resetAttempts) }),
     ...(m.upgrade !== null && { upgrade: withSentAt(m.upgrade) as SentUpgrade }),
     ...(m.kubernetes !== null && { kubernetes: kubernetesFrom(m.kubernetes) }),
     ...(m.configRejection !== null && { configRejection: withAt(m.configRejection) as ConfigRejection }),
