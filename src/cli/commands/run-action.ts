@@ -20,7 +20,7 @@ export interface Change {
   readonly path: string;
   readonly body: object;
   readonly query: Readonly<Record<string, string>>;
-  /** Fetches the preview without failing on a refusal, which the real request reports. */
+  /** Fetches a preview of the change. It does not throw if the change is refused: the real request reports that. */
   readonly look: () => Promise<SyncPreview>;
 }
 
@@ -58,7 +58,7 @@ async function agreedTo(
   refuseDestruction({ consequences }, flags);
   const lost = consequences.filter(({ destructive }) => destructive);
   if (lost.length === 0 || token === null) {
-    // With the token, a sync that has become destructive since the preview fails.
+    // With `--no-destroy`, send the preview token, so that a sync that has since become destructive fails.
     return flags.destroy === false ? (token ?? undefined) : undefined;
   }
   lost.forEach(({ what }) => terminal.err(`Destroys: ${plain(what)}\n`));

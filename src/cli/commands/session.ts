@@ -36,7 +36,7 @@ export const namesFlag = (text: string): string[] =>
     .map((name) => name.trim())
     .filter((name) => name !== '');
 
-/** `longest` is the server's maximum, in the flag's own syntax. */
+/** Parses a duration flag into seconds. `longest` is the server's maximum, in the same syntax. */
 export function secondsFlag(flag: string, text: string, longest?: string): number {
   const ms = durationFlag(flag, text);
   if (longest !== undefined && ms > durationFlag(flag, longest)) {

@@ -3,8 +3,8 @@ import { parseAllDocuments, stringify, type ScalarTag, type Tags, Scalar } from 
 import { DomainError } from '../shared/errors';
 
 /**
- * A number that JavaScript would respell (0o644, 0644, 1.10, 1_000). It is kept as text, because Talos may read it as a
- * string or as octal.
+ * A YAML number that JavaScript would print differently (0o644, 0644, 1.10, 1_000). It is kept as text, because Talos
+ * may read it as a string or as octal.
  */
 export class NumberText {
   constructor(readonly text: string) {}
@@ -48,12 +48,12 @@ const numberText: ScalarTag = {
 const UNPRINTED = /[\x7f-\x9f\u2028\u2029\ufeff]/g;
 const TAB_FIRST = /^\n*\t/;
 
-/** Prints a string as JSON if it has `UNPRINTED` characters or a leading tab. */
+/** Prints a YAML string in JSON syntax if it starts with a tab or has characters that Talos cannot read unescaped. */
 const escapedText: ScalarTag = {
   identify: (value) => typeof value === 'string' && (value.search(UNPRINTED) >= 0 || TAB_FIRST.test(value)),
   default: true,
   tag: 'tag:yaml.org,2002:str',
-  // This tag is for printing only, so it never matches.
+  // This YAML tag is used for printing only, so its parsing pattern matches nothing.
   test: /(?!)/,
   resolve: (text) => text,
   stringify: ({ value }) =>
@@ -63,10 +63,10 @@ const escapedText: ScalarTag = {
     ),
 };
 
-// `numberText` comes first for parsing. The core schema's number tags are still used for printing.
+// Put the `numberText` tag first, so that it parses all numbers. The standard number tags still print them.
 const customTags = (tags: Tags): Tags => [numberText, escapedText, ...tags];
 
-/** @throws DomainError `invalid` CONFIG_NOT_YAML. */
+/** Parses a machine config into its documents. Throws CONFIG_NOT_YAML if it is not valid YAML. */
 export function parseConfigDocuments(yaml: string): ConfigMap[] {
   const documents = parseAllDocuments(yaml, { customTags, merge: true });
   const parsed = 'empty' in documents ? [] : documents;
@@ -88,7 +88,7 @@ export function parseConfigDocuments(yaml: string): ConfigMap[] {
   return out;
 }
 
-/** Quotes strings such as `yes`, which Talos's parser reads by YAML 1.1 rules. */
+/** Prints a machine config. Strings such as `yes` are quoted, because Talos would read them as YAML 1.1 booleans. */
 export function printConfigDocuments(documents: readonly ConfigMap[]): string {
   return documents
     .map((d) =>
@@ -103,7 +103,7 @@ export function printConfigDocuments(documents: readonly ConfigMap[]): string {
     .join('---\n');
 }
 
-/** A scalar's original text, or JSON for a list or mapping. */
+/** Formats a config value: a scalar as it was written, a list or mapping as JSON. */
 export function textOf(value: ConfigValue): string {
   if (value instanceof NumberText) {
     return value.text;
@@ -117,7 +117,7 @@ export function isMap(value: ConfigValue | undefined): value is ConfigMap {
   );
 }
 
-/** The value at a dotted path of mappings; undefined when any part is absent. */
+/** Returns the config value at a dotted path, or undefined if any part of the path is absent. */
 export function valueAt(document: ConfigMap, path: string): ConfigValue | undefined {
   let at: ConfigValue | undefined = document;
   for (const key of path.split('.')) {

@@ -1,10 +1,13 @@
-/** The complete input of `renderMachineConfig`. */
+/** Everything that is needed to render one machine's config. */
 import type { ComponentVersions } from '../kubernetes/components';
 import type { SecretsBundle } from './secrets/secrets-bundle';
 
 export interface WeightedPatch {
   readonly name: string;
-  /** Higher weights win. Bands: cluster 100, set 200, machine 400, provider 600, platform 900. */
+  /**
+   * A patch with a higher weight is applied later. Weights: cluster 100, set 200, machine 400, provider 600, platform
+   * 900.
+   */
   readonly weight: number;
   readonly origin: 'tenant' | 'provider' | 'managed';
   /** The patch as YAML, possibly several documents. */
@@ -17,12 +20,12 @@ export interface MachineConfigBase {
   readonly hostname: string;
   /** The Kubernetes API URL for kubelets and clients. */
   readonly endpoint: string;
-  /** The version that the machine runs or installs, without the `v` prefix. */
+  /** The Talos version that the machine runs or installs, without the `v` prefix. */
   readonly talosVersion: string;
   /** The Talos version at cluster creation. It fixes the config layout, which every later Talos can read. */
   readonly contractVersion: string;
   readonly kubernetesVersion: string;
-  /** Per-component versions during an upgrade. */
+  /** The version of each Kubernetes component, while an upgrade makes them differ. */
   readonly kubernetesComponents?: ComponentVersions;
   readonly installDisk: string;
   readonly schematicId: string;
@@ -37,11 +40,11 @@ export interface MachineConfigBase {
 }
 
 export interface MachineConfigInput extends MachineConfigBase {
-  /** An API endpoint that needs no SNI, used instead of `endpoint` by machines with KubePrism. */
+  /** A Kubernetes API URL that needs no SNI. Machines with KubePrism use it, because KubePrism sends no SNI. */
   readonly kubePrismEndpoint?: string;
-  /** The service-account issuer, where it differs from `endpoint`. */
+  /** The issuer of service-account tokens, if it differs from the Kubernetes API URL. */
   readonly issuer?: string;
-  /** The machine already runs with `hostname`, so `auto: off` alone does not rename it. */
+  /** The machine already runs with its assigned hostname, so a patch that only sets `auto: off` does not rename it. */
   readonly keepsHostname?: boolean;
   readonly patches: readonly WeightedPatch[];
 }

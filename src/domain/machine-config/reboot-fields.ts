@@ -1,6 +1,6 @@
 /**
- * Finds changed fields that need a reboot. Only v1alpha1 fields can; other documents apply live. Source:
- * `CanApplyImmediate` in Talos 1.13.
+ * Finds the changed config fields that need a reboot. Only v1alpha1 fields can; other documents apply without one.
+ * Source: `CanApplyImmediate` in Talos 1.13.
  */
 import { minorsUp } from '../version/parse-version';
 import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-document';
@@ -22,7 +22,7 @@ const LIVE_FEATURES = [
 /** From 1.14 Talos accepts every change without a reboot, although some fields still take effect only at boot. */
 export const rebootsByItself = (talosVersion: string): boolean => (minorsUp('1.14', talosVersion) ?? 0) < 0;
 
-/** Sorted paths such as `machine.files`. Empty if no reboot is needed. */
+/** Lists the changed config fields that need a reboot, as sorted paths such as `machine.files`. */
 export function fieldsThatReboot(before: readonly ConfigMap[], after: readonly ConfigMap[]): string[] {
   return changed(before.find(isV1Alpha1), after.find(isV1Alpha1), '').sort();
 }
@@ -45,7 +45,7 @@ function changed(before: ConfigValue | undefined, after: ConfigValue | undefined
   return keys.flatMap((key) => changed(left[key], right[key], path === '' ? key : `${path}.${key}`));
 }
 
-/** Sorts mapping keys, because Talos ignores their order when comparing. */
+/** Sorts mapping keys, because Talos ignores their order when it compares two configs. */
 function sorted(value: ConfigValue | undefined): ConfigValue {
   if (Array.isArray(value)) {
     return value.map(sorted);

@@ -1,8 +1,8 @@
-/** The Talos contract is the machine config layout. It depends only on the minor version. */
+/** A Talos version contract selects the machine config layout. It depends only on the minor version. */
 import semver from 'semver';
 import { DomainError } from '../shared/errors';
 
-/** Oldest and newest minor of Talos 1.x whose layout is known. */
+/** The oldest and the newest Talos 1.x minor version whose config layout is known. */
 const OLDEST = 8;
 const NEWEST = 14;
 
@@ -14,7 +14,7 @@ export function isKnownContract(talosVersion: string): boolean {
   return version !== null && version.major === 1 && version.minor >= OLDEST && version.minor <= NEWEST;
 }
 
-/** @throws DomainError `invalid` TALOS_VERSION_UNKNOWN outside of 1.8 .. 1.14. */
+/** Returns a Talos version's minor number. Throws TALOS_VERSION_UNKNOWN outside 1.8 to 1.14. */
 export function talosContract(talosVersion: string): TalosContract {
   if (!isKnownContract(talosVersion)) {
     const message = `the machine config format of Talos ${talosVersion} is not supported`;

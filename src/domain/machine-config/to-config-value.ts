@@ -18,7 +18,7 @@ function convert(node: YamlNode, shape: FieldShape | undefined): ConfigValue {
         convert(item, shape?.kind === 'flag' ? shape : shapeBelow(shape, '[]')),
       );
     case 'map':
-      // Uses fromEntries, so that `__proto__` stays an ordinary key.
+      // Build the mapping with Object.fromEntries, so that a key named `__proto__` cannot change its prototype.
       return Object.fromEntries(
         node.entries.map(({ key, value }) => [key.text, convert(value, shapeBelow(shape, key.text))]),
       );

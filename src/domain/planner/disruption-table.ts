@@ -20,12 +20,12 @@ import { planSpaceRecovery } from './etcd/plan-space-recovery';
 
 export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'RestoreStart', decide: planRestoreStart },
-  // NOSPACE recovery ranks above membership changes, which the alarm blocks.
+  // Recovery from etcd's NOSPACE alarm has priority over membership changes, because the alarm blocks them.
   { name: 'EtcdSpaceRecovery', decide: planSpaceRecovery },
   { name: 'MembershipRepair', decide: planMembershipRepair },
   { name: 'MachineRemoval', decide: planMachineRemoval },
   { name: 'Remediation', decide: planRemediation },
-  // A restore ranks below the planners that supply its machines.
+  // A restore has lower priority than the planners that add and replace the machines it needs.
   { name: 'Restore', decide: planRestoreWipe },
   { name: 'EtcdQuota', decide: holdForQuota },
   { name: 'Join', decide: planJoins },

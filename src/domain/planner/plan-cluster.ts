@@ -48,7 +48,7 @@ export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
 type PartialPlan = Omit<ClusterPlan, 'stuck'>;
 
 function planActive(snapshot: ClusterSnapshot): PartialPlan {
-  // Request machines before generating secrets, which takes seconds.
+  // Request machines before generating the cluster's secrets, which takes seconds.
   const parts = [
     planPowerChecks(snapshot),
     planSchematics(snapshot),
@@ -76,7 +76,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
   const conditions = clusterConditions(snapshot);
   const state = stateOf(snapshot, conditions);
   const complete = state === 'Ready' && steps.length === 0 && isConverged(snapshot, conditions);
-  // Not idle while an upgrade is halted: the failed machine may still recover.
+  // A cluster is not idle while its upgrade is halted, because the failed machine may still recover.
   const isIdle =
     complete && !hasHalted(conditions) && waiting.length === 0 && isTrue(conditions, 'DiscoveryClean');
   return {

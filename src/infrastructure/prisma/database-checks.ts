@@ -8,7 +8,7 @@ import { within } from '../../platform/within';
 import { MIGRATIONS_DIR } from './platform-backups/replay-migrations';
 
 const TIMEOUT_MS = 3_000;
-/** undefined_table and insufficient_privilege: the migrations that create and grant the table have not run. */
+/** The SQLSTATEs undefined_table and insufficient_privilege, which mean that migrations have not run. */
 const UNMIGRATED = ['42P01', '42501'];
 
 export async function withClient<T>(url: string, work: (client: Client) => Promise<T>): Promise<T> {
@@ -33,7 +33,7 @@ export async function withClient<T>(url: string, work: (client: Client) => Promi
   }
 }
 
-/** Migrations are additive, so a database that is ahead of this release passes. */
+/** Checks that this release's migrations have run. They are additive, so a database with newer ones passes too. */
 export async function checkSchema({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
   const applied = await withClient(DATABASE_SYSTEM_URL, appliedMigrations);
   const pending = (await readdir(MIGRATIONS_DIR)).filter(
@@ -68,7 +68,7 @@ export async function checkPooling(values: ConfigValues): Promise<void> {
   await withClient(values.DATABASE_SYSTEM_URL, requireUtc);
 }
 
-/** A pooler reports a process ID of its own. Only in session mode does it pass on a notification to an idle client. */
+/** Refuses a connection pooler that is not in session mode: it would not deliver notifications to an idle client. */
 function requireSession(url: string, setting: string): Promise<void> {
   return withClient(url, async (client) => {
     const { rows } = await client.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
@@ -91,7 +91,7 @@ function requireSession(url: string, setting: string): Promise<void> {
   });
 }
 
-/** A pooler may drop the time zone that Quorate asks for, and Prisma would then shift every timestamp. */
+/** Checks that the session's time zone is UTC. A pooler may drop that setting, and Prisma would shift every timestamp. */
 async function requireUtc(client: Client): Promise<void> {
   const { rows } = await client.query<{ zone: string; role: string }>(
     `SELECT current_setting('TimeZone') AS zone, current_user AS role`,

@@ -3,7 +3,7 @@ import { KEEP_ALIVE } from './end-silent-connections';
 
 const RETRY_MS = 1000;
 
-/** LISTEN on one channel with one connection. Listeners subscribe to a payload. */
+/** Runs PostgreSQL's LISTEN on one channel with one connection. Each listener subscribes to one payload value. */
 export class PgNotifications {
   private readonly listeners = new Map<string, Set<() => void>>();
   private client: Client | undefined;

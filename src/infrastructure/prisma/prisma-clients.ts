@@ -8,13 +8,13 @@ interface Options {
   readonly url: string;
   readonly poolSize: number;
   readonly silenceMs?: number;
-  /** Keeps prepared statements, which a transaction pooler may not support. */
+  /** Whether the client keeps prepared statements, which a transaction pooler may not support. */
   readonly prepares?: boolean;
 }
 
 /** Prisma ignores time zone offsets when writing and reading, which is correct only in UTC. */
 const IN_UTC = '-c TimeZone=UTC';
-/** Stops a hung process from holding row locks forever. */
+/** A timeout for idle transactions, so that a hung process cannot hold row locks forever. */
 const IDLE_TX_TIMEOUT = '-c idle_in_transaction_session_timeout=30s';
 const adapter = ({ url, poolSize, silenceMs, prepares }: Options) =>
   new PrismaPg(
@@ -29,10 +29,10 @@ const adapter = ({ url, poolSize, silenceMs, prepares }: Options) =>
     prepares === true ? { statementNameGenerator: statementNames() } : {},
   );
 const transactionOptions = { maxWait: 10_000, timeout: 20_000 };
-/** Other error formats capture a stack trace for every query, only to print source excerpts. */
+/** Prisma's other error formats capture a stack trace for every query, only to print source excerpts. */
 const errorFormat = 'minimal';
 
-/** The client for role quorate_app, under row-level security. Only the tenant unit of work uses it. */
+/** The database client for role quorate_app, under row-level security. Only tenant transactions use it. */
 export class AppPrisma extends PrismaClient {
   constructor(options: Options) {
     super({ adapter: adapter(options), transactionOptions, errorFormat });
@@ -40,7 +40,8 @@ export class AppPrisma extends PrismaClient {
 }
 
 /**
- * The client for role quorate_system, which sees all tenants. Only for reconciles, the relay, sweeps and token lookup.
+ * The database client for role quorate_system, which sees all tenants. Only reconciles, the outbox relay, sweeps and
+ * token lookup use it.
  */
 export class SystemPrisma extends PrismaClient {
   constructor(options: Options) {

@@ -1,4 +1,4 @@
-/** Interprets Prisma errors. With a driver adapter, a violation is identified only by its constraint name. */
+/** Interprets Prisma errors. With a driver adapter, a constraint violation is identified only by the constraint's name. */
 
 import { DomainError } from '../../domain/shared/errors';
 
@@ -25,19 +25,19 @@ function isTransient(error: unknown): boolean {
     TRANSIENT.includes(String(codeOf(error))) ||
     kind === 'DatabaseNotReachable' ||
     TRANSIENT_STATES.test(originalCode) ||
-    // The pg driver's error when a connection closes during a statement.
+    // The pg driver reports a connection that closed during a statement by this message only.
     (error instanceof Error && error.message.startsWith('Connection terminated'))
   );
 }
 
-/** Prisma codes: pool timeout, transaction error, write conflict, too many connections, server unreachable. */
+/** Retryable Prisma errors: pool timeout, transaction error, write conflict, too many connections, server unreachable. */
 const TRANSIENT = ['P2024', 'P2028', 'P2034', 'P2037', 'P1001'];
-/** SQLSTATEs: lost connection, serialization failure, deadlock, too many connections, server stopping or starting. */
+/** Retryable SQLSTATEs: lost connection, serialization failure, deadlock, too many connections, server restart. */
 const TRANSIENT_STATES = /^(08...|40001|40P01|53300|57P0[123])$/;
 
 interface DriverCause {
   readonly kind?: string;
-  /** The SQLSTATE. Raw queries report it only here. */
+  /** PostgreSQL's SQLSTATE error code. For raw queries, Prisma reports it only in this field. */
   readonly originalCode?: string;
   readonly constraint?: { readonly index?: string };
 }

@@ -6,7 +6,7 @@ import { refusalOf } from './prisma-errors';
 
 const clients = new WeakMap<TenantTx, Prisma.TransactionClient>();
 
-/** The Prisma client behind a TenantTx; for repositories of this folder only. */
+/** Returns the Prisma client of a tenant transaction. Only the Prisma repositories may use it. */
 export function clientOf(tx: TenantTx): Prisma.TransactionClient {
   const client = clients.get(tx);
   if (client === undefined) {
@@ -31,7 +31,7 @@ export class PrismaTenantUnitOfWork extends TenantUnitOfWork {
   private transaction<T>(tenantId: string, work: (tx: TenantTx) => Promise<T>): Promise<T> {
     const reach = currentReach();
     return this.prisma.$transaction(async (client) => {
-      // The `true` argument limits each setting to this transaction.
+      // The `true` argument of set_config limits each setting to the current transaction.
       await (reach === undefined
         ? client.$executeRaw`SELECT set_config('app.tenant_id', ${tenantId}, true)`
         : confine(client, tenantId, reach));
@@ -65,8 +65,8 @@ async function confine(
 }
 
 /**
- * Lifts a token's cluster scope for tenant-wide totals such as quotas, and for rows that belong to the caller instead
- * of a cluster.
+ * Runs `work` without a token's cluster scope: for tenant-wide totals such as quotas, and for rows that belong to the
+ * caller instead of a cluster.
  */
 export async function acrossTenant<T>(tx: TenantTx, work: () => Promise<T>): Promise<T> {
   const reach = currentReach();

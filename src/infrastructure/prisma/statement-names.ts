@@ -1,11 +1,11 @@
 /** Names SQL statements, so that PostgreSQL parses and plans each one once per connection. */
 
-/** Prepared statements are limited, because each takes memory in every connection that has run it. */
+/** The number of prepared statements is limited, because each takes memory in every connection that has run it. */
 const MAX_STATEMENTS = 500;
-/** Statements with more parameters are not prepared: they are `IN` lists and bulk inserts, whose text varies. */
+/** Statements with more parameters than this are not prepared: they are `IN` lists and bulk inserts, whose text varies. */
 const MAX_PARAMETERS = 24;
 
-/** The returned function gives '' for a statement that is not worth keeping, which is PostgreSQL's unnamed statement. */
+/** Returns a function that names SQL statements. It gives '', PostgreSQL's unnamed statement, to those not worth keeping. */
 export function statementNames(): (query: {
   readonly sql: string;
   readonly args: readonly unknown[];

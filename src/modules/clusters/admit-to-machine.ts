@@ -1,4 +1,4 @@
-/** Checks access by machine owner, which the route guard cannot know: operators for platform machines, the tenant for others. */
+/** Checks access by a machine's owner, which the route guard cannot know: only operators may act on platform machines. */
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
 import type { AccessRole } from '../../domain/access/roles';

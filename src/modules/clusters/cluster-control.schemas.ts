@@ -4,7 +4,7 @@ import { ClusterParams, ClusterView } from './clusters.schemas';
 import { OperationView } from '../operations/operations.schemas';
 import { DryRun, ForeseenView } from './dry-run.schemas';
 
-/** A one-line reason, which is recorded in the audit log. */
+/** The one-line reason that a user gives for an action, which is recorded in the audit log. */
 export const Reason = z
   .string()
   .trim()

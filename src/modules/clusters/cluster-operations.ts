@@ -12,7 +12,7 @@ import type { ClusterRow } from './cluster.repository';
 /** Remediations and CA rotations run alongside other operations. */
 const BESIDE: readonly OperationKind[] = ['remediate', 'rotate-ca'];
 
-/** The kinds that a new operation supersedes. A deletion supersedes all; a newer template, older ones. */
+/** Lists the operation kinds that a new operation supersedes: all for a deletion, older changes for a template change. */
 const endedBy = (kind: OperationKind): readonly OperationKind[] =>
   kind === 'delete'
     ? OPERATION_KINDS
@@ -41,7 +41,7 @@ export class ClusterOperations {
     return this.startInTurn(tx, cluster, [kind], requestedBy);
   }
 
-  /** Starts operations that run in order, and returns the last. Superseded ones get the message `what`. */
+  /** Starts operations that run in order, and returns the last. Operations that they supersede get the message `what`. */
   async startInTurn(
     tx: TenantTx,
     cluster: ClusterRow,
@@ -75,17 +75,17 @@ export class ClusterOperations {
     return operation;
   }
 
-  /** Triggers a reconcile and notifies watches, for a change without an operation. */
+  /** Triggers a reconcile and notifies watches, for a cluster change that has no operation. */
   async tell(tx: TenantTx, clusterId: string, machineId?: string): Promise<void> {
     const hintKey = `cluster:${clusterId}`;
     const of = machineId === undefined ? 'Cluster' : 'ClusterMachine';
     await this.outbox.append(tx, { kind: of, objectId: machineId ?? clusterId, change: 'updated', hintKey });
   }
 
-  /** Returns the latest operation that applied the spec, running or finished, for a sync without changes. */
+  /** For a template sync without changes, returns the latest operation that applied the template, running or finished. */
   async latest(tx: TenantTx, cluster: ClusterRow, requestedBy: string): Promise<OperationRow> {
     const newest = await this.operations.findNewest(tx, cluster.id);
-    // If old operations were deleted, a new one tracks whether the cluster has converged.
+    // If the cluster's old operations were pruned, start a new one that tracks whether it has converged.
     return newest ?? this.start(tx, cluster, 'update', requestedBy);
   }
 }

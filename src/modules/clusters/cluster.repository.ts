@@ -30,7 +30,7 @@ export interface ClusterOverview {
   readonly deleteRequestedAt: Date | null;
   readonly pause: StoredHold | null;
   readonly upgradeHold: StoredUpgradeHold | null;
-  /** The range of Kubernetes versions in use; null before the first config. */
+  /** The range of Kubernetes versions that the cluster's machines run; null before their first config. */
   readonly kubernetesSpan: VersionSpan | null;
   readonly bootstrappedAt: Date | null;
   readonly restore: StoredRestore | null;
@@ -61,10 +61,10 @@ export interface StoredRestore extends StoredHold {
   readonly takenAt: string;
   readonly begunAt?: string;
   readonly formerNodes: readonly string[];
-  /** The automatic rebuild that this restore takes over from. */
+  /** The automatic rebuild that this manual restore replaced. */
   readonly superseded?: object;
 }
-/** A hold as stored in JSON, with `at` in ISO 8601. */
+/** A pause or lock as it is stored in JSON, with `at` in ISO 8601. */
 export type StoredHold = Omit<Hold, 'at'> & { readonly at: string };
 export type StoredCaRotation = StoredHold & { readonly issueAfter?: string };
 export type StoredUpgradeHold = Omit<UpgradeHold, 'at'> & { readonly at: string };
@@ -97,7 +97,7 @@ export interface ReplacementRow {
   readonly attempt: number;
   readonly startedAt: Date;
   readonly endedAt: Date | null;
-  /** The outcome is null while the replacement is in progress. */
+  /** How the machine replacement ended; null while it is in progress. */
   readonly outcome: RemediationOutcome | null;
 }
 
@@ -106,7 +106,7 @@ export interface SpecWrite {
   readonly templateText: string;
   readonly sets: readonly MachineSetDraft[];
   readonly patches: readonly TenantPatchDraft[];
-  /** Once enabled, embedded discovery stays enabled. */
+  /** Whether the cluster uses embedded discovery. Once enabled, it stays enabled. */
   readonly embeddedDiscovery?: boolean;
 }
 
@@ -124,7 +124,7 @@ export type SpecUpdate = SpecWrite & {
 
 export const CLUSTER_ORDERS = ['name', '-name', 'createdAt', '-createdAt'] as const;
 
-/** List filters and order. The default is all clusters by name. */
+/** The filters and order of a cluster list. The default is all clusters by name. */
 export interface ClusterFilter {
   readonly order?: (typeof CLUSTER_ORDERS)[number];
   /** A substring of the cluster name. */
@@ -154,9 +154,9 @@ export abstract class ClusterRepository {
   abstract count(tx: TenantTx): Promise<readonly ClusterGroup[]>;
   abstract listStuck(tx: TenantTx, page: PageRequest): Promise<Page<ClusterRow>>;
   abstract create(tx: TenantTx, cluster: NewCluster): Promise<ClusterRow>;
-  /** Replaces the spec, machine sets and tenant patches, and increments the generation. */
+  /** Replaces a cluster's spec, machine sets and tenant patches, and increments its generation. */
   abstract update(tx: TenantTx, id: string, write: SpecUpdate): Promise<ClusterRow>;
-  /** Updates only the template text, which needs no reconcile. */
+  /** Updates only a cluster's template text, which needs no reconcile. */
   abstract updateText(tx: TenantTx, id: string, templateText: string): Promise<void>;
   abstract requestDelete(tx: TenantTx, id: string, at: Date): Promise<ClusterRow>;
   abstract listMachines(tx: TenantTx, clusterId: string, page: PageRequest): Promise<Page<ClusterMachineRow>>;
@@ -168,32 +168,32 @@ export abstract class ClusterRepository {
     clusterId: string,
     name: string,
   ): Promise<ClusterMachineRow | undefined>;
-  /** Replaces the machine's mark of that kind; null removes it. */
+  /** Sets a machine's lock, exclusion from replacement or replacement request. Null removes it. */
   abstract mark(
     tx: TenantTx,
     machine: ClusterMachineRow,
     kind: MarkKind,
     mark: Hold | null,
   ): Promise<ClusterMachineRow>;
-  /** Returns the names that are machine classes of the tenant. */
+  /** Returns those of the given names that are machine classes of the tenant. */
   abstract knownClasses(
     tx: TenantTx,
     names: readonly string[],
   ): Promise<ReadonlyMap<string, 'provider' | 'selector'>>;
-  /** Returns the named machines that are registered, with their availability to the cluster. */
+  /** Returns those of the given machines that are registered, and whether each is available to the cluster. */
   abstract seenMachines(
     tx: TenantTx,
     ids: readonly string[],
     clusterId: string | undefined,
   ): Promise<ReadonlyMap<string, { readonly isFree: boolean }>>;
-  /** The Talos versions that the cluster's machines last reported, without v. */
+  /** The Talos versions that the cluster's machines last reported, without the `v` prefix. */
   abstract observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]>;
   abstract restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow>;
   abstract rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow>;
   abstract setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow>;
   abstract setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow>;
-  /** Clears earlier upgrade failures and any abort. */
+  /** Lets a halted upgrade continue, by clearing its earlier failures and any abort. */
   abstract retryUpgrade(tx: TenantTx, clusterId: string, at: Date): Promise<void>;
-  /** Names of the machine sets that hold machines now. */
+  /** The names of the cluster's machine sets that currently have machines. */
   abstract occupiedSets(tx: TenantTx, clusterId: string): Promise<readonly string[]>;
 }

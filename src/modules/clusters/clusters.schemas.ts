@@ -134,7 +134,7 @@ export const ClusterMachineView = z
   })
   .meta({ id: 'ClusterMachine' });
 
-/** Presents a cluster machine, without the location of a managed one. */
+/** Converts a cluster's machine to its API form, which does not reveal where a managed machine runs. */
 export function presentClusterMachine(
   row: ClusterMachineRow,
   viewer: Viewer,

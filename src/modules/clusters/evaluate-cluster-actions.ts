@@ -1,4 +1,4 @@
-/** Lists the actions available to a caller, and why others are not, by the same rules that reject requests. */
+/** Lists the cluster actions available to a caller, and why others are not, by the same rules that reject requests. */
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { decideAccess } from '../../domain/access/decide-access';
 import { explainRefusal } from '../../domain/access/explain-refusal';
@@ -87,7 +87,7 @@ function refuseScale({ name, deleteRequestedAt }: ClusterOverview): Refusal | un
     : { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
 }
 
-/** Refused during other disruptions, because each rotation phase waits for all machines. */
+/** A CA rotation is refused during other disruptions, because each of its phases waits for all machines. */
 export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined {
   const { name, restore, caRotation } = cluster;
   if (restore !== null) {

@@ -23,7 +23,7 @@ const CODES: Readonly<Record<RestoreRefusal['reason'], string>> = {
   BackupOfAnotherKubernetes: 'BACKUP_OF_ANOTHER_KUBERNETES',
 };
 
-/** Checks that the backup can be restored. `backup` is undefined if it was not found. */
+/** Checks that a backup can be restored into the cluster. `backup` is undefined if it was not found. */
 export function checkSource(
   backup: BackupRow | undefined,
   terms: Pick<RestoreQuestion, 'target' | 'foreignNamed'>,

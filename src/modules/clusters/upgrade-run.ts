@@ -33,13 +33,13 @@ export function upgradeHoldOf({
 export const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
   conditions.filter(({ type }) => RUN.includes(type));
 
-/** Whether a machine is outdated, or the latest spec change is not reconciled yet. */
+/** Whether an upgrade is unfinished: a machine is outdated, or the latest template change is not reconciled yet. */
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>
   cluster.observedGeneration < cluster.generation || runConditions(cluster).some((c) => c.status !== 'True');
 
 type UpgradeKind = 'upgrade' | 'upgrade-kubernetes';
 
-/** The operations of a version change: Talos first, then Kubernetes. */
+/** Lists the upgrade operations that a version change needs: Talos first, then Kubernetes. */
 export const upgradeKinds = (before: ClusterSpec, after: ClusterSpec): readonly UpgradeKind[] => [
   ...(before.talosVersion === after.talosVersion ? [] : (['upgrade'] as const)),
   ...(before.kubernetesVersion === after.kubernetesVersion ? [] : (['upgrade-kubernetes'] as const)),

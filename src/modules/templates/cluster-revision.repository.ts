@@ -8,7 +8,7 @@ export const REVISIONS_KEPT = 20;
 export interface ClusterRevision {
   readonly generation: number;
   readonly until: Date;
-  /** Who replaced this revision. */
+  /** The user or token that replaced this revision of the cluster's spec. */
   readonly changedBy: string;
 }
 
@@ -16,6 +16,6 @@ export abstract class ClusterRevisionRepository {
   /** Lists a cluster's revisions, newest first. */
   abstract list(tx: TenantTx, clusterId: string): Promise<readonly ClusterRevision[]>;
   abstract find(tx: TenantTx, clusterId: string, generation: number): Promise<ClusterSpec | undefined>;
-  /** Saves the current spec before a change, and drops the oldest revision over the limit. */
+  /** Saves a cluster's spec as a revision before it changes, and drops the oldest revision if there are too many. */
   abstract keep(tx: TenantTx, cluster: ClusterRow, changedBy: string): Promise<void>;
 }

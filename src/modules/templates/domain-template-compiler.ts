@@ -74,7 +74,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     return this.runner.run(tenantId, 'review', { source, spec, catalogue, stored, withDiffs });
   }
 
-  /** Stores the provider's own alias, so that a cluster outlives a change of PROVIDER_ALIASES. */
+  /** Resolves a name from PROVIDER_ALIASES to its provider, so that the cluster survives a change of that setting. */
   private async resolveProvider(spec: ClusterSpec): Promise<ClusterSpec> {
     const { source } = spec.controlPlane;
     if (source.kind !== 'managed') {

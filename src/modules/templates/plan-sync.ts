@@ -36,17 +36,17 @@ import { PUBLIC_DISCOVERY_HOST } from '../../platform/config/discovery-settings'
 
 export interface SyncOptions extends ChangeTerms {
   readonly lock: boolean;
-  /** The token of the confirmed preview. If undefined, the sync is not checked against a preview. */
+  /** The token of the preview that the user confirmed. If undefined, the sync is not checked against a preview. */
   readonly previewToken?: string | undefined;
 }
 
 export interface ReviewedTemplate extends CompiledTemplate {
-  /** The cluster as it was when the template was reviewed. */
+  /** The cluster as it was when the template was checked; undefined if it did not exist. */
   readonly existing: ClusterRow | undefined;
   readonly review: TemplateReview;
 }
 
-/** Runs every check of a sync, most useful error first, and writes nothing. */
+/** Runs every check of a template sync, most useful error first, and writes nothing. */
 @Injectable()
 export class SyncPlanner {
   constructor(
@@ -69,7 +69,7 @@ export class SyncPlanner {
     return { ...compiled, existing, review };
   }
 
-  /** Locks the cluster, and reviews the template again if another sync has changed it. */
+  /** Locks the cluster, and checks the template again if another sync has changed the cluster meanwhile. */
   private async locked(tx: TenantTx, reviewed: ReviewedTemplate): Promise<ReviewedTemplate> {
     const existing = await this.clusters.lock(tx, reviewed.spec.name);
     const isSame =
@@ -81,7 +81,7 @@ export class SyncPlanner {
     };
   }
 
-  /** The checks that need no cluster: the template's text and the installation's options. */
+  /** Runs the checks that need no stored cluster: the template's text, and the features that the installation offers. */
   private async compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate> {
     const { LINK_URL, IMAGE_FACTORY_URL } = this.config.values;
     const hasKms = LINK_URL !== undefined && IMAGE_FACTORY_URL !== undefined;
@@ -111,7 +111,7 @@ export class SyncPlanner {
     return compiled;
   }
 
-  /** `lock` blocks other writers of this cluster name until the transaction ends. */
+  /** Plans a sync. With `lock`, other writers of this cluster name are blocked until the transaction ends. */
   async plan(tx: TenantTx, reviewed: ReviewedTemplate, options: SyncOptions): Promise<SyncPlan> {
     await this.refuseUnknownClasses(tx, reviewed);
     const compiled = options.lock ? await this.locked(tx, reviewed) : reviewed;
@@ -135,7 +135,7 @@ export class SyncPlanner {
       };
     }
     if (currentReach() !== undefined) {
-      // The message does not reveal whether the cluster exists.
+      // The error must not reveal whether a cluster outside the token's scope exists.
       const message = `this token's cluster scope does not include ${spec.name}`;
       throw new DomainError('forbidden', 'FORBIDDEN', message);
     }
@@ -170,7 +170,7 @@ export class SyncPlanner {
     return { embeddedDiscovery: choice.embedded, warnings: judged(compiled, () => choice).warnings };
   }
 
-  /** Finds the tenant's backup that `bootstrapSpec` names. Its cluster may have been deleted. */
+  /** Finds the backup that a template's `bootstrapSpec` names. The cluster that it was taken from may have been deleted. */
   private async findSource(tx: TenantTx, { spec, locate }: CompiledTemplate): Promise<BackupRow | undefined> {
     const { bootstrapSpec: wanted } = spec.controlPlane;
     if (wanted === undefined) {
@@ -225,7 +225,7 @@ export class SyncPlanner {
     });
     refuse(verdict.violations, changeRefused);
     refuse(review.images, changeRefused);
-    // If the cluster has backups, the planner takes a fresh one before the upgrade.
+    // A cluster with backups needs no consent to an unprotected upgrade, because a fresh backup is taken first.
     const allowUnprotected = options.allowUnprotected || existing.backup?.newest !== undefined;
     const unavailable = refuseUnavailableChange({ before, after: spec, allowUnprotected });
     refuse(
@@ -237,7 +237,7 @@ export class SyncPlanner {
     return { spec, existing, action: 'update', changes, warnings: [...warnings, ...verdict.warnings] };
   }
 
-  /** A tenant over its quota may still scale down. */
+  /** Checks the tenant's machine quota. A tenant that is over its quota may still scale down. */
   private async admitMachines(tx: TenantTx, more: number): Promise<void> {
     if (more > 0) {
       await this.quotas.admit(tx, 'machines', more);
@@ -266,7 +266,7 @@ export class SyncPlanner {
     const unlimited = named
       .filter(({ className }) => known.get(className) === 'provider')
       .flatMap(({ set }) => refuseUnlimited(set));
-    // Most templates from another installation name a missing class, which must not hide their other errors.
+    // Templates from another installation usually name a missing machine class, which must not hide their other errors.
     const others = violations.length > 0 ? [...review.images, ...review.configs] : [];
     refuse(
       [...violations, ...unlimited.map((v) => ({ ...locate(v.path), ...v })), ...others],
@@ -317,7 +317,7 @@ export class SyncPlanner {
   }
 }
 
-/** Reports template fields that are not supported, so that they are not silently ignored. */
+/** Reports the template fields that this installation does not support, so that they are not silently ignored. */
 function judged(compiled: CompiledTemplate, judge: (spec: ClusterSpec) => FieldVerdict): CompiledTemplate {
   const { violations, warnings } = judge(compiled.spec);
   const placed = (found: readonly Violation[]): Violation[] =>

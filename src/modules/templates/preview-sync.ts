@@ -12,18 +12,18 @@ import type { SyncPlan } from './sync-plan';
 import type { ChangeTerms, CompiledTemplate, TemplateReview } from './ports/template-compiler';
 
 export interface SyncPreview {
-  /** What a sync would do; absent when it would be refused. */
+  /** What the template sync would do; absent if it would be refused. */
   readonly plan: SyncPlan | undefined;
-  /** Why the sync would be refused, with its violations. */
+  /** Why the template sync would be refused, with the errors in the template. */
   readonly refusal: DomainError | undefined;
   readonly spec: ClusterSpec;
-  /** Whether a cluster of that name exists. */
+  /** Whether a cluster with the template's name exists. */
   readonly exists: boolean;
   readonly groups: readonly ConfigGroup[];
   readonly consequences: readonly Consequence[];
 }
 
-/** Builds the diff for a refused change too, because it helps to explain the refusal. */
+/** Previews a template sync. A refused change gets a diff too, because that helps to explain the refusal. */
 export function previewSync(
   {
     spec,
@@ -44,7 +44,7 @@ export function previewSync(
   };
 }
 
-/** Throws the preview's refusal, so that a dry run fails as the real sync would. */
+/** Throws if the previewed sync would be refused, so that a dry run fails as the real sync would. */
 export function unlessRefused(preview: SyncPreview): SyncPreview {
   if (preview.refusal !== undefined) {
     throw preview.refusal;
@@ -53,8 +53,8 @@ export function unlessRefused(preview: SyncPreview): SyncPreview {
 }
 
 /**
- * Identifies the cluster's current state, the requested spec and the accepted risks. A sync with this token applies
- * exactly that.
+ * Computes a preview token from the cluster's current state, the requested spec and the accepted risks. A sync that
+ * carries the token fails if any of them has changed.
  */
 export function previewToken(
   { digest }: CompiledTemplate,

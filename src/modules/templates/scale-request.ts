@@ -2,7 +2,7 @@ import { resizeSpec, type ScaleRequest } from '../../domain/cluster/resize-spec'
 import { DomainError } from '../../domain/shared/errors';
 import type { Revision } from './stored-template';
 
-/** @throws DomainError CHANGE_REFUSED, listing every set that cannot be scaled as requested. */
+/** Applies requested sizes to a cluster spec. Throws CHANGE_REFUSED, listing every set that cannot be scaled. */
 export const withSizes =
   (input: ScaleRequest): Revision =>
   (before) => {

@@ -15,7 +15,7 @@ import { TemplateRunner } from './ports/template-runner';
 export type Revision = (spec: ClusterSpec) => ClusterSpec;
 
 export interface RevisionTerms extends ChangeTerms {
-  /** The token of the confirmed preview. */
+  /** The token of the preview that the user confirmed, which limits the change to what was shown. */
   readonly previewToken?: string | undefined;
 }
 
@@ -38,7 +38,7 @@ export class StoredTemplate {
     { previewToken: agreed, ...terms }: RevisionTerms,
   ): Promise<SyncedTemplate> {
     const { cluster, source } = await this.revised(invocation.tenantId, name, revise);
-    // The token keeps this sync from undoing another one that ran after the template was read.
+    // A preview token keeps this sync from undoing another one that ran after the stored template was read.
     const token =
       agreed ?? previewToken(await this.compiler.compile(invocation.tenantId, source), cluster, terms);
     return this.commands.execute(new SyncTemplate(invocation, source, terms, token));

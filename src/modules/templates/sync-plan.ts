@@ -13,6 +13,6 @@ export interface SyncPlan {
   readonly embeddedDiscovery: boolean;
   /** The backup that a new cluster is restored from. */
   readonly source?: BackupRow;
-  /** The preview token, which limits a sync to exactly this plan. */
+  /** The preview token, which limits a sync to exactly the previewed changes. */
   readonly token: string;
 }

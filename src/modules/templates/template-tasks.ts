@@ -46,7 +46,7 @@ async function review({ source, spec, catalogue, stored, withDiffs }: ReviewInpu
     konnectivityDefault,
     bootstrappedAt = null,
   } = stored ?? {};
-  // The template is parsed again only if a violation needs a position.
+  // Parse the template again only if an error needs a line number.
   let parsed: ParsedTemplate | undefined;
   const locate = (path: string): Place | undefined => (parsed ??= parse(source)).locate(path);
   const placed = (found: readonly Violation[]): Violation[] =>

@@ -1,6 +1,6 @@
 import type { Revision } from '../templates/stored-template';
 
-/** The `v` prefix is optional. An omitted version stays unchanged. */
+/** The target versions of an upgrade, with or without the `v` prefix. An omitted version stays unchanged. */
 export interface UpgradeRequest {
   readonly talosVersion?: string | undefined;
   readonly kubernetesVersion?: string | undefined;

@@ -42,11 +42,11 @@ export interface ClusterRow {
   readonly tenantId: string;
   readonly name: string;
   readonly managed: boolean;
-  /** Control-plane kubelets do not register as Nodes. */
+  /** The cluster's control-plane kubelets do not register as Nodes. */
   readonly hiddenNodes: boolean;
   readonly konnectivityDefault: boolean;
   readonly embeddedDiscovery: boolean;
-  /** The Talos version at creation, without the `v` prefix. */
+  /** The Talos version that the cluster was created with, without the `v` prefix. */
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
   readonly upgradeRetriedAt?: Date;
@@ -66,7 +66,7 @@ export interface ClusterRow {
   /** The issuer of the cluster's service-account tokens. */
   readonly issuer?: string;
   readonly hasSecrets: boolean;
-  /** How many times the secrets bundle was replaced. */
+  /** How many times the cluster's secrets were replaced by a CA rotation phase. */
   readonly secretsRevision: number;
   readonly affiliatesCleaned: boolean;
   readonly deleteRequestedAt?: Date;
@@ -78,7 +78,7 @@ export interface ClusterRow {
   readonly membershipChange?: MembershipChange;
   readonly strays: readonly StrayMember[];
   readonly discovery?: DiscoveryCheck;
-  /** The Image Factory's response for each schematic, by the key from `wantedImage`. */
+  /** The Image Factory's response to each of the cluster's schematics, by the key that `wantedImage` computes. */
   readonly schematics: Readonly<Record<string, SchematicAnswer>>;
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
@@ -89,12 +89,12 @@ export interface ClusterRow {
   readonly healthChecks?: HealthCheckRound | undefined;
   /** The tenant's patches before their last change, kept for rollbacks. */
   readonly goodPatches?: readonly PatchRow[];
-  /** Sets reverted to `goodPatches`, by set ID. `hash` identifies the patches that failed. */
+  /** The machine sets that reverted to their last good patches, by set ID. `hash` identifies the patches that failed. */
   readonly revertedSets?: Readonly<Record<string, ConfigRejection>>;
   readonly manifests: Readonly<Record<string, ManifestRecord>>;
 }
 
-/** The schematic's ID at the Image Factory, or the error. */
+/** The result of registering a schematic with the Image Factory: its ID, or the error. */
 type SchematicAnswer =
   | { readonly id: string }
   | { readonly failure: { readonly at: Date; readonly message: string } };
@@ -119,7 +119,7 @@ export interface MachineRow extends Presence {
   readonly resetSentAt?: Date;
   readonly resetAttempts?: ResetAttempts;
   readonly upgrade?: SentUpgrade;
-  /** Kubernetes versions and upgrade state. Absent until the machine's first config. */
+  /** The machine's Kubernetes versions and upgrade state. Absent until its first config. */
   readonly kubernetes?: MachineKubernetes;
   readonly firstSeenAt: Date;
   readonly repair?: Repair;
@@ -148,7 +148,7 @@ export interface PatchRow extends WeightedPatch {
   readonly machineId?: string;
 }
 
-/** A user's lock or other mark on a machine, by the machine ID that the tenant sees. */
+/** A machine's lock, exclusion from replacement or replacement request, by the machine ID that the tenant sees. */
 export interface MarkRow extends MachineMark {
   readonly machineId: string;
 }
@@ -158,7 +158,7 @@ export interface NamedMachineRow {
   readonly availability: 'free' | 'allocated' | 'taken' | 'absent';
 }
 
-/** The stored tenant view of a machine, with condition transition times. */
+/** A machine as the tenant sees it, stored with the transition times of its conditions. */
 export interface ProjectionRow extends Omit<MachineProjection, 'conditions'> {
   readonly conditions: readonly Condition[];
 }
@@ -178,15 +178,15 @@ export interface ClusterRows {
 
 export interface ManifestRecord {
   readonly mode: ManifestSpec['mode'];
-  /** Hash of the content that was last applied. */
+  /** A hash of the manifest content that was last applied. */
   readonly hash?: string;
-  /** The content hash of an apply that a restore has undone. Replaces `hash`. */
+  /** A hash of manifest content that was applied and then undone by a restore. If it is set, `hash` is not. */
   readonly revertedHash?: string;
   readonly appliedAt?: Date;
-  /** The YAML version used to parse the applied content. Absent in records of release 0.1, which used 1.2. */
+  /** The YAML version that the applied manifest was parsed with. Absent in records of release 0.1, which used 1.2. */
   readonly yaml?: YamlVersion;
-  /** The objects that the manifest created. In `full` mode they are deleted with it. */
+  /** The Kubernetes objects that the manifest created. In `full` mode they are deleted when the manifest is removed. */
   readonly objects: readonly ObjectRef[];
-  /** The latest failure, with the hash of the content that failed. */
+  /** The latest failure to apply the manifest, with the hash of the content that failed. */
   readonly failure?: NonNullable<ManifestView['failure']> & { readonly hash: string };
 }

@@ -1,4 +1,4 @@
-/** Everything that the cluster reconciler reads and writes in the database. Writes are fenced, idempotent, one transaction each. */
+/** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
 import type { PortRange } from '../../domain/cluster/gateway-ports';
 import type { ConfigChange } from '../../domain/machine/config-change';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
@@ -63,7 +63,7 @@ export interface SeenFacts {
   readonly at: Date;
 }
 
-/** Why a machine is replaced, with the quorum numbers at that time. */
+/** Why a machine is replaced, with the etcd member counts at that time. */
 export interface RemediationStart {
   readonly requestId: string;
   readonly hostname: string;
@@ -72,9 +72,9 @@ export interface RemediationStart {
   readonly attempt: number;
   readonly arithmetic: Readonly<Record<string, unknown>>;
   readonly at: Date;
-  /** Set when the machine was the only etcd member: its replacement restores this backup. */
+  /** The backup to restore on the replacement machine. Set only if the old machine was the only etcd member. */
   readonly restoreFrom?: KnownBackup;
-  /** A user requested this rebuild, so it continues even if the machine returns. */
+  /** A user requested the cluster's rebuild, so it continues even if the old machine returns. */
   readonly isRequested?: boolean;
 }
 
@@ -82,7 +82,7 @@ export type KnownBackup = NonNullable<BackupView['newest']>;
 
 export interface RestoreRefusal {
   readonly broken: string;
-  /** The error for the user who requested the restore. */
+  /** The error message for the user who requested the restore. */
   readonly message: string;
 }
 
@@ -95,7 +95,7 @@ export type KubernetesChange = Partial<
 
 /** A partial update of a machine's config state. */
 export interface ConfigState {
-  /** The applied config's hash. Null means unknown, so the desired config is sent again. */
+  /** The hash of the machine's applied config. Null means unknown, so the desired config is sent again. */
   readonly hash?: string | null;
   readonly change?: ConfigChange | null;
   readonly rejection?: ConfigRejection;
@@ -113,15 +113,15 @@ export abstract class ClusterStateRepository {
    * them.
    */
   abstract withEvent(event: ClusterEvent): ClusterStateRepository;
-  /** Reads a consistent snapshot; undefined if the cluster does not exist. */
+  /** Reads a consistent snapshot of a cluster's rows; undefined if the cluster does not exist. */
   abstract load(clusterId: string): Promise<ClusterRows | undefined>;
   abstract writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void>;
   abstract putCondition(lease: Lease, draft: ConditionDraft, at: Date): Promise<void>;
   abstract writeStatus(lease: Lease, status: StatusWrite): Promise<void>;
 
-  /** Stores the token issuer and assigns a free gateway port. If none is free, records a warning event. */
+  /** Assigns the cluster a free gateway port and stores its token issuer. If no port is free, records a warning event. */
   abstract assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void>;
-  /** Creates the request set and its first requests in one transaction. */
+  /** Creates a machine set's request set and its first machine requests, in one transaction. */
   abstract createRequestSet(lease: Lease, cluster: ClusterRow, set: MachineSetView): Promise<void>;
   abstract resizeRequestSet(
     lease: Lease,
@@ -129,7 +129,7 @@ export abstract class ClusterStateRepository {
     replicas: number,
     shape: MachineShape,
   ): Promise<void>;
-  /** Creates requests until the set has the given number of active ones, and never more. */
+  /** Creates machine requests until the set has the given number of active ones, and never more. */
   abstract createRequests(
     lease: Lease,
     cluster: ClusterRow,
@@ -148,7 +148,7 @@ export abstract class ClusterStateRepository {
   abstract recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void>;
   abstract recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void>;
   abstract beginTeardown(lease: Lease, at: Date): Promise<void>;
-  /** Records the bootstrap machine, only if the recorded one is still `insteadOf`. */
+  /** Records the machine chosen to bootstrap etcd, but only if the one recorded so far is still `insteadOf`. */
   abstract pinBootstrap(
     lease: Lease,
     clusterId: string,
@@ -156,14 +156,14 @@ export abstract class ClusterStateRepository {
     insteadOf: string | null,
     at: Date,
   ): Promise<void>;
-  /** Call before sending Bootstrap; with null if the machine refused it; and with `bootId` once it accepted. */
+  /** Records an etcd Bootstrap call: before it is sent, with null if it was refused, and with `bootId` once accepted. */
   abstract recordBootstrapSent(
     lease: Lease,
     clusterId: string,
     at: Date | null,
     bootId?: string,
   ): Promise<void>;
-  /** `made` holds the versions of the bootstrap manifests. It is absent after a restore. */
+  /** Records that etcd is bootstrapped. `made` holds the bootstrap manifests' versions, and is absent after a restore. */
   abstract recordBootstrapped(
     lease: Lease,
     clusterId: string,
@@ -171,23 +171,23 @@ export abstract class ClusterStateRepository {
     made?: BootstrapManifests,
   ): Promise<void>;
   abstract askForBackup(lease: Lease, cluster: ClusterRow, reason: BackupReason, at: Date): Promise<void>;
-  /** Marks the cluster's etcd as not bootstrapped. */
+  /** Begins a restore by marking the cluster's etcd as not bootstrapped. */
   abstract beginRestore(lease: Lease, rows: ClusterRows, at: Date): Promise<void>;
   abstract endRestore(lease: Lease, cluster: ClusterRow): Promise<void>;
   /** Rejects a restore that has not begun: marks the backup broken and fails the operation. */
   abstract refuseRestore(lease: Lease, cluster: ClusterRow, refusal: RestoreRefusal): Promise<void>;
-  /** Switches to `older` when the backup is broken and no etcd data is left. */
+  /** Switches a restore to the `older` backup, when its own backup is broken and no etcd data is left. */
   abstract restoreOlder(lease: Lease, cluster: ClusterRow, broken: string, older: KnownBackup): Promise<void>;
-  /** The rotation is complete when the cluster's secrets reach `toRevision`. */
+  /** Starts a CA rotation, which is complete when the cluster's secrets reach `toRevision`. */
   abstract beginCaRotation(lease: Lease, cluster: ClusterRow, toRevision: number): Promise<void>;
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, clusterId: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date): Promise<void>;
-  /** Starts removing a machine that the template listed by ID. Keeps the time of the first request. */
+  /** Starts removing a machine that the template listed by ID. Repeating the call keeps the time of the first one. */
   abstract markRemoval(lease: Lease, machineId: string, at: Date): Promise<void>;
-  /** Stray members that were already recorded keep their first-seen time. */
+  /** Records the etcd members that have no machine. Those already recorded keep the time they were first seen. */
   abstract markStrays(lease: Lease, clusterId: string, memberIds: readonly string[], at: Date): Promise<void>;
-  /** Call before sending an etcd membership change. Keeps the time when `leaving` was first told to leave. */
+  /** Records an etcd membership change before it is sent, and when the `leaving` machine was first told to leave. */
   abstract recordMembershipChange(
     lease: Lease,
     clusterId: string,
@@ -196,11 +196,11 @@ export abstract class ClusterStateRepository {
   ): Promise<void>;
   abstract recordLeft(lease: Lease, machineId: string, at: Date): Promise<void>;
   abstract checkPower(lease: Lease, requestId: string, at: Date): Promise<void>;
-  /** Records a repair. A power action is queued for the provider in the same transaction. */
+  /** Records a machine's repair action. A power action is queued for its provider in the same transaction. */
   abstract recordRepair(lease: Lease, machine: MachineRow, repair: Repair): Promise<void>;
-  /** @throws DomainError `unavailable` while a provider agent is working on the lost machine's request. */
+  /** Cancels an automatic rebuild. Throws `unavailable` while a provider agent is working on the lost machine. */
   abstract cancelRebuild(lease: Lease, cluster: ClusterRow, at: Date): Promise<void>;
-  /** Replaces a machine request with a new one and records why. Does nothing if it was already dropped. */
+  /** Replaces a machine request with a new one and records why. Does nothing if the old one is already being removed. */
   abstract remediate(
     lease: Lease,
     cluster: ClusterRow,
@@ -221,7 +221,7 @@ export abstract class ClusterStateRepository {
     at: Date,
   ): Promise<void>;
   abstract recordDiscoveryCheck(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void>;
-  /** Stores the Image Factory's response and deletes outdated schematic records. */
+  /** Stores the Image Factory's response to a schematic, and deletes the records of outdated schematics. */
   abstract recordSchematic(
     lease: Lease,
     clusterId: string,
@@ -229,7 +229,7 @@ export abstract class ClusterStateRepository {
     outdated: readonly string[],
   ): Promise<void>;
   abstract recordDrain(lease: Lease, machineId: string, drain: Drain | null): Promise<void>;
-  /** An undefined record deletes the manifest's entry. */
+  /** Stores the record of an applied manifest. An undefined record deletes it. */
   abstract recordManifest(
     lease: Lease,
     clusterId: string,
@@ -241,17 +241,17 @@ export abstract class ClusterStateRepository {
   /** Records that the machine accepted the latest reset call. */
   abstract recordReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
   abstract recordFailedReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
-  /** Call before sending the Talos upgrade. */
+  /** Records a machine's Talos upgrade. Call it before the upgrade is sent. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
-  /** Records an upgrade's failure. Null means success, and clears the upgrade record. */
+  /** Records how a machine's Talos upgrade ended. A null failure means success, and clears the upgrade's record. */
   abstract recordUpgradeEnd(
     lease: Lease,
     machineId: string,
     failure: SentUpgrade['failure'] | null,
   ): Promise<void>;
   /**
-   * Call before sending the change. Also updates the cluster's version range, which later spec changes are checked
-   * against. @throws DomainError `stale`, without writing, if the spec's version is no longer `asked`.
+   * Records a machine's Kubernetes versions before they are sent, and the cluster's version range, which later template
+   * changes are checked against. Throws `stale`, without writing, if the template's version is no longer `asked`.
    */
   abstract recordKubernetes(
     lease: Lease,
@@ -260,14 +260,14 @@ export abstract class ClusterStateRepository {
     asked?: string,
   ): Promise<void>;
   abstract openGate(lease: Lease, requestId: string, reason: GateReason, at: Date): Promise<void>;
-  /** Deletes a request that has no machine any more, and the machine's row. `forced` skips that check. */
+  /** Deletes a machine request and its machine's row once the machine is destroyed. `forced` does not wait for that. */
   abstract forgetRequest(lease: Lease, requestId: string, forced: boolean): Promise<void>;
   /** Returns a machine that the template listed by ID to its owner. */
   abstract releaseMachine(lease: Lease, machineId: string): Promise<void>;
-  /** Deletes an empty set and its dependent rows. */
+  /** Deletes an empty machine set and its dependent rows. */
   abstract forgetMachineSet(lease: Lease, setId: string): Promise<void>;
   /** Deletes the cluster's rows, completes its delete operation and frees its name. */
   abstract deleteCluster(lease: Lease, cluster: ClusterRow): Promise<void>;
-  /** Records an event without a database change. Otherwise use `withEvent`. */
+  /** Records a cluster event on its own. For an event that belongs to a database change, use `withEvent`. */
   abstract recordEvent(lease: Lease, event: ClusterEvent): Promise<void>;
 }

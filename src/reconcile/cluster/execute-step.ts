@@ -203,7 +203,7 @@ export async function executeStep(
   }
 }
 
-/** An Image Factory error is recorded, not thrown, so only the work that needs the image waits. */
+/** Registers a schematic. An Image Factory error is recorded, not thrown, so only the work that needs the image waits. */
 async function registerSchematic(
   { store, schematics, now, around }: StepTools,
   { key, text }: Extract<ClusterStep, { type: 'RegisterSchematic' }>,

@@ -1,4 +1,4 @@
-/** Looks up the set, machine, address and credentials that a step refers to. */
+/** Looks up the machine set, machine, address and credentials that a step refers to. */
 import type { ClusterSecrets } from '../ports/cluster-secrets';
 import type { ConfiguredTarget } from '../ports/talos-machines';
 import type { ClusterRows, MachineRow } from './cluster-rows';

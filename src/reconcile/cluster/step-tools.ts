@@ -14,7 +14,7 @@ import type { ConfigSurroundings } from './config/machine-config-inputs';
 import type { EtcdMaintenance } from '../ports/etcd-maintenance';
 
 export interface RestoreTools {
-  /** Backup access; absent if the installation has no backup store. */
+  /** Access to etcd backups; absent if the installation has no backup store. */
   readonly backups?: {
     readonly archive: BackupArchive;
     readonly repository: Pick<BackupScheduleRepository, 'listKept'>;

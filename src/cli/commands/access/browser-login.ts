@@ -48,7 +48,7 @@ export async function logInByBrowser(
 
 interface Port {
   readonly address: string;
-  /** Resolves with the redirect's parameters. Redirects with another `state` are rejected. */
+  /** Resolves with the parameters of the browser's login redirect. Redirects with another `state` are rejected. */
   received(state: string): Promise<URLSearchParams>;
   close(): void;
 }

@@ -41,7 +41,7 @@ function tokenFor(terminal: Terminal, endpoint: string, flags: LoginFlags): Prom
     : readToken(terminal, flags.tokenStdin === true);
 }
 
-/** A tenant's token sees one tenant. An operator's sees several, so the operator must name one. */
+/** A tenant's token reaches one tenant. An operator's token reaches several, so the operator must name one. */
 async function checkedTenant(endpoint: string, token: string, wanted: string | undefined): Promise<string> {
   const api = new ApiClient({ endpoint, token, tenant: wanted ?? '', source: 'login' });
   if (wanted !== undefined) {
@@ -98,7 +98,7 @@ export async function whoami(terminal: Terminal, flags: SessionFlags): Promise<v
   await printOne(terminal, format, me, shape, () => `${text.join('\n')}\n`);
 }
 
-/** Prints only the link on stdout, so that a script can open it. */
+/** Prints only the console login link on stdout, so that a script can open it. */
 export async function printConsoleLink(terminal: Terminal, flags: SessionFlags): Promise<void> {
   const { api } = await openSession(terminal, flags);
   try {

@@ -13,7 +13,7 @@ interface ReasonFlags extends SessionFlags {
 
 const pathOf = (id: string): string => `support-sessions/${encodeURIComponent(id)}`;
 
-/** Saves the token in a separate context, so that an operator does not act in a tenant by mistake. */
+/** Saves a support session's token in a separate context, so that an operator does not act in a tenant by mistake. */
 export async function open(
   terminal: Terminal,
   flags: ReasonFlags & { readonly ttl?: string },

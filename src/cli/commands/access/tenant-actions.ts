@@ -34,7 +34,7 @@ export interface QuotaFlags extends SessionFlags {
 const COUNTED = ['clusters', 'machines', 'tokens'] as const;
 type Quota = Readonly<Record<(typeof COUNTED)[number], { readonly limit: number; readonly used: number }>>;
 
-/** The API replaces all limits at once, so limits without a flag are sent unchanged. */
+/** The API replaces all of a tenant's quota limits at once, so limits without a flag are sent unchanged. */
 export async function quota(terminal: Terminal, flags: QuotaFlags): Promise<void> {
   const wanted = COUNTED.flatMap((what) => {
     const text = flags[what];

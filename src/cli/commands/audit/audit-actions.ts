@@ -51,7 +51,7 @@ export async function list(terminal: Terminal, flags: AuditListFlags): Promise<v
   await print(rows);
   while (!interrupted.signal.aborted) {
     await terminal.pause(FOLLOW_MS, interrupted.signal);
-    // Start at the last row's time, inclusive: more rows may share its millisecond.
+    // Continue from the last audit row's time, inclusive: more rows may share its millisecond.
     const since = { ...query, ...(newest && { from: newest.at }) };
     const seen = newest?.seq ?? 0;
     try {

@@ -28,7 +28,7 @@ interface Line {
 
 const GENESIS = '0'.repeat(64);
 
-/** The server's hash: SHA-256 of the previous hash and the row's fields in a fixed order. */
+/** Recomputes an audit row's hash as the server does: SHA-256 of the previous hash and the row's fields in order. */
 function hashOf(previous: string, row: Line): string {
   const canonical = JSON.stringify([
     row.tenantId,
@@ -64,7 +64,7 @@ function parse(text: string): Partial<Line & { readonly end: ExportEnd }> | unde
   }
 }
 
-/** Throws on file errors instead of reporting them in the verdict. */
+/** Verifies the hash chain of an audit export. A file that cannot be read throws, instead of failing the check. */
 export async function verifyExport(file: string): Promise<ExportVerdict> {
   let [line, seq, hash, tenantId]: [number, number, string, string | undefined] = [0, 0, GENESIS, undefined];
   let end: ExportEnd | undefined;

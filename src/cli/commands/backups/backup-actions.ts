@@ -20,7 +20,7 @@ export async function list(
   const session = await openSession(terminal, flags);
   const { api } = session;
   const read = () => api.list<Backup>(api.inTenant('backups'), { cluster });
-  // Backups cannot be watched, but each new one updates its cluster.
+  // The API has no watch for backups, so watch clusters: each new backup updates its cluster.
   await showList(session, { kinds: ['Cluster'], read, shape: backupShape, isHistory: true }, flags);
 }
 

@@ -50,7 +50,7 @@ export async function remove(terminal: Terminal, flags: SessionFlags): Promise<v
   );
 }
 
-/** The secret is never a flag, because flags show in the process list and shell history. */
+/** A bucket's secret key is never a flag, because flags show in the process list and shell history. */
 async function readSecret(terminal: Terminal, fromStdin: boolean): Promise<string> {
   if (!fromStdin && !terminal.stdinIsTty) {
     throw usageError("the bucket's secret key is required", 'pipe it in: --secret-stdin < secret.txt');

@@ -30,7 +30,7 @@ export async function saveDownload(
   const hash = createHash('sha256');
   let written = 0;
   try {
-    // The file is owner-only, because it may contain secrets.
+    // Only the owner may read the downloaded file, because it may contain secrets.
     const handle = await open(part, 'w', 0o600);
     try {
       for await (const piece of content) {

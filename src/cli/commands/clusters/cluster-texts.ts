@@ -1,4 +1,4 @@
-/** The text of `cluster status` and `cluster explain`: problems first, then one line for what is healthy. */
+/** The output of `cluster status` and `cluster explain`: problems first, then one line for what is healthy. */
 import { plain } from '../../output/plain-text';
 import type {
   ClusterUpgrades,
@@ -19,7 +19,7 @@ export interface ClusterStatus extends Cluster {
   readonly operation: Operation | null;
 }
 
-/** The number of true conditions to name. `-o yaml` lists all. */
+/** How many true conditions the cluster summary names. `-o yaml` lists all of them. */
 const NAMED = 2;
 
 function conditionLines(conditions: readonly Condition[]): string[] {
@@ -49,7 +49,7 @@ function machineLines(machines: readonly ClusterMachine[]): string[] {
   });
 }
 
-/** Formats a hold, such as `by token:ci 5m ago: sale`. */
+/** Formats who set a pause or lock, when and why, such as `by token:ci 5m ago: sale`. */
 export const holdText = ({ by, at, reason }: Hold, now: number): string =>
   plain(`by ${by} ${relativeAge(at, now)} ago: ${reason}`);
 
@@ -58,7 +58,7 @@ export function upgradeRunText(run: UpgradeRun, now: number): string {
   const lines = [
     `${cluster}: ${state}${hold === null ? '' : ` ${holdText(hold, now)}`}`,
     `Target: Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
-    // After a resume, conditions still say Paused until the next reconcile.
+    // After a cluster is resumed, its conditions still say Paused until the next reconcile.
     ...conditionLines(conditions.filter(({ reason }) => hold !== null || reason !== 'Paused')),
   ];
   return `${lines.join('\n')}\n`;

@@ -13,7 +13,7 @@ export interface CredentialFlags extends SessionFlags {
 }
 
 const LONGEST = '24h';
-/** The shortest lifetime that the server allows, for a certificate that `--exec` discards. */
+/** The shortest certificate lifetime that the server allows. `--exec` requests it, and discards the certificate. */
 const UNUSED_SECONDS = 60;
 
 const FILES = {

@@ -20,7 +20,7 @@ interface Credential {
   readonly expiresAt: number;
   readonly certificate: string;
   readonly key: string;
-  /** The process that last received this certificate. */
+  /** The ID of the process that last received the cached client certificate. */
   readonly callerId: number;
 }
 
@@ -33,7 +33,7 @@ export async function kubernetes(
   terminal: Terminal,
   { cluster, ...flags }: SessionFlags & { readonly cluster: string },
 ): Promise<void> {
-  // Stay quiet: kubectl shows this plugin's stderr on every command.
+  // Suppress notices: kubectl shows a credential plugin's stderr on every command.
   const session = await openSession(
     Object.create(terminal, { err: { value: () => undefined } }) as Terminal,
     flags,
@@ -64,7 +64,7 @@ export async function kubernetes(
   terminal.out(`${JSON.stringify(answer)}\n`);
 }
 
-/** The cache file depends on the token, so that one token never uses another's certificate. */
+/** The certificate cache file is named by API token, so that one token never uses another's certificate. */
 function fileFor({ env }: Terminal, { endpoint, tenant, token }: Target, cluster: string): string {
   const xdg = env['XDG_CACHE_HOME'];
   const base = xdg === undefined || xdg === '' ? path.join(env['HOME'] ?? homedir(), '.cache') : xdg;
@@ -87,7 +87,7 @@ function keep(file: string, credential: Credential): Credential {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
     writePrivateFile(file, JSON.stringify(credential));
   } catch {
-    // If the cache cannot be written, the next command fetches a new certificate.
+    // If the certificate cache cannot be written, the next command fetches a new certificate.
   }
   return credential;
 }

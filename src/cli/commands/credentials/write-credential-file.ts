@@ -8,11 +8,11 @@ import type { Terminal } from '../../terminal/terminal';
 export interface HandedOut {
   readonly text: string;
   readonly expiresAt: string | undefined;
-  /** The config's name in messages, such as `kubeconfig`. */
+  /** What messages call this kind of credential file, such as `kubeconfig`. */
   readonly kind: string;
-  /** Extracts the cluster names from a parsed config of this kind. */
+  /** Extracts the cluster names from a parsed kubeconfig or talosconfig. */
   readonly namesIn: (document: unknown) => readonly string[];
-  /** Returns an example command that uses the file. */
+  /** Returns an example command that uses the written credential file. */
   readonly next: (file: string) => string;
 }
 
@@ -38,7 +38,7 @@ export async function writeCredentialFile(
   terminal.err(`Next: ${next(target)}\n`);
 }
 
-/** Allows overwriting a config for the same cluster, but not one that holds other clusters. */
+/** Allows overwriting a credential file for the same cluster, but not one that holds other clusters. */
 async function refuseForeignFile(
   file: string,
   text: string,

@@ -22,7 +22,7 @@ const textOf = ({ frozen, since, reason, by }: Freeze, now: number): string =>
     ? `Changes were frozen ${relativeAge(since, now)} ago${by === null ? '' : ` by ${by}`}: ${reason}\n`
     : 'Changes are not frozen.\n';
 
-/** Available to every user, so that tenants can see why changes are frozen. */
+/** Any user may read the platform status, so that tenants can see why changes are frozen. */
 export async function status(terminal: Terminal, flags: SessionFlags): Promise<void> {
   const { api, format, now } = await openSession(terminal, flags);
   await printOne(terminal, format, await api.get<Freeze>('freeze'), shape, (freeze) => textOf(freeze, now));

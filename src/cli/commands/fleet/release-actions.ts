@@ -81,7 +81,7 @@ const policyShape: Shape<VersionPolicy> = {
   columns: [],
 };
 
-/** Shows the effective policy, and which rules are set at this level. */
+/** Formats the effective version policy, and marks the rules that are not inherited. */
 const policyText = ({ policy, effective }: VersionPolicy): string =>
   Object.entries(effective)
     .map(([field, value]) => `${field}: ${String(value)}${field in policy ? '  (set here)' : ''}\n`)
@@ -114,7 +114,7 @@ function daysOf(text: string): number {
   return Number(text);
 }
 
-/** Converts flags to policy rules. An empty value makes a rule inherit from the wider policy. */
+/** Converts flags to version policy rules. An empty value makes a rule inherit from the wider policy. */
 const rulesOf = (flags: PolicyFlags): Rules => {
   const { managedMinimum, generalMinimum, prereleases, endOfSupport, graceDays, only } = flags;
   const given = <T>(text: string | undefined, read: (text: string) => T): T | null | undefined =>

@@ -71,7 +71,7 @@ export async function listTokens(terminal: Terminal, flags: SessionFlags): Promi
 }
 
 export async function revokeToken(terminal: Terminal, id: string, flags: SessionFlags): Promise<void> {
-  // A secret in a URL would end up in proxy logs.
+  // Refuse a token's secret given in place of an ID: it would be sent in a URL and end up in proxy logs.
   if (id.startsWith('qm_')) {
     throw usageError('expected the ID of the join token, not its secret', 'quorate machine tokens');
   }

@@ -154,7 +154,7 @@ export async function revokeJoinToken(
   [provider, id]: readonly [string, string],
   flags: SessionFlags,
 ): Promise<void> {
-  // A secret in a URL would end up in proxy logs.
+  // Refuse a token's secret given in place of an ID: it would be sent in a URL and end up in proxy logs.
   if (id.startsWith('qj_')) {
     throw usageError(
       'expected the ID of the join token, not its secret',

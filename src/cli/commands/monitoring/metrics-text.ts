@@ -1,4 +1,4 @@
-/** Renders metrics as text. A gap prints as a dash, or as a space in a trend. */
+/** Renders metrics as text. A missing sample prints as a dash, or as a space in a trend line. */
 import type { ClusterMetrics } from '../../api/api-types';
 import { renderTable } from '../../output/render-table';
 

@@ -1,4 +1,4 @@
-/** Waits for a started operation, or prints how to, then prints the operation. */
+/** Waits for a started operation, or prints the command that waits for it, and then prints the operation. */
 import { isFinal, type Cluster, type Operation } from '../../api/api-types';
 import { headline } from '../../operation/operation-progress';
 import { waitForOperation } from '../../operation/wait-for-operation';
@@ -26,7 +26,7 @@ export async function finishOperation(session: Session, started: Operation, flag
   }
 }
 
-/** Skips the summary when the progress display has already printed it on the same terminal. */
+/** Prints an operation's summary, unless the progress display has already printed it on the same terminal. */
 export async function printOperation(
   { terminal, format, now }: Session,
   operation: Operation,
@@ -48,7 +48,7 @@ function nextCommand({ state, kind, cluster, id }: Operation): string | undefine
 const kubeconfigOf = (cluster: string): string =>
   `quorate cluster kubeconfig ${cluster} --file ${cluster}.kubeconfig`;
 
-/** After a sync without changes, follows an earlier operation if it still runs, and otherwise the cluster's state. */
+/** After a sync without changes, waits for an earlier operation that still runs, or else for the cluster to be ready. */
 export async function finishUnchanged(session: Session, latest: Operation, flags: WaitFlags): Promise<void> {
   const { terminal, api, format, now } = session;
   const name = latest.cluster ?? '';

@@ -101,7 +101,7 @@ export async function timeline(terminal: Terminal, name: string, flags: ListFlag
   await showList(session, { kinds, read, shape: timelineShape, isHistory: true }, flags);
 }
 
-/** One line per minor version, newest first. Versions unavailable to managed control planes are listed separately. */
+/** Lists Talos releases by minor version, newest first. Those that managed control planes cannot use are separate. */
 function talosLines({ managedControlPlanes, talosVersions }: Options): string[] {
   const minorOf = (version: string): string => version.split('.', 2).join('.');
   const isForAll = (v: (typeof talosVersions)[number]): boolean =>

@@ -16,7 +16,7 @@ export interface ConvertFlags extends FileFlags {
 
 const LABELS = { dropped: 'Dropped', moved: 'Moved', changed: 'Changed' } as const;
 
-/** Prints the template to standard output and the notes to standard error. */
+/** Prints the converted template to standard output, and the list of changes to standard error. */
 export async function convert(terminal: Terminal, flags: ConvertFlags): Promise<void> {
   const { api, format } = await openSession(terminal, flags);
   const body = await readTemplate(terminal, flags.file);

@@ -24,7 +24,7 @@ export function init(terminal: Terminal, starter: string, { name, list }: InitFl
   terminal.out(name === undefined ? template : rename(template, name));
 }
 
-/** Every starter begins with its Cluster document. */
+/** Sets the cluster name in a starter template. Every starter template begins with its Cluster document. */
 function rename(template: string, name: string): string {
   if (!/^[\w-]+$/.test(name)) {
     throw usageError(`--name ${name} is not a valid cluster name`, 'use letters, digits, - and _');

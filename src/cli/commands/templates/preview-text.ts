@@ -4,7 +4,7 @@ import type { PreviewGroup, SyncPreview } from '../../api/api-types';
 import { plain, type Verbatim } from '../../output/plain-text';
 import { wantsColor, type Terminal } from '../../terminal/terminal';
 
-/** The consequences of a change, without its diff. */
+/** The part of a sync preview that lists the consequences, without the diff. */
 export type Foreseen = Pick<SyncPreview, 'consequences'>;
 type Colors = ReturnType<typeof createColors>;
 

@@ -91,7 +91,7 @@ export async function exportTemplate(
       `quorate template export ${name}${generation === undefined ? '' : ` --generation ${generation}`} --dir ${name}`,
     );
   }
-  // Double-quote strings that have control characters: YAML reads escapes only inside double quotes.
+  // Double-quote template strings that have control characters: YAML reads escapes only inside double quotes.
   const template =
     printable(exported.template) === exported.template
       ? exported.template
@@ -132,7 +132,7 @@ function writeFiles(
   const root = path.resolve(terminal.cwd, dir);
   const all = Object.entries({ [`${name}.yaml`]: template, ...files });
   const targets = all.map(([file, text]) => ({ file: path.resolve(root, file), text }));
-  // The server is not trusted to choose where files go.
+  // Refuse exported file names that leave the output directory: the server is not trusted to choose paths.
   if (targets.some(({ file }) => !file.startsWith(root + path.sep))) {
     throw new CliError('the server returned a path outside the directory; nothing was written');
   }
@@ -146,7 +146,7 @@ function writeFiles(
   }
   for (const { file, text } of targets) {
     mkdirSync(path.dirname(file), { recursive: true });
-    // The files are owner-only, because patches may hold secrets.
+    // Only the owner may read the exported files, because patches may hold secrets.
     writeFileSync(file, text, { mode: 0o600 });
   }
   terminal.err(`Wrote ${targets.map(({ file }) => path.relative(terminal.cwd, file)).join(', ')}\n`);

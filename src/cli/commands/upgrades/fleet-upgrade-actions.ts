@@ -63,7 +63,7 @@ export async function start(
   if (talos === undefined && kubernetes === undefined) {
     throw usageError('no version specified', 'add --talos VERSION, --kubernetes VERSION or both');
   }
-  // The server reads an empty list as all tenants, which an unset shell variable must not trigger.
+  // Refuse an empty tenant list, as from an unset shell variable: the server would read it as all tenants.
   if (only !== undefined && namesFlag(only).length === 0) {
     throw usageError('--only requires at least one tenant', 'omit it to upgrade the clusters of all tenants');
   }

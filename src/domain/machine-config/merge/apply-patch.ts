@@ -9,8 +9,8 @@ import { toConfigValue } from '../to-config-value';
 import { memoizeText } from '../../shared/memoize-text';
 
 /**
- * Uses the same parser as validation, so aliases, merge keys and numbers mean the same in both. @throws DomainError
- * `invalid` if the patch cannot be parsed or applied.
+ * Applies a config patch. It uses the same YAML parser as validation, so that aliases, merge keys and numbers mean the
+ * same in both. Throws DomainError `invalid` if the patch cannot be parsed or applied.
  */
 export function applyPatch(documents: readonly ConfigMap[], text: string): ConfigMap[] {
   return readPatch(text)(documents);

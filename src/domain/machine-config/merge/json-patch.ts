@@ -6,7 +6,7 @@ import { parsePointer } from './json-pointer';
 export const JSON_PATCH_OPS = ['add', 'remove', 'replace', 'move', 'copy', 'test'] as const;
 type JsonPatchOp = (typeof JSON_PATCH_OPS)[number];
 
-/** Limits what `copy` may add, because repeated copies grow a config exponentially. */
+/** Limits how many values a JSON patch's `copy` operations may add: repeated copies grow a config exponentially. */
 const MAX_COPIED_VALUES = 10_000;
 
 type Pointer = readonly string[];
@@ -16,13 +16,13 @@ interface Operation {
   readonly path: Pointer;
   readonly from: Pointer | undefined;
   readonly value: ConfigValue | undefined;
-  /** The operation and its path, for error messages. */
+  /** The JSON patch operation and its path, as error messages show them. */
   readonly name: string;
 }
 
 /**
- * Applies all operations in order, or none. @throws DomainError `invalid` for a multi-document config, or an
- * operation that is malformed or does not apply.
+ * Applies all operations of a JSON patch in order, or none. Throws DomainError `invalid` for a config with several
+ * documents, or an operation that is malformed or does not apply.
  */
 export function applyJsonPatch(
   documents: readonly ConfigMap[],
@@ -148,7 +148,7 @@ function remove(target: ConfigValue, [step, ...deeper]: Pointer, name: string): 
 const valueAt = (target: ConfigValue, pointer: Pointer, name: string): ConfigValue =>
   pointer.reduce((at, step) => memberOf(at, step, name), target);
 
-/** Reads own properties only, so that `/constructor` and `/__proto__` are ordinary keys. */
+/** Reads an object's own properties only, so that the patch paths `/constructor` and `/__proto__` are ordinary keys. */
 function memberOf(target: ConfigValue, step: string, name: string): ConfigValue {
   if (Array.isArray(target)) {
     const index = indexOf(step, name);
@@ -157,7 +157,7 @@ function memberOf(target: ConfigValue, step: string, name: string): ConfigValue 
   return isMap(target) && Object.hasOwn(target, step) ? (target[step] as ConfigValue) : absent(name, step);
 }
 
-/** Uses fromEntries, so that `__proto__` stays an ordinary key. */
+/** Copy the mapping with Object.fromEntries, so that a key named `__proto__` cannot change its prototype. */
 const withEntry = (map: ConfigMap, key: string, value: ConfigValue): ConfigMap =>
   Object.hasOwn(map, key)
     ? Object.fromEntries(Object.entries(map).map(([k, v]) => [k, k === key ? value : v]))

@@ -1,4 +1,4 @@
-/** JSON pointers (RFC 6901): `/machine/files/0/path`, with ~1 for a slash and ~0 for a tilde. */
+/** Splits a JSON pointer (RFC 6901) such as `/machine/files/0/path`, in which ~1 is a slash and ~0 a tilde. */
 
 export function parsePointer(text: string): readonly string[] | undefined {
   if (text === '') {

@@ -1,13 +1,13 @@
 /** Fields with special strategic merge rules, from the struct tags of Talos's config types. */
 
-/** Rules are keyed by `<kind>:<path>`. The kind is empty for v1alpha1, and `[]` stands for list items. */
+/** How one config field is merged. Rules are keyed by `<kind>:<path>`; v1alpha1 has no kind, and `[]` means list items. */
 export type MergeRule =
   | { readonly how: 'replace' }
-  /** A list element is identified by the first of these keys that it has. */
+  /** Merges list elements that match by key. An element's key is the first of `keys` that it has. */
   | { readonly how: 'by-key'; readonly keys: readonly string[] }
-  /** Like `by-key`, but replaces the matching element instead of merging into it. */
+  /** Replaces the list element that matches by key, instead of merging into it. */
   | { readonly how: 'replace-by-key'; readonly keys: readonly string[] }
-  /** Each mapping entry is replaced, not merged. */
+  /** Replaces each entry of a mapping, instead of merging into it. */
   | { readonly how: 'replace-entries' };
 
 const replace: MergeRule = { how: 'replace' };

@@ -22,14 +22,14 @@ interface ElementSelector {
 
 export interface PatchDelete {
   readonly document: DocumentIdentity;
-  /** An empty path means the whole document. */
+  /** The path of the value that a patch deletes. An empty path deletes the whole document. */
   readonly path: readonly string[];
   readonly element?: ElementSelector;
 }
 
 interface Split {
   readonly deletes: readonly PatchDelete[];
-  /** The document without its deletes; undefined when nothing is left to merge. */
+  /** The patch document without its `$patch: delete` directives; undefined if nothing is left to merge. */
   readonly rest: ConfigMap | undefined;
 }
 
@@ -141,7 +141,7 @@ function removeAt(
   const [key = '', ...deeper] = path;
   const below = shape?.kind === 'fields' ? shape.fields.get(key) : undefined;
   if (!Object.hasOwn(map, key)) {
-    // Deleting an unset schema field succeeds. Deleting a missing user-defined key fails.
+    // As in Talos, a patch may delete a known field that is unset, but not a user-defined key that is missing.
     if (deeper.length === 0 && wanted.element === undefined && below !== undefined) {
       return map;
     }

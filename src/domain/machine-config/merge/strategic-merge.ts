@@ -21,8 +21,8 @@ interface Place {
 }
 
 /**
- * Matches documents by apiVersion, kind and name, and appends unmatched ones. `$patch: delete` runs before the merge.
- * @throws DomainError `invalid` if the patch deletes a missing value or changes a value's type.
+ * Merges a patch into a config. Documents match by apiVersion, kind and name, and unmatched ones are appended. `$patch:
+ * delete` runs first. Throws DomainError `invalid` if the patch deletes a missing value or changes a type.
  */
 export function mergeDocuments(documents: readonly ConfigMap[], patch: readonly ConfigMap[]): ConfigMap[] {
   let result = [...documents];
@@ -49,14 +49,14 @@ function mergeMaps(left: ConfigMap, right: ConfigMap, at: Place): ConfigMap {
     const before = Object.hasOwn(left, key) ? left[key] : undefined;
     return [key, mergeValues(before, value, { ...at, path: [...at.path, key] })];
   });
-  // Uses fromEntries, so that `__proto__` stays an ordinary key.
+  // Build the mapping with Object.fromEntries, so that a key named `__proto__` cannot change its prototype.
   return Object.fromEntries([...Object.entries(left), ...merged]);
 }
 
 function mergeValues(left: ConfigValue | undefined, right: ConfigValue, at: Place): ConfigValue {
   const rule = mergeRule(at.kind, at.path);
   if (left === undefined || left === null) {
-    // List items with the same key are merged even within one patch.
+    // Talos merges list items that have the same key, even when both come from the same patch.
     return Array.isArray(right) && rule !== undefined ? mergeLists([], right, rule, at) : right;
   }
   if (right === null) {
@@ -130,7 +130,7 @@ function isScalar(value: ConfigValue): boolean {
   return !Array.isArray(value) && !isMap(value);
 }
 
-/** Zero values do not override. `false` is not a zero value, nor is `0` in a string field. */
+/** Talos ignores Go zero values in a patch. `false` is not one of them, nor is `0` in a string field. */
 function isZero(value: ConfigValue, { kind, path }: Place): boolean {
   // In ZswapConfig and BondConfig, Talos stores numbers as pointers, so 0 differs from unset.
   const isOptional = kind === 'ZswapConfig' || (kind === 'BondConfig' && path[0] !== 'mtu');

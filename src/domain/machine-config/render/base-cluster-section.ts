@@ -1,4 +1,4 @@
-/** The `cluster` section before any patch, as `talosctl gen config` lays it out for each Talos contract. */
+/** Builds a config's `cluster` section before any patch, as `talosctl gen config` does for each Talos minor version. */
 import { COMPONENT_NAMES, type KubernetesComponent } from '../../kubernetes/components';
 import type { ConfigMap } from '../config-document';
 import type { MachineConfigBase } from '../machine-config-input';
@@ -23,14 +23,14 @@ export function baseClusterSection(input: MachineConfigBase, contract: TalosCont
   };
 }
 
-/** An IPv6 literal as endpoint selects IPv6-only subnets. */
+/** Returns the default pod and service subnets. They are IPv6 if the cluster endpoint is an IPv6 address. */
 function subnets(endpoint: string): ConfigMap {
   return isIpv6(hostOf(endpoint))
     ? { podSubnets: ['fc00:db8:10::/56'], serviceSubnets: ['fc00:db8:20::/112'] }
     : { podSubnets: ['10.244.0.0/16'], serviceSubnets: ['10.96.0.0/12'] };
 }
 
-/** Pins every image tag. An omitted one would follow Talos's default and change with a Talos upgrade. */
+/** Builds the control-plane settings. Every image tag is pinned, or it would change with a Talos upgrade. */
 function controlPlaneOnly(input: MachineConfigBase, contract: TalosContract): ConfigMap {
   const { secrets, kubernetesVersion, kubernetesComponents = {} } = input;
   const image = (component: KubernetesComponent): string =>
@@ -83,7 +83,7 @@ function discovery({ discoveryEndpoint }: MachineConfigBase): ConfigMap {
   return { enabled: true, registries: { kubernetes: { disabled: true }, service } };
 }
 
-/** Host of an https URL, an IPv6 literal without its brackets. */
+/** Returns the host of an https URL, without the brackets of an IPv6 address. */
 function hostOf(endpoint: string): string {
   const authority = /^https?:\/\/([^/?#]*)/.exec(endpoint)?.[1] ?? '';
   return /^\[([^\]]*)\]/.exec(authority)?.[1] ?? authority.replace(/:\d*$/, '');

@@ -1,4 +1,4 @@
-/** The `machine` section before any patch, as `talosctl gen config` lays it out for each Talos contract. */
+/** Builds a config's `machine` section before any patch, as `talosctl gen config` does for each Talos minor version. */
 import { installerImage } from './installer-image';
 import type { ConfigMap } from '../config-document';
 import type { MachineConfigBase } from '../machine-config-input';
@@ -13,7 +13,7 @@ export function baseMachineSection(input: MachineConfigBase, contract: TalosCont
   return {
     type: isControlPlane ? 'controlplane' : 'worker',
     token: secrets.trustdToken,
-    // A worker trusts the CA and asks trustd for its certificate: it must not hold the key.
+    // A worker gets only the Talos CA's certificate, never its key: trustd signs the worker's own certificate.
     ca: isControlPlane ? keyPair(secrets.certs.os) : { crt: base64Pem(secrets.certs.os.crt), key: '' },
     ...acceptedCas(secrets, 'os'),
     certSANs: [...input.certSANs],
@@ -35,14 +35,14 @@ function kubelet({
   return {
     image: `ghcr.io/siderolabs/kubelet:v${kubernetesComponents?.kubelet ?? kubernetesVersion}`,
     defaultRuntimeSeccompProfileEnabled: true,
-    // Talos sets an unregistered kubelet to AlwaysAllow, so any client certificate of the cluster could use its API.
-    // Its only client is Talos, which connects to 127.0.0.1.
+    // Talos lets any client certificate of the cluster use the API of a kubelet that has no Node. That kubelet's only
+    // client is Talos itself, so it listens on 127.0.0.1.
     ...(skipNodeRegistration ? { skipNodeRegistration: true, extraConfig: { address: '127.0.0.1' } } : {}),
     disableManifestsDirectory: true,
   };
 }
 
-/** Since Talos 1.12 the hostname is a separate document. 1.12 still needs this section; 1.13 does not. */
+/** Since Talos 1.12 the hostname is a separate document. 1.12 still needs a `machine.network` section; 1.13 does not. */
 function network({ hostname }: MachineConfigBase, contract: TalosContract): ConfigMap {
   if (contract <= 11) {
     return { network: { hostname } };

@@ -1,7 +1,7 @@
 /**
- * Sets the endpoint after all patches. KubePrism always balances over it, without SNI, so a machine with KubePrism gets the
- * cluster's own gateway port. Talos also makes the endpoint the issuer and audience of service-account tokens; both are
- * pinned, so that tokens stay valid when the endpoint moves.
+ * Sets the cluster endpoint after all patches. KubePrism connects to it without SNI, so a machine with KubePrism gets
+ * the cluster's own gateway port. Talos also uses the endpoint as the issuer and audience of service-account tokens;
+ * both are pinned, so that tokens stay valid when the endpoint changes.
  */
 import { isV1Alpha1, valueAt, type ConfigMap } from '../config-document';
 import type { MachineConfigInput } from '../machine-config-input';
@@ -15,7 +15,7 @@ export function withEndpoint(documents: ConfigMap[], input: MachineConfigInput):
     return documents;
   }
   const main = documents.find(isV1Alpha1) ?? {};
-  // A patch replaced `cluster.apiServer` with documents, and Talos refuses both. Keep the issuer as the endpoint.
+  // Do not pin the token issuer if a patch replaced `cluster.apiServer` with documents: Talos refuses both together.
   if (role === 'control-plane' && valueAt(main, 'cluster.apiServer') === undefined) {
     return mergeDocuments(documents, [{ cluster: { controlPlane: { endpoint: issuer } } }]);
   }

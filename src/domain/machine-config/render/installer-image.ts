@@ -1,7 +1,7 @@
 /** Builds the name of the Talos installer image for a version. */
 import { talosContract } from '../talos-contract';
 
-/** From this Talos 1.x minor on, the installer image's name includes the platform. */
+/** The first Talos 1.x minor version whose installer image name includes the platform. */
 const NAMES_PLATFORM = 10;
 
 export const PUBLIC_IMAGE_FACTORY = 'factory.talos.dev';

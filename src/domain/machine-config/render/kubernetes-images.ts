@@ -6,7 +6,7 @@ import { isV1Alpha1, parseConfigDocuments, valueAt } from '../config-document';
 export interface ComponentImage {
   readonly component: KubernetesComponent;
   readonly image: string;
-  /** The tag without the `v` prefix; undefined if the tag is not a version. */
+  /** The image tag without the `v` prefix; undefined if the tag is not a version. */
   readonly version: string | undefined;
 }
 
@@ -33,7 +33,7 @@ export function upgradesKubeProxy(before: string, after: string): boolean {
   return from !== undefined && to !== undefined && compareVersions(from, to) < 0;
 }
 
-/** Parses `repository:vX.Y.Z`, with an optional suffix such as `-slim` and an optional digest. */
+/** Reads the version from an image such as `repository:vX.Y.Z`, which may have a suffix like `-slim` and a digest. */
 export function versionOfImage(image: string): string | undefined {
   const [tagged = ''] = image.split('@');
   const tag = /:v?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)(?:-[a-z]+)?$/.exec(tagged)?.[1];

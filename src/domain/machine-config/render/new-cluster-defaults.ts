@@ -1,6 +1,6 @@
 /**
- * Documents that `talosctl gen config` adds from Talos 1.14. They are stored as a patch when a cluster is created:
- * in the base config they would also change the machines of 1.14 clusters that were created without them.
+ * Config documents that `talosctl gen config` adds from Talos 1.14. They are stored as a patch when a cluster is
+ * created: in the base config they would also change the machines of 1.14 clusters that were created without them.
  */
 import { minorsUp } from '../../version/parse-version';
 import { printConfigDocuments } from '../config-document';
@@ -17,6 +17,6 @@ export function newClusterDefaults(talosVersion: string): WeightedPatch[] {
     { apiVersion, kind: 'FilesystemTrimConfig', interval: '168h0m0s' },
     { apiVersion, kind: 'SecurityProfileConfig', workloadIsolation: true },
   ]);
-  // With weight 0, every other patch overrides these defaults.
+  // Weight 0 lets every other patch override the Talos defaults.
   return [{ name: 'talos-defaults', weight: 0, origin: 'managed', content }];
 }

@@ -3,7 +3,7 @@ import type { ConfigMap } from '../config-document';
 import { alsoTrusted } from '../secrets/rotate-cas';
 import type { Authorities, CertificateAndKey, SecretsBundle } from '../secrets/secrets-bundle';
 
-/** Standard base64 with padding. PEM is ASCII, so each character is one byte. */
+/** Encodes PEM text as padded base64. PEM is ASCII, so each character is one byte. */
 export const base64Pem = (pem: string): string => btoa(pem);
 
 export const keyPair = ({ crt, key }: CertificateAndKey): { crt: string; key: string } => ({
@@ -11,7 +11,7 @@ export const keyPair = ({ crt, key }: CertificateAndKey): { crt: string; key: st
   key: base64Pem(key),
 });
 
-/** The `acceptedCAs` field, which is set only during a CA rotation. */
+/** Builds a config's `acceptedCAs` field, which is set only during a CA rotation. */
 export function acceptedCas(secrets: SecretsBundle, of: keyof Authorities): ConfigMap {
   const accepted = alsoTrusted(secrets, of).map((crt) => ({ crt: base64Pem(crt) }));
   return accepted.length === 0 ? {} : { acceptedCAs: accepted };

@@ -5,10 +5,10 @@ import type { MachineConfigBase } from '../machine-config-input';
 import { PLACEHOLDER_SECRETS } from './placeholder-secrets';
 import { baseDocuments } from './render-machine-config';
 
-/** A hostname that no user would choose. */
+/** The hostname in configs that are only validated or previewed. No user would choose it. */
 export const PLACEHOLDER_HOSTNAME = 'placeholder-machine';
 
-/** @param contractVersion the Talos version at cluster creation, without the `v` prefix. */
+/** Builds a config with placeholder values. `contractVersion` is the Talos version at cluster creation, without `v`. */
 export function placeholderDocuments(
   { name, talosVersion, kubernetesVersion }: ClusterSpec,
   role: MachineConfigBase['role'],

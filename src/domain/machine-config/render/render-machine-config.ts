@@ -13,15 +13,12 @@ import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from '../ma
 import { mergeDocuments } from '../merge/strategic-merge';
 import { talosContract } from '../talos-contract';
 
-/**
- * Deterministic: equal inputs give equal YAML.
- * @throws DomainError `invalid`, naming the patch that cannot be applied.
- */
+/** Renders a machine config; equal inputs give equal YAML. Throws DomainError `invalid`, naming any patch that fails. */
 export function renderMachineConfig(input: MachineConfigInput): string {
   return printConfigDocuments(renderDocuments(input));
 }
 
-/** The config's installer image, which a patch may override. Upgrades use it too. */
+/** Returns the installer image of a machine's config, which a patch may override. Talos upgrades use it too. */
 export function installerOf(input: MachineConfigInput): string {
   return installerIn(renderDocuments(input)) ?? installerImage(input);
 }
@@ -44,7 +41,7 @@ export const installDiskPatch = (disk: string): WeightedPatch => ({
   content: JSON.stringify({ machine: { install: { disk } } }),
 });
 
-/** Resolves settings that both the platform and the patches set. */
+/** Resolves conflicts between the base config and its patches over the installer tag, KubeSpan and the hostname. */
 export function settleDocuments(
   documents: ConfigMap[],
   input: Pick<MachineConfigInput, 'talosVersion' | 'hostname' | 'keepsHostname'>,
@@ -77,7 +74,7 @@ export function baseDocuments(input: MachineConfigBase): ConfigMap[] {
     machine: baseMachineSection(input, contract),
     cluster: baseClusterSection(input, contract),
   };
-  // Omit `auto`: Talos refuses it together with a fixed hostname.
+  // Omit the hostname's `auto` field: Talos refuses it together with a fixed hostname.
   const hostname = { apiVersion: 'v1alpha1', kind: 'HostnameConfig', hostname: input.hostname };
   return contract >= 12 ? [v1alpha1, hostname] : [v1alpha1];
 }
@@ -103,7 +100,7 @@ function installerIn(documents: readonly ConfigMap[]): string | undefined {
   return typeof image === 'string' && image !== '' ? image : undefined;
 }
 
-/** A stable sort: patches of equal weight keep their order. */
+/** Sorts patches by weight. Patches of equal weight keep their order. */
 function byWeight(patches: readonly WeightedPatch[]): WeightedPatch[] {
   return [...patches].sort((a, b) => a.weight - b.weight);
 }
@@ -115,7 +112,7 @@ function applyWeighted(documents: ConfigMap[], patch: WeightedPatch): ConfigMap[
     if (!(error instanceof DomainError)) {
       throw error;
     }
-    // Do not reveal the contents of a platform or provider patch.
+    // An error must not reveal the contents of a platform or provider patch to the tenant.
     const owner = patch.origin === 'managed' ? 'platform' : 'provider';
     const what = patch.origin === 'tenant' ? `patch "${patch.name}"` : `a patch of the ${owner}`;
     throw new DomainError('invalid', 'PATCH_NOT_APPLICABLE', `${what}: ${error.message}`, {

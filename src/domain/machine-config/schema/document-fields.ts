@@ -1,4 +1,4 @@
-/** Field types of the non-v1alpha1 documents up to Talos 1.13. Later kinds are validated only by the machine. */
+/** Field types of the config documents other than v1alpha1, up to Talos 1.13. The machine validates newer kinds. */
 import { readShape, type FieldShape, type FieldsShape } from './field-shape';
 import { V1ALPHA1_FIELDS } from './v1alpha1-fields';
 
@@ -71,12 +71,12 @@ const FIELDS: Readonly<Record<string, string>> = {
   ZswapConfig: 'maxPoolPercent:i shrinkerEnabled:b',
 };
 
-/** Field types by document kind. */
+/** The field types of each kind of Talos config document. */
 export const DOCUMENT_SHAPES: ReadonlyMap<string, FieldsShape> = new Map(
   Object.entries(FIELDS).map(([kind, written]) => [kind, readShape(`apiVersion kind ${written}`)]),
 );
 
-/** The shape of the field at a path, where `[]` means list items. Undefined for an unknown field. */
+/** Returns the type of the config field at a path, in which `[]` means list items. Undefined for an unknown field. */
 export function shapeAt(kind: string, path: readonly string[]): FieldShape | undefined {
   const document: FieldShape | undefined = kind === '' ? V1ALPHA1_FIELDS : DOCUMENT_SHAPES.get(kind);
   return path.reduce(shapeBelow, document);

@@ -1,4 +1,4 @@
-/** The non-v1alpha1 document kinds, by the Talos minor that introduced them. Older machines reject them. */
+/** The kinds of Talos config documents, by the minor version that introduced them. Older machines reject them. */
 import type { TalosContract } from '../talos-contract';
 
 const SINCE: Readonly<Record<TalosContract, string>> = {
@@ -34,8 +34,8 @@ const FIRST_MINOR = new Map(
 
 export const DOCUMENT_KINDS: readonly string[] = [...FIRST_MINOR.keys()];
 
-/** From this Talos minor on, the list of kinds may be incomplete, so the machine validates unknown ones. */
+/** The first Talos minor version whose document kinds may not all be listed here. The machine validates unknown ones. */
 export const FIRST_CONTRACT_WITH_GAPS: TalosContract = 14;
 
-/** The Talos 1.x minor that introduced the kind; undefined for an unknown kind. */
+/** Returns the Talos 1.x minor version that introduced a document kind; undefined for an unknown kind. */
 export const kindSince = (kind: string): TalosContract | undefined => FIRST_MINOR.get(kind);

@@ -22,9 +22,9 @@ export type FieldShape =
 export type FieldsShape = Extract<FieldShape, { readonly kind: 'fields' }>;
 
 /**
- * `name` is a string, `size:i` has a type letter from `PLAIN`, `type=ext4|xfs` is an enum, `rules[]` a string list,
- * `labels{}` a string map, `mount(secure:b)` an object, and `peers[](key)` an object list. @throws Error for invalid
- * notation.
+ * Parses field types: `name` is a string, `size:i` has a type letter from `PLAIN`, `type=ext4|xfs` is an enum,
+ * `rules[]` a string list, `labels{}` a string map, `mount(secure:b)` an object, and `peers[](key)` an object list.
+ * Throws if the notation is invalid.
  */
 export function readShape(written: string): FieldsShape {
   const tokens = written.match(/[()]|\[\]|\{\}|[^\s()[\]{}]+|\s+/g) ?? [];

@@ -21,7 +21,7 @@ import { splitDocuments } from '../../yaml/split-documents';
 
 export const REDACTED = '**REDACTED**';
 
-/** Quoted, because a plain YAML scalar cannot start with an asterisk. */
+/** The redaction marker is quoted, because a plain YAML scalar cannot start with an asterisk. */
 const IN_PLACE = `"${REDACTED}"`;
 
 export const redactConfig = (text: string): string => splitDocuments(text).map(redactDocuments).join('');
@@ -74,7 +74,7 @@ type Path = readonly string[];
 
 class SecretFinder {
   private readonly spots: Spot[] = [];
-  /** Anchors already visited, per key name. Nested aliases would otherwise take exponential time. */
+  /** The YAML anchors already visited, per key name. Without it, nested aliases would take exponential time. */
   private readonly followed = new Map<Node, Set<string>>();
 
   constructor(private readonly document: Document) {}
@@ -88,7 +88,7 @@ class SecretFinder {
 
   private visit(node: Node, path: Path): void {
     if (isAlias(node)) {
-      // Redact the alias's anchor too: it holds the secret, possibly under a harmless key.
+      // Redact the YAML anchor that the alias points to: it holds the secret, possibly under a harmless key.
       const target = this.follow(node, path.slice(-2).join('.'));
       if (target !== undefined) {
         this.visit(target, path);
@@ -106,7 +106,7 @@ class SecretFinder {
     const text = (name: string): string | undefined =>
       textOf(pairs.find(({ key }) => textOf(key) === name)?.value);
     const isSecretManifest = text('kind') === 'Secret';
-    // Handles JSON6902 `{op, path, value}` and environment `{name, value}` entries.
+    // In JSON patch `{op, path, value}` and environment `{name, value}` entries, the path or name marks the secret.
     const pointed = text('op') === undefined ? undefined : parsePointer(text('path') ?? '');
     for (const { key, value } of pairs) {
       const name = textOf(key) ?? '';
@@ -142,7 +142,7 @@ class SecretFinder {
     if (variable !== undefined && isSecretName(variable)) {
       this.redact(node, `"${variable}=${REDACTED}"`);
     } else if (text.includes('\n') && redactConfig(text) !== text) {
-      // The value is an embedded manifest or file.
+      // Redact the whole value: it is an embedded manifest or file.
       this.redact(node, IN_PLACE);
     }
   }
@@ -164,7 +164,7 @@ class SecretFinder {
     }
   }
 
-  /** Resolves an alias, unless it was already followed under this name. */
+  /** Resolves a YAML alias, unless it was already followed under this key name. */
   private follow(alias: Alias, name: string): Node | undefined {
     const target = alias.resolve(this.document);
     const names = target && (this.followed.get(target) ?? new Set());
@@ -177,7 +177,7 @@ class SecretFinder {
 
   private redact(node: Scalar, by: string): void {
     const [start, end] = node.range ?? [0, 0];
-    // A block scalar's range includes its final newline, so keep one.
+    // A YAML block scalar's source range includes its final newline, so the replacement needs one too.
     const isBlock = node.type === 'BLOCK_LITERAL' || node.type === 'BLOCK_FOLDED';
     this.spots.push({ start, end, value: textOf(node) ?? '', by: isBlock ? `${by}\n` : by });
   }

@@ -2,13 +2,13 @@
 import { REDACTED, secretValues } from './redact-config';
 import { holdsSecret } from './secret-names';
 
-/** Talos appends a diff against the running config, whose secrets may be different ones. */
+/** Matches the config diff that Talos appends to errors. It shows the running config, which may have other secrets. */
 const DIFF = /\s+diff:\s[\s\S]*/;
-/** Talos prints unknown keys as YAML with their values. A mistyped key may hold a secret under any name. */
+/** Matches the unknown keys that Talos prints with their values. A mistyped key may hold a secret under any name. */
 const UNKNOWN_KEYS = /(unknown keys found during decoding:)([\s\S]*)/;
-/** Go's YAML decoder quotes the first characters of a value of the wrong type. */
+/** Matches the first characters of a value, which Go's YAML decoder quotes when the value has the wrong type. */
 const TRUNCATED = /`([^`]{1,10})\.\.\.`/g;
-/** Secrets shorter than this would match parts of ordinary words, so they are hidden only between quotes. */
+/** Secrets shorter than this length would match parts of ordinary words, so they are redacted only between quotes. */
 const SHORTEST = 4;
 const MAX_LENGTH = 16_384;
 

@@ -6,7 +6,7 @@ import type { Authorities, SecretsBundle } from './secrets-bundle';
 
 export const ROTATION_PHASES = 3;
 
-/** Returns the bundle for the next phase. Only the first phase uses `fresh`. */
+/** Returns the cluster's secrets for the next phase of a CA rotation. Only the first phase uses the `fresh` CAs. */
 export function rotateCas(bundle: SecretsBundle, fresh: Authorities): SecretsBundle {
   const { next, former, ...kept } = bundle;
   const rest = { ...kept, revision: (bundle.revision ?? 0) + 1 };

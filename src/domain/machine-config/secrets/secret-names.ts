@@ -1,14 +1,14 @@
 /** Recognizes secret names and values in Talos fields, environment variables and manifests. */
 
-/** Suffixes of secret names, ignoring case, `-`, `_` and `.`. Matches `TS_AUTHKEY` and `privateKey`. */
+/** Matches names that end like a secret's, such as `TS_AUTHKEY` and `privateKey`, ignoring case, `-`, `_` and `.`. */
 const SECRET =
   /(?:passwords?|passwd|passphrase|secrets?|tokens?|(?:api|auth|private|access|secret|preshared|encryption|signing|license)keys?|credentials?|identitytoken)$/;
-/** Names that mark a secret only as a whole, not as a suffix. */
+/** Names that mark a secret only when they are the whole name, not its suffix. */
 const EXACT = new Set(['auth', 'authorization', 'pwd', 'dockerconfigjson', 'psk']);
 
 export function isSecretName(name: string): boolean {
   const plain = name.toLowerCase().replaceAll(/[-_.]/g, '');
-  // An upper-case name is an environment variable, where KEY implies a secret.
+  // An upper-case name is an environment variable, in which the word KEY marks a secret.
   return SECRET.test(plain) || EXACT.has(plain) || /^[A-Z0-9_]*_KEY$/.test(name);
 }
 
@@ -51,7 +51,7 @@ function decoded(base64: string): string {
   try {
     return atob(base64.replaceAll(/\s/g, ''));
   } catch {
-    // Treat truncated or invalid base64 as a private key.
+    // Base64 that is truncated or invalid may be a private key, so treat it as one.
     return '-----BEGIN PRIVATE KEY-----';
   }
 }

@@ -14,7 +14,7 @@ export interface Authorities<T = CertificateAndKey> {
 }
 
 export interface SecretsBundle {
-  /** The number of CA rotation phases so far; absent if none. */
+  /** How many CA rotation phases these secrets have been through; absent if none. */
   readonly revision?: number;
   readonly cluster: { readonly id: string; readonly secret: string };
   readonly bootstrapToken: string;
@@ -24,12 +24,12 @@ export interface SecretsBundle {
     readonly etcd: CertificateAndKey;
     readonly k8s: CertificateAndKey;
     readonly k8sAggregator: CertificateAndKey;
-    /** An RSA 4096 key, as PKCS#1 PEM. */
+    /** The key that signs Kubernetes service-account tokens: RSA 4096, as PKCS#1 PEM. */
     readonly k8sServiceAccountKey: string;
     readonly os: CertificateAndKey;
   };
-  /** New CAs that are trusted but do not issue yet. */
+  /** During a CA rotation, the new CAs that are trusted but do not issue certificates yet. */
   readonly next?: Authorities;
-  /** PEM certificates of old CAs that are still trusted but no longer issue. */
+  /** During a CA rotation, the PEM certificates of old CAs that are still trusted but no longer issue certificates. */
   readonly former?: Authorities<string>;
 }

@@ -10,7 +10,7 @@ import { compileRules, type FieldRule } from './field-rule';
 import { INTERFACE_RULES } from './interface-rules';
 import { V1ALPHA1_RULES } from './v1alpha1-rules';
 
-/** Fields by the Talos 1.x minor that added them, from Talos's config schemas. */
+/** Config fields by the Talos 1.x minor version that added them, according to Talos's config schemas. */
 const ADDED: Readonly<Record<number, readonly string[]>> = {
   9: [
     'machine.network.interfaces.*.deviceSelector.permanentAddr',

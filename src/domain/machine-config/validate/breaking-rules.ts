@@ -1,4 +1,4 @@
-/** Values that Talos accepts, but with which a machine does not boot or Kubernetes does not start. */
+/** Finds config values that Talos accepts, but with which a machine does not boot or Kubernetes does not start. */
 import { overlaps, parsePrefix, type Prefix } from '../../shared/ip-address';
 import { valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 import {
@@ -17,7 +17,7 @@ import {
 } from './field-rule';
 import { CIDR } from './value-formats';
 
-/** The paths where Talos may create files. Source: `WriteUserFiles`. */
+/** The paths where Talos can create `machine.files`. Source: `WriteUserFiles` in Talos. */
 const CREATABLE =
   /^\/*var\/|^\/etc\/kubernetes\/manifests\/[^/]+$|^\/etc\/cri\/conf\.d\/20-customization\.part$/;
 

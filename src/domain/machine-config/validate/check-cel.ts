@@ -1,4 +1,4 @@
-/** Type-checks Talos's CEL selectors without evaluating them. A part whose type is not known here is accepted. */
+/** Type-checks Talos's CEL selectors without evaluating them. An expression of unknown type is accepted. */
 import { parse } from '@bufbuild/cel';
 
 type Expression = ReturnType<typeof parse>['expr'];

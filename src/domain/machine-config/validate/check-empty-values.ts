@@ -1,10 +1,10 @@
-/** Finds empty values that talosctl refuses in a patch. They do not show in the merged config. */
+/** Finds empty values that talosctl refuses in a patch. They must be checked there, because merging drops them. */
 import { identityOf, isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 import { shapeAt, shapeBelow } from '../schema/document-fields';
 import type { FieldShape } from '../schema/field-shape';
 import type { Finding } from './config-rules';
 
-/** Document kinds that need a selector. In Talos, an empty selector erases the earlier one. */
+/** Document kinds that need a CEL selector. In Talos, a patch with an empty selector erases the earlier one. */
 const SELECTORS = new Map([
   ['ExistingVolumeConfig', 'discovery.volumeSelector'],
   ['LinkAliasConfig', 'selector'],
@@ -13,10 +13,10 @@ const SELECTORS = new Map([
   ['UserVolumeConfig', 'provisioning.diskSelector'],
 ]);
 
-/** @param earlier the document that `patch` merges into. */
+/** Lists a patch's empty enum values and selectors. `earlier` is the document that the patch merges into. */
 export function checkEmptyValues(patch: ConfigMap, earlier: ConfigMap): Finding[] {
   const { kind } = identityOf(patch);
-  // The enums of v1alpha1 are plain strings in Talos.
+  // Talos accepts an empty enum value in the v1alpha1 document, where enums are plain strings.
   const enums = kind === '' ? [] : emptyEnums(patch, shapeAt(kind, []), kind);
   const at = SELECTORS.get(kind);
   const erases =

@@ -5,7 +5,7 @@ import type { FieldShape } from '../schema/field-shape';
 import { parseAddress, parsePrefix } from '../../shared/ip-address';
 
 export interface ShapeOptions {
-  /** Whether all fields and enum values of this Talos version are known. */
+  /** Whether all config fields and enum values of the target Talos version are known, so that others can be refused. */
   readonly isComplete: boolean;
   readonly anyCase?: boolean;
 }
@@ -47,7 +47,7 @@ const WANTED = {
 
 export const isSubnet = (text: string): boolean => parsePrefix(text) !== undefined;
 
-/** An IPv6 address may have a zone. */
+/** Whether the text is an IP address. An IPv6 address may have a zone, such as `%eth0`. */
 export const isAddress = (text: string): boolean =>
   parseAddress(text.includes(':') ? (text.split('%')[0] ?? '') : text) !== undefined;
 
@@ -57,7 +57,7 @@ export function checkShape(
   path: readonly string[],
   options: ShapeOptions,
 ): Finding[] {
-  // Null is valid for every type.
+  // Talos accepts null in a config field of any type.
   if (value === null || shape.kind === 'any') {
     return [];
   }

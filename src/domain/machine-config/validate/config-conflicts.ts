@@ -1,4 +1,4 @@
-/** Detects a document used together with the v1alpha1 fields that it replaces, which Talos rejects. */
+/** Detects a config document that is used together with the v1alpha1 fields it replaces, which Talos rejects. */
 import { identityOf, isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 import type { Finding } from './config-rules';
 
@@ -36,7 +36,7 @@ const REPLACES: Readonly<Record<string, string>> = {
   UnattendedInstallConfig: 'machine.install',
 };
 
-/** Groups of kinds that share a namespace, because their names identify a link, volume or address. */
+/** Groups of document kinds whose names must be unique together, because they identify a link, volume or address. */
 const ONE_NAME = [
   'BondConfig BridgeConfig DummyLinkConfig LinkConfig VLANConfig VRFConfig WireguardConfig',
   'ExistingVolumeConfig UserVolumeConfig',
@@ -71,7 +71,7 @@ function checkReplaced(documents: readonly ConfigMap[]): Finding[] {
   return documents.flatMap((document) => {
     const { kind } = identityOf(document);
     const replaced = Object.hasOwn(REPLACES, kind) ? (REPLACES[kind] ?? '').split(' ') : [];
-    // A document conflicts with the host DNS settings only if it sets them too.
+    // A ResolverConfig conflicts with `machine.features.hostDNS` only if it sets host DNS too.
     const hostDns =
       kind === 'ResolverConfig' && isSet(document['hostDNS']) ? ['machine.features.hostDNS'] : [];
     const taken = [...replaced, ...hostDns].find((path) => isSet(valueAt(main, path)));

@@ -29,7 +29,7 @@ const invalid = (path: string, reason: string, remedy: string): Finding => ({
 
 function listAt(document: ConfigMap, path: string): readonly ConfigMap[] {
   const value = valueAt(document, path);
-  // Keep a placeholder for a non-mapping entry, so that indexes in messages stay correct.
+  // Replace a list entry that is not a mapping with an empty one, so that list indexes in errors stay correct.
   return Array.isArray(value) ? value.map((item) => (isMap(item) ? item : {})) : [];
 }
 

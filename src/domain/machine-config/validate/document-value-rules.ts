@@ -6,7 +6,7 @@ import type { FieldsShape } from '../schema/field-shape';
 import { checkEncryptionKeys } from './node-value-rules';
 import { numberIn } from './field-rule';
 
-/** `isComplete` means all enum values of this Talos version are known. */
+/** Checks a document's values. `isComplete` means that all enum values of the target Talos version are known. */
 export function checkDocumentValues(
   document: ConfigMap,
   kind: string,
@@ -229,7 +229,7 @@ const mustBeAddress = (kind: string, name: ConfigValue | undefined): Finding[] =
     'Use an address as the name, such as 192.0.2.1.',
   ]);
 
-/** Accepts ports and ranges, such as `80` and `8000-8100`. */
+/** Checks that each entry is a port or a port range, such as `80` or `8000-8100`. */
 function checkPorts(document: ConfigMap): Finding[] {
   const ports = valueAt(document, 'portSelector.ports');
   return (Array.isArray(ports) ? ports : []).flatMap((port, i) => {

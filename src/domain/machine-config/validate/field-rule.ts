@@ -1,21 +1,21 @@
-/** A notation for rules about the values at a path of a config document. */
+/** A notation for validation rules that apply to the values at one path of a config document. */
 import { identityOf, isMap, NumberText, textOf, type ConfigMap, type ConfigValue } from '../config-document';
 import type { TalosContract } from '../talos-contract';
 import type { Finding } from './config-rules';
 
 export interface RuleContext {
   readonly document: ConfigMap;
-  /** The v1alpha1 document of the same config. */
+  /** The v1alpha1 document of the machine config that is being validated. */
   readonly main: ConfigMap;
   readonly contract: TalosContract;
 }
 
-/** A check returns an error message, or a falsy value if there is none. */
+/** Validates one config value. Returns an error message, or a falsy value if the value is valid. */
 export type Check<T> = (value: T, context: RuleContext) => string | false | undefined;
 
 /**
- * The pattern is `Kind:path`, without a kind for v1alpha1. A step or kind can be `*`, or alternatives separated by `|`.
- * Absent and null values are not checked.
+ * A validation rule and the fields it applies to. The pattern is `Kind:path`, without a kind for v1alpha1. A kind or
+ * path segment can be `*`, or alternatives separated by `|`. Absent and null values are not checked.
  */
 export type FieldRule = readonly [pattern: string, check: Check<ConfigValue>, remedy?: string];
 

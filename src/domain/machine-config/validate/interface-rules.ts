@@ -20,7 +20,7 @@ import { ADDRESS, ADDRESS_OR_CIDR, CIDR, WIREGUARD_KEY } from './value-formats';
 
 const ARP_MODES = 'balance-rr active-backup balance-xor broadcast';
 const BALANCED_MODES = 'balance-tlb balance-alb';
-/** The bond modes in which each option can be set. */
+/** The bonding modes in which each option of a network bond can be set. */
 const BOND_OPTIONS: Readonly<Record<string, string>> = {
   lacpRate: '802.3ad',
   adActorSysPrio: '802.3ad',

@@ -17,7 +17,7 @@ export function checkNetworkValues(document: ConfigMap): Finding[] {
   ];
 }
 
-/** Subnet lists in which a leading `!` excludes a subnet. */
+/** Config fields that list subnets, in which a leading `!` excludes a subnet. */
 const SUBNET_LISTS = [
   'machine.kubelet.nodeIP.validSubnets',
   'cluster.etcd.advertisedSubnets',
@@ -128,7 +128,7 @@ function checkKubeSpan(document: ConfigMap): Finding[] {
 }
 
 const listOf = (value: ConfigValue | undefined): readonly ConfigMap[] =>
-  // Keep a placeholder for a non-mapping entry, so that indexes in messages stay correct.
+  // Replace a list entry that is not a mapping with an empty one, so that list indexes in errors stay correct.
   Array.isArray(value) ? value.map((item) => (isMap(item) ? item : {})) : [];
 const listAt = (document: ConfigMap, path: string): readonly ConfigMap[] => listOf(valueAt(document, path));
 const textsOf = (value: ConfigValue | undefined): readonly string[] =>

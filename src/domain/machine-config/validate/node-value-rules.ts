@@ -54,7 +54,7 @@ function checkLabelValues(document: ConfigMap): Finding[] {
 
 const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
-/** A taint value is `effect` or `value:effect`. */
+/** Checks that each node taint's value is `effect` or `value:effect`. */
 function checkTaints(document: ConfigMap): Finding[] {
   return entriesAt(document, 'machine.nodeTaints').flatMap(([key, value]) =>
     value === null || EFFECTS.includes(textOf(value).split(':').at(-1) ?? '')

@@ -17,7 +17,7 @@ import { FIRST_CONTRACT_WITH_GAPS, kindSince } from '../schema/document-kinds';
 import { talosContract, type TalosContract } from '../talos-contract';
 import { V1ALPHA1_FIELDS } from '../schema/v1alpha1-fields';
 
-/** Returns no violations for a valid config. Paths are dotted, and start with the kind outside v1alpha1. */
+/** Lists a machine config's errors. Their paths are dotted, and start with the document kind except in v1alpha1. */
 export function validateMachineConfig(yaml: string, talosVersion: string): Violation[] {
   try {
     return validateDocuments(parseConfigDocuments(yaml), talosVersion);

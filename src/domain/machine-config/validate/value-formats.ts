@@ -20,7 +20,7 @@ export const URL_WITH_HOST = mustBe(
 );
 export const NOT_NEGATIVE = mustBe('zero or positive', /^(?!-)/);
 
-/** Parses a size in bytes. Undefined for a percentage or a negative size. */
+/** Parses a disk size into bytes. Undefined for a percentage or a negative size. */
 export function bytesOf(size: string): number | undefined {
   const [, amount, unit = '', binary] = /^([\d,.]+) *([kmgtpe]?)(i?)b? *$/.exec(size.toLowerCase()) ?? [];
   return amount === undefined

@@ -1,4 +1,4 @@
-/** Backup age, and the conditions and rules that depend on it. */
+/** Computes the age of a cluster's newest backup, and the conditions and rules that depend on it. */
 import {
   coversLoss,
   evaluateBackupAge,

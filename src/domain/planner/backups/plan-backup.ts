@@ -5,25 +5,25 @@ import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasFreshBackup } from './backup-conditions';
 
-/** A backup request with no result after this time is repeated. */
+/** How long to wait for a requested backup before requesting it again. */
 const ASK_AGAIN_MS = 10 * 60_000;
 
 /** How long to wait for an optional backup. */
 const ATTEMPT_MS = 3 * 60_000;
-/** Timeout of the final backup. Long, because backups queue up when many clusters are deleted. */
+/** How long a cluster deletion waits for its final backup. Backups queue up when many clusters are deleted. */
 const DELETION_LIMIT_MS = 60 * 60_000;
 
 type BackupOccasion = 'upgrade' | 'deletion' | 'request';
 
-/** Waits for a backup before an upgrade. Undefined if one is fresh, backups are off, or the user waived it. */
+/** Makes an upgrade wait for a backup. Undefined if a fresh one exists, backups are off, or the user waived it. */
 export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | undefined =>
   hasFreshBackup(snapshot) || snapshot.cluster.unprotectedUpgrade
     ? undefined
     : awaitBackup(snapshot, 'upgrade', new Date(snapshot.now.getTime() - ASK_AGAIN_MS));
 
 /**
- * Waits for a final backup before a managed cluster is deleted, until an attempt fails or the limit passes. A deletion
- * that was paused past the limit still gets one attempt.
+ * Makes a managed cluster's deletion wait for a final backup, until an attempt fails or the wait times out. A deletion
+ * that was paused past the timeout still gets one attempt.
  */
 export function awaitFinalBackup(snapshot: ClusterSnapshot): Contribution | undefined {
   const { cluster, machines, now } = snapshot;
@@ -38,7 +38,7 @@ export function awaitFinalBackup(snapshot: ClusterSnapshot): Contribution | unde
     : undefined;
 }
 
-/** Waits briefly for a backup before etcd is disrupted. `since` is when the problem began. */
+/** Waits briefly for a backup before a repair disrupts etcd. `since` is when the machine's problem began. */
 export const awaitLastSnapshot = (snapshot: ClusterSnapshot, since: Date): Contribution | undefined =>
   hasTimedOut(snapshot, since) || hasFailed(snapshot) ? undefined : awaitBackup(snapshot, 'request', since);
 
@@ -49,7 +49,7 @@ function hasTimedOut({ cluster, now }: ClusterSnapshot, since: Date): boolean {
   return askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() >= ATTEMPT_MS;
 }
 
-/** Waits for a backup taken after `since`. */
+/** Requests a backup and waits until one exists that was taken after `since`. */
 export function awaitBackup(
   { cluster, now }: ClusterSnapshot,
   occasion: BackupOccasion,

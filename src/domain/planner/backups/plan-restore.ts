@@ -1,6 +1,6 @@
 /**
- * Restores etcd from a backup. The whole control plane is wiped first, because two etcd clusters would split the
- * cluster. It is then bootstrapped from the snapshot.
+ * Restores etcd from a backup. The whole control plane is wiped first, so that the old etcd cannot run beside the new
+ * one. One machine is then bootstrapped from the snapshot.
  */
 import { confirmedPower } from '../../machine/machine-presence';
 import { saidAt } from '../../shared/said-at';
@@ -14,7 +14,7 @@ import { nodeNameOf } from '../../machine/reported-names';
 /** The actor recorded for a restore that remediation started. */
 export const REBUILD_ACTOR = 'platform';
 
-/** A reset call is considered lost if the machine is still up after this time. */
+/** A machine's reset call is considered lost, and is repeated, if the machine is still up after this time. */
 const RESET_AGAIN_MS = 5 * 60_000;
 
 /** Starting a restore has top priority: it makes all plans for the old etcd obsolete. */
@@ -33,7 +33,10 @@ export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decisi
   return { steps: [{ ...step('BeginRestore', name, because, {}), disruptive: true }], waiting: [] };
 }
 
-/** An automatic rebuild can be cancelled until the provider has destroyed the lost machine. */
+/**
+ * Waits for the provider to destroy a lost machine before its cluster is rebuilt. Until then the rebuild can be
+ * cancelled.
+ */
 function awaitFence(lost: MachineView): Decision {
   const { hostname, history } = lost;
   const isBack = history.silentSince === undefined || confirmedPower(lost) === 'running';
@@ -45,13 +48,13 @@ function awaitFence(lost: MachineView): Decision {
   };
 }
 
-/** The old etcd may still run. A control-plane machine that got its config now would join it. */
+/** Whether the etcd that a restore replaces may still run. A newly configured control-plane machine would join it. */
 export function isUnfenced(snapshot: ClusterSnapshot): boolean {
   const { restore } = snapshot.cluster;
   return restore !== undefined && (restore.begunAt === undefined || unwipedMachines(snapshot).length > 0);
 }
 
-/** Machines that may still run the old etcd, including those being removed. */
+/** Lists the machines that may still run the etcd that a restore replaces, including those being removed. */
 export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonly MachineView[] {
   const begunAt = cluster.bootstrappedAt === undefined ? cluster.restore?.begunAt : undefined;
   return begunAt === undefined
@@ -66,7 +69,7 @@ export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonl
       );
 }
 
-/** Wipes the control-plane machines that are not already being removed. */
+/** Wipes the control plane for a restore, except for machines that are already being removed. */
 export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
   const { cluster, now } = snapshot;
   const { restore, bootstrappedAt } = cluster;

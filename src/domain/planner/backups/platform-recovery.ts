@@ -1,7 +1,7 @@
 /**
- * After a platform restore, a cluster's records may be out of date: a replaced machine looks lost, and its
- * replacement looks like a stray etcd member. Repairing either would harm a working cluster. So every cluster is held
- * until an operator releases it, and a condition shows whether its machines match the records.
+ * After a platform restore, a cluster's records may be out of date: a replaced machine looks lost, and its replacement
+ * looks like a stray etcd member. Repairing either would harm a working cluster. So no steps run on any cluster until
+ * an operator releases it, and a condition shows whether its machines match the records.
  */
 import { compareVersions } from '../../version/parse-version';
 import { saidAt } from '../../shared/said-at';
@@ -14,7 +14,7 @@ import type { RecoveryView } from '../model/recovery-view';
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;
 
-/** Lists how the machines differ from the restored database. If empty, the cluster can be released. */
+/** Lists how a cluster's machines differ from the restored database. With no differences, it can be released. */
 export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryView): string[] {
   const machines = livingMachines(snapshot);
   const unseen = machines.filter(({ factsAt }) => factsAt === undefined || factsAt <= at);

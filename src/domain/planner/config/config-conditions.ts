@@ -76,7 +76,7 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   };
 }
 
-/** Excludes machines waiting for a Talos upgrade: TalosUpToDate reports those. */
+/** Reports machines whose config is outdated, except those waiting for a Talos upgrade, which TalosUpToDate reports. */
 function applying(snapshot: ClusterSnapshot): Cause | undefined {
   const isDue = (m: MachineView): boolean =>
     m.configAppliedAt !== undefined &&

@@ -11,12 +11,12 @@ import { awaitsUpgrade } from '../observe/observe-talos-versions';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;
-/** Retry delay for a rejected config, in case the machine has changed. A different config is sent at once. */
+/** Delay before a rejected config is sent again, in case the machine has changed. A different config is sent at once. */
 export const REJECTED_RETRY_MS = 10 * 60_000;
-/** After this many failed installations, the config counts as rejected. */
+/** After this many failed Talos installations, a machine's config counts as rejected. */
 export const INSTALL_ATTEMPTS = 3;
 
-/** The machine's rejection of its desired config. Rejections of older configs are ignored. */
+/** Returns why a machine rejected its desired config, if it did. Rejections of older configs are ignored. */
 export function currentRejection({
   configRejection,
   configHash,
@@ -29,7 +29,7 @@ export function currentRejection({
   return needsReboot === true || failedInstalls < INSTALL_ATTEMPTS ? undefined : configRejection;
 }
 
-/** A user requested a retry after the config was rejected. */
+/** Whether a user requested a retry after the machine rejected its config. */
 export const isRetried = (
   { at, needsReboot }: ConfigRejection,
   { upgradeRetriedAt }: Pick<ClusterView, 'upgradeRetriedAt'>,
@@ -51,7 +51,7 @@ export function describeRejection({ message, rolledBack, failedInstalls }: Confi
   return failedInstalls === undefined ? `rejected its config: ${message}` : message;
 }
 
-/** The machine that halted each set's rollout, by set ID. A rejected first config halts nothing. */
+/** Finds the machine whose failed config halted each set's rollout, by set ID. A machine's first config halts nothing. */
 export const haltedRollouts = oncePer(
   (snapshot: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
     new Map(
@@ -78,7 +78,7 @@ export const waitsForReboot = ({ configRejection, configHash, desiredConfigHash 
   configRejection.hash === desiredConfigHash &&
   configHash !== desiredConfigHash;
 
-/** The machine is installing, or has just accepted a config and has not been wiped since. */
+/** Whether the machine is installing Talos, or has just accepted a config and has not been wiped since. */
 export const isSettling = (
   { now }: ClusterSnapshot,
   { configAppliedAt, resetSentAt, facts }: MachineView,
@@ -88,7 +88,7 @@ export const isSettling = (
     configAppliedAt !== undefined &&
     now.getTime() - configAppliedAt.getTime() < CONFIG_SETTLE_MS);
 
-/** Talos accepts configs while it boots, and a bad config can keep it from ever finishing the boot. */
+/** Whether a configured machine needs a new config. It may be booting: a bad config can keep a boot from finishing. */
 export const needsLiveConfig = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.configHash !== machine.desiredConfigHash &&
   machine.facts?.contact === 'configured' &&

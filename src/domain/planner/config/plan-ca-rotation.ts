@@ -30,7 +30,10 @@ const RESTART_RETRY_MS = 5_000;
 const graceText = (until: Date): string =>
   `the new CAs start signing at ${saidAt(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
 
-/** Machines that have not finished the rotation phase. Departing machines count: we must reach them to wipe them. */
+/**
+ * Lists machines that lack the current CA rotation phase. Departing ones count, as they must stay reachable for the
+ * wipe.
+ */
 function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
   const living = new Set(livingMachines(snapshot));
   return snapshot.machines
@@ -53,7 +56,7 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
     return restart;
   }
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
-  // Machines that wait for a Talos upgrade get no config, and only a person resumes a halted upgrade.
+  // A halted Talos upgrade blocks the CA rotation: machines that await it get no config, and only a user can resume it.
   if (awaited.length > 0 && observeRollout(snapshot).failed.length > 0) {
     const message = `the CA rotation is blocked by a halted Talos upgrade: run "quorate cluster retry-upgrade ${name}"`;
     return { steps: [], waiting: [{ on: name, message }] };

@@ -1,6 +1,6 @@
 /**
- * Rolls out configs that need a reboot, like an upgrade: followers, the etcd leader, then worker sets by name, each drained
- * first. `planTalosUpgrade` tracks the outcome.
+ * Rolls out configs that need a reboot in upgrade order: etcd followers, the etcd leader, then worker sets by name.
+ * Each machine is drained first. `planTalosUpgrade` tracks the outcome.
  */
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {

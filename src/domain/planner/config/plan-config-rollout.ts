@@ -19,7 +19,7 @@ import { isMachineReady } from '../observe/machine-health';
 import { isChangeInFlight, observeConfigChange, unreadyApiServer } from '../observe/observe-config-change';
 import { waitingFor } from '../upgrades/prepare-component';
 
-/** After this time a corrected config may replace an unverified one on an unhealthy machine. */
+/** How long an unhealthy machine keeps an unverified config before a corrected one may replace it. */
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;
 
 export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
@@ -49,7 +49,7 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
   };
 }
 
-/** Reverts one set to its last good patches, if only the patches differ between the failed and the restored config. */
+/** Reverts a machine set to its last good patches after a rollback, if only the patches caused the config change. */
 function planRevert(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const machine = [...haltedRollouts(snapshot).values()].find(
     (m) => m.goodConfigHash !== undefined && m.goodConfigHash === m.configHash,
@@ -102,7 +102,7 @@ function planControlPlane(
   return joinContributions([first, ...queued]);
 }
 
-/** The machine's API server is already down or restarting, so a new config adds no disruption and may fix it. */
+/** Whether the machine's API server is already down or restarting, so that a new config adds no disruption. */
 const isDisrupted = ({ facts, kubernetes: { sent }, configChange }: MachineView): boolean =>
   facts?.kubernetesReady !== true ||
   configChange !== undefined ||
@@ -120,8 +120,7 @@ function planWorkers(
   }
   const able = awaitsNewIssuers(snapshot, all) ? [] : candidates(snapshot, outdated);
   const changing = livingMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
-  // A config that makes a machine unreachable cannot be rolled back, so no healthy machine gets it during a
-  // replacement.
+  // During a machine replacement no healthy machine gets a new config: one that cuts it off cannot be rolled back.
   const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
   const fresh = able.filter((m) => m.configChange === undefined && !(isRepairing && isMachineReady(m)));
   const next = new Set([
@@ -133,20 +132,20 @@ function planWorkers(
   );
 }
 
-/** Control-plane machines sign the workers' certificates, with the old CA until they have the new config. */
+/** In a CA rotation workers wait for the control plane, which signs their certificates with the old CA until updated. */
 const awaitsNewIssuers = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): boolean =>
   snapshot.cluster.caRotation !== undefined &&
   livingMachines(snapshot).some(
     (m) => m.role === 'control-plane' && (outdated.includes(m) || m.configChange !== undefined),
   );
 
-/** Machines to update, unhealthy first. In a halted set, only the machine that caused the halt is retried. */
+/** Lists the machines to reconfigure, unhealthy first. In a halted set, only the machine that caused the halt is retried. */
 const candidates = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): MachineView[] =>
   outdated
     .filter((m) => (haltedRollouts(snapshot).get(m.setId) ?? m) === m && maySend(snapshot, m))
     .sort((a, b) => Number(isMachineReady(a)) - Number(isMachineReady(b)) || byHostname(a, b));
 
-/** While a config change is unverified, only resend it, or supersede it if the machine stays unhealthy. */
+/** While a machine's config change is unverified, it may only be resent, or replaced if the machine stays unhealthy. */
 function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { configChange: change, desiredConfigHash } = machine;
   if (change === undefined) {

@@ -25,16 +25,16 @@ import { awaitsUpgrade } from '../observe/observe-talos-versions';
 import { installStep, whyNotInstall } from '../provision/plan-install';
 import { isUnfenced } from '../backups/plan-restore';
 
-/** A machine counts as stuck if its main service has not started after booting this long. */
+/** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;
-/** Upper bound on the duration of an install or reboot. */
+/** The longest time that a Talos installation or a reboot is expected to take. */
 const RESTART_MS = 15 * 60_000;
 
 export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
   if (!snapshot.cluster.hasSecrets) {
     return { steps: [], waiting: [] };
   }
-  // A machine being released is also in maintenance mode. A config would make it rejoin the cluster unowned.
+  // Skip machines that are being removed: they are in maintenance mode too, and a config would make them rejoin.
   const barred = new Set([
     ...(isUnfenced(snapshot) ? snapshot.machines.filter(({ role }) => role === 'control-plane') : []),
     ...snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set)),
@@ -46,7 +46,7 @@ export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
   );
 }
 
-/** A first config would add this machine to a running etcd, so `planJoins` sends it, one machine at a time. */
+/** Whether a first config would add the machine to a running etcd. `planJoins` sends those, one machine at a time. */
 function joinsLivingControlPlane(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   return (
     machine.role === 'control-plane' &&
@@ -100,7 +100,7 @@ function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     : { steps: [], waiting: waitingFor(snapshot, machine) };
 }
 
-/** The machine is stuck booting without etcd (or, on a worker, the kubelet), so a reboot disrupts nothing. */
+/** Whether the machine is stuck booting without etcd (on a worker, the kubelet), so that a reboot disrupts nothing. */
 export function isStuckBooting({ now }: ClusterSnapshot, { facts, history, role }: MachineView): boolean {
   const { unhealthySince = now, returnedAt = unhealthySince } = history;
   return (

@@ -1,6 +1,6 @@
 /**
- * Chooses the one planner that may disrupt the control plane; the others report what they wait for. A planner with
- * work in flight continues first. Otherwise priority decides.
+ * Chooses the one planner that may disrupt the control plane; the others report what they wait for. A planner whose
+ * disruption is in progress continues first. Otherwise priority decides.
  */
 import type { Contribution, Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
@@ -19,11 +19,11 @@ interface Asked extends Decision {
 interface Turn {
   readonly by: string;
   readonly why: string;
-  /** The chosen planner has work in flight, so it also blocks higher priorities. */
+  /** The chosen planner has a disruption in progress, so it also blocks planners of higher priority. */
   readonly alone: boolean;
 }
 
-/** @param rows the planners, highest priority first. */
+/** Runs the planners in `rows`, which are listed highest priority first, and lets only one of them disrupt. */
 export function chooseDisruption(snapshot: ClusterSnapshot, rows: readonly DisruptionRow[]): Contribution {
   const asked = rows.map((row): Asked => ({ ...row.decide(snapshot), name: row.name }));
   const turn = turnOf(asked);
@@ -34,7 +34,7 @@ export function chooseDisruption(snapshot: ClusterSnapshot, rows: readonly Disru
   });
   const all = [...asked.flatMap((row) => row.followUps ?? []), ...parts.flatMap((p) => p.steps)];
   return {
-    // The disruptive step goes last, because it ends the reconcile.
+    // The disruptive step goes last in the plan, because running it ends the reconcile.
     steps: [...all.filter((s) => !s.disruptive), ...all.filter((s) => s.disruptive).slice(0, 1)],
     waiting: parts.flatMap((p) => p.waiting),
     refused: parts.flatMap((p) => p.refused),
@@ -60,7 +60,7 @@ interface Part extends Contribution {
 
 const taken = ({ steps, waiting, refused = [] }: Asked): Part => ({ steps, waiting, refused });
 
-/** Turns a blocked planner's steps into refusals that name the blocker. */
+/** Reports the steps of a blocked planner as refused, and names the planner that blocks them. */
 function held({ steps, waiting, refused = [] }: Asked, { by, why }: Turn): Part {
   const heldBack = steps.map(({ type, target }) => ({
     action: type,

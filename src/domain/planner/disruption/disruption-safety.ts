@@ -13,7 +13,10 @@ import { isLeader, isMachineReady } from '../observe/machine-health';
 import { observeMembership } from '../observe/observe-membership';
 import { isRemediable } from '../remediation/unhealthy-machines';
 
-/** Why a machine must not go down; undefined if it may. `action` is like `UpgradeTalos`, `what` like `its upgrade`. */
+/**
+ * Explains why a control-plane machine must not go down now; undefined if it may. `action` is a step name such as
+ * `UpgradeTalos`, and `what` describes it in messages, such as `its upgrade`.
+ */
 export function whyNotInterrupt(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -50,7 +53,7 @@ const WORDS: Readonly<Partial<Record<QuorumRefusal, string>>> = {
   QuorumAtRisk: 'etcd would lose quorum',
 };
 
-/** Describes what is unhealthy. Undefined if every etcd member and API server is healthy, ignoring `but`. */
+/** Describes the unhealthy etcd members and API servers, ignoring the machine `but`. Undefined if there are none. */
 export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): string | undefined {
   const membership = observeMembership(snapshot);
   const set = controlPlaneSet(snapshot);
@@ -78,7 +81,7 @@ export const unhealthyFirst =
   (a: MachineView, b: MachineView): number =>
     Number(isRemediable(snapshot, b)) - Number(isRemediable(snapshot, a));
 
-/** Sorts by hostname, so that every reconcile uses the same order. */
+/** Sorts machines by hostname, so that every reconcile uses the same order. */
 export const byHostname = (a: MachineView, b: MachineView): number => (a.hostname < b.hostname ? -1 : 1);
 
 export const leaderLast = (a: MachineView, b: MachineView): number =>

@@ -11,14 +11,14 @@ import { upgradeHoldOf } from '../upgrades/hold-upgrades';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
 import { haltedRollouts, waitsForReboot } from '../config/config-status';
 
-/** Drain timeout. The machine then goes down with its remaining pods. */
+/** How long a drain may take. After that the machine goes down with its remaining pods. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
-/** Delay between eviction attempts. A disruption budget recovers when other pods become ready. */
+/** Delay between pod eviction attempts. A PodDisruptionBudget allows more evictions once other pods become ready. */
 export const DRAIN_RETRY_MS = 5_000;
 /** How long a drain waits for an available API server. */
 export const NO_API_LIMIT_MS = 60_000;
 
-/** Plans a drain; undefined once it is done. `since` is when the machine was first due to go down. */
+/** Plans the drain of a machine; undefined once it is done. `since` is when the machine was first due to go down. */
 export function drainFirst(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -101,7 +101,7 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   );
 }
 
-/** Whether the machine awaits a Talos upgrade. False after a halt, so that it is uncordoned. */
+/** Whether the machine awaits a Talos upgrade. False once the upgrade has halted, so that the machine is uncordoned. */
 function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { behind, failed } = observeRollout(snapshot);
   return failed.length === 0 && behind.includes(machine);

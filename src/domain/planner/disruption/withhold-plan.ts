@@ -1,6 +1,6 @@
 /**
- * Holds every step, including deletion, while a cluster is paused or the installation is frozen. Probes and status
- * updates continue, and the held steps show as refused.
+ * Withholds every step, including deletion, while a cluster is paused or the installation is frozen. Probes and status
+ * updates continue, and the withheld steps show as refused.
  */
 import { counted } from '../../shared/counted';
 import type { ClusterPlan } from '../model/cluster-plan';
@@ -22,7 +22,7 @@ export function withholdPlan(plan: ClusterPlan, { by, at, reason }: Hold): Clust
   };
 }
 
-/** Holds a plan's steps during a freeze. Tenants read the message, so it omits the operator's name. */
+/** Withholds a plan's steps while the installation is frozen. Tenants read the message, so it names no operator. */
 export function freezePlan(plan: ClusterPlan, { at, reason }: Hold): ClusterPlan {
   const since = at.toISOString();
   return plan.steps.length === 0

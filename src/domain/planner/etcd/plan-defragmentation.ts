@@ -10,7 +10,7 @@ import { ageMs, awaitResult, beginRound, defragment, endRound, nextMember, openR
 
 const MIN_FREE_BYTES = 100 * 2 ** 20;
 const MIN_FREE_SHARE = 0.45;
-/** Defragmenting the only member pauses the Kubernetes API, so it waits until the quota is near. */
+/** Defragmenting a single-member etcd pauses the Kubernetes API, so it is done only above this database size. */
 const SINGLE_MEMBER_MIN_BYTES = 0.75 * DEFAULT_ETCD_QUOTA_BYTES;
 const COOLDOWN_MS = 6 * 3_600_000;
 const BECAUSE = 'much of the etcd database is unused space';

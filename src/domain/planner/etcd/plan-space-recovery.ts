@@ -1,6 +1,6 @@
 /**
- * Recovers from a NOSPACE alarm: back up, compact, defragment each member, disarm. The API server cannot compact
- * during the alarm, because its compactor writes a key first.
+ * Recovers etcd from a NOSPACE alarm: back up, compact, defragment each member, disarm the alarm. The API server cannot
+ * compact etcd during the alarm, because its compactor writes a key first.
  */
 import { awaitLastSnapshot } from '../backups/plan-backup';
 import { type Decision, NOTHING } from '../model/cluster-plan';
@@ -20,7 +20,7 @@ import {
   waitForEtcd,
 } from './upkeep-round';
 
-/** If etcd still fills this share of its quota, the NOSPACE alarm would return at once. */
+/** If etcd still fills this share of its quota after defragmentation, its NOSPACE alarm would return at once. */
 const FULL_SHARE = 0.95;
 const RETRY_MS = { done: 60_000, full: 15 * 60_000 } as const;
 const BECAUSE = 'etcd reached its quota and rejects writes';
@@ -45,7 +45,7 @@ export function planSpaceRecovery(snapshot: ClusterSnapshot): Decision {
   return isTooSoon ? waitForEtcd(describeNoSpace(snapshot)) : beginRound('no-space', BECAUSE);
 }
 
-/** An unreachable member does not stop the recovery: it cannot be replaced until the alarm is cleared. */
+/** An unreachable etcd member does not stop NOSPACE recovery, because it cannot be replaced during the alarm. */
 function continueRound(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision {
   const members = servingMembers(snapshot);
   const via = members.find(({ etcd }) => etcd.alarms.length > 0);

@@ -6,11 +6,11 @@ import { step } from '../model/cluster-step';
 import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
 import { type ServingMember, servingMembers } from '../observe/observe-etcd-space';
 
-/** An unconfirmed defragmentation blocks other disruptions at most this long. */
+/** How long an unconfirmed etcd defragmentation may block other disruptions. */
 const DEFRAGMENT_LIMIT_MS = 10 * 60_000;
-/** Maximum time for a call to reach etcd. A member that answers a later probe has finished defragmenting. */
+/** The longest time a defragment call takes to reach etcd. A member that answers a later probe has finished. */
 const DELIVERY_MS = 60_000;
-/** A maintenance round idle for this long is dropped, because its backup and compaction are outdated. */
+/** An etcd maintenance round that is idle for this long is dropped, because its backup and compaction are outdated. */
 const ABANDON_AFTER_MS = 60 * 60_000;
 
 export function openRound(
@@ -27,7 +27,7 @@ export const ageMs = ({ updatedAt }: EtcdUpkeep, now: Date): number => now.getTi
 
 export const waitForEtcd = (message: string): Decision => ({ steps: [], waiting: [{ on: 'etcd', message }] });
 
-/** Waits until probes show the result of the latest maintenance action; then returns undefined. */
+/** Waits until probes show the result of the latest etcd maintenance action. Undefined once they do. */
 export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision | undefined {
   const members = servingMembers(snapshot);
   const probedAfter = ({ factsAt }: MachineView, ms: number): boolean =>
@@ -40,7 +40,7 @@ export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decis
   return members.every((m) => probedAfter(m, 0)) ? undefined : waitForEtcd('checking the etcd members');
 }
 
-/** Defragments followers first and the leader last. */
+/** Chooses the next etcd member to defragment: followers first, and the leader last. */
 export const nextMember = (members: readonly ServingMember[], round: EtcdUpkeep): ServingMember | undefined =>
   members.filter(({ etcd }) => !round.attempted.includes(etcd.memberId)).sort(leaderLast)[0];
 

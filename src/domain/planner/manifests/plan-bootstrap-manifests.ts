@@ -1,6 +1,6 @@
 /**
- * Talos creates CoreDNS, flannel, kube-proxy and their roles at bootstrap and never updates them. This updates them
- * once the control plane is upgraded. A failure blocks nothing else.
+ * Updates CoreDNS, flannel, kube-proxy and their roles once the control plane is upgraded. Talos creates them at
+ * bootstrap and never updates them. A failure blocks nothing else.
  */
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
@@ -13,14 +13,14 @@ import { standingOf } from '../observe/observe-talos-versions';
 import { waitingFor } from '../upgrades/prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
 
-/** Bounds of the retry delay, which equals the time since the first failure. */
+/** Bounds of the delay before bootstrap manifests are applied again. The delay equals the time since the first failure. */
 export const SOONEST_AGAIN_MS = 10_000;
 export const LATEST_AGAIN_MS = 10 * 60_000;
 
 export const BOOTSTRAP_MANIFESTS = 'BootstrapManifestsUpToDate';
 const WHAT = 'the bootstrap manifests';
 
-/** True if the manifests were applied for other versions, or came from a backup and have unknown versions. */
+/** Whether the bootstrap manifests were applied for other versions, or came from a backup and have unknown versions. */
 function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }: ClusterSnapshot): boolean {
   const isSame =
     made?.talosVersion === spec.talosVersion && made.kubernetesVersion === spec.kubernetesVersion;
@@ -43,7 +43,7 @@ export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution 
   if (!isOld && now.getTime() - at.getTime() < pause) {
     return waitingFor(WHAT, failure?.message ?? '');
   }
-  // Do not wait for workers: they tolerate a newer kube-proxy, and may be down for a long time.
+  // Update the bootstrap manifests without waiting for workers, which tolerate a newer kube-proxy and may stay down.
   const controlPlane = livingMachines(snapshot).filter(({ role }) => role === 'control-plane');
   const [via] = controlPlane;
   if (via === undefined || !controlPlane.every((machine) => isUpToDate(snapshot, machine))) {

@@ -9,7 +9,7 @@ import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST } from '../../konnectivity/agent-ma
 import { isUpgrading } from '../observe/observe-talos-versions';
 
 /**
- * A rejected manifest is retried, because another may add the CRD it needs. These bound the delay, which otherwise
+ * Bounds of the delay before a rejected manifest is retried, since another manifest may add the CRD it needs. The delay
  * equals the time since the first failure.
  */
 export const MANIFEST_RETRY_MS = 5_000;
@@ -24,14 +24,14 @@ function pauseOf({ failure }: ManifestView): number {
     return 0;
   }
   const { at, since = at, fault } = failure;
-  // Only a newer CRD or Kubernetes version can make a malformed object valid.
+  // Retry a malformed object rarely: only a newer CRD or Kubernetes version can make it valid.
   const longest = fault === 'malformed' ? MANIFEST_STEP_MS : MANIFEST_LATEST_MS;
   return Math.min(longest, Math.max(MANIFEST_RETRY_MS, at.getTime() - since.getTime()));
 }
 
 /**
- * Konnectivity manifests wait for the control plane: an API server without konnectivity overwrites the Service
- * endpoints, and one with it still needs the agents.
+ * Konnectivity manifests wait until every API server has the new setting: one without konnectivity overwrites the
+ * Service endpoints, and one with it still needs the agents.
  */
 function awaitsControlPlane(snapshot: ClusterSnapshot, { name, need }: ManifestView): boolean {
   return (

@@ -7,14 +7,14 @@ import { reportedHostname } from '../../machine/reported-names';
 
 type Seen = Pick<MachineView, 'gone' | 'hostname' | 'facts' | 'history'>;
 
-/** The machine that a discovery record describes. Falls back to the affiliate ID for an unreadable record. */
+/** A discovery record, named by its machine. An unreadable record is named by its affiliate ID. */
 export interface AffiliateView {
   readonly id: string;
   readonly nodeId: string;
   readonly hostname?: string;
 }
 
-/** @param before the previous check's result, so that a record keeps the time it was first seen stale. */
+/** Finds stale discovery records. `before` is the previous result, so that each keeps the time it was first found. */
 export function findStaleAffiliates(
   machines: readonly Seen[],
   affiliates: readonly AffiliateView[],
@@ -23,7 +23,7 @@ export function findStaleAffiliates(
 ): readonly StaleAffiliate[] {
   const expected = machines.filter((m) => !m.gone);
   const identities = new Set(expected.flatMap((m) => m.facts?.nodeId ?? []));
-  // A machine that reports no identity is matched by hostname.
+  // Match discovery records by hostname for machines that do not report their node ID.
   const names = new Set(expected.filter((m) => !reportsIdentity(m)).map(reportedHostname));
   const firstSeen = new Map(before.map((s) => [s.affiliateId, s.since]));
   return affiliates
@@ -34,6 +34,6 @@ export function findStaleAffiliates(
     .map(({ id }) => ({ affiliateId: id, since: firstSeen.get(id) ?? at }));
 }
 
-/** True if the machine answers now, so its identity cannot be from before a disk wipe. */
+/** Whether the machine reports its node ID now. A stored ID could date from before a disk wipe. */
 export const reportsIdentity = ({ facts }: Seen): boolean =>
   facts?.contact === 'configured' && facts.nodeId !== undefined;

@@ -5,10 +5,13 @@ import type { ClusterSnapshot, MachineView, MembershipChange } from '../model/cl
 import { isLeader } from '../observe/machine-health';
 import type { Refusal } from '../model/plan';
 
-/** A membership change that etcd does not show within this time is considered lost and planned again. */
+/** An etcd membership change that does not show within this time is considered lost, and is planned again. */
 export const CHANGE_LIMIT_MS = 60_000;
 
-/** The membership change that was sent but not confirmed. Without a member list, it is pending until it times out. */
+/**
+ * Returns the etcd membership change that was sent but not confirmed. Without a member list, it stays until it times
+ * out.
+ */
 export function pendingChange(
   { cluster, now }: ClusterSnapshot,
   membership: Membership,
@@ -24,7 +27,7 @@ export function pendingChange(
   return isDone ? undefined : change;
 }
 
-/** A healthy voter on another machine. Prefers the leader, whose member list is the newest. */
+/** Finds another healthy etcd voter to send a membership change to. Prefers the leader, whose member list is newest. */
 export function findPeer(
   snapshot: ClusterSnapshot,
   members: readonly EtcdMember[],
@@ -50,7 +53,7 @@ export const QUORUM_MESSAGES: Readonly<Record<QuorumRefusal, string>> = {
   SpaceAlarm: 'etcd is out of space',
 };
 
-/** Converts a quorum verdict to a refusal that includes the member counts. */
+/** Converts a failed quorum check into a refusal that includes the etcd member counts. */
 export function refusalOf(
   action: string,
   target: string,

@@ -10,7 +10,10 @@ import { step } from '../model/cluster-step';
 import { reportsIdentity } from './find-stale-affiliates';
 import type { ConditionReason } from '../../shared/condition-names';
 
-/** The discovery check interval, and a stale record's minimum age. Machines republish within 15 minutes. */
+/**
+ * The interval between discovery checks, and the minimum age of a record to delete. Machines republish within 15
+ * minutes.
+ */
 export const DISCOVERY_CHECK_MS = 10 * 60_000;
 
 export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {
@@ -34,7 +37,7 @@ export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {
   return { steps: [step('DeleteAffiliates', cluster.name, because, { affiliateIds })], waiting: [] };
 }
 
-/** This condition blocks nothing: stale discovery records expire within 30 minutes. */
+/** The discovery condition blocks nothing, because stale discovery records expire within 30 minutes. */
 export function discoveryCondition({ cluster: { discovery } }: ClusterSnapshot): ConditionDraft {
   const draft = (
     status: ConditionDraft['status'],

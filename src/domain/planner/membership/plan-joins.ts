@@ -12,7 +12,7 @@ import { currentRejection, isSettling, mayTryConfig } from '../config/config-sta
 import { STARTUP_LIMIT_MS } from '../remediation/unhealthy-machines';
 import { installStep, whyNotInstall } from '../provision/plan-install';
 
-/** Configured machines that are not voters yet and are still within the startup limit. */
+/** Lists configured machines that are not etcd voters yet, and have not exceeded their startup timeout. */
 export function joiningMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
   const membership = observeMembership(snapshot);
   return stayingMachines(snapshot).filter((m) => {

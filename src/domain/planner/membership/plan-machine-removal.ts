@@ -1,6 +1,6 @@
 /**
- * Removes one machine from a running control plane. It leaves etcd first, as confirmed by its peers; then it is
- * reset, deprovisioned and forgotten. Resumable at any point, and never removes two members at once.
+ * Removes one machine from a running control plane. It leaves etcd first, as confirmed by its peers; then it is reset
+ * and deprovisioned, and its record is deleted. Resumable at any point, and never removes two members at once.
  */
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
@@ -103,7 +103,7 @@ function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequ
 
 type Candidate = Departure & { readonly memberId: string; readonly verdict: Verdict };
 
-/** Picks the next member to remove without losing quorum. A dead member may have to go before a healthy one. */
+/** Picks the next etcd member to remove without losing quorum. A dead member may have to go before a healthy one. */
 function nextToLeave(
   snapshot: ClusterSnapshot,
   membership: Membership,
@@ -148,7 +148,7 @@ function nextToLeave(
   };
 }
 
-/** A reachable voter leaves etcd by itself. Otherwise, or after a timeout, a peer removes it. */
+/** Removes a machine from etcd. A reachable voter leaves by itself; otherwise, or after a timeout, a peer removes it. */
 function leave(
   snapshot: ClusterSnapshot,
   membership: Extract<Membership, { known: true }>,
@@ -160,7 +160,7 @@ function leave(
   const triedSince = removal?.leaveAskedAt ?? now;
   const answers = !machine.gone && facts?.contact === 'configured' && facts.etcd !== undefined;
   if (answers && !isLearner && now.getTime() - triedSince.getTime() < LEAVE_LIMIT_MS) {
-    // Drain first, while the kubelet can still reach an API server.
+    // Drain the machine before it leaves etcd, while its kubelet can still reach an API server.
     const drain = drainFirst(snapshot, machine, requestedAt);
     if (drain !== undefined) {
       return drain;

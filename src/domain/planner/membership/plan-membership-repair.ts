@@ -15,7 +15,7 @@ import { CONFIG_SETTLE_MS } from '../config/config-status';
 
 /** How long an etcd member must be seen without a machine to count as a stray. */
 export const STRAY_AFTER_MS = 60_000;
-/** Until this age, an unstarted member may belong to a machine that is joining. */
+/** An etcd member that has not started may belong to a joining machine, so it is kept for this long. */
 export const UNSTARTED_AFTER_MS = 5 * 60_000;
 
 export function planMembershipRepair(snapshot: ClusterSnapshot): Decision {
@@ -36,7 +36,7 @@ export function planMembershipRepair(snapshot: ClusterSnapshot): Decision {
     : { ...removal(snapshot, membership, first), followUps };
 }
 
-/** Lists stray members, unstarted ones first: those cannot vote, and they block other changes. */
+/** Lists etcd members that have no machine, unstarted ones first: those cannot vote, and they block other changes. */
 function straysOf(
   snapshot: ClusterSnapshot,
   membership: Extract<Membership, { known: true }>,
@@ -103,7 +103,7 @@ function removal(
   return { steps: [{ ...remove, disruptive: true }], waiting: [], holds };
 }
 
-/** A member without a name has never started, so a joining machine may be about to start it. */
+/** An etcd member without a name has never started, so it may belong to a machine that is still joining. */
 const mayBeJoining = ({ name }: EtcdMember, memberless: readonly MachineView[]): boolean =>
   name === '' && memberless.length > 0;
 
@@ -115,7 +115,7 @@ const withoutMember = (
     (m) => m.role === 'control-plane' && hasConfig(m) && !members.some(({ id }) => id === knownMemberId(m)),
   );
 
-/** Finds an unreachable machine that might own this member under another hostname. Not for unstarted members. */
+/** Finds an unreachable machine that might own a started etcd member under another hostname. */
 const unaccounted = ({ name }: EtcdMember, memberless: readonly MachineView[]): MachineView | undefined =>
   name === ''
     ? undefined

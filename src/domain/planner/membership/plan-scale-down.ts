@@ -1,5 +1,5 @@
 /**
- * Chooses a control-plane machine to remove when there are too many, or one has an outdated shape. Removes one at a
+ * Chooses a control-plane machine to remove when there are too many, or one has an outdated size. Removes one at a
  * time, never the last, and only if etcd keeps quorum.
  */
 import type { Membership } from '../../quorum/etcd-membership';
@@ -20,7 +20,7 @@ import { hasConfig } from '../observe/machine-health';
 import { QUORUM_MESSAGES, refusalOf } from './membership-change';
 import { isVoter, memberOf } from '../observe/observe-departures';
 
-/** The number of machines to request: one extra while some have an outdated shape. */
+/** The number of control-plane machines to request: one extra while some have an outdated size. */
 export function wantedRequests(set: MachineSetView, alive: readonly MachineRequestView[]): number {
   const surge = set.role === 'control-plane' && alive.some((r) => r.outdated) ? 1 : 0;
   return set.replicas + surge;
@@ -105,7 +105,7 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
   );
 }
 
-/** Removes surplus machines, non-members first. `unready` lists replacements that are not ready yet. */
+/** Removes surplus control-plane machines, starting with those outside etcd. `unready` lists unready replacements. */
 function give(
   snapshot: ClusterSnapshot,
   membership: Membership,
@@ -114,7 +114,7 @@ function give(
   unready: readonly string[],
 ): Decision {
   const { bootstrappedAt, bootstrapMachineId } = snapshot.cluster;
-  // The bootstrap machine counts as an etcd member, because this reconcile may bootstrap it.
+  // The machine chosen for bootstrap counts as an etcd member, because this reconcile may bootstrap it.
   const isInEtcd = ({ machine }: Surplus): boolean =>
     machine !== undefined &&
     hasConfig(machine) &&
@@ -142,13 +142,13 @@ function give(
     ? NOTHING
     : {
         ...wait(`cannot scale down: ${QUORUM_MESSAGES[verdict.reason]}`),
-        // Without a member list only a repair or a rebuild can help, so this removal must not block them.
+        // Without an etcd member list only a repair or a rebuild can help, so the waiting scale-down must not block them.
         ...(membership.known && { holds: `${first.name} is waiting to leave the control plane` }),
         refused: [refusalOf(first.giveUp.type, first.name, verdict)],
       };
 }
 
-/** Checks quorum for the removal. Undefined if the machine is not an etcd member. */
+/** Checks whether etcd keeps quorum without a machine. Undefined if the machine is not an etcd member. */
 function checkRemoval(
   { now }: ClusterSnapshot,
   membership: Membership,

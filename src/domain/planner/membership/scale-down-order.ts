@@ -1,6 +1,6 @@
 /**
- * The order in which a shrinking set drops requests: unclaimed, failed, not joined, unhealthy, in the fullest failure
- * domain, then newest. Locked and kept machines go last.
+ * The order in which a shrinking machine set removes machines: unclaimed, failed, not joined, unhealthy, in the fullest
+ * failure domain, then newest. Machines that are locked or excluded from replacement go last.
  */
 import {
   machinesByRequest,
@@ -40,7 +40,7 @@ export function scaleDownOrder(
     (a.id < b.id ? -1 : 1);
 }
 
-/** Counts the machines of a request's set in the same failure domain. */
+/** Counts the machines of a set that share a failure domain with the given machine request. */
 function crowds(
   { requests }: ClusterSnapshot,
   machines: ReadonlyMap<string, MachineView>,

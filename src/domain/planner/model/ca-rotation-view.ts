@@ -1,9 +1,9 @@
 import type { Hold } from '../../shared/hold';
 
 export interface CaRotationView extends Hold {
-  /** How many `ROTATION_PHASES` remain. Absent until the rotation starts. */
+  /** How many phases of the CA rotation remain. Absent until the rotation starts. */
   readonly turnsLeft?: number;
-  /** End of the grace period, in which users can fetch kubeconfigs that trust both CAs. */
+  /** When the new CAs may start issuing. Until then, users can fetch kubeconfigs that trust both the old and new CAs. */
   readonly issueAfter?: Date;
   readonly restart?: WorkloadRestart;
 }

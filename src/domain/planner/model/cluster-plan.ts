@@ -15,7 +15,7 @@ export const CLUSTER_STATES = [
 ] as const;
 export type ClusterState = (typeof CLUSTER_STATES)[number];
 
-/** A stage of the progress that `--wait` shows. */
+/** One stage of an operation's progress, as `--wait` shows it. */
 export interface ProgressStage {
   readonly name: string;
   readonly state: 'pending' | 'running' | 'done';
@@ -24,7 +24,7 @@ export interface ProgressStage {
 
 /** The tenant's view of a machine, without its address or provider. */
 export interface MachineProjection {
-  /** The ID of the machine's request, or of the machine if it has none. */
+  /** The machine ID that the tenant sees: that of the machine's request, or its own if it has no request. */
   readonly id: string;
   readonly setName: string;
   readonly name: string;
@@ -41,7 +41,7 @@ export interface MachineProjection {
 
 export interface ClusterPlan extends Plan<ClusterStep> {
   readonly state: ClusterState;
-  /** All requested work is done, except for work that is blocked or held by a user. */
+  /** All requested work on the cluster is done, except for work that is blocked or that a user paused or locked. */
   readonly complete: boolean;
   readonly progress: readonly ProgressStage[];
   readonly machines: readonly MachineProjection[];
@@ -65,25 +65,25 @@ export const joinContributions = (parts: readonly Contribution[]): Contribution 
 export interface StuckObject {
   readonly kind: 'Cluster' | 'Machine' | 'MachineRequest';
   readonly name: string;
-  /** A stable CamelCase name for what the object waits for. */
+  /** A stable CamelCase name for what the stuck object waits for. */
   readonly waitsFor: string;
   readonly since: Date;
   readonly message: string;
   /** The suggested fix for the stuck object, including any data loss. */
   readonly action: string;
-  /** Deletion can be forced without waiting for the provider. */
+  /** A user can force the stuck machine's deletion without waiting for its provider. */
   readonly forceable: boolean;
 }
 
 /**
- * The output of a planner in the disruption table. Its steps run only if it is chosen, at most one of them
- * disruptive.
+ * The output of a planner that may disrupt the control plane. Its steps run only if it is the one chosen, and at most
+ * one of them is disruptive.
  */
 export interface Decision extends Contribution {
   /** Describes a disruption whose outcome is not known yet. It blocks every other planner. */
   readonly inFlight?: string;
-  /** Why lower-priority planners must wait although this one has no steps. */
+  /** Why planners of lower priority must wait, although this planner has no steps to run. */
   readonly holds?: string;
-  /** Non-disruptive bookkeeping steps, which run whichever planner is chosen. */
+  /** Steps that only record progress and disrupt nothing. They run whichever planner is chosen. */
   readonly followUps?: readonly ClusterStep[];
 }

@@ -23,19 +23,19 @@ export interface ClusterView {
   readonly generation: number;
   readonly spec: ClusterSpec;
   readonly deleteRequestedAt?: Date;
-  /** When the deletion began to remove machines. A pause or the final backup can delay that. */
+  /** When the cluster's deletion began to remove machines. A pause or the final backup can delay that. */
   readonly teardownStartedAt?: Date;
   readonly bootstrapMachineId?: string;
-  /** Recorded before the Bootstrap call, so the machine may not have received it. */
+  /** When the etcd Bootstrap call was made. It is recorded beforehand, so the machine may not have received the call. */
   readonly bootstrapSentAt?: Date;
-  /** Boot ID of the machine when it accepted the Bootstrap call. */
+  /** The machine's boot ID when it accepted the etcd Bootstrap call. */
   readonly bootstrapBootId?: string;
   readonly bootstrappedAt?: Date;
   readonly hasSecrets: boolean;
   readonly needsGatewayPort?: true;
   /** The user accepted upgrading a one-machine control plane without a verified backup. */
   readonly unprotectedUpgrade: boolean;
-  /** When a user last retried the upgrade. Earlier failures are ignored. */
+  /** When a user last retried a halted upgrade. Failures before that time are ignored. */
   readonly upgradeRetriedAt?: Date;
   /** While the cluster is paused, no steps run. */
   readonly pause?: Hold;
@@ -44,17 +44,17 @@ export interface ClusterView {
   readonly upgradeHold?: UpgradeHold;
   /** The create operation succeeded, so later problems make the cluster Degraded. */
   readonly wasReady: boolean;
-  /** Start of the current period of availability; absent if unavailable or unknown. */
+  /** Since when the cluster has been available without a break; absent if it is unavailable or its state is unknown. */
   readonly availableSince?: Date;
-  /** The latest etcd membership change, written before it is sent. */
+  /** The latest etcd membership change, recorded before it is sent. */
   readonly membershipChange?: MembershipChange;
   readonly strays: readonly StrayMember[];
   readonly discovery?: DiscoveryCheck;
-  /** Backup status. Absent until the first attempt, as the installation may have no backup store. */
+  /** The cluster's backup status. Absent until the first attempt, because the installation may have no backup store. */
   readonly backup?: BackupView;
   readonly restore?: RestoreView;
   readonly etcdUpkeep?: EtcdUpkeep;
-  /** The hold after a platform restore, until an operator releases the cluster. */
+  /** Set after a platform restore. No steps run on the cluster until an operator releases it. */
   readonly recovery?: RecoveryView;
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;
@@ -64,9 +64,9 @@ export interface ClusterView {
 export interface BackupView {
   /** The newest verified backup. */
   readonly newest?: { readonly id: string; readonly takenAt: Date };
-  /** Failed attempts since the newest backup. */
+  /** The number of failed backup attempts since the newest backup. */
   readonly failures: number;
-  /** When a backup was requested. Only a newer backup satisfies the request. */
+  /** When a backup was last requested. Only a backup taken after that time satisfies the request. */
   readonly askedAt?: Date;
   /** The latest restore drill, and the number of consecutive failed drills. */
   readonly drill?: { readonly at: Date; readonly failures: number };
@@ -75,27 +75,27 @@ export interface BackupView {
 export interface RestoreView extends Hold {
   readonly backupId: string;
   readonly clusterId: string;
-  /** When the backup was taken. Later writes are lost. */
+  /** When the backup being restored was taken. Later writes to etcd are lost. */
   readonly takenAt: Date;
   /** When the restore began. Machine state from before then is ignored. */
   readonly begunAt?: Date;
-  /** Hostnames of the old control plane, whose Nodes are still in the backup. */
+  /** Hostnames of the control-plane machines from before the restore, whose Nodes are still in the backup. */
   readonly formerNodes: readonly string[];
-  /** In an automatic rebuild, the lost machine's request. That machine is fenced before the restore begins. */
+  /** In an automatic rebuild, the request ID of the lost machine, which must be destroyed before the restore begins. */
   readonly replaces?: string;
-  /** The automatic rebuild that this restore replaced. It resumes if this restore is refused. */
+  /** The automatic rebuild that this manual restore replaced. It resumes if the manual restore is refused. */
   readonly superseded?: object;
 }
 
 /** The latest update of Talos's bootstrap manifests: CoreDNS, flannel, kube-proxy and their roles. */
 export interface BootstrapManifests {
-  /** The versions that the manifests were rendered for, without the `v` prefix. */
+  /** The versions that the bootstrap manifests were rendered for, without the `v` prefix. */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
   readonly at: Date;
-  /** Fields left unchanged because another field manager set them. */
+  /** Fields of the bootstrap manifests that were left unchanged, because another field manager had set them. */
   readonly kept: readonly string[];
-  /** The error of the first object that failed to apply. */
+  /** The error of the first bootstrap manifest object that failed to apply. */
   readonly failure?: { readonly since: Date; readonly message: string };
 }
 
@@ -113,9 +113,9 @@ export interface StaleAffiliate {
 
 /** A paused or aborted upgrade: the current machine finishes, and no other is upgraded or rebooted. */
 export interface UpgradeHold extends Hold {
-  /** A pause applies to any target version; an abort only to the recorded ones. */
+  /** A pause applies to any target version. An abort applies only to the target versions at the time of the abort. */
   readonly kind: 'paused' | 'aborted';
-  /** The target versions at the time of the pause or abort. */
+  /** The upgrade's target versions at the time it was paused or aborted. */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
 }
@@ -131,7 +131,7 @@ export interface StrayMember {
   readonly since: Date;
 }
 
-/** The provider and shape for a set that requests its machines. */
+/** The provider that creates a machine set's machines, and the size and settings that it is asked for. */
 export interface SetSupply {
   readonly providerId: string;
   readonly shape: MachineShape;
@@ -143,29 +143,29 @@ export interface MachineSetView {
   readonly role: 'control-plane' | 'worker';
   readonly sourceKind: 'managed' | 'machines' | 'class';
   readonly replicas: number;
-  /** The set was removed from the template, and is deleted with its last machine. */
+  /** The machine set was removed from the template, and is deleted with its last machine. */
   readonly retired: boolean;
-  /** Where new machines come from. Absent if the set lists machine IDs, or its class or provider alias is missing. */
+  /** The provider of the set's new machines. Absent if the set lists machine IDs, or its class or provider is missing. */
   readonly supply?: SetSupply;
   readonly requestSet?: RequestSetView;
-  /** The config rejection that reverted this set to its last good patches. */
+  /** The config failure that made this machine set revert to its last good patches. */
   readonly revert?: ConfigRejection;
   /** How many of the set's machines may upgrade at once. */
   readonly upgradeParallelism: number;
   /** How many of the set's machines may take a config change at once. */
   readonly updateParallelism: number;
-  /** The image for new machines; absent for the default image. */
+  /** The Image Factory schematic for the set's new machines; absent for the default image. */
   readonly schematicId?: string;
   /** The set's image is not available from the Image Factory yet. */
   readonly awaitsImage?: true;
-  /** The machine IDs that the template lists, if `sourceKind` is `machines`. */
+  /** The machine IDs that the template lists for this set. Empty if a provider supplies its machines. */
   readonly wantedMachineIds: readonly string[];
 }
 
 export interface RequestSetView {
   readonly id: string;
   readonly replicas: number;
-  /** The requested machine shape differs from the set's current one. */
+  /** The machine set now asks for another size or settings than its provider was last told. */
   readonly reshaped: boolean;
 }
 
@@ -187,7 +187,7 @@ export interface MachineRequestView {
   readonly setId: string;
   readonly phase: RequestPhase;
   readonly createdAt: Date;
-  /** No agent has claimed the request, so the provider has nothing to clean up. */
+  /** No provider agent has claimed the machine request, so the provider has nothing to clean up. */
   readonly neverClaimed: boolean;
   readonly machineId?: string;
   readonly deprovisionRequestedAt?: Date;
@@ -195,12 +195,12 @@ export interface MachineRequestView {
   /** The provider must not destroy the machine while it may be running. */
   readonly onlyIfStopped?: true;
   readonly providerHealth?: ProviderHealth;
-  /** A user forced deletion without waiting for the offline provider. */
+  /** A user forced the machine's deletion without waiting for its offline provider. */
   readonly endForced?: Hold;
   readonly lastError?: string;
-  /** The request failed permanently and is not retried. */
+  /** The provider failed permanently to create the machine, and the request is not retried. */
   readonly givenUp: boolean;
-  /** The machine's shape differs from the one its set now asks for. */
+  /** The machine was requested with another size or settings than its set now asks for. */
   readonly outdated: boolean;
 }
 
@@ -211,20 +211,20 @@ export interface MachineView extends Presence {
   readonly hostname: string;
   readonly requestId?: string;
   readonly failureDomain?: string;
-  /** The machine no longer exists; see `isGone`. */
+  /** The provider destroyed the machine, or it is otherwise confirmed to be absent; see `isGone`. */
   readonly gone: boolean;
   readonly facts?: MachineFacts;
   readonly factsAt?: Date;
-  /** Hash of the inputs of the config that was applied last. */
+  /** A hash of the inputs of the config that the machine last accepted. */
   readonly configHash?: string;
   readonly configAppliedAt?: Date;
-  /** Written before a config is sent, so the machine may be configured even if its response was lost. */
+  /** A config was sent to the machine. This is recorded beforehand, because the machine's response may be lost. */
   readonly configSent?: true;
-  /** Hash of the inputs of the desired config. */
+  /** A hash of the inputs of the config that the machine should have. */
   readonly desiredConfigHash: string;
-  /** After a rollback: the desired config's hash, computed with the last good patches. */
+  /** After a rollback, the hash of the machine's desired config with the last good patches instead of the template's. */
   readonly goodConfigHash?: string;
-  /** The image that the template asks for. If absent, the machine keeps its current image. */
+  /** The Image Factory schematic that the template asks for. If absent, the machine keeps its current image. */
   readonly wantedSchematic?: string;
   /** The machine's image is not available from the Image Factory yet. */
   readonly awaitsImage?: true;
@@ -235,7 +235,7 @@ export interface MachineView extends Presence {
   readonly configChange?: ConfigChange;
   /** The template or an operator locked the machine against changes. */
   readonly locked: boolean;
-  /** The machine is never replaced automatically. */
+  /** A user excluded the machine from automatic replacement. */
   readonly kept?: Hold;
   readonly replacementAsked?: Hold;
   readonly upgrade?: SentUpgrade;
@@ -256,11 +256,11 @@ export interface ResetAttempts {
   readonly lastAt: Date;
 }
 
-/** The machine's Node is cordoned and its pods are being evicted. */
+/** The progress of a drain: the machine's Node is cordoned and its pods are being evicted. */
 export interface Drain {
   readonly startedAt: Date;
   readonly triedAt: Date;
-  /** `namespace/name` of the pods that remained after the latest attempt. */
+  /** The pods that remained after the latest eviction attempt, as `namespace/name`. */
   readonly left: readonly string[];
   readonly endedAt?: Date;
 }
@@ -268,11 +268,11 @@ export interface Drain {
 /** A machine's configured Kubernetes versions and upgrade progress. */
 export interface MachineKubernetes {
   readonly versions: ComponentVersions;
-  /** The latest image pull. Images are pulled before any component restarts. */
+  /** The latest pull of Kubernetes images for an upgrade. Images are pulled before any component restarts. */
   readonly images?: PulledImages;
-  /** The component being upgraded. Written before the config is sent, and removed once it is ready. */
+  /** The Kubernetes component being upgraded. Recorded before its config is sent, and removed once it is ready. */
   readonly sent?: SentComponent;
-  /** When the kubelet was last restarted to re-register its Node. Written before the call. */
+  /** When the kubelet was last restarted to register its Node again. Recorded before the restart. */
   readonly kubeletRestartedAt?: Date;
 }
 
@@ -280,7 +280,7 @@ export interface PulledImages {
   readonly version: string;
   readonly at: Date;
   readonly failure?: string;
-  /** APIs that this version removes but clients still use, and when that was first seen. */
+  /** APIs that the target Kubernetes version removes but clients still use, and when that was first seen. */
   readonly dropped?: { readonly names: readonly string[]; readonly since: Date };
 }
 
@@ -288,16 +288,16 @@ export interface SentComponent {
   readonly component: KubernetesComponent;
   readonly target: string;
   readonly sentAt: Date;
-  /** When the old kubelet process became healthy, which identifies it. Absent if the kubelet is not restarted. */
+  /** Identifies the kubelet process from before the upgrade, by when it became healthy. Absent if it is not restarted. */
   readonly replaces?: string;
   readonly failure?: ComponentFailure;
 }
 
 export type ComponentFailure = 'ComponentTimedOut' | 'ComponentRefused';
 
-/** Recorded milestones of a control-plane machine's removal. The rest is derived from observation. */
+/** When a control-plane machine's removal reached each stage that probes cannot show. */
 export interface Removal {
-  /** When removal was requested. Only for machines listed by ID; others use their request's deprovision time. */
+  /** When the removal of a machine listed by ID was requested. Other machines use their request's deprovision time. */
   readonly requestedAt?: Date;
   /** When the machine was first told to leave etcd. After a timeout, a peer removes it. */
   readonly leaveAskedAt?: Date;
@@ -305,28 +305,28 @@ export interface Removal {
   readonly leftAt?: Date;
 }
 
-/** A Talos upgrade or config reboot in progress. Written before the call, and removed when the machine is back. */
+/** A Talos upgrade or config reboot in progress. Recorded before the call, and removed when the machine is back. */
 export interface SentUpgrade {
   readonly kind: 'upgrade' | 'config';
   readonly target: string;
   readonly sentAt: Date;
   readonly schematicId?: string;
-  /** The boot ID before the upgrade. A different one means the machine has rebooted. */
+  /** The machine's boot ID before the upgrade. A different boot ID means that it has rebooted. */
   readonly bootId: string;
   readonly failure?: 'RolledBack' | 'UpgradeTimedOut';
 }
 
 /** Why the latest config failed on a machine. */
 export interface ConfigRejection {
-  /** Hash of the rejected config's inputs, comparable to `configHash`. */
+  /** A hash of the rejected config's inputs, which shows whether the desired config has changed since. */
   readonly hash: string;
   readonly message: string;
   readonly at: Date;
-  /** The config is valid, but waits for a scheduled reboot. */
+  /** The machine's new config is valid, but waits for a scheduled reboot. */
   readonly needsReboot?: true;
-  /** The machine became unhealthy with this config and was rolled back. */
+  /** The machine became unhealthy with the new config, and was rolled back to its previous one. */
   readonly rolledBack?: true;
-  /** How often the machine returned to maintenance mode after accepting this config. */
+  /** How often installing Talos with this config failed, leaving the machine in maintenance mode. */
   readonly failedInstalls?: number;
 }
 
@@ -337,13 +337,13 @@ export interface RemediationView {
   readonly requestId: string;
   readonly hostname: string;
   readonly replacementRequestId?: string;
-  /** The number of consecutive replacements of this machine, from 1. */
+  /** The position of this machine replacement in a series of consecutive attempts, from 1. */
   readonly attempt: number;
   readonly startedAt: Date;
   readonly endedAt?: Date;
 }
 
-/** The allocation status of a machine that the template names. */
+/** Whether a machine that the template lists by ID is free, in use or unknown. */
 export interface WantedMachineView {
   readonly machineId: string;
   readonly setId: string;
@@ -354,16 +354,16 @@ export interface WantedMachineView {
 export interface ClusterSnapshot {
   readonly now: Date;
   readonly cluster: ClusterView;
-  /** Machine sets in spec order, control plane first. */
+  /** The cluster's machine sets in template order, with the control plane first. */
   readonly sets: readonly MachineSetView[];
   readonly requests: readonly MachineRequestView[];
   readonly machines: readonly MachineView[];
   readonly wanted: readonly WantedMachineView[];
   readonly unregistered: readonly UnregisteredSchematic[];
   readonly manifests: readonly ManifestView[];
-  /** Remediations, oldest first. Finished ones are included while they count toward the retry limit. */
+  /** Machine replacements, oldest first. Finished ones are included while they count toward the retry limit. */
   readonly remediations: readonly RemediationView[];
-  /** During deletion: the discovery records were removed, or the attempt timed out. */
+  /** During a cluster's deletion, whether its discovery records were removed or the attempt timed out. */
   readonly affiliatesCleaned: boolean;
 }
 
@@ -374,13 +374,13 @@ export const controlPlaneSet = (s: ClusterSnapshot): MachineSetView | undefined 
 export const isLiving = ({ cluster }: ClusterSnapshot): boolean =>
   cluster.bootstrappedAt !== undefined && cluster.wasReady;
 
-/** Machines that exist at their provider and are not being removed. */
+/** Lists the cluster's machines that still exist and are not being removed. */
 export function livingMachines(s: ClusterSnapshot): readonly MachineView[] {
   const leaving = new Set(s.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id));
   return s.machines.filter((m) => !m.gone && (m.requestId === undefined || !leaving.has(m.requestId)));
 }
 
-/** Workers removed from the template, which are wiped and released. */
+/** Lists the workers that a set no longer lists by ID. They are wiped and returned to their owner. */
 export function unnamedWorkers(s: ClusterSnapshot, set: MachineSetView): readonly MachineView[] {
   if (set.role !== 'worker' || set.sourceKind !== 'machines') {
     return [];

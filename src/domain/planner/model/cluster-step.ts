@@ -1,4 +1,4 @@
-/** The steps on a cluster. Each is idempotent, and the next is derived from observation, so a crash is safe. */
+/** The steps that a reconcile can run on a cluster. Each is idempotent and planned from observation, so a crash is safe. */
 import type { KubernetesComponent } from '../../kubernetes/components';
 import type { RepairAction } from '../../machine/repair';
 import type { MachineShape } from '../../tiers/size-tiers';
@@ -20,29 +20,29 @@ export type ClusterStep =
         readonly setId: string;
         readonly requestSetId: string;
         readonly replicas: number;
-        /** The machine shape for new requests; existing ones keep theirs. */
+        /** The size and settings for the set's new machine requests. Existing requests keep theirs. */
         readonly shape: MachineShape;
       }
     >
-  /** Creates requests until the set has the given number of active ones. */
+  /** Creates machine requests until the set has the given number of active ones. */
   | Of<'CreateRequests', { readonly setId: string; readonly requestSetId: string; readonly alive: number }>
   | Of<'AllocateMachine', { readonly machineId: string; readonly setId: string; readonly hostname: string }>
   | Of<
       'ApplyConfig',
       {
         readonly machineId: string;
-        /** `reboot` is for a machine that serves nothing; others get `RebootIntoConfig`. */
+        /** How the config is applied. `reboot` is only for a machine that is not serving; others use `RebootIntoConfig`. */
         readonly mode: 'maintenance' | 'live' | 'reboot';
-        /** Records a `ConfigChange`, which blocks the rollout until it is verified. */
+        /** The machine must be verified healthy with the new config before the rollout continues. */
         readonly verify?: true;
       }
     >
   | Of<'EndConfigChange', { readonly machineId: string }>
-  /** `component` is the Kubernetes component whose log may show the cause. */
+  /** Restores a machine's previous config. `component` is the Kubernetes component whose log may show the cause. */
   | Of<'RollBackConfig', { readonly machineId: string; readonly component?: string }>
   /** Reverts a machine set to its last good patches. */
   | Of<'RevertPatches', { readonly setId: string }>
-  /** The machine is back in maintenance mode after accepting a config, for the `count`th time. */
+  /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */
   | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number }>
   | Of<'PinBootstrap', { readonly machineId: string; readonly insteadOf: string | null }>
   | Of<'Bootstrap', { readonly machineId: string }>
@@ -50,14 +50,14 @@ export type ClusterStep =
   | Of<'Recover', { readonly machineId: string }>
   | Of<'RecordBootstrapped'>
   | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' | 'request' }>
-  /** Clears the recorded state of the old etcd. */
+  /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
   | Of<'BeginRestore'>
   | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>
   /** Starts a CA rotation and records its number of phases. */
   | Of<'BeginCaRotation'>
-  /** Runs the next phase of `rotateCas`. */
+  /** Advances a CA rotation to its next phase. */
   | Of<'TurnAuthorities'>
-  /** Rolls the workloads of kube-system, so that their pods load the new CA. */
+  /** Restarts the workloads in kube-system during a CA rotation, so that their pods load the new CA. */
   | Of<'RestartSystemWorkloads', { readonly viaMachineId: string }>
   | Of<'EndCaRotation'>
   | Of<'RequestDeprovision', { readonly requestId: string }>
@@ -69,21 +69,21 @@ export type ClusterStep =
       'LeaveEtcd',
       { readonly machineId: string; readonly memberId: string; readonly forfeitLeadership: boolean }
     >
-  /** Asks a peer to remove a member that cannot leave by itself. */
+  /** Removes an etcd member that cannot leave by itself, through another member. */
   | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string }>
   | Of<'RecordLeft', { readonly machineId: string }>
   | Of<'BeginEtcdUpkeep', { readonly cause: EtcdUpkeep['cause'] }>
   /** Discards etcd's history before the current revision. */
   | Of<'CompactEtcd', { readonly machineId: string }>
   | Of<'DefragmentEtcd', { readonly machineId: string; readonly memberId: string }>
-  /** Clears the NOSPACE alarm and ends the maintenance round. */
+  /** Clears etcd's NOSPACE alarm and ends the etcd maintenance round. */
   | Of<'DisarmEtcdAlarm', { readonly machineId: string }>
   | Of<'EndEtcdUpkeep', { readonly outcome: NonNullable<EtcdUpkeep['outcome']> }>
   | Of<'CheckPower', { readonly requestId: string }>
   | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction }>
-  /** Cancels a rebuild because the lost machine returned before it was destroyed. */
+  /** Cancels a cluster's automatic rebuild, because the lost machine returned before it was destroyed. */
   | Of<'CancelRebuild'>
-  /** Drops an unhealthy machine and requests a replacement, in one transaction. */
+  /** Marks an unhealthy machine for removal and requests a replacement, in one transaction. */
   | Of<
       'Remediate',
       {
@@ -93,13 +93,13 @@ export type ClusterStep =
         readonly reason: string;
         readonly attempt: number;
         readonly arithmetic: Readonly<Record<string, unknown>>;
-        /** Set when the machine was the only etcd member: its replacement restores this backup. */
+        /** The backup to restore on the replacement machine. Set only if the old machine was the only etcd member. */
         readonly restoreFrom?: { readonly id: string; readonly takenAt: Date };
-        /** A user requested this rebuild, so it continues even if the machine returns. */
+        /** A user requested the cluster's rebuild, so it continues even if the old machine returns. */
         readonly isRequested?: true;
       }
     >
-  /** Rejects a requested replacement and fails its operation. */
+  /** Rejects a user's request to replace a machine, and fails its operation. */
   | Of<
       'RefuseReplacement',
       {
@@ -114,17 +114,17 @@ export type ClusterStep =
   | Of<'UncordonNode', { readonly machineId: string; readonly viaMachineId: string }>
   /** Restarts the kubelet so that it registers its missing Node again. */
   | Of<'RestartKubelet', { readonly machineId: string; readonly viaMachineId: string }>
-  /** Deletes the machine's Node and discovery record. */
+  /** Deletes a removed machine's Kubernetes Node and discovery record. */
   | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId: string }>
   | Of<'ResetMachine', { readonly machineId: string }>
   | Of<
       'UpgradeTalos',
       {
         readonly machineId: string;
-        /** Current and target version, without the `v` prefix. The client refuses to downgrade a managed machine. */
+        /** The current and the target Talos version, without the `v` prefix. A managed machine is never downgraded. */
         readonly from: string;
         readonly to: string;
-        /** The target image. If absent, the machine keeps its schematic. */
+        /** The Image Factory schematic to upgrade to. If absent, the machine keeps its current one. */
         readonly schematicId?: string;
         readonly bootId: string;
         readonly forfeitLeadership: boolean;
@@ -139,12 +139,12 @@ export type ClusterStep =
         readonly forfeitLeadership: boolean;
       }
     >
-  /** Records the outcome of an upgrade or reboot. `failure` is null on success. */
+  /** Records the outcome of a Talos upgrade or a config reboot. `failure` is null on success. */
   | Of<
       'EndUpgrade',
       { readonly machineId: string; readonly failure: 'RolledBack' | 'UpgradeTimedOut' | null }
     >
-  /** Starts the health check Jobs, or reads their status. */
+  /** Starts the template's health check Jobs, or reads their status. */
   | Of<
       'RunHealthChecks',
       { readonly round: string; readonly names: readonly string[]; readonly viaMachineId: string }
@@ -156,24 +156,27 @@ export type ClusterStep =
       {
         readonly machineId: string;
         readonly component: KubernetesComponent;
-        /** The current version, without the `v` prefix. Managed components are never downgraded. */
+        /**
+         * The Kubernetes component's current version, without the `v` prefix. On a managed cluster it is never
+         * downgraded.
+         */
         readonly from: string;
         readonly to: string;
         readonly replaces?: string;
       }
     >
-  /** Changes only the machine config. `SyncBootstrapManifests` updates the DaemonSet. */
+  /** Upgrades kube-proxy in the machine config only. `SyncBootstrapManifests` updates its DaemonSet. */
   | Of<'UpgradeKubeProxy', { readonly machineId: string; readonly version: string }>
-  /** Records the outcome of a component upgrade. `failure` is null on success. */
+  /** Records the outcome of a Kubernetes component's upgrade. `failure` is null on success. */
   | Of<'EndComponent', { readonly machineId: string; readonly failure: ComponentFailure | null }>
   | Of<'OpenGate', { readonly requestId: string; readonly reason: GateReason }>
-  /** With `forced`, does not wait for the provider to remove the machine. */
+  /** Deletes a machine request's record. With `forced`, it does not wait for the provider to destroy the machine. */
   | Of<'ForgetRequest', { readonly requestId: string; readonly forced: boolean }>
   | Of<'ReleaseMachine', { readonly machineId: string }>
   | Of<'ForgetMachineSet', { readonly setId: string }>
   | Of<'ApplyManifest', { readonly name: string; readonly viaMachineId: string }>
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>
-  /** Applies the bootstrap manifests as the given machine renders them now. */
+  /** Applies the bootstrap manifests, such as CoreDNS, as the given control-plane machine now renders them. */
   | Of<'SyncBootstrapManifests', { readonly viaMachineId: string }>
   | Of<'LookAtAffiliates'>
   /** Deletes the discovery records of machines that no longer exist. */
@@ -184,11 +187,11 @@ export type ClusterStep =
 
 export type ClusterStepType = ClusterStep['type'];
 
-/** `Dropped` means the replacement was no longer needed. */
+/** How a machine replacement ended. `Dropped` means that it was no longer needed. */
 export const REMEDIATION_OUTCOMES = ['Replaced', 'Failed', 'Dropped'] as const;
 export type RemediationOutcome = (typeof REMEDIATION_OUTCOMES)[number];
 
-/** Reasons that allow the provider to destroy a machine. Stored with the request. */
+/** The reasons for which a provider may destroy a machine. One is stored with the machine request. */
 export const GATE_REASONS = [
   'NeverProvisioned',
   'NeverConfigured',
@@ -202,7 +205,7 @@ type Fields<T extends ClusterStepType> = Omit<Extract<ClusterStep, { type: T }>,
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
-/** Step deadlines. Each exceeds the deadlines of its Talos calls, so that no call outlives the lease. */
+/** How long each step may run. Each limit exceeds the timeouts of the step's Talos calls, so none outlives the lease. */
 const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   CreateSecrets: 60 * SECOND,
   AssignGatewayPort: 30 * SECOND,
@@ -218,11 +221,11 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   RecordFailedInstall: 10 * SECOND,
   PinBootstrap: 10 * SECOND,
   Bootstrap: 4 * MINUTE,
-  // Recovery uploads a snapshot of up to several gigabytes.
+  // Restoring etcd uploads a snapshot of up to several gigabytes.
   Recover: 30 * MINUTE,
   RecordBootstrapped: 10 * SECOND,
   AskForBackup: 10 * SECOND,
-  // This step first reads and verifies the whole backup.
+  // Before a restore begins, the whole backup is read and verified.
   BeginRestore: 30 * MINUTE,
   EndRestore: 60 * SECOND,
   BeginCaRotation: 10 * SECOND,
@@ -266,7 +269,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   ForgetRequest: 10 * SECOND,
   ReleaseMachine: 10 * SECOND,
   ForgetMachineSet: 10 * SECOND,
-  // A manifest needs one API call per object.
+  // Applying a manifest needs one Kubernetes API call per object.
   ApplyManifest: 60 * SECOND,
   RemoveManifest: 60 * SECOND,
   // The bootstrap manifests have about thirty objects, with a few API calls each.
@@ -297,7 +300,7 @@ const PARALLEL: readonly ClusterStepType[] = [
   'AllocateMachine',
 ];
 
-/** Builds a step. Steps that create or delete a whole cluster are not disruptive, because no quorum is at risk. */
+/** Builds a step. Steps that create or delete a whole cluster are not disruptive, because no etcd quorum is at risk. */
 export function step<T extends ClusterStepType>(
   type: T,
   target: string,

@@ -2,13 +2,13 @@
 export interface EtcdUpkeep {
   readonly cause: 'no-space' | 'fragmentation';
   readonly startedAt: Date;
-  /** Time of the latest maintenance action. Earlier probes do not show its result. */
+  /** When the latest etcd maintenance action ran. Earlier probes do not show its result. */
   readonly updatedAt: Date;
-  /** etcd's effective quota, recorded at compaction. Only `no-space` rounds compact. */
+  /** etcd's effective quota, recorded when it is compacted. Only recovery from a NOSPACE alarm compacts. */
   readonly quotaBytes?: number;
-  /** Members that were asked to defragment. Written before the call, so a failure is not retried in this round. */
+  /** The etcd members that were asked to defragment. Recorded beforehand, so that a round tries each member once. */
   readonly attempted: readonly string[];
-  /** The member that has not confirmed its defragmentation. */
+  /** The etcd member whose defragmentation is not confirmed yet. */
   readonly pending?: string | undefined;
   readonly compactionFailed?: boolean;
   readonly outcome?: 'done' | 'full';

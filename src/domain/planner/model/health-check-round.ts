@@ -1,6 +1,6 @@
 /** The results of a template's health checks before one step of a rollout. Times are epoch milliseconds. */
 export interface HealthCheckRound {
-  /** Identifies the rollout step that the results apply to. */
+  /** Identifies the rollout step that the health check results apply to. */
   readonly round: string;
   readonly results: readonly HealthCheckResult[];
 }

@@ -6,7 +6,7 @@ export interface ManifestView {
   readonly mode: 'full' | 'one-time';
   readonly need: 'application' | 'removal' | 'nothing';
   readonly appliedAt?: Date;
-  /** Set while applying the manifest fails. `final` means the API server rejects it as written. */
+  /** Set while applying the manifest fails. A `final` failure means that the API server rejects the manifest as written. */
   readonly failure?: Readonly<{
     at: Date;
     since?: Date;

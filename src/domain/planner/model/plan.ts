@@ -1,19 +1,19 @@
 /** A planner's result, as plain data: the next steps, the conditions, and what it waits for or refuses. */
 import type { ConditionDraft } from '../../shared/condition';
 
-/** One action on one target. A planner extends it with what the action needs; `execute` decides nothing. */
+/** One action on one target. Each step type adds the fields that it needs, so that executing it takes no decisions. */
 export interface Step {
   /** The step's stable CamelCase name, such as `ApplyConfig`. */
   readonly type: string;
-  /** The name of the object acted on. Must be safe to show to the tenant. */
+  /** The name of the object that the step acts on. It must be safe to show to the tenant. */
   readonly target: string;
-  /** Why the step is needed, for `cluster explain`. */
+  /** Why the step is needed, as `cluster explain` shows it. */
   readonly because: string;
-  /** A disruptive step runs alone and ends the reconcile, because the next one needs a new observation. */
+  /** A disruptive step runs alone and ends the reconcile, because the next step must be planned from new probes. */
   readonly disruptive: boolean;
   /** How long the step may run, in milliseconds from its start; kept in the journal as `deadline_at`. */
   readonly deadlineMs: number;
-  /** The step is independent of the others. Adjacent parallel steps may run concurrently. */
+  /** The step does not depend on other steps. Adjacent parallel steps may run concurrently. */
   readonly parallel?: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface Refusal {
   readonly action: string;
   readonly target: string;
   readonly reason: string;
-  /** The numbers behind the refusal, such as `{n: 3, healthy: 2, quorum: 2}`. */
+  /** The numbers that explain a refused step, such as the etcd member counts `{n: 3, healthy: 2, quorum: 2}`. */
   readonly arithmetic?: Readonly<Record<string, unknown>>;
 }
 
@@ -34,15 +34,15 @@ export interface Explain {
 }
 
 export interface Plan<S extends Step = Step> {
-  /** The steps, in execution order. */
+  /** The steps to run in this reconcile, in order. */
   readonly steps: readonly S[];
   readonly conditions: readonly ConditionDraft[];
   readonly state: string;
   readonly explain: Explain;
   /** Delay until the next reconcile. If undefined, only a change or the periodic resync triggers one. */
   readonly requeueAfterMs: number | undefined;
-  /** Upper limit of the requeue delay, which backs off while nothing changes. Absent means no backoff. */
+  /** The upper limit of the delay between reconciles, which grows while nothing changes. If absent, the delay is fixed. */
   readonly longestWaitMs?: number;
-  /** How long cheap health probes may replace full reconciles. Absent means never. */
+  /** How long an idle cluster gets only cheap health probes before its next full reconcile. If absent, it gets none. */
   readonly watchedForMs?: number;
 }

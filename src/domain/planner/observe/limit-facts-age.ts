@@ -1,5 +1,5 @@
 /**
- * How old a machine's facts may be before it is probed again. A changing cluster is reconciled often while most
+ * How old a machine's probe results may be before it is probed again. A changing cluster is reconciled often while most
  * machines stay the same, and probing all of them each time would dominate a large upgrade.
  */
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
@@ -25,25 +25,25 @@ interface Terms {
 }
 
 export function limitFactsAge(machine: Known, { role, isSettled }: Terms): number {
-  // The provider no longer lists the machine: probe it at once.
+  // Probe a machine at once when its provider stops listing it.
   if (machine.unlisted === true && machine.history.silentSince === undefined) {
     return 0;
   }
   if (machine.upgrade !== undefined && machine.upgrade.failure === undefined) {
     return REBOOTING_MS;
   }
-  // A replacement machine can still be starting in an otherwise settled cluster.
+  // A replacement machine can still be starting while no other change is in progress in the cluster.
   if (!isSteady(machine, role)) {
     return MOVING_MS;
   }
   if (isSettled) {
     return SETTLED_MS;
   }
-  // Control-plane facts must be fresher, because quorum is checked before each step.
+  // Control-plane machines are probed more often than workers, because quorum is checked before each step.
   return role === 'worker' ? STEADY_MS : MOVING_MS;
 }
 
-/** The machine is healthy and was not changed recently. */
+/** Whether the machine is healthy and was not changed recently. */
 function isSteady({ facts, ...machine }: Known, role: MachineView['role']): boolean {
   const isTouched = [
     machine.kubernetes?.sent,

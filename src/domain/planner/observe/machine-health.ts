@@ -1,7 +1,7 @@
-/** Predicates over one machine's state. */
+/** Checks of a single machine's health and state. */
 import type { MachineView } from '../model/cluster-snapshot';
 
-/** Whether the machine has, or may have, a config: a response can be lost, as can the record in a platform restore. */
+/** Whether the machine has or may have a config. Its response may have been lost, or the record in a platform restore. */
 export const hasConfig = ({
   configAppliedAt,
   configSent,
@@ -13,7 +13,7 @@ export const hasConfig = ({
   facts?.contact === 'configured' ||
   history.memberId !== undefined;
 
-/** Talos reports `ready` while it has no static pod statuses, so a control-plane machine also needs its API server. */
+/** Whether a machine is ready. On a control plane its API server must be too: Talos reports `ready` before it has pods. */
 export function isMachineReady({ facts }: MachineView): boolean {
   return (
     facts?.contact === 'configured' &&

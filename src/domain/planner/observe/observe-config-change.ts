@@ -13,11 +13,11 @@ import { isUpgrading } from './observe-talos-versions';
 export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
 
 export interface ChangeVerdict extends ChangeProblem {
-  /** `stalled`: the change cannot be verified now, and must not block repairs. */
+  /** What to do about a config change. A `stalled` one cannot be verified now, and must not block repairs. */
   readonly outcome: 'pending' | 'stalled' | 'over' | 'roll-back';
 }
 
-/** Returns undefined if the machine has no unverified config change. */
+/** Evaluates a machine's unverified config change. Undefined if it has none. */
 export function observeConfigChange(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -67,7 +67,10 @@ function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigC
   return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };
 }
 
-/** The verification timeout restarts after a reboot or control-plane outage. An old change gets a shorter timeout. */
+/**
+ * Whether verifying a config change has timed out. The timeout restarts after a reboot or a control-plane outage, and
+ * is shorter for an old change.
+ */
 function isOverdue(
   { now, cluster }: ClusterSnapshot,
   { history }: MachineView,
@@ -79,7 +82,7 @@ function isOverdue(
   return starts.every((since) => elapsedMs(since) >= limitMs);
 }
 
-/** A timeout is blamed on the config only when no wider outage explains it. */
+/** A config change is blamed for an unhealthy machine only if no wider outage explains it. */
 const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.role === 'worker'
     ? isAvailable(snapshot)
@@ -93,7 +96,7 @@ export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView)
     (m) => m.role === 'control-plane' && m !== except && m.facts?.kubernetesReady !== true,
   );
 
-/** The config change is being verified or rolled back. Remediation and other disruptions wait for it. */
+/** Whether a machine's config change is being verified or rolled back. Remediation and other disruptions wait for it. */
 export function isChangeInFlight(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const outcome = observeConfigChange(snapshot, machine)?.outcome;
   return outcome !== undefined && outcome !== 'stalled';

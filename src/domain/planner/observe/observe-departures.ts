@@ -15,7 +15,7 @@ export interface Departure {
   /** The machine's request; absent if the template listed the machine by ID. */
   readonly request?: MachineRequestView;
   readonly requestedAt: Date;
-  /** The machine's removal now waits only for its provider. */
+  /** The machine's removal now waits only for its provider to destroy it. */
   readonly handedOver: boolean;
 }
 
@@ -39,8 +39,8 @@ export const observeDepartures = oncePer((snapshot: ClusterSnapshot): readonly D
 });
 
 /**
- * The removal would break quorum while another voter is down. It must not block that voter's repair, or the two would
- * deadlock.
+ * Whether a machine's removal would break quorum because another etcd voter is down. Such a removal must not block that
+ * voter's repair, or the two would deadlock.
  */
 export function isStuck(snapshot: ClusterSnapshot, membership: Membership, { machine }: Departure): boolean {
   const member = memberOf(membership, machine.id);
@@ -52,8 +52,8 @@ export function isStuck(snapshot: ClusterSnapshot, membership: Membership, { mac
 }
 
 /**
- * The machine has left etcd and is unreachable, so only its reset remains. A replacement need not wait for that.
- * Upgrades must, because its older API server could return.
+ * Whether a departing machine has left etcd and is unreachable, so that only its reset remains. A replacement need not
+ * wait for that reset. Upgrades must, because the machine's older API server could return.
  */
 const makesRoom = (snapshot: ClusterSnapshot, membership: Membership, { machine }: Departure): boolean =>
   membership.known &&
@@ -62,7 +62,7 @@ const makesRoom = (snapshot: ClusterSnapshot, membership: Membership, { machine 
   machine.removal?.leftAt !== undefined &&
   machine.facts?.contact === 'unreachable';
 
-/** A machine removal that still blocks other disruptions. */
+/** Finds a control-plane machine removal that still blocks other disruptions. */
 export function departureUnderWay(snapshot: ClusterSnapshot, membership: Membership): Departure | undefined {
   return observeDepartures(snapshot).find(
     (d) => !d.handedOver && !isStuck(snapshot, membership, d) && !makesRoom(snapshot, membership, d),
@@ -73,7 +73,7 @@ export function memberOf(membership: Membership, machineId: string): EtcdMember 
   return membership.known ? membership.members.find((m) => m.machineId === machineId) : undefined;
 }
 
-/** Control-plane machines that are meant to stay. */
+/** Lists the control-plane machines that are not being removed. */
 export function stayingMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
   const set = controlPlaneSet(snapshot);
   return livingMachines(snapshot).filter((m) => m.setId === set?.id && m.removal?.requestedAt === undefined);

@@ -5,7 +5,7 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 
 export type ServingMember = MachineView & { readonly etcd: EtcdFacts };
 
-/** Voters that respond and have a leader, with or without an alarm. */
+/** Lists the etcd voters that respond and have a leader, with or without an alarm. */
 export const servingMembers = oncePer((snapshot: ClusterSnapshot): readonly ServingMember[] =>
   snapshot.machines.flatMap((machine) => {
     const etcd = machine.facts?.etcd;
@@ -13,7 +13,7 @@ export const servingMembers = oncePer((snapshot: ClusterSnapshot): readonly Serv
   }),
 );
 
-/** One member's NOSPACE alarm makes all of etcd read-only. False if there is any other alarm, such as CORRUPT. */
+/** Whether a NOSPACE alarm has made etcd read-only. False if there is also another alarm, such as CORRUPT. */
 export function isOutOfSpace(snapshot: ClusterSnapshot): boolean {
   const alarms = servingMembers(snapshot).flatMap(({ etcd }) => etcd.alarms);
   return alarms.length > 0 && alarms.every((alarm) => alarm === 'NOSPACE');

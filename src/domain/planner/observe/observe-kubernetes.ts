@@ -8,24 +8,24 @@ import { isMachineReady } from './machine-health';
 export interface OpenComponent {
   readonly machine: MachineView;
   readonly component: KubernetesComponent;
-  /** The version in the machine's current config. */
+  /** The Kubernetes component's version in the machine's current config. */
   readonly from: string;
 }
 
 export interface KubernetesRollout {
   readonly target: string;
-  /** Components still to upgrade, in upgrade order and then by hostname. Includes locked machines. */
+  /** Kubernetes components still to upgrade, in upgrade order and then by hostname. Includes those of locked machines. */
   readonly open: readonly OpenComponent[];
-  /** Machines with a component upgrade whose outcome is not known yet. */
+  /** Machines with a Kubernetes component upgrade whose outcome is not known yet. */
   readonly inFlight: readonly MachineView[];
-  /** Machines whose component upgrade failed. Any of them halts the upgrade. */
+  /** Machines on which a Kubernetes component's upgrade failed. Any of them halts the upgrade. */
   readonly failed: readonly MachineView[];
-  /** Machines with a component newer than the target, which is not downgraded. */
+  /** Machines with a Kubernetes component that is newer than the target. It is not downgraded. */
   readonly ahead: readonly MachineView[];
 }
 
 export const observeKubernetes = oncePer((snapshot: ClusterSnapshot): KubernetesRollout => {
-  // An unconfigured machine needs no upgrade: it joins with the versions that the others run.
+  // A machine without a config needs no Kubernetes upgrade: it joins with the versions that the others run.
   const machines = livingMachines(snapshot)
     .filter((m) => m.configAppliedAt !== undefined)
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
@@ -54,18 +54,18 @@ function openPart(
     return undefined;
   }
   const isBehind = !sameVersion(from, target) && !isAhead(snapshot, from);
-  // The config already has the target version, but a failed component is sent again on retry.
+  // A retry sends a failed component upgrade again, although the config already has the target version.
   const isRetried = sent?.component === component && !hasArrived(machine) && !hasFailed(snapshot, machine);
   return isBehind || isRetried ? { machine, component, from } : undefined;
 }
 
-/** A tenant's own machines may be downgraded within a minor version. No other downgrade is allowed. */
+/** On a tenant's own machines Kubernetes may be downgraded within a minor version. No other downgrade is allowed. */
 function isAhead({ cluster: { managed, spec } }: ClusterSnapshot, version: string): boolean {
   const target = spec.kubernetesVersion;
   return compareVersions(version, target) > 0 && (managed || minorsUp(version, target) !== 0);
 }
 
-/** The upgrade to the current target failed, was not retried, and did not recover later. */
+/** Whether a machine's Kubernetes upgrade to the current target failed, and was neither retried nor recovered. */
 function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   const { sent } = machine.kubernetes;
   const { upgradeRetriedAt: retriedAt, spec } = cluster;
@@ -77,7 +77,7 @@ function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean 
   );
 }
 
-/** The component runs the version that was sent, and the machine is ready. */
+/** Whether the upgraded Kubernetes component runs its new version, and the machine is ready. */
 export function hasArrived(machine: MachineView): boolean {
   const { kubernetes, facts, role } = machine;
   const { sent } = kubernetes;
@@ -94,7 +94,7 @@ export function hasArrived(machine: MachineView): boolean {
   );
 }
 
-/** Only the upgraded component is unhealthy, so replacing the machine would not help. */
+/** Whether only the upgraded Kubernetes component is unhealthy, so that replacing the machine would not help. */
 export function isUnhealthyFromKubernetes(machine: MachineView): boolean {
   const { kubernetes, facts } = machine;
   return (

@@ -18,7 +18,7 @@ type Reporter = Pick<MachineView, 'gone' | 'facts'>;
 
 const etcdOf = (machine: Reporter): EtcdFacts | undefined => (machine.gone ? undefined : machine.facts?.etcd);
 
-/** Whether members report different member lists, as they may briefly during a membership change. */
+/** Whether etcd members report different member lists, as they may briefly during a membership change. */
 export const doMembersDisagree = (machines: readonly Reporter[]): boolean =>
   new Set(reportersOf(machines).map((m) => (m.facts?.etcd ? fingerprint(m.facts.etcd) : ''))).size > 1;
 
@@ -43,7 +43,7 @@ export const observeMembership = oncePer((snapshot: ClusterSnapshot): Membership
   };
 });
 
-/** Ignores members without a leader if others have one, because a partitioned member's list may be stale. */
+/** Ignores etcd members that have no leader if others have one, because a partitioned member's list may be stale. */
 function reportersOf<M extends Reporter>(machines: readonly M[]): readonly M[] {
   const reporting = machines.filter((m) => etcdOf(m) !== undefined);
   const led = reporting.filter((m) => etcdOf(m)?.leaderId !== undefined);
@@ -54,8 +54,8 @@ export const knownMemberId = (machine: MachineView): string | undefined =>
   etcdOf(machine)?.memberId ?? machine.history.memberId;
 
 /**
- * Matches a member to a machine by ID, then by hostname: a learner cannot report its ID, and a wiped machine gets a
- * new one.
+ * Matches an etcd member to a machine by member ID, then by hostname: a learner cannot report its ID, and a wiped
+ * machine gets a new one.
  */
 function joinMachine(
   member: { id: string; hostname: string; isLearner: boolean },

@@ -4,7 +4,7 @@ import { compareVersions, readVersion } from '../../version/parse-version';
 import { isMachineReady } from './machine-health';
 import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 
-/** `unknown`: no version reported since the latest config. A machine that is `ahead` is never downgraded. */
+/** A machine's Talos version compared with the target. It is `unknown` if not reported since the latest config. */
 export type Standing = 'current' | 'behind' | 'ahead' | 'unknown';
 
 /** When the template names an image, a machine with the target version but another image is behind. */
@@ -20,7 +20,7 @@ export function standingOf(machine: MachineView, target: string, schematicId?: s
   return order > 0 ? 'ahead' : order < 0 || isOther ? 'behind' : 'current';
 }
 
-/** The machine still needs its Talos upgrade, and would reject a config for the new version until then. */
+/** Whether the machine still needs its Talos upgrade. Until then it would reject a config for the new version. */
 export function awaitsUpgrade({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   return (
     isUpgrading(machine) ||
@@ -28,11 +28,11 @@ export function awaitsUpgrade({ cluster }: ClusterSnapshot, machine: MachineView
   );
 }
 
-/** An upgrade or reboot was sent to a machine that still exists, and its outcome is not recorded yet. */
+/** Whether a Talos upgrade or reboot was sent to a machine that still exists, and its outcome is not recorded yet. */
 export const isUpgrading = ({ upgrade, gone }: MachineView): boolean =>
   upgrade !== undefined && upgrade.failure === undefined && !gone;
 
-/** The machine has rebooted into its target and is healthy, but that is not recorded yet. */
+/** Whether the machine has rebooted into its target Talos version and is healthy, although that is not recorded yet. */
 export function hasReturned(machine: MachineView): boolean {
   const { upgrade, facts } = machine;
   return (
@@ -45,16 +45,16 @@ export function hasReturned(machine: MachineView): boolean {
 
 export interface Rollout {
   readonly target: string;
-  /** Machines still to upgrade, including locked ones. */
+  /** Machines whose Talos is still to be upgraded, including locked ones. */
   readonly behind: readonly MachineView[];
   readonly inFlight: readonly MachineView[];
-  /** Machines whose upgrade to the current target failed. Any of them halts the upgrade. */
+  /** Machines whose Talos upgrade to the current target failed. Any of them halts the upgrade. */
   readonly failed: readonly MachineView[];
   /** Machines that run a newer Talos than the target. */
   readonly ahead: readonly MachineView[];
 }
 
-/** The upgrade to the current target failed, was not retried, and did not recover later. */
+/** Whether a machine's Talos upgrade to the current target failed, and was neither retried nor recovered. */
 function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   const { upgrade } = machine;
   const { upgradeRetriedAt: retriedAt, spec } = cluster;

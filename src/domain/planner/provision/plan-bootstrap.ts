@@ -1,7 +1,7 @@
 /**
  * Bootstraps etcd once, on one machine. That machine is recorded (pinned) before the call, so that a crash cannot
- * bootstrap a second one. The pin moves only if no machine reports an etcd member and the pinned machine is destroyed,
- * or is gone and was never called. Otherwise it could return and start a second etcd.
+ * bootstrap a second one. Another is chosen only if no machine reports an etcd member and the pinned machine is
+ * destroyed, or is gone and was never called. Otherwise it could return and start a second etcd.
  */
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import {
@@ -17,12 +17,12 @@ import { unwipedMachines } from '../backups/plan-restore';
 import { whyKeepData } from '../remediation/last-copy';
 import { LOST_AFTER_MS } from '../remediation/quorum-loss';
 
-/** Minimum time between two Bootstrap calls. */
+/** The minimum time between two etcd Bootstrap calls. */
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
-/** Minimum time between two Bootstrap calls in a restore, which takes longer. */
+/** The minimum time between two etcd Bootstrap calls during a restore, in which etcd takes longer to start. */
 const RECOVERY_SETTLE_MS = 5 * 60_000;
 
-/** The machine is configured, and its etcd waits to be bootstrapped or to join. */
+/** Whether the machine is configured, and its etcd waits to be bootstrapped or to join. */
 export function awaitsBootstrap({ facts }: MachineView): boolean {
   return (
     facts?.contact === 'configured' && facts.etcd === undefined && facts.services?.['etcd'] !== undefined
@@ -30,8 +30,8 @@ export function awaitsBootstrap({ facts }: MachineView): boolean {
 }
 
 /**
- * Bootstrap produced no etcd: the pinned machine has long been unreachable and holds no data, no machine reports a
- * member, and another machine has found nothing to join.
+ * Whether bootstrap produced no etcd: the chosen machine has long been unreachable and holds no data, no machine
+ * reports a member, and another machine has found no etcd to join.
  */
 export function isBootstrapAbandoned(snapshot: ClusterSnapshot): boolean {
   const { cluster, machines, now } = snapshot;
@@ -102,7 +102,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
       };
 }
 
-/** A machine that is being removed but still has its config would join a new etcd, and then break its quorum. */
+/** Bootstrap waits for departing machines to be wiped: one that kept its config would join etcd and break its quorum. */
 const findUnwipedDeparture = (snapshot: ClusterSnapshot): MachineView | undefined =>
   observeDepartures(snapshot)
     .map(({ machine }) => machine)
@@ -127,7 +127,7 @@ function isStarting({ now, cluster }: ClusterSnapshot, { facts }: MachineView): 
   );
 }
 
-/** Pins the bootstrap machine. Choosing by hostname gives every reconcile the same result. */
+/** Chooses the machine to bootstrap etcd on. Choosing by hostname gives every reconcile the same result. */
 function pin(machines: readonly MachineView[], insteadOf: string | null): Contribution {
   const [first] = machines.filter(awaitsBootstrap).sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
   if (first === undefined) {

@@ -13,6 +13,6 @@ export const planGatewayPort = ({ cluster }: ClusterSnapshot): Contribution =>
       }
     : NOTHING;
 
-/** The gateway port is part of the config, so a config sent before it is assigned would be rolled out twice. */
+/** Delays configs until the cluster has its gateway port. The port is part of them, so they would be rolled out twice. */
 export const configsAfterGatewayPort = ({ cluster }: ClusterSnapshot, steps: ClusterStep[]): ClusterStep[] =>
   cluster.needsGatewayPort === true ? steps.filter(({ type }) => type !== 'ApplyConfig') : steps;

@@ -1,4 +1,4 @@
-/** Gives a machine in maintenance mode its first config, and notices when the installation fails. */
+/** Gives a machine in maintenance mode its first config, and notices when the Talos installation fails. */
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNotJoin } from '../../machine/evaluate-join';
@@ -22,7 +22,7 @@ export function installStep(
   return step('ApplyConfig', hostname, because, { machineId, mode: 'maintenance' });
 }
 
-/** Why the machine must not get this cluster's config. */
+/** Explains why a machine must not be installed with this cluster's config; undefined if it may. */
 export function whyNotInstall(
   { cluster: { spec } }: ClusterSnapshot,
   { facts, linked }: MachineView,

@@ -63,13 +63,13 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
   };
 }
 
-/** Workers only: control-plane machines leave through `planScaleDown`. */
+/** Removes workers that a set no longer lists by ID. Control-plane machines are removed by `planScaleDown`. */
 function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribution[] {
   return unnamedWorkers(snapshot, set).map((m) => {
-    // The removal time is not recorded, so the deadline counts from when the machine became unreachable.
+    // A listed worker's removal time is not recorded, so its reset deadline counts from when it became unreachable.
     const silentSince = m.facts?.contact === 'unreachable' ? m.history.unhealthySince : undefined;
     const end = planMachineTeardown(snapshot, m, undefined, silentSince ?? snapshot.now);
-    // The removal time is not recorded, so the drain does not wait for an unavailable API server.
+    // A listed worker's removal time is not recorded, so its drain does not wait for an unavailable API server.
     return withNodeCleanup(snapshot, m, withDrain(snapshot, m, new Date(0), end));
   });
 }
@@ -105,7 +105,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
   return { steps: [...steps, ...planSurplus(snapshot, set, alive)], waiting: waitingForProvider(alive) };
 }
 
-/** Updates a request set's replica count and shape, unless the machine class was deleted. */
+/** Updates the number and size of the machines requested for a set, unless its machine class was deleted. */
 function resize(
   { id: setId, name, replicas, supply }: MachineSetView,
   requestSet: NonNullable<MachineSetView['requestSet']>,
@@ -120,7 +120,7 @@ function resize(
   return [step('ResizeRequestSet', name, because, fields)];
 }
 
-/** Shrinks worker sets only: control-plane machines leave through `planScaleDown`. */
+/** Removes a worker set's surplus machines. Control-plane machines are removed by `planScaleDown`. */
 function planSurplus(
   snapshot: ClusterSnapshot,
   set: MachineSetView,

@@ -1,4 +1,4 @@
-/** Registers the template's schematics with the Image Factory before any machine needs them. */
+/** Registers the template's image schematics with the Image Factory before any machine needs them. */
 import type { Contribution } from '../model/cluster-plan';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';

@@ -7,10 +7,10 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { ClusterStep } from '../model/cluster-step';
 import { LOST_AFTER_MS } from './quorum-loss';
 
-/** A provider's power report is ignored after this age. */
+/** A provider's report of a machine's power state is ignored once it is older than this. */
 export const EVIDENCE_MAX_AGE_MS = 3 * 60_000;
 
-/** Why the machine's etcd data must be kept. Undefined if another member has it, or it is already lost. */
+/** Explains why a machine's etcd data must be kept. Undefined if another member has the data, or it is already lost. */
 export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   if (machine.destroyed === true || !holdsLastCopy(snapshot, machine)) {
     return undefined;
@@ -22,7 +22,7 @@ export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): st
       : 'its Talos API still responds';
   }
   const ageOf = (at: Date): number => snapshot.now.getTime() - at.getTime();
-  // Without power operations, trust the provider's inventory or a user's request, but only after a long outage.
+  // If the provider cannot report power state, accept its inventory or a user's request as evidence after a long outage.
   const isAttested = replacementAsked !== undefined || (power === undefined && unlisted === true);
   if (isAttested && ageOf(history.silentSince) >= LOST_AFTER_MS) {
     return undefined;
@@ -37,7 +37,7 @@ export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): st
     : 'its provider has not confirmed that it is stopped';
 }
 
-/** The machine may hold acknowledged etcd writes, and no other voter with a leader is reachable. */
+/** Whether the machine may hold acknowledged etcd writes while no other voter with a leader is reachable. */
 export function holdsLastCopy({ cluster, machines }: ClusterSnapshot, machine: MachineView): boolean {
   const { id, role, history, removal, facts } = machine;
   const isFounder = id === cluster.bootstrapMachineId && cluster.bootstrapSentAt !== undefined;

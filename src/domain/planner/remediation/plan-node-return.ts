@@ -1,14 +1,14 @@
 /**
- * A kubelet retries registration until it succeeds, and never registers again. If its Node is then deleted, or lost in a
- * restore, only a restart brings the Node back. A kubelet that has not registered yet is left alone.
+ * Restarts a kubelet whose Node was deleted or lost in a restore. A kubelet registers its Node only once, so only a
+ * restart brings the Node back. A kubelet that has not registered yet is left alone.
  */
 import type { Contribution } from '../model/cluster-plan';
 import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 
-/** Delay before an ineffective kubelet restart is repeated. */
+/** Delay before a kubelet restart that did not bring back its Node is repeated. */
 export const RESTART_RETRY_MS = 60_000;
-/** Time for a new kubelet to register. Must be shorter than the limit after which a machine is replaced. */
+/** How long a new kubelet may take to register its Node. It must be shorter than the machine replacement timeout. */
 export const REGISTRATION_GRACE_MS = 3 * 60_000;
 /** How long a kubelet may take to register its first Node. Must be shorter than the machine startup limit. */
 export const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
@@ -39,14 +39,14 @@ const lacksOnlyNode = ({ facts }: MachineView): boolean =>
   facts.nodeReady === undefined &&
   facts.unmetConditions?.join() === 'nodeReady';
 
-/** Talos restarts the kubelet by stopping and starting it. A call cancelled in between leaves it stopped. */
+/** Talos restarts the kubelet by stopping and starting it, so a restart that is cancelled midway leaves it stopped. */
 const wasLeftStopped = ({ facts, kubernetes }: MachineView): boolean =>
   kubernetes.kubeletRestartedAt !== undefined &&
   facts?.stage === 'running' &&
   facts.nodeReady === undefined &&
   facts.services?.['kubelet']?.state === 'Finished';
 
-/** This kubelet process was seen with a Node, or has had enough time to register. */
+/** Whether the running kubelet was seen with a Node, or has had enough time to register one. */
 function hasRegistered(
   { now, cluster }: ClusterSnapshot,
   { facts, history, kubernetes }: MachineView,

@@ -6,7 +6,7 @@ import { step } from '../model/cluster-step';
 
 /** A machine unreachable for less than this is usually rebooting. */
 export const BRIEF_SILENCE_MS = 2 * 60_000;
-/** Interval between power checks. Long enough not to overwrite a power operation that still waits for an agent. */
+/** The interval between power state checks. It is long enough not to overwrite a power operation that awaits an agent. */
 const CHECK_PERIOD_MS = 2 * POWER_REQUEST_TTL_MS;
 
 export function planPowerChecks({ machines, now }: ClusterSnapshot): Contribution {

@@ -27,7 +27,7 @@ import {
 } from './replacement-rules';
 import { healthProblems, type HealthProblem } from './unhealthy-machines';
 
-/** How long a requested replacement waits for facts fresh enough to check it. */
+/** How long a user's request to replace a machine waits for probes that are recent enough to check it. */
 const ANSWER_LIMIT_MS = 60_000;
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
@@ -58,7 +58,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
       on: a.machine.hostname,
       message: `${a.message}; the machine will be replaced unless it recovers`,
     }));
-  // A control-plane machine that is not a voter does not affect quorum.
+  // A control-plane machine that is not an etcd voter does not count as unhealthy here: it does not affect quorum.
   const counted = set.role === 'worker' ? overdue : overdue.filter((a) => hasVote(membership, a));
   const checked = overdue.map((a) => {
     const no = refuseReplacement(snapshot, set, membership, a, counted.length);
@@ -82,7 +82,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
   };
 }
 
-/** Refuses a blocked replacement request at once, so that it cannot run unexpectedly hours later. */
+/** Refuses a blocked request to replace a machine at once, so that it cannot run unexpectedly hours later. */
 function answerTo(
   { now }: ClusterSnapshot,
   machine: MachineView,
@@ -93,7 +93,7 @@ function answerTo(
     return [];
   }
   const { reason, arithmetic = {} } = no.refusal;
-  // Unknown or stale membership usually resolves within moments.
+  // An unknown or outdated etcd member list usually resolves within moments, so wait instead of refusing.
   const isTransient = reason.startsWith('Membership') && now.getTime() - asked.at.getTime() < ANSWER_LIMIT_MS;
   const markedId = machine.requestId ?? machine.id;
   return isTransient
@@ -133,7 +133,7 @@ function remediate(
   return { ...replacing, disruptive: set.role === 'control-plane' };
 }
 
-/** A remediation ends when its replacement is healthy or no longer needed. */
+/** A remediation ends when the replacement machine is healthy, or is no longer needed. */
 function ending(snapshot: ClusterSnapshot, remediation: RemediationView): readonly ClusterStep[] {
   const { id: remediationId, hostname, replacementRequestId, endedAt } = remediation;
   if (endedAt !== undefined) {

@@ -13,14 +13,14 @@ import { waitingFor } from '../upgrades/prepare-component';
 import type { HealthProblem } from './unhealthy-machines';
 
 const MINUTE = 60_000;
-/** How long to wait after each repair action before trying the next. */
+/** How long to wait for a machine to recover after each repair action, before trying the next. */
 export const REPAIR_WAIT_MS: Readonly<Record<RepairAction, number>> = {
   RestartKubelet: 2 * MINUTE,
   Reboot: 5 * MINUTE,
   PowerCycle: 5 * MINUTE,
   PowerOn: 5 * MINUTE,
 };
-/** A machine that fails again within this time gets the next repair action, not the first. */
+/** A machine that fails again within this time after a repair gets the next repair action, not the first. */
 export const RELAPSE_MS = 60 * MINUTE;
 
 const WORDS: Readonly<Record<RepairAction, string>> = {
@@ -30,14 +30,14 @@ const WORDS: Readonly<Record<RepairAction, string>> = {
   PowerOn: 'powering it on',
 };
 
-/** Refusal reasons that block repairs as well as replacement. */
+/** Reasons for refusing to replace a machine that also rule out repairing it. */
 const HANDS_OFF: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'NodeStillReady', 'RemediationPaused'];
-/** Refusal reasons for replacing the only control-plane machine. It can still be repaired. */
+/** Reasons for refusing to replace the only control-plane machine. They still allow repairing it. */
 const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
 
 /**
- * Plans the next repair action or waits for the previous one. Undefined if none is left.
- * @param refusal why the machine may not be replaced now.
+ * Plans a machine's next repair action, or waits for the previous one. Undefined if no action is left. `refusal` is why
+ * the machine may not be replaced now.
  */
 export function planRepair(
   snapshot: ClusterSnapshot,
@@ -69,7 +69,7 @@ export function planRepair(
   );
 }
 
-/** The control-plane machine that is being rebooted or power-cycled. No other is disrupted meanwhile. */
+/** Finds the control-plane machine that a repair is rebooting or power-cycling. No other is disrupted meanwhile. */
 export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | undefined =>
   snapshot.machines.find(
     ({ role, gone, repair, history }) =>
@@ -77,11 +77,11 @@ export const restartingMachine = (snapshot: ClusterSnapshot): MachineView | unde
       !gone &&
       (repair?.action === 'Reboot' || repair?.action === 'PowerCycle') &&
       isUnderWay(snapshot, repair) &&
-      // The machine may look healthy while the reboot is still pending.
+      // A machine may look healthy just after a repair was sent, while its reboot is still pending.
       (history.unhealthySince !== undefined || snapshot.now.getTime() - repair.at.getTime() < 2 * MINUTE),
   );
 
-/** No repair for a machine that was never healthy or that a restore wipes anyway: it is replaced. */
+/** A machine that was never healthy, or that a restore wipes anyway, is replaced without trying repairs. */
 const isRepairable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   !machine.gone &&
   machine.replacementAsked === undefined &&

@@ -1,5 +1,5 @@
 /**
- * Detects permanent quorum loss: the voters that may still return are not a majority. It is not repaired
+ * Detects permanent quorum loss: the etcd voters that may still return are not a majority. It is not repaired
  * automatically, because only a person knows whether a machine will return.
  */
 import { quorumOf, votersOf } from '../../quorum/etcd-membership';
@@ -14,7 +14,7 @@ export interface Loss {
   readonly voters: number;
   readonly lost: number;
   readonly quorum: number;
-  /** When the last of the lost voters became unavailable. */
+  /** When the last of the lost etcd voters became unavailable. */
   readonly since: Date;
 }
 
@@ -27,7 +27,7 @@ export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
   if (!membership.known && membership.reason === 'members-disagree') {
     return undefined;
   }
-  // With no member list, every configured machine counts as a voter.
+  // Without an etcd member list, every configured control-plane machine counts as a voter.
   const voters = membership.known
     ? votersOf(membership.members).map(({ machineId }) => snapshot.machines.find((m) => m.id === machineId))
     : snapshot.machines.filter((m) => m.setId === set.id && hasConfig(m));
@@ -44,7 +44,7 @@ function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): 
     return since;
   }
   const isSilent = machine.facts?.contact === 'unreachable' && machine.facts.kubernetesAnswers !== true;
-  // A machine can be unhealthy for a long time and still answer. One missed probe does not make it lost.
+  // Count from when the machine became unreachable, not unhealthy, so that one missed probe does not make it lost.
   const silentSince = Math.max(since, machine.history.silentSince?.getTime() ?? since);
   return isSilent && now.getTime() - silentSince >= LOST_AFTER_MS ? since : undefined;
 }

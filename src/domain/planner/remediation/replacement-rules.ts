@@ -20,13 +20,13 @@ import { REBUILD_ACTOR } from '../backups/plan-restore';
 import { healthProblems, type HealthProblem } from './unhealthy-machines';
 import { hasConfig } from '../observe/machine-health';
 
-/** How often a replacement that fails within `MIN_HEALTHY_MS` is replaced again. */
+/** How many times a replacement machine that fails early is itself replaced. */
 export const MAX_RETRIES = 3;
-/** A replacement that lasts this long resets the retry count. */
+/** A replacement machine that stays healthy for this long resets the count of failed replacements. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
 /** Delay between consecutive replacements of a machine. It doubles each time. */
 export const RETRY_PERIOD_MS = 10 * 60_000;
-/** A larger unhealthy share of a worker set suggests a common cause, so replacement stops. */
+/** If more than this share of a worker set is unhealthy, the cause is probably shared, so automatic replacement stops. */
 const MAX_UNHEALTHY_WORKERS = 0.4;
 
 /** How many machines of a set may be unhealthy at once. For a control plane, as many as quorum tolerates. */
@@ -72,12 +72,12 @@ export function refuseReplacement(
     return no('NodeStillReady', 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  // A user may override the unhealthy limit for workers only. For a control plane it protects quorum.
+  // A user may override the limit on unhealthy machines for workers only. On a control plane it protects quorum.
   if (unhealthy > max && !(set.role === 'worker' && isRequested(snapshot, machine))) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
     return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
   }
-  // Replacing a non-voter is not a disruption, and that machine may be what blocks the join.
+  // Replacing a machine that is not an etcd voter disrupts nothing, and it may be what keeps another from joining.
   const isFree =
     set.role === 'control-plane' &&
     (memberOf(membership, machine.id)?.isLearner !== false || shutsOut(snapshot, membership, machine.id));
@@ -92,7 +92,7 @@ export function refuseReplacement(
   return refuseRetry(snapshot, request, no) ?? refuseLoss(snapshot, set, membership, machine, no);
 }
 
-/** A user requested the replacement, or a restore that needs it. */
+/** Whether a user requested the machine's replacement, or a restore that needs it. */
 const isRequested = (
   { cluster: { restore } }: ClusterSnapshot,
   { replacementAsked, role }: MachineView,
@@ -100,7 +100,7 @@ const isRequested = (
   replacementAsked !== undefined ||
   (role === 'control-plane' && restore !== undefined && restore.by !== REBUILD_ACTOR);
 
-/** etcd accepts no new member while this voter is down, so waiting for a join first would deadlock. */
+/** etcd accepts no new member while a voter is down, so replacing that voter must not wait for a join. */
 function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: string): boolean {
   const admission = mayAdd(membership, { now, changeInFlight: false });
   return (
@@ -111,8 +111,8 @@ function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: s
 }
 
 /**
- * Finds another open remediation that must finish first. A requested or repeated worker replacement does not wait for
- * one that also failed, which would deadlock.
+ * Finds another machine replacement that must finish first. A requested or repeated worker replacement does not wait
+ * for one that also failed, which would deadlock.
  */
 function unfinished(
   snapshot: ClusterSnapshot,
@@ -129,7 +129,7 @@ function unfinished(
 
 type Say = (reason: string, words: string, arithmetic?: Refusal['arithmetic']) => No;
 
-/** The remediation that created this machine's request, if any. */
+/** Finds the earlier replacement that created this machine, if there was one. */
 export function previousOf(
   snapshot: ClusterSnapshot,
   request: MachineRequestView,
@@ -197,7 +197,7 @@ function refuseLoss(
       };
 }
 
-/** Machines that were added for a resize but have no config yet cannot be etcd members. */
+/** Whether the machine is the only etcd member. Machines added by a resize do not count until they have a config. */
 export const isOnlyMember = ({ machines }: ClusterSnapshot, { id, role, setId }: MachineView): boolean =>
   role === 'control-plane' && !machines.some((m) => m.setId === setId && m.id !== id && hasConfig(m));
 

@@ -1,4 +1,4 @@
-/** Finds unhealthy machines, the cause, and whether each has exceeded its time limit. */
+/** Finds a cluster's unhealthy machines, the cause, and whether each has been unhealthy for longer than allowed. */
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
 import { isChangeInFlight } from '../observe/observe-config-change';
@@ -9,7 +9,7 @@ import { BRIEF_SILENCE_MS } from './plan-power-checks';
 import type { ConditionReason } from '../../shared/condition-names';
 import { isOutOfSpace } from '../observe/observe-etcd-space';
 
-/** How long a machine that was healthy once may be unhealthy. */
+/** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
 /** How long a machine may take to become healthy for the first time. */
 export const STARTUP_LIMIT_MS = 20 * 60_000;
@@ -39,13 +39,13 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
 }
 
 /**
- * The machine is persistently unhealthy but reachable. An upgrade or config change may fix it, so those must not wait
- * for it to be healthy.
+ * Whether the machine is persistently unhealthy but reachable. An upgrade or config change may fix it, so those must
+ * not wait for it to be healthy.
  */
 export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.overdue === true;
 
-/** A requested replacement skips the time limits, and applies to healthy machines too. */
+/** A replacement that a user requested skips the health timeouts, and applies to healthy machines too. */
 function askedFor(machine: MachineView, problem: HealthProblem | undefined): HealthProblem | undefined {
   const asked = machine.replacementAsked;
   if (asked === undefined) {
@@ -60,7 +60,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
   const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
   if (machine.gone) {
-    // A provider's inventory may wrongly omit a rebooting machine.
+    // A provider's inventory may wrongly omit a rebooting machine, so a brief outage does not make the machine gone.
     const { silentSince } = history;
     const overdue =
       machine.power !== undefined ||
@@ -77,7 +77,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   if (
     facts === undefined ||
     isWaiting(machine) ||
-    // Neither a reboot nor a new machine frees space in etcd.
+    // A full etcd does not make its machine unhealthy: neither a reboot nor a new machine would free space.
     (facts.etcd?.leaderId !== undefined && isOutOfSpace(snapshot)) ||
     isUnhealthyFromKubernetes(machine) ||
     isChangeInFlight(snapshot, machine)
@@ -97,7 +97,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const restartedAt = role === 'control-plane' && !wasUnreachable ? cluster.restore?.begunAt : undefined;
   const isNew = history.healthyAt === undefined || restartedAt !== undefined;
   const from = history.healthyAt === undefined ? (configAppliedAt ?? firstSeenAt) : since;
-  // Workers cannot be healthy without a control plane, so count from when it became available.
+  // Workers cannot be healthy without a control plane, so their health timeout counts from when it became available.
   const served = role === 'worker' ? cluster.availableSince : restartedAt;
   const began = new Date(Math.max(...[from, served, history.linkOutageAt].map((at) => at?.getTime() ?? 0)));
   const limit = isNew ? STARTUP_LIMIT_MS : UNHEALTHY_LIMIT_MS;
@@ -105,7 +105,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   return { machine, since: began, overdue, reason, message };
 }
 
-/** The machine is waiting for its config, or rejected it. A replacement would not help. */
+/** Whether the machine is waiting for its config or has rejected it. Replacing it would not help. */
 function isWaiting(machine: MachineView): boolean {
   const isFresh = machine.facts?.contact === 'maintenance' && machine.configAppliedAt === undefined;
   return isFresh || currentRejection(machine) !== undefined;

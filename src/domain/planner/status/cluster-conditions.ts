@@ -1,4 +1,4 @@
-/** Builds a cluster's conditions. They are `Unknown` until observed, and `Ready` summarizes the control plane. */
+/** Builds a cluster's conditions. They are `Unknown` until observed, and `Ready` summarizes the control plane's. */
 import { isQuorate, headcount, learnersOf } from '../../quorum/etcd-membership';
 import type { ConditionDraft, ConditionStatus } from '../../shared/condition';
 import { counted } from '../../shared/counted';
@@ -69,7 +69,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   ];
 }
 
-/** Ready takes its status and reason from the first condition that is not True. */
+/** The Ready condition takes its status and reason from the first of its parts that is not True. */
 function readyCondition(parts: readonly ConditionDraft[]): ConditionDraft {
   const blocking = parts.find((c) => c.status !== 'True');
   return blocking === undefined
@@ -210,7 +210,7 @@ function controlPlaneCondition(snapshot: ClusterSnapshot): ConditionDraft {
     : draft('ControlPlaneReady', 'False', 'WaitingForMachines', message);
 }
 
-/** Ignores listed workers that were never seen or belong to another cluster. */
+/** Whether all workers are ready, ignoring listed machines that were never seen or belong to another cluster. */
 export function areWorkersComplete(snapshot: ClusterSnapshot): boolean {
   const workerSets = new Set(snapshot.sets.filter((set) => set.role === 'worker').map((set) => set.id));
   const wanted = snapshot.sets.reduce((sum, set) => sum + (workerSets.has(set.id) ? set.replicas : 0), 0);

@@ -10,13 +10,13 @@ import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue, hasHalted, isDone, UPGRADES } from './condition-queries';
 
-/** A Kubernetes component is restarting on a machine, whose API server may be briefly unavailable. */
+/** Whether a Kubernetes component is restarting on a machine, whose API server may then be briefly unavailable. */
 export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
   machines.some(
     ({ gone, kubernetes: { sent } }) => !gone && sent !== undefined && sent.failure === undefined,
   );
 
-/** The only unready control-plane machines are those restarting components for a config change. */
+/** Whether the only unready control-plane machines are those that restart components for a config change. */
 function isReconfiguring(snapshot: ClusterSnapshot): boolean {
   const unready = snapshot.machines.filter((m) => m.role === 'control-plane' && !isMachineReady(m));
   return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending');
@@ -50,7 +50,7 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
   return requests.length === 0 && machines.length === 0 ? 'Pending' : 'Provisioning';
 }
 
-/** Everything requested is done, except for what waits for a user. */
+/** Whether all requested changes to the cluster are done, except for those that wait for a user. */
 export function isConverged(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): boolean {
   return (
     areWorkersComplete(snapshot) &&

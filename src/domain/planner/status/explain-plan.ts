@@ -27,7 +27,7 @@ export function summaryOf(
     );
     return underWay === undefined ? ready : `${underWay.message}; ${ready}`;
   }
-  // Deduplicate: several planners may wait for the same machine.
+  // List each name once: several planners may wait for the same machine.
   const names = [...new Set(waiting.map(({ on }) => on))];
   if (names.length > 0) {
     return `the control plane is ready; waiting for ${firstFew(names)}`;

@@ -1,4 +1,4 @@
-/** The condition for a cluster whose reconciles keep failing. Tenants read it, so internal details are removed. */
+/** Builds the condition of a cluster whose reconciles keep failing. Tenants read it, so internal details are removed. */
 import type { ConditionDraft } from '../../shared/condition';
 import { DomainError } from '../../shared/errors';
 import { hideIpAddresses } from '../../shared/hide-ip-addresses';
@@ -15,7 +15,7 @@ const HIDDEN: readonly (readonly [RegExp, string])[] = [
   [/[\w+/=-]{24,}/g, '(hidden)'],
 ];
 
-/** An unexpected error can contain SQL or file names, so only its class is shown. */
+/** An unexpected error can contain SQL or file names, so the tenant sees only its class name. */
 export function failingCondition(error: unknown): ConditionDraft {
   const message =
     error instanceof DomainError

@@ -17,7 +17,7 @@ import type { StuckObject } from '../model/cluster-plan';
 
 /** A machine request counts as stuck after waiting this long for its provider. */
 export const PROVIDER_LIMIT_MS = 15 * 60_000;
-/** How long a machine may take to come back from a reset. */
+/** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
 export const RESET_LIMIT_MS = 2 * 60_000;
 
 type Draft = Omit<StuckObject, 'forceable'>;
@@ -187,7 +187,7 @@ function reverted({ sets, cluster: { name } }: ClusterSnapshot): Draft[] {
     }));
 }
 
-/** Reports slow machine resets. They need no action, because they time out soon. */
+/** Reports machine resets that are slow. They need no action, because they time out soon. */
 function resetting({ now, machines, requests }: ClusterSnapshot): Draft[] {
   const open = new Set(requests.filter((r) => r.gateOpenedAt !== undefined).map((r) => r.id));
   return machines.flatMap(({ hostname, requestId = '', resetSentAt, gone }) =>
@@ -223,7 +223,7 @@ function unsparable(snapshot: ClusterSnapshot): Draft[] {
     }));
 }
 
-/** Persistently unhealthy machines whose replacement is refused. */
+/** Reports machines that stay unhealthy because their replacement is refused. */
 function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   if (snapshot.cluster.deleteRequestedAt !== undefined) {
     return [];

@@ -1,4 +1,4 @@
-/** Whether the API server can reach the workers. It does not affect Ready. */
+/** The condition that shows whether the API server can reach the workers through konnectivity. It does not affect Ready. */
 import { AGENT } from '../../konnectivity/konnectivity';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';

@@ -1,20 +1,20 @@
 /**
- * Finds when time alone would change a plan without steps, so that the next reconcile is never late and no rule has
- * to report its own deadline. Runs the planner once if nothing changes within the limit, and about fifteen more times
- * otherwise.
+ * Finds when the passage of time alone would change an idle cluster's plan, so that the next reconcile is never late
+ * and no rule has to report its own deadline. Runs the planner once if nothing changes within the limit, and about
+ * fifteen more times otherwise.
  */
 import type { ClusterPlan } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 
-/** Milliseconds until the plan changes, at most `limitMs`. */
+/** Returns the milliseconds until the passage of time changes the cluster's plan, at most `limitMs`. */
 export function lookAhead(snapshot: ClusterSnapshot, plan: ClusterPlan, limitMs: number): number {
   const present = outline(plan);
   const isSame = (ms: number): boolean => outline(planCluster(seenAgain(snapshot, ms))) === present;
   if (isSame(limitMs)) {
     return limitMs;
   }
-  // Binary search works because a deadline that has passed stays passed.
+  // A binary search finds when the plan changes, because a deadline that has passed stays passed.
   let [same, other] = [0, limitMs];
   while (other - same > 1) {
     const middle = Math.floor((same + other) / 2);
@@ -23,7 +23,7 @@ export function lookAhead(snapshot: ClusterSnapshot, plan: ClusterPlan, limitMs:
   return other;
 }
 
-/** The snapshot `ms` later, assuming that fresh probes find the machines unchanged. */
+/** Projects the cluster's snapshot `ms` into the future, assuming that probes find the machines unchanged. */
 function seenAgain(snapshot: ClusterSnapshot, ms: number): ClusterSnapshot {
   const later = (date: Date): Date => new Date(date.getTime() + ms);
   const machines = snapshot.machines.map((machine) =>
@@ -32,7 +32,7 @@ function seenAgain(snapshot: ClusterSnapshot, ms: number): ClusterSnapshot {
   return { ...snapshot, now: later(snapshot.now), machines };
 }
 
-/** A comparable summary of a plan. It omits messages, which may contain elapsed times. */
+/** Summarizes a plan for comparison with another. Messages are omitted, because they may contain elapsed times. */
 function outline({ steps, state, conditions, stuck }: ClusterPlan): string {
   return JSON.stringify([
     state,

@@ -6,7 +6,7 @@ export interface TimedStage extends ProgressStage {
   readonly finishedAt?: string;
 }
 
-/** A stage starts when it is first seen running (or done) and finishes when it is first seen done. */
+/** A progress stage starts when it is first seen running or done, and finishes when it is first seen done. */
 export function mergeProgress(
   previous: readonly TimedStage[],
   stages: readonly ProgressStage[],

@@ -4,7 +4,7 @@ import type { Contribution } from '../model/cluster-plan';
 import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { konnectivityConditions } from './konnectivity-condition';
 
-/** A shorter network failure is usually an installation or a reboot. */
+/** How long a network path must fail before it is reported. Shorter failures are usually an installation or a reboot. */
 const SETTLE_MS = 3 * 60_000;
 
 const LINK_PROBLEMS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, string>> = {

@@ -8,7 +8,7 @@ import type { ConditionType } from '../../shared/condition-names';
 import { isTrue } from './condition-queries';
 
 export const KUBERNETES_STAGE = 'Kubernetes at its version';
-/** This stage is shown only for a CA rotation. */
+/** The progress stage that only a CA rotation has. */
 export const CA_STAGE = 'Certificate authorities replaced';
 
 const STAGES = [
@@ -26,7 +26,7 @@ const STAGES = [
 /** Conditions that are trivially true with no machines, so they count only after bootstrap. */
 const VACUOUS: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate'];
 
-/** A stage is done when its condition is true. The first unfinished stage is the running one. */
+/** A progress stage is done when its condition is true. The first unfinished stage is shown as running. */
 export function progressOf(
   snapshot: ClusterSnapshot,
   conditions: readonly ConditionDraft[],

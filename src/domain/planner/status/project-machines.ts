@@ -42,7 +42,7 @@ function fromMachine(
   ];
   const ready = !isLeaving && isMachineReady(machine);
   return {
-    // Use the request ID, so that the row keeps its identity before and after the machine exists.
+    // Identify the machine by its request's ID, which is the same before and after the provider creates it.
     id: machine.requestId ?? machine.id,
     setName: set.name,
     name: machine.hostname,
@@ -57,7 +57,7 @@ function fromMachine(
   };
 }
 
-/** Marks the etcd leader. This condition does not affect machine health. */
+/** The machine condition that marks the etcd leader. It does not affect the machine's health. */
 const LEADS: ConditionDraft = {
   type: 'EtcdLeader',
   status: 'True',

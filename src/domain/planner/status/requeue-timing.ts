@@ -1,4 +1,4 @@
-/** When a cluster is reconciled again. */
+/** Decides how long to wait before a cluster is reconciled again. */
 import type { ClusterPlan } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/machine-health';
@@ -11,18 +11,18 @@ import { isRestarting } from './cluster-state';
 
 /** Booting machines are polled, because they send no notifications. */
 const BOOT_POLL_MS = 1_000;
-/** Poll a rebooting machine after this share of its downtime so far, because the next machine waits for it. */
+/** The poll delay for a rebooting machine, as a share of its downtime so far. The next machine is waiting for it. */
 const SHARE_OF_REBOOT = 0.1;
 const MIN_POLL_MS = 100;
-/** Fallback poll, in case a provider report is missed. */
+/** A fallback poll interval, in case a provider's report is missed. */
 const PROVIDER_POLL_MS = 10_000;
-/** Fallback poll, in case the end of a backup is missed. */
+/** A fallback poll interval, in case the notification that a backup has ended is missed. */
 const BACKUP_POLL_MS = 30_000;
 /** Upper bound on the time a machine takes to install and boot. */
 const BOOT_LIMIT_MS = 15 * 60_000;
 /** The longest time between probes of any cluster. */
 const MAX_POLL_MS = 60_000;
-/** Time between full reconciles of an idle cluster. The idle watch probes its machines in between. */
+/** The time between full reconciles of an idle cluster. Its machines get cheap health probes in between. */
 export const IDLE_RESYNC_MS = 30 * 60_000;
 
 export function requeueAfter(
@@ -47,7 +47,7 @@ export function requeueAfter(
   return moving ? BOOT_POLL_MS : PROVIDER_POLL_MS;
 }
 
-/** Backups and providers trigger a reconcile when they finish. Only a reset has to be polled. */
+/** During a deletion only machine resets need polling: backups and providers trigger a reconcile when they finish. */
 export function requeueDeletion({ machines, requests }: ClusterSnapshot, awaitsBackup: boolean): number {
   if (awaitsBackup) {
     return BACKUP_POLL_MS;
@@ -70,7 +70,7 @@ function isBooting({ now }: ClusterSnapshot, machine: MachineView): boolean {
   return isRecent && !isMachineReady(machine);
 }
 
-/** Lets the poll interval grow while reconciles find nothing new. */
+/** Lets the delay between reconciles grow while they find nothing new. */
 export function allowBackoff(snapshot: ClusterSnapshot, plan: ClusterPlan): ClusterPlan {
   const { steps, requeueAfterMs = MAX_POLL_MS } = plan;
   return steps.length > 0 || requeueAfterMs >= MAX_POLL_MS || msSinceReboot(snapshot) !== undefined

@@ -1,4 +1,4 @@
-/** Conditions for the control plane's size and for unhealthy machines. */
+/** Builds the cluster conditions for the control plane's size and for unhealthy machines. */
 import { isQuorate, votersOf } from '../../quorum/etcd-membership';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
@@ -50,7 +50,7 @@ function surplusOf(snapshot: ClusterSnapshot, set: MachineSetView): number {
     : aliveRequests(snapshot, set.id).length - set.replicas;
 }
 
-/** The control plane is healthy and changing size as requested. */
+/** Whether the control plane is healthy and changing size as requested. */
 export function isScaling(snapshot: ClusterSnapshot): boolean {
   const set = controlPlaneSet(snapshot);
   const membership = observeMembership(snapshot);

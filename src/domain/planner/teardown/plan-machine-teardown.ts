@@ -1,6 +1,6 @@
 /**
  * Tears down one machine: reset it, allow deprovisioning, wait for the provider, delete its record. An unreachable
- * machine blocks only until its deadline, and the skipped reset is recorded.
+ * machine delays this only until a deadline, and the skipped reset is recorded.
  */
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
@@ -20,7 +20,7 @@ const WAITING = 'waiting' as const;
 
 type End = GateReason | typeof WAITING | 'reset';
 
-/** Whether the machine is wiped, still has to be wiped, or has passed its deadline. */
+/** Decides whether a departing machine still needs a reset, must be waited for, or may be deprovisioned. */
 function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
   const contact = machine.facts?.contact;
   if (machine.gone) {
@@ -47,8 +47,8 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
 const latest = (one: Date, other = one): Date => (other > one ? other : one);
 
 /**
- * The time between the first and the latest reset call of this teardown. It grows only when a call is made, so a paused
- * or blocked teardown does not use up a reachable machine's deadline.
+ * The time between the first and the latest reset call of a machine's teardown. It grows only when a call is made, so a
+ * paused or blocked teardown does not use up a reachable machine's deadline.
  */
 function resetTriedMs({ resetAttempts }: MachineView, requestedAt: Date): number {
   return resetAttempts === undefined
@@ -112,7 +112,7 @@ export function planMachineTeardown(
       };
 }
 
-/** A request makes no progress until an agent of its provider reconnects. */
+/** Whether a machine request's provider is offline. The request then makes no progress until an agent reconnects. */
 export const isProviderOffline = ({ providerHealth }: MachineRequestView): boolean =>
   providerHealth === 'Offline' || providerHealth === 'NeverSeen';
 

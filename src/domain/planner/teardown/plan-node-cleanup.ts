@@ -9,7 +9,7 @@ import { findApiServer } from '../observe/find-api-server';
 
 const LAST: readonly ClusterStep['type'][] = ['ForgetRequest', 'ReleaseMachine'];
 
-/** Inserts the Node cleanup before a machine's record is deleted. Skipped if no API server is available. */
+/** Adds the deletion of a machine's Node before its record is deleted. Skipped if no API server is available. */
 export function withNodeCleanup(
   snapshot: ClusterSnapshot,
   machine: MachineView,

@@ -48,7 +48,7 @@ export function planTeardown(
   };
 }
 
-/** Deleting the cluster lifts the rule that the provider destroys this machine only if it is stopped. */
+/** When the whole cluster is deleted, the provider may destroy a lost machine even if it might still be running. */
 const liftCondition = ({ id: requestId, name }: MachineRequestView): Contribution => ({
   steps: [step('RequestDeprovision', name, 'the cluster is being deleted', { requestId })],
   waiting: [],
@@ -60,7 +60,7 @@ const stage = (name: string, done: boolean, message: string): ProgressStage => (
   message: done ? '' : message,
 });
 
-/** Reset deadlines count from this step, so that a delayed deletion still wipes its machines. */
+/** Machine reset deadlines count from the BeginTeardown step, so that a delayed deletion still wipes its machines. */
 const begin = ({ cluster }: ClusterSnapshot): ClusterStep[] =>
   cluster.teardownStartedAt === undefined
     ? [step('BeginTeardown', cluster.name, 'the cluster is being deleted', {})]

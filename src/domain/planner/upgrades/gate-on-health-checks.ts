@@ -1,4 +1,4 @@
-/** Holds each upgrade or reboot of a healthy machine until the template's health checks have passed for it. */
+/** Delays each upgrade or reboot of a healthy machine until the template's health checks have passed. */
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
@@ -6,7 +6,7 @@ import { findApiServer } from '../observe/find-api-server';
 import { isMachineReady } from '../observe/machine-health';
 
 const POLL_MS = 3_000;
-/** A passed health check is repeated if it is this much older than the latest run, or than now once all passed. */
+/** How long a passed health check stays valid. While other checks still run, its age counts up to their latest run. */
 const FRESH_MS = 5 * 60_000;
 const GATED: readonly string[] = ['DrainNode', 'UpgradeTalos', 'RebootIntoConfig', 'UpgradeComponent'];
 
@@ -56,7 +56,7 @@ export const afterHealthChecks =
     };
   };
 
-/** Drained or unhealthy machines skip the health checks, because they may be why a check fails. */
+/** A drained or unhealthy machine is upgraded without the health checks, because it may be why one fails. */
 function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: ClusterStep): boolean {
   const machine = GATED.includes(type) ? machines.find(({ hostname }) => hostname === target) : undefined;
   return (

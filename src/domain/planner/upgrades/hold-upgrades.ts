@@ -7,7 +7,7 @@ import { saidAt } from '../../shared/said-at';
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, ClusterView, UpgradeHold } from '../model/cluster-snapshot';
 
-/** The pause or abort in effect. An abort ends when the target versions change. */
+/** Returns the upgrade pause or abort that is in effect. An abort ends when the target versions change. */
 export function upgradeHoldOf({
   cluster: { upgradeHold: hold, spec },
 }: {
@@ -26,7 +26,7 @@ export const heldReason = ({ kind }: UpgradeHold): 'Paused' | 'Aborted' =>
 export const describeHold = ({ kind, by, at, reason }: Hold & Pick<UpgradeHold, 'kind'>): string =>
   `${kind} by ${by} at ${saidAt(at)}: ${reason}`;
 
-/** Wraps an upgrade planner so that it starts nothing while held. Work in flight is still tracked. */
+/** Wraps an upgrade planner so that it starts nothing while paused or aborted. Work in progress is still tracked. */
 export function unlessHeld(
   decide: (snapshot: ClusterSnapshot) => Decision,
 ): (snapshot: ClusterSnapshot) => Decision {
@@ -49,7 +49,7 @@ function withoutBeginning(
     reason: `Upgrade${heldReason(hold)}`,
     arithmetic: { by, at: at.toISOString(), why },
   }));
-  // Keep the wait messages of locked or upgrading machines. The others now wait for the pause or abort.
+  // Keep the status messages of locked or upgrading machines. The other machines report the pause or abort.
   const staysTrue = ({ on }: { readonly on: string }): boolean =>
     machines.some(
       (m) => m.hostname === on && (m.locked || m.upgrade !== undefined || m.kubernetes.sent !== undefined),

@@ -41,7 +41,7 @@ export function kubernetesUpgradeCondition(snapshot: ClusterSnapshot): Condition
     : ofImages(snapshot, open, message);
 }
 
-/** Reports missing images or removed APIs in use. The upgrade continues by itself once they are resolved. */
+/** Reports a Kubernetes upgrade that waits for missing images or removed APIs in use. It continues once they are fixed. */
 function ofImages(
   snapshot: ClusterSnapshot,
   open: readonly { readonly machine: MachineView }[],

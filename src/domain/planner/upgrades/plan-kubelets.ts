@@ -20,7 +20,7 @@ export function planKubelets(
   const able = open.filter(({ machine }) => whyNot(machine) === undefined);
   const unable = open.filter((one) => !able.includes(one));
   const older = olderServer(snapshot, target);
-  // A set whose remaining machines are down does not block the next set.
+  // A worker set whose remaining machines are all down does not block the kubelet upgrades of the next set.
   const [set] = snapshot.sets
     .filter(({ id }) => [...able.map(({ machine }) => machine), ...inFlight].some((m) => m.setId === id))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -47,7 +47,7 @@ function ofSet(
   { inFlight, target }: Pick<KubernetesRollout, 'inFlight' | 'target'>,
 ): Contribution {
   const living = livingMachines(snapshot).filter((m) => m.setId === id);
-  // Machines that are down for other reasons also count against the parallelism.
+  // Machines that are down for other reasons also count against the set's limit on parallel upgrades.
   const unavailable = living.filter((m) => inFlight.includes(m) || !isMachineReady(m)).length;
   const free = Math.max(0, upgradeParallelism - unavailable);
   const because = `upgrading set ${name}, ${upgradeParallelism} at a time`;

@@ -19,7 +19,7 @@ import { observeRollout } from '../observe/observe-talos-versions';
 import { olderServer, planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, waitingFor, whyNoConfig } from './prepare-component';
 
-/** Timeout from a component's config change until it is ready. */
+/** How long a Kubernetes component may take to become ready after its upgrade was sent. */
 export const COMPONENT_LIMIT_MS = 10 * 60_000;
 
 export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
@@ -38,7 +38,7 @@ export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
 const doing = ({ kubernetes: { sent } }: MachineView): string =>
   sent === undefined ? '' : `upgrading ${COMPONENT_NAMES[sent.component]} to ${sent.target}`;
 
-/** Records the outcome of a component upgrade. A failed component may still recover later. */
+/** Records the outcome of a Kubernetes component's upgrade. A failed component may still recover later. */
 function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution {
   const { id: machineId, hostname, kubernetes, gone } = machine;
   const { sent } = kubernetes;
@@ -78,7 +78,7 @@ function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contr
   if (ofControlPlane.length === 0) {
     return joinContributions([...kept, planKubelets(snapshot, open, rollout)]);
   }
-  // Wait for kubelet upgrades in flight before changing the control plane.
+  // Wait for running kubelet upgrades to finish before changing the control plane.
   const next = rollout.inFlight.length > 0 ? NOTHING : nextPart(snapshot, ofControlPlane, rollout.target);
   return joinContributions([...kept, next]);
 }
@@ -93,7 +93,7 @@ function whyTalosFirst(snapshot: ClusterSnapshot): string | undefined {
 }
 
 function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], target: string): Contribution {
-  // A failed component goes first, because it blocks every other step.
+  // A Kubernetes component whose upgrade failed is retried first, because it blocks every other step.
   const next = open.find(({ machine }) => isUnhealthyFromKubernetes(machine)) ?? open[0];
   if (next === undefined) {
     return NOTHING;

@@ -1,7 +1,7 @@
 /**
- * The rolling upgrade of Talos: followers first, the etcd leader last, then the worker sets by name.
- * One control-plane machine at a time, and none while a voter is unhealthy; each is drained before; the first failure
- * halts the run.
+ * Upgrades Talos machine by machine: etcd followers, the etcd leader, then the worker sets by name. Only one
+ * control-plane machine goes down at a time, and none while a voter is unhealthy. Each machine is drained first. The
+ * first failure halts the upgrade.
  */
 import { minorsUp } from '../../version/parse-version';
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
@@ -28,7 +28,7 @@ import {
 } from '../observe/observe-talos-versions';
 import { isRemediable } from '../remediation/unhealthy-machines';
 
-/** Time allowed from the upgrade call until the machine is ready on the new version. */
+/** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
 /** An upgrade call is considered lost if the machine has not gone down within this time. */
 export const UPGRADE_LOST_MS = 2 * 60_000;
@@ -37,10 +37,10 @@ const waitingFor = (on: string, message: string): Contribution => ({ steps: [], 
 
 export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeRollout(snapshot);
-  // Also track machines whose upgrade failed, because they may still recover.
+  // Keep tracking machines whose Talos upgrade failed, because they may still recover.
   const followed = livingMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
   const sent = joinContributions(followed.map((machine) => followUp(snapshot, machine)));
-  // A failed machine halts the upgrade until a retry or a new target version.
+  // A failed machine halts the Talos upgrade until a user retries it or changes the target version.
   const goesOn = rollout.failed.length === 0 && snapshot.cluster.bootstrappedAt !== undefined;
   const next = goesOn ? nextMachines(snapshot, rollout) : NOTHING;
   const upgrading = rollout.inFlight.find((m) => m.role === 'control-plane');
@@ -69,7 +69,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   }
   const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
   const hasRebooted = facts?.bootId !== upgrade.bootId;
-  // Clear a lost upgrade call, so that an unrelated failure weeks later is not blamed on it.
+  // Forget an upgrade call that never reached the machine, so that a later unrelated failure is not blamed on it.
   if (isMachineReady(machine) && !hasRebooted && sentForMs >= UPGRADE_LOST_MS) {
     return end('the machine did not reboot', null);
   }
@@ -94,7 +94,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
 const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   hasReturned(machine) && (machine.role === 'worker' || servesAgain(snapshot, machine));
 
-/** Talos readiness is not enough: the etcd member and API server must be healthy before the next machine starts. */
+/** An upgraded machine's etcd member and API server must be healthy, not only Talos, before the next machine starts. */
 function servesAgain(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const membership = observeMembership(snapshot);
   return (
@@ -105,7 +105,7 @@ function servesAgain(snapshot: ClusterSnapshot, machine: MachineView): boolean {
 }
 
 function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
-  // Locked machines are skipped and reported. They block nothing.
+  // A Talos upgrade skips locked machines and reports them. They do not block the other machines.
   const locked = rollout.behind
     .filter((m) => m.locked)
     .map((m) => waitingFor(m.hostname, 'Talos upgrade skipped: the machine is locked'));
@@ -118,7 +118,7 @@ function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
     return joinContributions(locked);
   }
   if (next !== undefined) {
-    // Wait for worker upgrades in flight before changing the control plane.
+    // Wait for running worker upgrades to finish before changing the control plane.
     const turn = rollout.inFlight.length > 0 ? NOTHING : ofControlPlane(snapshot, next, rollout);
     return { ...turn, ...joinContributions([...locked, turn]) };
   }
@@ -141,7 +141,7 @@ function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Roll
   const waiting = rollout.behind.filter(
     (m) => m.setId === set.id && !m.locked && (isMachineReady(m) || isRemediable(snapshot, m)),
   );
-  // Workers that are down for other reasons also count against the parallelism.
+  // Workers that are down for other reasons also count against the set's limit on parallel upgrades.
   const unavailable = living.filter(
     (m) => (rollout.inFlight.includes(m) && !hasReturned(m)) || (!isMachineReady(m) && !waiting.includes(m)),
   ).length;

@@ -8,12 +8,12 @@ import type { OpenComponent } from '../observe/observe-kubernetes';
 import { currentRejection, waitsForReboot } from '../config/config-status';
 
 export const PULL_RETRY_MS = 60_000;
-/** Interval between checks for removed APIs in use. The response is large. */
+/** The interval between checks for clients of removed Kubernetes APIs. Each check reads a large metrics response. */
 export const RECHECK_MS = 10 * 60_000;
 
 /**
- * Why removed APIs that are still in use block the upgrade. A retry overrides it, and it no longer applies once an
- * API server runs the new version.
+ * Explains that a Kubernetes upgrade is blocked because clients still use APIs that it removes. A retry overrides the
+ * block, and it no longer applies once an API server runs the new version.
  */
 export function whyDropped(
   snapshot: ClusterSnapshot,
@@ -35,7 +35,7 @@ export const waitingFor = (on: string, message: string): Contribution => ({
   waiting: [{ on, message }],
 });
 
-/** Plans the image pull. Undefined once the images are present. */
+/** Plans pulling the images for a Kubernetes upgrade. Undefined once the machine has them. */
 export function pullImages(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -64,7 +64,7 @@ export function pullImages(
   return { ...NOTHING, steps: [step('PullImages', hostname, because, { machineId, version })] };
 }
 
-/** An upgrade sends the whole config, so every other change must be applied and verified first. */
+/** A Kubernetes upgrade sends the whole machine config, so every other config change must be verified first. */
 export function whyNoConfig(machine: MachineView): string | undefined {
   if (currentRejection(machine) !== undefined) {
     return 'the machine rejected its config';

@@ -6,7 +6,7 @@ import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { acrossTenant, clientOf } from '../prisma-tenant-unit-of-work';
 
 export class PrismaBrowserSessionRepository extends BrowserSessionRepository {
-  /** A session belongs to a token, not a cluster, so cluster-scoped tokens can create one too. */
+  /** A browser session belongs to a token, not a cluster, so a token limited to some clusters can create one too. */
   create(tx: TenantTx, session: NewBrowserSession): Promise<void> {
     return acrossTenant(tx, async () => {
       const sessions = clientOf(tx).browserSession;

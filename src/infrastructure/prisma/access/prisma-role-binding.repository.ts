@@ -11,8 +11,8 @@ import { clientOf } from '../prisma-tenant-unit-of-work';
 import { translateUnique } from '../translate-unique';
 
 /**
- * The effective columns of `role_bindings b`. A deleted cluster grants nothing: neither a later cluster of the same
- * name, nor the whole tenant.
+ * Selects what a row of `role_bindings b` currently grants. A binding to a deleted cluster grants nothing: neither a
+ * later cluster of the same name, nor the whole tenant.
  */
 export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.role, CASE WHEN b.clusters IS NOT NULL THEN (
   SELECT coalesce(jsonb_agg(named), '[]') FROM jsonb_array_elements(b.clusters) named
@@ -62,7 +62,7 @@ export class PrismaRoleBindingRepository extends RoleBindingRepository {
   }
 }
 
-/** Serializes logins with binding removal, so that a removal also sees a login in progress. */
+/** Serializes logins with the removal of role bindings, so that a removal also revokes a login in progress. */
 async function waitForTurn(tx: TenantTx): Promise<void> {
   await clientOf(tx)
     .$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('role-bindings:' || ${tx.tenantId}, 0))`;

@@ -20,7 +20,7 @@ interface Named {
 
 const NAMES = { id: true, requestId: true, hostname: true, addresses: true, history: true } as const;
 
-/** A machine is listed under its request's ID, if it has a request. */
+/** Lists the names by which a user may address a machine. Its ID is that of its request, if it has one. */
 function namesOf({ id, requestId, hostname, addresses, history }: Named): readonly string[] {
   const reported = historyFrom(history);
   const names = [id, requestId, hostname, reported.hostname, reported.nodeName, ...(addresses as string[])];

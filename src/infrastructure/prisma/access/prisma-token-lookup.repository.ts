@@ -79,7 +79,7 @@ export class PrismaTokenLookupRepository extends TokenLookupRepository {
     return found && { ...found, hash };
   }
 
-  /** The token ID of a support session is the session's own ID. */
+  /** Finds a token by ID. A support session's token has the session's ID. */
   async findById(tokenId: string): Promise<StoredToken | undefined> {
     return (
       (await this.where(Prisma.sql`k.id = ${tokenId}::uuid`)) ??
@@ -87,7 +87,7 @@ export class PrismaTokenLookupRepository extends TokenLookupRepository {
     );
   }
 
-  /** Every request runs this query first, so a database outage is reported as `unavailable` here. */
+  /** Every API request looks up its token first, so this is where a database outage is reported as `unavailable`. */
   private async read<T>(query: Prisma.Sql): Promise<T[]> {
     try {
       return await this.prisma.$queryRaw<T[]>(query);

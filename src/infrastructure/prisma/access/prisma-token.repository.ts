@@ -65,7 +65,7 @@ export class PrismaTokenRepository extends TokenRepository {
       return undefined;
     }
     const former = { formerHash: formerUntil === null ? null : found.hash, formerUntil };
-    // Matching on the old hash makes the second of two concurrent rotations update nothing.
+    // Match on the token's old hash, so that the second of two concurrent rotations updates nothing.
     const [row] = await client.apiToken.updateManyAndReturn({
       where: { id: found.id, hash: found.hash, revokedAt: null },
       data: { hash, ...former },

@@ -9,7 +9,7 @@ export class PrismaAuditLog extends AuditLog {
   async append(tx: TenantTx, entry: AuditEntry): Promise<void> {
     const client = clientOf(tx);
     const { tenantId } = tx;
-    // Locks the chain head until commit, or two rows would claim the same predecessor.
+    // Lock the head of the audit hash chain until commit, or two rows would claim the same predecessor.
     const [last = NO_ROWS] = await client.$queryRaw<AuditHead[]>`
       INSERT INTO audit_heads AS h (tenant_id, seq, hash) VALUES (${tenantId}::uuid, 0, ${NO_ROWS.hash})
       ON CONFLICT (tenant_id) DO UPDATE SET seq = h.seq RETURNING h.seq, h.hash`;

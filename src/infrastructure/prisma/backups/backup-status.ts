@@ -12,7 +12,7 @@ export async function mergeBackupStatus(tx: Tx, clusterId: string, standing: obj
     WHERE id = ${clusterId}::uuid`;
 }
 
-/** Recomputes the newest good backup after one is marked broken or readable again. */
+/** Recomputes a cluster's newest restorable backup after one is marked broken or readable again. */
 export async function recountNewest(tx: Tx, clusterId: string): Promise<void> {
   await tx.$executeRaw`
     UPDATE clusters SET backup = (coalesce(backup, '{}') - 'newest') || coalesce((

@@ -22,10 +22,10 @@ import type { SystemPrisma } from '../prisma-clients';
 
 type Tx = Prisma.TransactionClient;
 
-/** Limits the due backups listed per tenant, so that one tenant cannot fill a batch. */
+/** The most due backups listed per tenant, so that one tenant cannot fill a batch. */
 const SEEN_PER_TENANT = 8;
 const BATCH = 100;
-/** Consecutive failures before a warning event. */
+/** The number of consecutive failed backups that raises a warning event. */
 const WARN_AFTER_FAILURES = 2;
 
 const STORED = Prisma.sql`id::text, cluster_id::text AS "clusterId", tenant_id::text AS "tenantId", taken_at AS "takenAt", sha256`;
@@ -33,7 +33,7 @@ const STORED = Prisma.sql`id::text, cluster_id::text AS "clusterId", tenant_id::
 /** Matches rows of `etcd_backups` that are in the platform's store. */
 const IN_PLATFORM_STORE = Prisma.sql`NOT EXISTS (SELECT FROM backup_places p WHERE p.backup_id = id)`;
 
-/** Matches unfinished restores, whose backup and key must be kept. */
+/** Matches clusters with an unfinished restore, whose backup and its encryption key must be kept. */
 const RESTORES = Prisma.sql`SELECT FROM clusters c WHERE c.restore IS NOT NULL AND c.restore`;
 
 export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
@@ -41,7 +41,10 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     super();
   }
 
-  /** The first backup waits for the Kubernetes API, but at most an hour: etcd may hold data while the API is down. */
+  /**
+   * A cluster's first backup waits for its Kubernetes API, but at most an hour: etcd may hold data while the API is
+   * down.
+   */
   async keepSchedules(now: Date): Promise<void> {
     await this.prisma.$executeRaw`
       INSERT INTO backup_schedules AS s (cluster_id, tenant_id, cluster_name, due_at)
@@ -58,7 +61,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       WHERE orphaned_at IS NULL AND NOT EXISTS (SELECT FROM clusters c WHERE c.id = cluster_id)`;
   }
 
-  /** Lists one batch for tenant buckets and one for the platform's store, so that neither starves the other. */
+  /** Lists due backups in two batches, for tenant buckets and the platform's store, so that neither starves the other. */
   listDue(now: Date): Promise<DueTurn[]> {
     return this.prisma.$queryRaw<DueTurn[]>`
       SELECT "clusterId", "tenantId", "dueAt", external FROM (
@@ -275,7 +278,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     await this.prisma.backupSchedule.deleteMany({ where: { clusterId, orphanedAt: { not: null } } });
   }
 
-  /** Replaces a schedule's pending backup. The previous one gets a retired row, so that its object is deleted like any other. */
+  /** Replaces a schedule's unfinished backup. The old one is recorded as retired, so that its object gets deleted. */
   private async retireUnfinished(schedule: Prisma.Sql, pendingId: string | null): Promise<void> {
     await this.prisma.$executeRaw`
       WITH previous AS (SELECT * FROM backup_schedules WHERE ${schedule} FOR UPDATE),
@@ -288,7 +291,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       UPDATE backup_schedules s SET pending_id = ${pendingId}::uuid FROM previous WHERE s.cluster_id = previous.cluster_id`;
   }
 
-  /** Releases the claim and records the outcome in one transaction. */
+  /** Releases a worker's claim on a backup and records the outcome, in one transaction. */
   private end(
     task: BackupTask,
     data: Pick<Prisma.BackupScheduleUncheckedUpdateInput, 'dueAt' | 'failures' | 'lastError'>,
@@ -301,9 +304,9 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
         return false;
       }
       const { dueAt, startedAt, reason, clusterId } = before;
-      // A backup requested after this one began must still be taken.
+      // A backup that was requested after the current one began must still be taken.
       const asked = dueAt !== null && startedAt !== null && dueAt > startedAt ? { dueAt, reason } : {};
-      // An interrupted backup keeps its reason and pending ID for the next worker.
+      // An interrupted backup keeps its reason and ID, so that the next worker can take it over.
       const done = data.lastError === null ? { pendingId: null, reason: 'schedule' } : {};
       await tx.backupSchedule.update({ where: { clusterId }, data: { ...data, ...done, ...asked } });
       await work(tx);
@@ -317,14 +320,14 @@ const claimOf = ({ clusterId, claim }: BackupTask): Prisma.BackupScheduleWhereIn
   claimedBy: claim,
 });
 
-/** Updates the planner's backup summary, and leaves other writers' keys unchanged. */
+/** Updates the backup summary that the planner reads, and leaves the keys of other writers unchanged. */
 async function putStanding(
   tx: Tx,
   { clusterId, tenantId }: BackupTask,
   standing: { readonly newest?: { readonly id: string; readonly takenAt: Date }; readonly failures: number },
 ): Promise<void> {
   await mergeBackupStatus(tx, clusterId, standing);
-  // Trigger a reconcile, since a step may be waiting for this backup.
+  // Trigger a reconcile of the cluster, because a step may be waiting for this backup.
   await tx.outbox.create({
     data: {
       tenantId,

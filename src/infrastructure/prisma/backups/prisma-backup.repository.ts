@@ -11,7 +11,7 @@ import { cutPage, type Page, type PageRequest } from '../../../platform/http/pag
 import { clientOf } from '../prisma-tenant-unit-of-work';
 import { askForBackup } from './write-restore';
 
-/** The days shown match the daily backups that `DEFAULT_RETENTION` keeps. */
+/** How many days the backup history shows: as many as the default retention keeps daily backups for. */
 const DAYS_SHOWN = 14;
 
 export class PrismaBackupRepository extends BackupRepository {
@@ -88,7 +88,7 @@ export class PrismaBackupRepository extends BackupRepository {
   ): Promise<BackupRow | undefined> {
     const downloads = clientOf(tx).backupDownload;
     const found = await downloads.findFirst({ where: { hash, expiresAt: { gt: at } } });
-    // The delete ensures that only one of two concurrent downloads gets the link.
+    // A download link works once: of two concurrent downloads, only the one that deletes its row gets it.
     const { count } = await downloads.deleteMany({ where: { hash } });
     return found !== null && count === 1 ? this.find(tx, found.backupId) : undefined;
   }

@@ -29,13 +29,13 @@ export async function askForBackup(
     WHERE id = ${clusterId}::uuid`;
 }
 
-/** Replaces the restore that the plan was based on. Throws `stale` if another was requested since. */
+/** Updates a cluster's restore record. Throws `stale` if another restore was requested since the step was planned. */
 export async function replaceRestore(
   tx: Tx,
   { id, restore }: ClusterRow,
   next: object | undefined,
 ): Promise<void> {
-  // The update changes nothing, but locks the row.
+  // This update changes nothing; it locks the cluster's row.
   const row = await tx.cluster.update({
     where: { id },
     data: { version: { increment: 0 } },
@@ -53,7 +53,7 @@ export async function replaceRestore(
   await syncDeprovisionTerms(tx, id);
 }
 
-/** Clears all state of the old etcd except its machines' names, because the backup still has their Nodes. */
+/** Clears the recorded state of the etcd that a restore replaces. Its hostnames are kept: the backup has their Nodes. */
 export async function beginRestore(
   tx: Tx,
   { cluster, machines, sets }: ClusterRows,
@@ -85,7 +85,7 @@ export async function beginRestore(
   });
 }
 
-/** Manifests applied after the backup was taken must be applied again. */
+/** After a restore, manifests that were applied later than the backup must be applied again. */
 const manifestsAt = (manifests: ClusterRow['manifests'], takenAt: Date): ClusterRow['manifests'] =>
   Object.fromEntries(
     Object.entries(manifests).map(([name, { hash, appliedAt, ...record }]) => [
@@ -96,7 +96,7 @@ const manifestsAt = (manifests: ClusterRow['manifests'], takenAt: Date): Cluster
     ]),
   );
 
-/** Schedules another verification soon, in case the store was only temporarily unmounted. */
+/** Marks a backup as broken, and verifies it again soon in case the store was only temporarily unmounted. */
 async function markBroken(tx: Tx, { restore }: ClusterRow, broken: string): Promise<void> {
   if (restore !== undefined) {
     const data = { broken, readDueAt: new Date() };

@@ -1,4 +1,4 @@
-/** The most frequent reconcile writes. Each is one statement that checks the lease's fence, with no transaction. */
+/** The most frequent reconcile writes. Each is one SQL statement that also checks the lease, without a transaction. */
 import { Prisma } from '../../../generated/prisma/client';
 import { newId } from '../../../platform/ids';
 import type {
@@ -12,7 +12,7 @@ import { eventWrites } from './write-cluster-state';
 
 type Database = Pick<SystemPrisma, '$queryRaw'>;
 
-/** Locks the lease row (see reconcile-fenced-writes.ts). The statement's writes join it, so they run after the lock. */
+/** Locks the reconcile lease's row (see reconcile-fenced-writes.ts). Writes join this query, so they run after the lock. */
 const held = ({ key, owner, fence }: Lease): Prisma.Sql => Prisma.sql`held AS MATERIALIZED (
   SELECT key FROM reconcile_keys WHERE key = ${key} AND owner = ${owner} AND fence = ${fence} FOR KEY SHARE
 )`;
@@ -24,7 +24,7 @@ async function writeHeld(database: Database, lease: Lease, statement: Prisma.Sql
   }
 }
 
-/** New values by Prisma field name. Undefined leaves a column as it is, and null clears it. */
+/** New column values by Prisma field name. Undefined leaves a column as it is, and null clears it. */
 type Fields<Model> = { readonly [Field in keyof Model]?: unknown };
 export type ClusterFields = Fields<Prisma.ClusterUpdateManyMutationInput>;
 export type MachineFields = Fields<Prisma.MachineUpdateManyMutationInput>;
@@ -71,7 +71,7 @@ export function writeRowChange(
   );
 }
 
-/** Locks machines in ID order, as inventories do, to avoid deadlocks. */
+/** Stores probe results. Machines are locked in ID order, as in inventory reports, to avoid deadlocks. */
 export function writeMachineFacts(
   database: Database,
   lease: Lease,

@@ -184,7 +184,7 @@ export function restoreFrom(stored: unknown): RestoreView {
   return { ...restore, at: new Date(at), takenAt: new Date(takenAt), ...dated('begunAt', begunAt) };
 }
 
-/** @param revision the current revision of the cluster's secrets. */
+/** Reads a stored CA rotation. `revision` is the current revision of the cluster's secrets. */
 export function caRotationFrom(stored: unknown, revision: number): CaRotationView {
   const { at, toRevision, issueAfter, restart, ...rotation } = stored as Stored<Hold> & {
     toRevision?: number;
@@ -208,7 +208,7 @@ export function recoveryFrom(stored: unknown): RecoveryView {
   return { at: new Date(at), backupAt: new Date(backupAt) };
 }
 
-/** Omits a key whose value is null in the database; the domain uses `undefined`. */
+/** Builds a one-key object to spread, or an empty one if the database value is null. */
 export const given = <K extends string, V>(key: K, value: V | null): Partial<Record<K, V>> =>
   value === null ? {} : ({ [key]: value } as Record<K, V>);
 

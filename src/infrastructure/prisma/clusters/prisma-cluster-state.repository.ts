@@ -159,7 +159,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     );
   }
 
-  /** Records the applied config and clears an earlier reset, because the machine must now be wiped again. */
+  /** Records a machine's applied config, and clears any earlier reset: the machine must now be wiped again. */
   recordConfig(lease: Lease, machineId: string, configHash: string, configAppliedAt: Date): Promise<void> {
     return this.changeMachine(lease, machineId, {
       configHash,
@@ -369,7 +369,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
       const found = await tx.machine.findFirst({ where, select: { upgrade: true, configRejection: true } });
       const sent = found?.upgrade as Prisma.InputJsonObject | null | undefined;
       const upgrade = failure === null ? Prisma.DbNull : { ...sent, failure: failure ?? null };
-      // After a config reboot, the machine may have applied the config although the response was lost, so probe it.
+      // After a config reboot, clear the machine's pending-reboot mark even if its response to the config was lost.
       const rejection = found?.configRejection as Pick<ConfigRejection, 'needsReboot'> | null | undefined;
       const isAnswered = failure === null && sent?.['kind'] === 'config' && rejection?.needsReboot === true;
       const data = { upgrade, ...(isAnswered && { configRejection: Prisma.DbNull }) };

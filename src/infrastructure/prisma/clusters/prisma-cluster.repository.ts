@@ -34,7 +34,7 @@ const json = (spec: ClusterSpec): object => spec;
 export class PrismaClusterRepository extends ClusterRepository {
   async lock(tx: TenantTx, name: string): Promise<ClusterRow | undefined> {
     const client = clientOf(tx);
-    // The advisory lock reserves the name before a row exists. The row lock blocks the reconciler's final delete.
+    // An advisory lock reserves the cluster name before its row exists. A row lock keeps the reconciler from deleting it.
     await client.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('cluster:' || ${tx.tenantId} || ':' || ${name}, 0))`;
     await client.$queryRaw`SELECT id FROM clusters WHERE name = ${name} FOR UPDATE`;
     return this.find(tx, name);

@@ -6,13 +6,13 @@ import { within } from '../../../platform/within';
 import { mayExist, rowHasConfig } from '../machines/has-config';
 import type { SystemPrisma } from '../prisma-clients';
 
-/** Minimum time between lookups of one name. Machines rarely change, and a dead one is skipped when dialing. */
+/** How long the gateway caches a cluster's routes. Machines rarely change, and a dead one is skipped when dialing. */
 const FRESH_MS = 2_000;
 const PRELOAD_MS = 10_000;
 const NAMES = 5_000;
-/** Timeout for a database lookup. Clients give up after ten seconds. */
+/** How long the gateway waits for a route lookup in the database. Kubernetes clients give up after ten seconds. */
 const ANSWER_MS = 2_000;
-/** Limits pending lookups, so that they do not pile up while the database hangs. */
+/** Limits the gateway's pending route lookups, so that they do not pile up while the database hangs. */
 const MAX_LOOKUPS = 5_000;
 
 interface Endpoints {
@@ -32,7 +32,7 @@ interface RoutedMachine {
 
 export class PrismaEndpointRepository extends EndpointRepository {
   private readonly fresh: BoundedCache<Promise<Endpoints>>;
-  /** The last routes read from the database. They never expire. */
+  /** The last routes read from the database. They never expire, so that the gateway survives a database outage. */
   private known = new Map<string, Endpoints>();
   private lookups = 0;
 
@@ -67,7 +67,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
   private ask(endpointHost: string): Promise<Endpoints> {
     const asked = this.inTime(() => this.lookUp(endpointHost)).then(
       (found) => {
-        // Do not cache unknown names: unauthenticated clients can invent any number of them.
+        // Do not cache unknown hostnames: unauthenticated clients can invent any number of them.
         if (found.ready.length + found.others.length > 0) {
           this.known.set(endpointHost, found);
         } else {
@@ -103,7 +103,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
     return (await this.readRoutes(endpointHost)).get(endpointHost) ?? { ready: [], others: [] };
   }
 
-  /** Reads the routes of one cluster, or of all. Selects only the fields that routing needs. */
+  /** Reads the gateway routes of one cluster, or of all. Selects only the fields that routing needs. */
   private async readRoutes(endpointHost?: string): Promise<Map<string, Endpoints>> {
     const machines = await this.prisma.$queryRaw<RoutedMachine[]>`
       SELECT c.endpoint_host AS host, m.kubernetes_endpoint AS endpoint, m.gone_at AS "goneAt", m.history,
@@ -123,7 +123,7 @@ export class PrismaEndpointRepository extends EndpointRepository {
   }
 }
 
-/** Spreads connections across the machines. */
+/** Shuffles a cluster's endpoints, to spread connections across its machines. */
 function shuffled(endpoints: readonly string[]): string[] {
   const turned = endpoints.map((endpoint) => ({ endpoint, at: Math.random() }));
   return turned.sort((a, b) => a.at - b.at).map(({ endpoint }) => endpoint);

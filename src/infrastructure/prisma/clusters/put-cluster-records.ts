@@ -16,7 +16,7 @@ export function putSchematic(
   return tx.$executeRaw`UPDATE clusters SET schematics = (schematics - ${outdated}::text[]) || ${added}::jsonb WHERE id = ${id}::uuid`;
 }
 
-/** Omitting `record` deletes the manifest's entry. */
+/** Stores the record of an applied manifest. Omitting `record` deletes it. */
 export function putManifest(tx: Tx, id: string, name: string, record?: ManifestRecord): Promise<number> {
   const added = JSON.stringify(record === undefined ? {} : { [name]: record });
   return tx.$executeRaw`UPDATE clusters SET manifests = (manifests - ${name}::text) || ${added}::jsonb WHERE id = ${id}::uuid`;

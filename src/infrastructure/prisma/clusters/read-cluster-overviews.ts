@@ -1,4 +1,4 @@
-/** The API's most frequent reads. They use SQL because Prisma cannot select part of a JSON column. */
+/** The API's most frequent cluster reads. They use SQL, because Prisma cannot select part of a JSON column. */
 import { Prisma } from '../../../generated/prisma/client';
 import type { ClusterOverview, ClusterFilter } from '../../../modules/clusters/cluster.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
@@ -8,7 +8,7 @@ import { clientOf } from '../prisma-tenant-unit-of-work';
 
 const { sql } = Prisma;
 
-/** jsonb_to_record decompresses a large spec once; each `spec ->` would do so again. */
+/** Use jsonb_to_record, which decompresses a large cluster spec once. Each `spec ->` would decompress it again. */
 const OVERVIEW = sql`
     SELECT id, name, managed, hidden_nodes AS "hiddenNodes", generation, observed_generation AS "observedGeneration",
            version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
@@ -19,7 +19,7 @@ const OVERVIEW = sql`
             FROM jsonb_to_record(spec) AS s("talosVersion" text, "kubernetesVersion" text, labels jsonb, "controlPlane" jsonb)
            ) AS spec`;
 
-/** Each row arrives as one JSON text, because Prisma walks and copies every value of a JSON column. */
+/** Fetches each row as one JSON text, because Prisma would walk and copy every value of a JSON column. */
 async function select(tx: TenantTx, clauses: Prisma.Sql): Promise<ClusterOverview[]> {
   const rows = await clientOf(tx).$queryRaw<{ json: string }[]>`
     SELECT (SELECT row_to_json(overview)::text FROM (${OVERVIEW}) overview) AS json FROM clusters ${clauses}`;
@@ -48,7 +48,7 @@ export async function listOverviews(
   { size, after }: PageRequest,
   { order = 'name', search, states, talosVersion, kubernetesVersion }: ClusterFilter,
 ): Promise<Page<ClusterOverview>> {
-  // IDs are time-ordered, so they also sort by creation time.
+  // Cluster IDs are time-ordered, so sorting by ID also sorts by creation time.
   const key = order.endsWith('name') ? 'name' : 'id';
   const column = Prisma.raw(key);
   const [follows, direction] = order.startsWith('-') ? [sql`<`, sql`DESC`] : [sql`>`, sql`ASC`];

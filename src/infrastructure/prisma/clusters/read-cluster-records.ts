@@ -9,17 +9,17 @@ export interface ClusterRecords {
   readonly requestSets: readonly Prisma.MachineRequestSetGetPayload<object>[];
   readonly requests: readonly Prisma.MachineRequestGetPayload<object>[];
   readonly machines: readonly Prisma.MachineGetPayload<object>[];
-  /** The tenant's machines that a set names, whichever cluster they are in. */
+  /** The tenant's machines that the template lists by ID, whichever cluster they are in. */
   readonly named: readonly Pick<Prisma.MachineGetPayload<object>, 'id' | 'clusterId' | 'requestId'>[];
-  /** Free machines that match the selector of a set's class, and are not known to be disconnected. */
+  /** Free machines whose labels match the selector of a set's machine class, and that are not known to be disconnected. */
   readonly matching: readonly Pick<Prisma.MachineGetPayload<object>, 'id' | 'labels'>[];
   readonly operations: readonly Prisma.OperationGetPayload<object>[];
   readonly projections: readonly Prisma.ClusterMachineGetPayload<object>[];
   readonly patches: readonly Prisma.ConfigPatchGetPayload<object>[];
   readonly marks: readonly Prisma.MachineMarkGetPayload<object>[];
-  /** The most recent remediations, oldest first. */
+  /** The cluster's most recent machine replacements, oldest first. */
   readonly remediations: readonly Prisma.RemediationGetPayload<object>[];
-  /** Providers that a set names by alias or gets machines from. */
+  /** The providers that the cluster's machine sets name by alias or get machines from. */
   readonly providers: readonly Pick<
     Prisma.ProviderGetPayload<object>,
     'id' | 'alias' | 'lastHeartbeatAt' | 'supportsPower'
@@ -29,18 +29,21 @@ export interface ClusterRecords {
   readonly breakers: readonly { readonly id: string }[];
   /** The revision of the cluster's secrets; null until it has any. */
   readonly secretsRevision: number | null;
-  /** Read from the step journal, because discovery cannot be queried once the machines are gone. */
+  /** Whether a deleted cluster's discovery records were removed, according to the step journal. */
   readonly affiliatesCleaned: boolean;
 }
 
-/** Enough to include every open remediation and every one that counts toward a retry limit. A literal, so that one plan serves every call. */
+/**
+ * How many remediations are read: enough for all that are open or count toward a retry limit. It is an SQL literal, so
+ * that one query plan serves every call.
+ */
 const REMEDIATIONS_KEPT = Prisma.sql`50`;
 
 export async function readClusterRecords(
   prisma: Pick<SystemPrisma, '$queryRaw'>,
   clusterId: string,
 ): Promise<ClusterRecords | undefined> {
-  // Filter by tenant where possible, because the indexes start with that column.
+  // Filter by tenant where possible, because the tables' indexes start with that column.
   const [row] = await prisma.$queryRaw<{ records: Record<string, unknown> }[]>`
     WITH cluster AS MATERIALIZED (SELECT * FROM clusters WHERE id = ${clusterId}::uuid),
     sets AS MATERIALIZED (

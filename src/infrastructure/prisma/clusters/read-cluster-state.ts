@@ -197,7 +197,7 @@ function healthOf({ providers }: ClusterRecords): ReadonlyMap<string, ProviderHe
   return new Map(providers.map((p) => [p.id, evaluateHeartbeat(p.lastHeartbeatAt, now)]));
 }
 
-/** Managed sets are supplied by the hidden provider behind their alias, class sets by their class's provider. */
+/** Finds each set's provider: the hidden one behind its alias for a managed set, or else that of its machine class. */
 function suppliesOf({ sets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
   const supplies = new Map<string, SetSupply>();
   for (const set of sets) {
@@ -236,7 +236,7 @@ function parallelism(cluster: ClusterRecord, { name }: SetRecord): Parallelism {
   };
 }
 
-/** Only a managed control plane's size change reliably implies a new machine shape. */
+/** Whether a set now asks for different machines. Only a managed control plane's size change reliably means that. */
 function wasReshaped(
   set: SetRecord | undefined,
   supplies: ReadonlyMap<string, SetSupply>,
@@ -307,7 +307,7 @@ function remediationOf(r: ClusterRecords['remediations'][number]): RemediationVi
   };
 }
 
-/** The machines that a template may name: the tenant's own without a request. Requested ones have an owner. */
+/** Looks up the machines that a template lists by ID. Only the tenant's own machines without a request can be listed. */
 function namedOf({ cluster, sets, named }: ClusterRecords): NamedMachineRow[] {
   const ids = sets.flatMap((set) => (set.source as { machineIds?: string[] }).machineIds ?? []);
   return ids.map((machineId) => {

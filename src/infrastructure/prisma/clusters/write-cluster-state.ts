@@ -1,4 +1,4 @@
-/** Multi-statement cluster writes. Each runs in a transaction that holds the lease. */
+/** Cluster writes that need several statements. Each runs in a transaction that holds the reconcile lease. */
 import { isDeepStrictEqual } from 'node:util';
 import { Prisma } from '../../../generated/prisma/client';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
@@ -17,7 +17,7 @@ interface OutboxEntry {
   readonly change: Change;
 }
 
-/** Writes outbox rows in one statement, without queue hints: the reconciler schedules its own next run. */
+/** Writes outbox rows in one statement. They queue no reconcile, because the reconciler schedules its own next run. */
 async function writeOutbox(tx: Tx, tenantId: string, entries: readonly OutboxEntry[]): Promise<void> {
   await tx.outbox.createMany({ data: entries.map((one) => ({ tenantId, ...one })) });
 }
@@ -70,7 +70,7 @@ async function putOperation(
   return { kind: 'Operation', objectId: id, change: 'updated' };
 }
 
-/** `WITH` queries that record an event if `source` has a row. A cluster's repeated events share a row and a count. */
+/** `WITH` queries that record a cluster event if `source` has a row. Repeated events share one row with a count. */
 export const eventWrites = (
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
   { type, reason, message }: ClusterEvent,
@@ -136,7 +136,7 @@ export async function forgetRequestRows(
   requestId: string,
   forced: boolean,
 ): Promise<void> {
-  // If an agent has just claimed the request, it may be creating a machine, so the row must stay.
+  // Keep a machine request that an agent has just claimed, because the agent may be creating its machine.
   const forgotten = await tx.machineRequest.deleteMany({
     where: {
       id: requestId,
@@ -157,7 +157,7 @@ export async function forgetRequestRows(
   }
 }
 
-/** Keeps an existing removal timestamp, because deadlines count from the first one. */
+/** Records a stage of a machine's removal. An existing timestamp is kept, because deadlines count from the first one. */
 export async function markMachine(
   tx: Tx,
   clusterId: string,
@@ -171,7 +171,7 @@ export async function markMachine(
   await tx.machine.updateMany({ where, data: { removal } });
 }
 
-/** Removes the replacement request, and fails its operation with the reason. */
+/** Clears a user's request to replace a machine, and fails its operation with the reason. */
 export async function refuseReplacement(
   tx: Tx,
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
@@ -210,8 +210,8 @@ export async function failOperations(
 }
 
 /**
- * Deletes the cluster's remaining rows and completes its delete operation. Events and audit rows stay. Requests and
- * machines must already be gone. The reconcile key is deleted last.
+ * Deletes the cluster's remaining rows and completes its delete operation. Events and audit rows stay. Its machines and
+ * their requests must already be deleted. Its entry in the reconcile queue is deleted last.
  */
 export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string): Promise<void> {
   const { tenantId, id: clusterId } = cluster;

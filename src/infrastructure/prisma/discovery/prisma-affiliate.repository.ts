@@ -8,7 +8,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import { AffiliateRepository } from '../../../gateways/discovery/affiliate.repository';
 import type { SystemPrisma } from '../prisma-clients';
 
-/** The payload of a notification is the key of the cluster that changed. */
+/** The PostgreSQL channel for discovery changes. A notification's payload identifies the cluster that changed. */
 export const DISCOVERY_CHANNEL = 'quorate_discovery';
 
 type Row = Omit<StoredAffiliate, 'endpoints'> & { readonly endpoints: unknown };
@@ -55,7 +55,7 @@ export class PrismaAffiliateRepository extends AffiliateRepository {
     const where = { clusterKey_id: { clusterKey, id: update.id } };
     await this.prisma.$transaction(
       async (tx) => {
-        // The notification is delivered on commit.
+        // PostgreSQL delivers the change notification only when the transaction commits.
         await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended(${clusterKey}, 0)), pg_notify(${DISCOVERY_CHANNEL}, ${clusterKey})`;
         const row = await tx.discoveryAffiliate.findUnique({ where });
         if (

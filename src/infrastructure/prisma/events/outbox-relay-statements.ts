@@ -2,7 +2,7 @@ import type { Client } from 'pg';
 
 export const BATCH = 500;
 const PRUNE_BATCH = 2_000;
-/** Tenant IDs per notification, which is limited to 8000 bytes. An empty payload means all tenants. */
+/** The most tenant IDs in one PostgreSQL notification, which is limited to 8000 bytes. An empty one means all tenants. */
 const MAX_NOTIFIED = 200;
 
 export interface PublishedBatch {
@@ -11,10 +11,10 @@ export interface PublishedBatch {
   readonly lagSeconds: number;
 }
 
-/** A hint during a reconcile always sets `due_at` after `started_at`, which is how the release detects it. */
+/** Marks a key as due. `due_at` always ends up after `started_at`, which tells a running reconcile to run again. */
 const DUE_NOW = `due_at = greatest(clock_timestamp(), k.started_at + interval '1 microsecond')`;
 
-/** Numbers the rows, marks their reconcile keys due and notifies watches, in one round trip. */
+/** Numbers new outbox rows, makes their clusters due for a reconcile and notifies watches, in one round trip. */
 const PUBLISH = `
   -- The inner query is ordered before nextval runs, so sequence numbers follow IDs within a batch.
   WITH numbered AS (
@@ -55,8 +55,9 @@ export async function publishBatch(session: Client): Promise<PublishedBatch> {
 }
 
 /**
- * `outbox_pruned_seq` is set first and is not undone by a rollback: a watch that resumes from below it gets 410 a moment
- * too early rather than a gap. It is a sequence because every tenant may read it and no row-level policy hides it.
+ * Deletes old outbox rows. `outbox_pruned_seq` is set first and survives a rollback, so a watch that resumes from below
+ * it gets HTTP 410 slightly early rather than a gap. It is a sequence, because every tenant may read it and no
+ * row-level policy hides it.
  */
 const PRUNE = `
   WITH old AS MATERIALIZED (

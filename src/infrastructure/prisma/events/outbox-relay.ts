@@ -1,7 +1,7 @@
 /**
- * Publishes committed changes: assigns sequence numbers, marks keys due, notifies the queue and wakes watches. Only
- * the relay assigns numbers, serially and to committed rows, so a watcher that has read up to n has missed nothing
- * below n (docs/adr/0004). Numbers assigned by writers would become visible out of order.
+ * Publishes committed changes: assigns sequence numbers, queues reconciles and wakes watches. Only this relay assigns
+ * numbers, serially and to committed rows, so a watcher that has read up to n has missed nothing below n
+ * (docs/adr/0004). Numbers assigned by writers would become visible out of order.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from 'pg';
@@ -23,7 +23,7 @@ export interface RelayTimes {
   readonly sweepEvery: number;
   readonly pruneEvery: number;
   readonly keepPublished: number;
-  /** The initial and the maximum poll interval when no notification arrives. */
+  /** The initial and the maximum interval at which the outbox is polled when no notification arrives. */
   readonly pollFirst: number;
   readonly pollLast: number;
 }
@@ -36,7 +36,7 @@ export const RELAY_TIMES: RelayTimes = {
   pollLast: 5_000,
 };
 
-/** Under load, changes within this time share one batch. A change after a quiet period is published at once. */
+/** Under load, changes within this time are published as one batch. A change after a quiet period is published at once. */
 const BATCH_GAP_MS = 25;
 
 export class OutboxRelay implements LeaderDuty {
@@ -52,7 +52,7 @@ export class OutboxRelay implements LeaderDuty {
   }
 }
 
-/** One term of leadership, in one database session. */
+/** The outbox relay's work during one term as leader, in one database session. */
 class Term {
   private over = false;
   private wakeUp: () => void = () => undefined;
@@ -94,7 +94,7 @@ class Term {
     }
   }
 
-  /** A method, so that TypeScript does not narrow a flag that changes while `run` waits. */
+  /** Whether leadership has ended. It is a method, because TypeScript would assume that a flag survives an `await`. */
   private isOver(): boolean {
     return this.over;
   }
@@ -133,7 +133,7 @@ class Term {
     }
   }
 
-  /** Enqueues keys without waiting, so a queue outage cannot delay watches. The sweep retries keys that stay due. */
+  /** Queues reconciles without waiting, so that a queue outage cannot delay watches. The sweep retries any that are lost. */
   private hint(source: 'relay' | 'sweep', keys: readonly string[]): void {
     if (keys.length === 0) {
       return;
@@ -144,7 +144,7 @@ class Term {
     });
   }
 
-  /** Waits for the next poll, unless a notification arrived since the last one. */
+  /** Waits until the outbox is polled again, unless a notification has arrived since the last poll. */
   private async pause(forMs: number): Promise<void> {
     if (!this.notified && !this.over) {
       await new Promise<void>((resolve) => {

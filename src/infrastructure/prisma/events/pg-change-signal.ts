@@ -4,7 +4,7 @@ import { KEEP_ALIVE } from '../end-silent-connections';
 
 const RETRY_MS = 1000;
 
-/** Listens on the relay's channel. While the connection is down, watches catch up on their heartbeat. */
+/** Listens for the outbox relay's notifications. While the connection is down, watches catch up on their heartbeat. */
 export class PgChangeSignal extends ChangeSignal {
   private readonly listeners = new Map<() => void, string>();
   private client: Client | undefined;
@@ -48,7 +48,7 @@ export class PgChangeSignal extends ChangeSignal {
     await this.client?.end().catch(() => undefined);
   }
 
-  /** The payload lists tenant IDs; empty means all tenants. */
+  /** Wakes the watches of the tenants whose IDs the payload lists, or of all tenants if it is empty. */
   private notify(payload = ''): void {
     const tenants = payload === '' ? undefined : new Set(payload.split(','));
     for (const [listener, tenantId] of this.listeners) {

@@ -15,7 +15,7 @@ export class PrismaChangeFeed extends ChangeFeed {
   }
 
   async newest(tx: TenantTx, secondsAgo: number): Promise<bigint> {
-    // Use the database clock, as the relay does when it publishes a change.
+    // Use the database clock, as the outbox relay does when it publishes a change.
     const [row] = await clientOf(tx).$queryRaw<{ seq: bigint | null }[]>`
       SELECT ${NEWEST} AS seq FROM outbox
       WHERE published_at <= clock_timestamp() - ${secondsAgo}::int * interval '1 second'`;

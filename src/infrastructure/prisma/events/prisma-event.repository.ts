@@ -26,7 +26,7 @@ export class PrismaEventRepository extends EventRepository {
     return row === null ? undefined : (await this.named(tx, [row]))[0];
   }
 
-  /** Finds deleted clusters through their operations, so that their events can still be listed by name. */
+  /** Resolves a cluster name to IDs. Deleted clusters are found through their operations, so their events stay listable. */
   private async idsOf(tx: TenantTx, name: string): Promise<string[]> {
     const rows = await clientOf(tx).operation.findMany({
       where: { clusterName: name, clusterId: { not: null } },

@@ -3,7 +3,7 @@ import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../../platform/http/paging';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 
-/** `cursor` keeps the microseconds that a Date drops. */
+/** A timeline row with its paging cursor, which keeps the microseconds that a Date drops. */
 type Stored = TimelineRow & { readonly cursor: string; readonly key: string };
 
 export class PrismaTimelineRepository extends TimelineRepository {
@@ -17,7 +17,7 @@ export class PrismaTimelineRepository extends TimelineRepository {
     return row?.id;
   }
 
-  /** Queries both tables in one statement, because two paged lists cannot be merged efficiently. */
+  /** Lists a cluster's timeline from both tables in one statement, because two paged lists cannot be merged efficiently. */
   async list(tx: TenantTx, clusterId: string, { size, after }: PageRequest): Promise<Page<TimelineRow>> {
     const [at = 'infinity', key = ''] = after ?? [];
     const rows = await clientOf(tx).$queryRaw<Stored[]>`

@@ -1,13 +1,13 @@
 /**
  * Deletes old operations, events and expired login tokens. Handles a few clusters at a time, because it shares the
- * leader's session with the outbox relay.
+ * leader's database session with the outbox relay.
  */
 import type { Client } from 'pg';
 
 const CLUSTERS = 20;
 const ROWS = 1_000;
 const KEPT_DAYS = 90;
-/** The number of newest rows kept for each existing cluster, regardless of age. */
+/** How many of an existing cluster's newest operations and events are kept, regardless of age. */
 const KEPT = 500;
 
 const prune = (table: string, order: string, end: string, days: number): string => `
@@ -19,7 +19,7 @@ const prune = (table: string, order: string, end: string, days: number): string 
   )`;
 
 const EVENTS = prune('events', 'last_at', 'last_at', KEPT_DAYS);
-/** Operations are kept a day longer than events, because they identify a deleted cluster. */
+/** Operations are kept a day longer than events, because a deleted cluster's events are found through them. */
 const OPERATIONS = prune('operations', 'created_at', 'finished_at', KEPT_DAYS + 1);
 
 const NEXT = `

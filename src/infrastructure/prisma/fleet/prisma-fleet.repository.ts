@@ -17,8 +17,8 @@ const failing = (filter: string): Prisma.Sql =>
 const since = (filter: string): Prisma.Sql => Prisma.sql`${failing(filter)} ->> 'lastTransitionTime'`;
 
 /**
- * Each cluster with what it waits for and its signals, such as {"stuck": since}. Both counts and lists use it. The
- * conditions column is large, so it is read once and filtered.
+ * Selects each cluster with what it waits for and its problems, such as {"stuck": since}, for fleet counts and lists.
+ * The conditions column is large, so it is read once and filtered.
  */
 const FLEET = Prisma.sql`
   SELECT c.id, t.name AS tenant, c.name, c.managed, c.created_at AS "createdAt",
@@ -47,7 +47,7 @@ const FLEET = Prisma.sql`
   ) bad
   CROSS JOIN LATERAL (SELECT ${failing('@.type == "Ready"')} AS unready) ready`;
 
-/** Sort keys for paging. The ID breaks ties. */
+/** The sort keys for paging through the fleet. The cluster ID breaks ties. */
 const KEYS: Readonly<Record<string, Prisma.Sql>> = {
   name: Prisma.sql`(tenant || '/' || name) COLLATE "C"`,
   waitsSince: Prisma.sql`coalesce("waitsSince", 'infinity')`,

@@ -89,7 +89,7 @@ export class PrismaLinkRepository extends LinkRepository {
   async announce(addresses: readonly string[]): Promise<void> {
     if (addresses.length > 0) {
       const which = Prisma.sql`m.link_address = ANY(${[...addresses]}::text[])`;
-      // Skipping locked rows avoids deadlocks with reconcilers, which are writing fresh facts anyway.
+      // Skip locked machine rows to avoid deadlocks with reconcilers, which are storing fresh probe results anyway.
       await this.prisma.$executeRaw`
         UPDATE machines SET event_at = now()
         WHERE link_address IN (SELECT link_address FROM machines m WHERE ${which} FOR NO KEY UPDATE SKIP LOCKED)`;
@@ -100,7 +100,7 @@ export class PrismaLinkRepository extends LinkRepository {
   async lockClaim(tx: TenantTx, { requestId }: JoinGrant, machineId: string): Promise<Claimed> {
     const client = clientOf(tx);
     await client.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('join:' || ${tx.tenantId}, 0))`;
-    // The Kubernetes versions are recorded just before the first config is sent.
+    // A machine has a config if its Kubernetes versions are recorded, which happens just before the first config is sent.
     const [machine] = await client.$queryRaw<
       { inCluster: boolean; hasConfig: boolean; address: string | null }[]
     >`

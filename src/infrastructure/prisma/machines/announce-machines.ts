@@ -1,8 +1,8 @@
 import type { Prisma } from '../../../generated/prisma/client';
 
 /**
- * Notifies watchers of the machines `m` that `which` selects. Wakes each machine's cluster or, for a free machine, the
- * clusters that name it or select its labels.
+ * Announces a change of the machines `m` that the SQL condition `which` selects. Notifies watchers, and reconciles each
+ * machine's cluster or, for a free machine, the clusters that list it or select its labels.
  */
 export async function announceMachines(
   client: Pick<Prisma.TransactionClient, '$executeRaw'>,

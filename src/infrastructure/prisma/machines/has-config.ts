@@ -9,7 +9,7 @@ type Marks = Readonly<Record<Exclude<keyof typeof CONFIG_MARKS, 'configAppliedAt
   readonly configAppliedAt: Date | null;
 };
 
-/** Applies the planner's `hasConfig` rule to a database row, for the gateways. */
+/** Whether a machine's database row shows that it has a config. The gateways use this copy of the planner's `hasConfig`. */
 export const rowHasConfig = ({ configAppliedAt, kubernetes, facts, history }: Marks): boolean =>
   hasConfig({
     ...(configAppliedAt && { configAppliedAt }),

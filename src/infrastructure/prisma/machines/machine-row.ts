@@ -14,7 +14,7 @@ export function machineOf(
   { cluster, requests, providers, breakers }: ClusterRecords,
 ): MachineRow {
   const request = requests.find((r) => r.id === m.requestId);
-  // A restored platform sends no requests to providers until an operator releases the cluster.
+  // After a platform restore, a cluster sends no requests to providers until an operator releases it.
   const canAsk = cluster.recovery === null && providers.some((p) => p.id === m.providerId && p.supportsPower);
   const breakerIds = m.providerId === null ? [] : breakerIdsOf({ ...m, providerId: m.providerId });
   const presence: Presence = {

@@ -14,7 +14,7 @@ import type { Labels } from '../../../domain/machine/select-machines';
 import { DomainError } from '../../../domain/shared/errors';
 import { announceMachines } from './announce-machines';
 
-/** A refused machine keeps retrying, so a conflict older than this is resolved. */
+/** How long a machine UUID conflict is shown. A refused machine keeps retrying, so an older conflict is resolved. */
 const CONFLICT_SHOWN_MS = 3_600_000;
 
 interface Facts {

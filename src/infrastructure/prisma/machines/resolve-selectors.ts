@@ -7,7 +7,7 @@ interface Source {
   readonly machineIds?: readonly string[];
 }
 
-/** Presents each set whose class selects by label as a set that names the selected machines. The control plane chooses first. */
+/** Resolves label selectors, so that the planner sees sets that list machines by ID. The control plane chooses first. */
 export function resolveSelectors(records: ClusterRecords): ClusterRecords {
   const taken = new Set(records.sets.flatMap(({ source }) => (source as Source).machineIds ?? []));
   const sets = records.sets.map((set) => {
@@ -15,7 +15,7 @@ export function resolveSelectors(records: ClusterRecords): ClusterRecords {
     const selector = records.classes.find(({ name }) => name === className)?.selector ?? null;
     const members = records.machines.filter(({ machineSetId }) => machineSetId === set.id);
     if (selector === null) {
-      // A set that the template dropped no longer names its class. Its selected machines have no requests.
+      // A set that was removed from the template has no class. If its machines have no requests, a selector chose them.
       const isDropped =
         set.sourceKind === 'class' &&
         className === undefined &&

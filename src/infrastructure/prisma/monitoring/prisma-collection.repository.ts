@@ -15,7 +15,7 @@ export class PrismaCollectionRepository extends CollectionRepository {
     super();
   }
 
-  /** The last byte of a cluster's ID is random, and serves as its position in the interval. */
+  /** Claims the clusters that are due for metrics collection. The random last byte of their IDs spreads them over time. */
   async claimDue(slot: number, share: number): Promise<string[]> {
     const at = new Date(slot);
     const rows = await this.prisma.$queryRaw<{ id: string }[]>`
@@ -56,7 +56,7 @@ export class PrismaCollectionRepository extends CollectionRepository {
         SET up_seconds = excluded.up_seconds, down_seconds = excluded.down_seconds, metrics = excluded.metrics`;
   }
 
-  /** OFFSET 0 makes PostgreSQL scan one index range per cluster instead of the whole table. */
+  /** Deletes old metrics. OFFSET 0 makes PostgreSQL scan one index range per cluster instead of the whole table. */
   async prune(now: number): Promise<void> {
     await this.prisma.$executeRaw`
       WITH deleted AS (
@@ -76,7 +76,7 @@ export class PrismaCollectionRepository extends CollectionRepository {
   }
 }
 
-/** Rounds values to `real`: one out of range would fail the whole batch, so it becomes 0 or null. */
+/** Fits metric values to PostgreSQL's `real`. One out of range would fail the whole batch, so it becomes 0 or null. */
 const rowOf = ({ at, upSeconds, downSeconds, values }: Sample, hourly: boolean): object => ({
   at: new Date(at),
   up: upSeconds,

@@ -6,7 +6,7 @@ export class PrismaControlPlaneRepository extends ControlPlaneRepository {
     super();
   }
 
-  /** A machine that its provider no longer lists is included for as long as it answers. */
+  /** Finds control planes to monitor. A machine that its provider no longer lists is included for as long as it answers. */
   find(clusterIds: readonly string[]): Promise<ControlPlane[]> {
     return this.prisma.$queryRaw`
       SELECT c.id AS "clusterId", c.tenant_id AS "tenantId", c.managed,

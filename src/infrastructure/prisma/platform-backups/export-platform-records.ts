@@ -4,7 +4,7 @@ import { PlatformRecords } from '../../../reconcile/ports/platform-records';
 import { endLine, headLine, rowLine } from './platform-records-format';
 
 /**
- * Tables left out of the backup. Watchers of a restored platform list again, so the outbox is not needed. Metrics
+ * Tables left out of a platform backup. The outbox is not needed, because watchers list again after a restore. Metrics
  * history would be most of every backup.
  */
 export const NOT_KEPT = ['_prisma_migrations', 'outbox', 'cluster_monitors', 'cluster_samples'] as const;
@@ -23,7 +23,7 @@ interface Table {
   readonly readable: boolean;
 }
 
-/** Exports rows as JSON from one repeatable-read snapshot, without needing pg_dump. */
+/** Exports the platform's rows as JSON from one repeatable-read snapshot, without needing pg_dump. */
 export class PgPlatformRecords extends PlatformRecords {
   constructor(private readonly url: string) {
     super();
@@ -53,7 +53,7 @@ export class PgPlatformRecords extends PlatformRecords {
   }
 }
 
-/** Reads the table list from the database, so that a new table cannot be missed. */
+/** Reads the list of tables to back up from the database, so that a new table cannot be missed. */
 async function tablesOf(client: Client): Promise<string[]> {
   const { rows } = await client.query<Table>(TABLES, [NOT_KEPT]);
   const closed = rows.filter(({ readable }) => !readable).map(({ name }) => name);

@@ -1,6 +1,6 @@
 /**
- * Restores a platform backup into an empty database in one transaction. All earlier leases become invalid, and every
- * cluster is held until an operator releases it.
+ * Restores a platform backup into an empty database in one transaction. All earlier leases become invalid, and no steps
+ * run on a cluster until an operator releases it.
  */
 import { Client } from 'pg';
 import { DomainError } from '../../../domain/shared/errors';
@@ -11,19 +11,19 @@ import { MIGRATIONS_DIR, MigrationReplay } from './replay-migrations';
 const ROWS_AT_ONCE = 500;
 const BYTES_AT_ONCE = 4 * 1024 * 1024;
 
-/** Added to fencing tokens and sequences; larger than any number of claims or changes since the backup. */
+/** A restore adds this to fencing tokens and sequences, to exceed every value that was issued since the backup. */
 const EPOCH = String(2n ** 32n);
 
-/** Statements that invalidate the state from before the restore. $1 is the time of the backup. */
+/** Statements that invalidate leases, sessions and cached state after a platform restore. $1 is the time of the backup. */
 const NEW_EPOCH: readonly string[] = [
-  // Keep the owner, so that the next worker sees a takeover and closes the step journal.
+  // Keep each lease's owner, so that the next worker sees a takeover and closes the unfinished steps in the journal.
   `UPDATE reconcile_keys SET fence = fence + ${EPOCH}, lease_expires_at = '-infinity', due_at = now(), failures = 0`,
-  // An ownerless lease that never expires stops agents from acting on these requests.
+  // A lease without an owner or an expiry stops provider agents from acting on the restored machine requests.
   `UPDATE machine_requests SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = '9999-12-31Z'`,
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
-  // Configs may have changed since the backup, so send them all again. An identical config is a no-op.
+  // Machine configs may have changed since the backup, so send them all again. An identical config changes nothing.
   `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
-  // Revoke logins and sessions, or those that ended after the backup would be valid again.
+  // Revoke all logins and sessions, or those that ended after the backup would be valid again.
   `UPDATE api_tokens SET revoked_at = now() WHERE subject IS NOT NULL AND revoked_at IS NULL`,
   `DELETE FROM browser_sessions`,
   `DELETE FROM backup_downloads`,
@@ -36,7 +36,7 @@ export interface ImportTarget {
   readonly migrationsDir?: string;
 }
 
-/** @throws DomainError `refused` when the database is older than the backup, is not empty, or is in use. */
+/** Restores a platform backup. Throws `refused` if the database is older than the backup, is not empty, or is in use. */
 export async function importPlatformRecords(
   { ownerUrl, migrationsDir = MIGRATIONS_DIR }: ImportTarget,
   source: AsyncIterable<Uint8Array>,
@@ -145,7 +145,7 @@ async function refuseFilled(client: Client): Promise<void> {
   }
 }
 
-/** Row-level security is forced on the owner too. If `work` fails, the rollback forces it again. */
+/** Runs `work` with row-level security lifted for the tables' owner. If `work` fails, the rollback restores it. */
 async function withoutRowSecurity<T>(client: Client, work: () => Promise<T>): Promise<T> {
   const forced = await forcedTables(client);
   await alter(client, forced, 'NO FORCE ROW LEVEL SECURITY');

@@ -3,7 +3,7 @@ import { DomainError } from '../../../domain/shared/errors';
 
 export interface RecordsHead {
   readonly at: string;
-  /** The migrations applied to the source database. */
+  /** The migrations that were applied to the backed-up database. */
   readonly migrations: readonly string[];
   /** The last sequence number that the outbox relay assigned. */
   readonly published: string;

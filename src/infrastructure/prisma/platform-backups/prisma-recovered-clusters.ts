@@ -15,12 +15,12 @@ export interface RecoveredCluster {
   readonly tenantId: string;
   /** The cluster's name, as `tenant/cluster`. */
   readonly name: string;
-  /** Whether the cluster's machines match its records. */
+  /** Whether the cluster's machines match the records restored from the platform backup. */
   readonly agrees: boolean;
   readonly message: string;
 }
 
-/** The clusters that are held after a platform restore. */
+/** Lists and releases the clusters that are on hold after a platform restore. */
 export class PrismaRecoveredClusters {
   constructor(
     private readonly system: SystemPrisma,
@@ -46,7 +46,7 @@ export class PrismaRecoveredClusters {
     });
   }
 
-  /** Unowned machines at the platform's providers, which were created after the backup. */
+  /** Lists machines at the platform's providers that have no owner, because they were created after the platform backup. */
   async listUnknownMachines(): Promise<UnknownMachine[]> {
     const providers = await this.system.provider.findMany({ where: { hidden: true }, select: { id: true } });
     const found = await this.system.machine.findMany({
@@ -63,7 +63,10 @@ export class PrismaRecoveredClusters {
     }));
   }
 
-  /** Releases the machine requests first, so that a retry after a crash can finish the rest. */
+  /**
+   * Releases a cluster after a platform restore. Its machine requests go first, so that a retry after a crash can
+   * finish.
+   */
   async release({ id, tenantId, name, message }: RecoveredCluster, reason: string): Promise<void> {
     await this.system.machineRequest.updateMany({
       where: { clusterId: id },

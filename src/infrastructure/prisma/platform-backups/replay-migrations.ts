@@ -9,7 +9,7 @@ import { DomainError } from '../../../domain/shared/errors';
 
 export const MIGRATIONS_DIR = path.resolve(__dirname, '../../../../prisma/migrations');
 
-/** One DROP statement per kind of object in the current schema, dependents first. Names are unqualified. */
+/** One DROP statement per kind of database object in the current schema, dependents first. Names are unqualified. */
 const DROP_STATEMENTS = `
   SELECT format('DROP %s IF EXISTS %s', kind, string_agg(name, ', ')) AS statement FROM (
     SELECT place, kind, oid::regclass::text AS name FROM pg_class
@@ -25,7 +25,7 @@ export class MigrationReplay {
     private readonly dir: string,
   ) {}
 
-  /** Returns the migrations to apply after the import. Throws `refused` if the backup is newer than the database. */
+  /** Rebuilds the schema of a backup's release, and returns the later migrations. Throws `refused` for a newer backup. */
   async rewindTo(wanted: readonly string[]): Promise<string[]> {
     const { rows } = await this.client.query<{ name: string }>(
       'SELECT migration_name AS name FROM _prisma_migrations WHERE finished_at IS NOT NULL',
@@ -56,7 +56,7 @@ export class MigrationReplay {
     }
   }
 
-  /** A trial run in a scratch schema shows which objects are Quorate's. Anything else in the database stays. */
+  /** Drops only Quorate's database objects. Running the migrations in a scratch schema shows which ones those are. */
   private async dropObjectsOf(names: readonly string[]): Promise<void> {
     const { client } = this;
     await client.query('SAVEPOINT trial; CREATE SCHEMA quorate_trial; SET LOCAL search_path = quorate_trial');

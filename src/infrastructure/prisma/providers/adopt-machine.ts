@@ -1,4 +1,4 @@
-/** Recreates the request and rows of a machine that was verified to belong to a cluster. */
+/** After a platform restore, recreates the request and rows of a machine that was verified to belong to a cluster. */
 import { Prisma } from '../../../generated/prisma/client';
 import type { MachineFacts } from '../../../domain/machine/machine-facts';
 import { newId } from '../../../platform/ids';
@@ -14,7 +14,7 @@ export interface UnknownMachine {
   readonly kubernetesEndpoint: string;
 }
 
-/** @returns false if the machine now has an owner, or the cluster never used its provider. */
+/** Adds an unowned machine to a cluster. False if it has an owner by now, or the cluster never used its provider. */
 export function adoptMachine(
   system: SystemPrisma,
   clusterId: string,

@@ -5,7 +5,7 @@ import type { SystemPrisma } from '../prisma-clients';
 import { refusalOf } from '../prisma-errors';
 import { CLAIMABLE, OPEN } from './machine-request-statements';
 
-/** Listens to the trigger on machine_requests, and checks all waiting providers in one statement. */
+/** Wakes provider agents when a trigger on machine_requests fires. All waiting providers are checked in one statement. */
 export class PgProviderWorkSignal extends PgNotifications implements ProviderWorkSignal {
   private readonly workOf = batched(async (ids) => {
     const rows = await this.prisma.$queryRaw<({ id: string } & Record<WorkKind, boolean>)[]>`

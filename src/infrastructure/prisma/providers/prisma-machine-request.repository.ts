@@ -32,7 +32,7 @@ interface ClaimedRow {
   readonly keep_disk: boolean;
 }
 
-/** The other active requests of the same set. */
+/** Selects the other active machine requests of the same machine set. */
 const PEERS = Prisma.sql`machine_requests p WHERE p.request_set_id = machine_requests.request_set_id
   AND p.deprovision_requested_at IS NULL`;
 
@@ -122,7 +122,7 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
     failure: RequestFailure,
     retryInMs: number | undefined,
   ): Promise<boolean> {
-    // Use the database clock, which every later comparison uses.
+    // Use the database clock, because the database later compares this timestamp with its own time.
     const [clock] = await clientOf(tx).$queryRaw<{ at: Date }[]>`SELECT ${inMs(retryInMs ?? 0)} AS at`;
     const nextAttemptAt = retryInMs === undefined ? null : (clock?.at ?? null);
     return this.write(tx, held, {
@@ -142,7 +142,7 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
     });
   }
 
-  /** Updates the row only while the caller holds the lease, in one statement. */
+  /** Updates a machine request only while the calling agent holds its lease, in one statement. */
   private async write(
     tx: TenantTx,
     held: HeldRequest,

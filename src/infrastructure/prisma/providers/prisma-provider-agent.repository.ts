@@ -26,7 +26,7 @@ export class PrismaProviderAgentRepository extends ProviderAgentRepository {
   ): Promise<Date | null> {
     const now = new Date();
     const recently = new Date(now.getTime() - POWER_SUPPORT_TTL_MS);
-    // Subqueries see the rows as they were before this statement.
+    // This returns the previous heartbeat, because subqueries see the rows as they were before the statement.
     const [row] = await clientOf(tx).$queryRaw<{ previous: Date | null }[]>`
       WITH agent AS (
         UPDATE provider_agents SET last_heartbeat_at = ${now}, software_version = ${softwareVersion},

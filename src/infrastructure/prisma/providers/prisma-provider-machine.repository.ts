@@ -72,7 +72,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
   ): Promise<readonly string[]> {
     const { machine } = clientOf(tx);
     const among = (ids: readonly string[]) => ({ providerId, id: { in: [...ids] } });
-    // Pass arrays: the query builder would send one parameter for each of thousands of values.
+    // Pass the values as arrays: the query builder would send one SQL parameter for each of thousands of values.
     await clientOf(tx).$executeRaw`
       UPDATE machines SET last_seen_at = ${now}, missing_since = NULL, gone_at = NULL
       WHERE provider_id = ${providerId}::uuid AND id = ANY(${[...verdict.seen]}::uuid[])`;
@@ -101,7 +101,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
     return [...new Set([...rows.flatMap((row) => row.clusterId ?? []), ...waiting])];
   }
 
-  /** A template may name a machine before any provider reports it. */
+  /** Finds the clusters whose templates list these machines. A template may list one before any provider reports it. */
   private async clustersThatName(tx: TenantTx, ids: readonly string[]): Promise<string[]> {
     if (ids.length === 0) {
       return [];
@@ -170,8 +170,8 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
   }
 
   /**
-   * For a hidden provider the machine set belongs to another tenant. So a set that this transaction cannot see is a
-   * managed control plane.
+   * Finds whether a machine is a control plane or a worker, for provider patches. A hidden provider cannot see other
+   * tenants' machine sets, so a set that this transaction cannot see is a managed control plane.
    */
   async patchTarget(tx: TenantTx, { machineSetId }: MachineOwner): Promise<PatchTarget> {
     const client = clientOf(tx);
@@ -209,7 +209,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
   }
 }
 
-/** Serializes reports that claim the same machine. Locks in key order to avoid deadlocks. */
+/** Serializes provider reports that claim the same machine. Locks are taken in key order to avoid deadlocks. */
 async function waitForTurn(tx: TenantTx, ...keys: readonly string[]): Promise<void> {
   await clientOf(tx).$executeRaw`
     SELECT pg_advisory_xact_lock(hashtextextended(key, 0)) FROM unnest(${[...keys]}::text[]) AS key`;
@@ -231,7 +231,7 @@ async function moveMachines(
     WHERE m.provider_id = ${providerId}::uuid AND m.id = i."machineId"`;
 }
 
-/** Inserts new machines, skipping any that a concurrent report has inserted. */
+/** Inserts newly reported machines, skipping any that a concurrent report has inserted. */
 async function insertAppeared(
   tx: TenantTx,
   providerId: string,

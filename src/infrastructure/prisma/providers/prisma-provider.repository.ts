@@ -4,7 +4,7 @@ import type { SystemPrisma } from '../prisma-clients';
 import { batched } from '../../../platform/batching';
 
 export class PrismaProviderRepository extends ProviderRepository {
-  /** Batched, because it runs on every agent call. */
+  /** Agent lookups are batched, because one runs on every call from a provider agent. */
   private readonly agentById = batched(async (ids) => {
     const agents = await this.prisma.$queryRaw<ProviderAgent[]>`
       SELECT a.id::text AS "agentId", a.name AS "agentName", a.provider_id::text AS "providerId",

@@ -1,4 +1,4 @@
-/** Database writes for deprovisioning. The terms are copied to the request, because agents cannot read the cluster. */
+/** Database writes for deprovisioning. Its conditions are copied to the machine request: agents cannot read the cluster. */
 import type { GateReason } from '../../../domain/planner/model/cluster-step';
 import { deprovisionTerms, UNCONDITIONAL } from '../../../domain/provider/deprovision-terms';
 import type { Prisma } from '../../../generated/prisma/client';
@@ -30,7 +30,10 @@ export async function openGate(
   await syncDeprovisionTerms(tx, clusterId);
 }
 
-/** Copies the deprovision terms. Call it in the transaction that changes a deprovision gate or the restore. */
+/**
+ * Copies to a cluster's machine requests whether a machine must be stopped and its disk kept. Call it in the
+ * transaction that allows deprovisioning or changes the restore.
+ */
 export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<void> {
   const requests = await tx.machineRequest.findMany({
     where: {
@@ -59,7 +62,7 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
     const applies = request.gateReason !== null && controlPlane.some(({ id }) => id === request.requestSetId);
     const terms = applies ? deprovisionTerms(cluster, request) : UNCONDITIONAL;
     if (terms.onlyIfStopped !== request.onlyIfStopped || terms.keepDisk !== request.keepDisk) {
-      // Clear the backoff from a refusal under the old terms.
+      // Clear the request's retry delay, because the provider's refusal applied to the old conditions.
       await tx.machineRequest.updateMany({
         where: { id: request.id },
         data: { ...terms, nextAttemptAt: null },

@@ -7,7 +7,7 @@ import { json } from '../clusters/json-columns';
 
 type Tx = Prisma.TransactionClient;
 
-/** Creates requests until there are `wanted`, and returns the new IDs. */
+/** Creates machine requests until the set has `wanted` of them, and returns the new IDs. */
 export async function addRequests(
   tx: Tx,
   cluster: ClusterRow,
@@ -31,12 +31,12 @@ export async function addRequests(
   return made;
 }
 
-/** The name becomes the machine's hostname and its tag at the provider. */
+/** Names a machine request. The name becomes the machine's hostname and its tag at the provider. */
 function requestName(cluster: ClusterRow, set: MachineSetView, id: string): string {
   return machineHostname([cluster.name, set.role === 'control-plane' ? 'cp' : set.name], id);
 }
 
-/** The request set belongs to the provider's owner: the platform for managed sets, otherwise the tenant. */
+/** Creates a set of machine requests. Its owner is the provider's: the platform for managed sets, else the tenant. */
 export async function addRequestSet(
   tx: Prisma.TransactionClient,
   cluster: ClusterRow,

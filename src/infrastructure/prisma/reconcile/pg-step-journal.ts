@@ -6,8 +6,9 @@ import { StepJournal } from '../../../reconcile/runtime/step-journal';
 import type { ReconcilePool } from './reconcile-pool';
 
 /**
- * Checks the fence and journals the step in one statement (see reconcile-fenced-writes.ts for KEY SHARE). set_config
- * makes the commit durable before the step runs. This also enforces a freeze: no journal row, no step.
+ * Checks the lease and records a step in the journal, in one statement (see reconcile-fenced-writes.ts for KEY SHARE).
+ * set_config makes the commit durable before the step runs. While the installation is frozen it records nothing, so the
+ * step does not run.
  */
 const BEGIN = `
   WITH durable AS MATERIALIZED (SELECT set_config('synchronous_commit', 'on', true) AS is),
@@ -59,7 +60,7 @@ export class PgStepJournal extends StepJournal {
       throw new FencedOut(lease);
     }
     if (!rows[0].begun) {
-      // The plan predates the freeze. The next plan will include it.
+      // The step was planned before the installation was frozen. The next reconcile will see the freeze.
       throw new DomainError('stale', 'PLATFORM_FROZEN', 'an operator has frozen changes');
     }
     return id;

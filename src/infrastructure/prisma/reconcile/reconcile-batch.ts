@@ -1,4 +1,4 @@
-/** The batch size limit. Calls that arrive during a statement are sent in the next one; none waits for a full batch. */
+/** The most calls per batch. Calls that arrive during a statement are sent in the next one; none waits for a full batch. */
 const LARGEST = 100;
 
 interface Call<In, Out> {
@@ -11,7 +11,7 @@ export class ReconcileBatch<In, Out> {
   private calls: Call<In, Out>[] = [];
   private underWay = false;
 
-  /** `send` must return results in input order. */
+  /** `send` runs one batch of calls, and must return their results in input order. */
   constructor(private readonly send: (inputs: readonly In[]) => Promise<readonly Out[]>) {}
 
   add(input: In): Promise<Out> {

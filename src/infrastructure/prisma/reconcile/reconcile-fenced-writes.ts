@@ -5,7 +5,7 @@ import type { SystemPrisma } from '../prisma-clients';
 
 const clients = new WeakMap<SystemTx, Prisma.TransactionClient>();
 
-/** The Prisma client behind a SystemTx; for the adapters of reconcilers only. */
+/** Returns the Prisma client of a reconciler's transaction. Only the reconcilers' repositories may use it. */
 export function systemClientOf(tx: SystemTx): Prisma.TransactionClient {
   const client = clients.get(tx);
   if (client === undefined) {
@@ -21,8 +21,8 @@ export class PrismaFencedWrites extends FencedWrites {
 
   run<T>(lease: Lease, work: (tx: SystemTx) => Promise<T>): Promise<T> {
     return this.prisma.$transaction(async (client) => {
-      // KEY SHARE allows heartbeats and hints, but blocks a takeover's FOR UPDATE. So no new fence is issued until this
-      // transaction ends, and after a takeover the check fails.
+      // A KEY SHARE lock on the lease allows renewals and wake-ups, but blocks a takeover's FOR UPDATE. So no other
+      // worker gets the lease until this transaction ends, and after a takeover this check fails.
       const held = await client.$queryRaw<unknown[]>`
         SELECT 1 FROM reconcile_keys
         WHERE key = ${lease.key} AND owner = ${lease.owner} AND fence = ${lease.fence}

@@ -1,6 +1,6 @@
 /**
- * Leader election by advisory lock. Leader-only work runs in the session that holds the lock, so a replica that loses
- * the lock also loses the ability to write.
+ * Leader election by PostgreSQL advisory lock. Leader-only work runs in the session that holds the lock, so a replica
+ * that loses the lock also loses the ability to write.
  */
 import { Client } from 'pg';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
@@ -16,15 +16,15 @@ export interface LeaderDuty {
 export interface LeaderOptions {
   readonly url: string;
   readonly log: ReconcileLog;
-  /** How often a follower tries the lock. A blocking wait would hold back vacuum. */
+  /** How often a replica that is not leader tries to take the leader lock. A blocking wait would hold back vacuum. */
   readonly retryMs?: number;
-  /** PostgreSQL ends the session after this idle time, so that a hung leader loses the lock. */
+  /** PostgreSQL ends the leader's session after this idle time, so that a hung leader loses its lock. */
   readonly silentMs?: number;
 }
 
 const LOCK = `SELECT pg_try_advisory_lock(hashtextextended('quorate:relay', 0)) AS mine`;
 
-/** A live leader is never idle this long: the relay and the sweep run a statement every few seconds. */
+/** A live leader's session is never idle this long: the outbox relay and the sweep run a statement every few seconds. */
 const SILENT_MS = 30_000;
 
 export class ReconcileLeader {

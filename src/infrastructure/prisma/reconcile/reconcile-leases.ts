@@ -12,8 +12,9 @@ const EARLY_MS = 50;
 const ms = (parameter: string): string => `${parameter} * interval '1 millisecond'`;
 
 /**
- * SKIP LOCKED skips rows that a live worker is writing, and FOR UPDATE keeps a takeover from overtaking a fenced
- * write (reconcile-fenced-writes.ts). `due_at = started_at` means no hint has arrived since; a hint always raises it.
+ * Acquires reconcile leases. SKIP LOCKED skips rows that a live worker is writing, and FOR UPDATE keeps a takeover from
+ * overtaking a fenced write (reconcile-fenced-writes.ts). `due_at = started_at` means that no reconcile was requested
+ * since; a request always raises `due_at`.
  */
 const ACQUIRE = `
   WITH wanted AS (
@@ -41,7 +42,7 @@ const EXTEND = `
   UPDATE reconcile_keys SET lease_expires_at = now() + ${ms('$4')}
   WHERE key = $1 AND owner = $2 AND fence = $3`;
 
-/** Locks rows in key order, as the relay does, to avoid deadlocks. */
+/** Releases reconcile leases. Rows are locked in key order, as in the outbox relay, to avoid deadlocks. */
 const RELEASE = `
   WITH given AS (
     SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[], $4::float8[], $5::int[], $6::text[])
@@ -61,8 +62,8 @@ const RELEASE = `
 const FORGET = 'DELETE FROM reconcile_keys WHERE key = $1 AND owner = $2 AND fence = $3';
 
 /**
- * FOR UPDATE waits for a fenced write in progress. The owner stays in the row, so that the next worker sees a
- * takeover and closes the journal.
+ * Revokes all reconcile leases. FOR UPDATE waits for a fenced write in progress. The owner stays in the row, so that
+ * the next worker sees a takeover and closes the unfinished steps in the journal.
  */
 const REVOKE_ALL = `
   WITH held AS (SELECT key FROM reconcile_keys WHERE owner = $1 ORDER BY key FOR UPDATE)
@@ -150,7 +151,7 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
   }
 
   private async acquireAll(wanted: readonly Wanted[]): Promise<(AcquiredRow | undefined)[]> {
-    // If a batch has two calls for one key, the first gets the lease.
+    // If a batch has two lease requests for the same key, the first one gets the lease.
     const first = new Map(wanted.toReversed().map((want) => [want.key, want]));
     const calls = [...first.values()];
     const values = [calls.map((c) => c.key), calls.map((c) => c.owner), calls.map((c) => c.leaseMs)];

@@ -2,8 +2,8 @@ import { Pool } from 'pg';
 import { endSilentConnections, POOL_IDLE_MS } from '../end-silent-connections';
 
 /**
- * Plain quorate_system connections for leases and the journal, without ORM overhead or synchronous commit. That is
- * safe: journal and fenced writes do commit synchronously, which also flushes the lease. A lost release or hint only
+ * Database connections for leases and the step journal, without ORM overhead or synchronous commit. That is safe:
+ * journal and fenced writes do commit synchronously, which also flushes the lease. A lost lease release or wake-up only
  * causes an extra reconcile.
  */
 export class ReconcilePool extends Pool {
@@ -17,7 +17,7 @@ export class ReconcilePool extends Pool {
       options: '-c synchronous_commit=off',
       onConnect: endSilentConnections(options.silenceMs),
     });
-    // An idle connection that drops is replaced at its next use.
+    // Ignore the error of an idle database connection: the pool replaces it at its next use.
     this.on('error', () => undefined);
   }
 }

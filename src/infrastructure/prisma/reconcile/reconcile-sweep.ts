@@ -1,9 +1,9 @@
-/** Finds due keys in PostgreSQL, so that a lost queue message loses no work. Runs in the leader's session. */
+/** Finds overdue reconciles in PostgreSQL, so that a lost queue message loses no work. Only the leader runs it. */
 import type { Client, Pool } from 'pg';
 
 const SWEEP_BATCH = 500;
 
-/** Takes keys round-robin by tenant, so that one tenant cannot fill the batch. */
+/** Selects due reconciles round-robin by tenant, so that one tenant cannot fill the batch. */
 const DUE = `
   SELECT key FROM (
     SELECT key, due_at, row_number() OVER (PARTITION BY tenant_id ORDER BY due_at) AS turn
@@ -21,7 +21,7 @@ const MISSING = `
   WHERE NOT EXISTS (SELECT FROM reconcile_keys k WHERE k.key = 'cluster:' || c.id)
   ON CONFLICT DO NOTHING`;
 
-/** Adds keys for clusters whose outbox row was lost, as in a restore. Runs when a replica becomes leader. */
+/** Schedules reconciles for clusters whose outbox row was lost, as in a restore. Runs when a replica becomes leader. */
 export async function insertMissingKeys(session: Client): Promise<void> {
   await session.query(MISSING);
 }

@@ -8,8 +8,9 @@ import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
 
 /**
- * Every worker keeps a leader-election session, which PostgreSQL ends 30 seconds after the worker dies or hangs. A
- * release that changes machine configs or rollout state takes a new name and adds the last one to the list.
+ * The name of each worker's database session, by which other releases detect it. PostgreSQL ends the session 30 seconds
+ * after the worker dies or hangs. A release that changes machine configs or rollout state takes a new name, and adds
+ * the last one to the list of older names.
  */
 export const WORKER_SESSION = 'quorate-leader-2';
 const OLDER_SESSIONS = ['quorate-leader'];
@@ -17,7 +18,7 @@ const OLDER_SESSIONS = ['quorate-leader'];
 const OLDER_WORKERS = `
   SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
 const POLL_MS = 1_000;
-/** Several polls must agree that no old worker runs, because one that loses its session reconnects after 2 s. */
+/** How many polls in a row must find no worker of an older release. One that loses its session reconnects after 2 s. */
 const CONFIRMATIONS = 5;
 
 export class WorkerStandby {
@@ -29,13 +30,13 @@ export class WorkerStandby {
     private readonly log: ReconcileLog,
   ) {}
 
-  /** Resolves even on standby: a rolling upgrade stops an old replica only after a new one is ready. */
+  /** Resolves even while the worker is on standby: a rolling upgrade stops an old replica only after a new one is ready. */
   async start(activate: () => Promise<void>): Promise<void> {
     if (await this.noOlderWorkers()) {
       return activate();
     }
     this.log.warn({}, 'on standby until all workers of the previous release have stopped');
-    // A failed activation is an unhandled rejection, which ends the process as a failed start does.
+    // If the worker fails to leave standby, the unhandled rejection ends the process, as a failed start does.
     this.waiting = this.wait(activate);
   }
 

@@ -7,7 +7,7 @@ export class PrismaReleaseFeed extends ReleaseFeed {
   }
 
   async claim(url: string, now: Date, until: Date): Promise<{ failures: number } | undefined> {
-    // One statement, so that only one of several concurrent replicas advances due_at.
+    // Claim the release catalog refresh in one statement, so that only one of several replicas gets it.
     const rows = await this.prisma.$queryRaw<{ failures: number }[]>`
       INSERT INTO release_feeds AS f (tenant_id, url, due_at)
       SELECT id, ${url}, ${until} FROM tenants WHERE kind = 'platform'

@@ -15,7 +15,7 @@ export class PrismaVersionPolicyRepository extends VersionPolicyRepository {
   }
 
   async lock(tx: TenantTx, key: PolicyKey): Promise<PolicyRow | undefined> {
-    // An advisory lock, because the policy may have no row yet.
+    // Use an advisory lock, because the version policy may have no row to lock yet.
     await clientOf(tx)
       .$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('version-policy:' || ${key.scope} || ':' || ${key.subject}, 0))`;
     return this.find(tx, key);

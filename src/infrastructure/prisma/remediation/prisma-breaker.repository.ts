@@ -54,7 +54,7 @@ async function lockBreakers(tx: Tx): Promise<void> {
   await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('remediation breakers', 0))`;
 }
 
-/** Machines that Quorate itself rebooted, wiped or removed do not count as failing. */
+/** Counts failing machines for the circuit breaker. Those that Quorate itself rebooted, wiped or removed do not count. */
 async function countMachines(tx: Tx): Promise<readonly MachineGroup[]> {
   const groups = await tx.$queryRaw<StoredGroup[]>`
     WITH running AS (

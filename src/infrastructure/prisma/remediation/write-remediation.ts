@@ -43,7 +43,7 @@ export async function remediate(
   set: MachineSetView,
   { requestId, at, arithmetic, restoreFrom, isRequested, ...start }: RemediationStart,
 ): Promise<void> {
-  // A stopped machine cannot be reset. Its provider is asked at once to fence it.
+  // In an automatic rebuild the lost machine is stopped and cannot be reset, so its provider may destroy it at once.
   const isFenced = restoreFrom !== undefined && isRequested !== true;
   const { count } = await tx.machineRequest.updateMany({
     where: { id: requestId, deprovisionRequestedAt: null },
@@ -75,7 +75,7 @@ export async function remediate(
   await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId, kind: 'replace' } });
 }
 
-/** Keeps the old machine and cancels its replacement. A new fencing token shuts out an agent whose lease expired. */
+/** Keeps a lost machine that has returned, and cancels its replacement. A new fencing token blocks any late agent. */
 export async function cancelRebuild(tx: Tx, cluster: ClusterRow, at: Date): Promise<void> {
   const requestId = cluster.restore?.replaces ?? '';
   const { count } = await tx.machineRequest.updateMany({
@@ -99,7 +99,7 @@ export async function cancelRebuild(tx: Tx, cluster: ClusterRow, at: Date): Prom
     where: { id: { in: open.flatMap((r) => r.replacementRequestId ?? []) }, deprovisionRequestedAt: null },
     data: { deprovisionRequestedAt: at, ...NEXT_VERSION },
   });
-  // The machine stays in the cluster, so it may be remediated again.
+  // Delete the cancelled remediation, so that the machine, which stays in the cluster, can be remediated again.
   await tx.remediation.deleteMany({ where: { clusterId: cluster.id, requestId } });
   await replaceRestore(tx, cluster, undefined);
 }

@@ -9,8 +9,8 @@ import { json } from '../clusters/json-columns';
 type SetIds = ReadonlyMap<string, string>;
 
 /**
- * A set keeps its ID as long as its name stays. A set removed from the template is scaled to zero, and the reconciler
- * deletes it after its last machine.
+ * Stores a template's machine sets. A set keeps its ID as long as its name stays. A set removed from the template is
+ * scaled to zero, and the reconciler deletes it after its last machine.
  */
 export async function writeMachineSets(
   tx: TenantTx,
@@ -37,7 +37,7 @@ export async function writeMachineSets(
   return ids;
 }
 
-/** Replaces the tenant's patches only, not those of providers or the platform. */
+/** Replaces a cluster's patches that come from its tenant, but not those of providers or the platform. */
 export async function writeTenantPatches(
   tx: TenantTx,
   clusterId: string,
@@ -61,7 +61,7 @@ export async function writeTenantPatches(
   });
 }
 
-/** Saves the current patches before a template change, if every machine has applied them. */
+/** Saves a cluster's current patches for rollbacks before a template change, if every machine has applied them. */
 export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
   const client = clientOf(tx);
   const { generation, observedGeneration, conditions } = await client.cluster.findUniqueOrThrow({

@@ -57,7 +57,7 @@ export class PrismaInstallationRepository extends InstallationRepository {
           requestId: newId(),
           detail: { id },
         });
-      // Tokens from the API always expire, so one without an expiry came from the settings.
+      // Join tokens created through the API always expire, so one without an expiry came from the server's settings.
       const earlier = { providerId, expiresAt: null, hash: { not: hash } };
       const id = newId();
       const stored = await tokens.upsert({
@@ -84,7 +84,7 @@ export class PrismaInstallationRepository extends InstallationRepository {
     return (await this.prisma.tenant.count({ where: { kind: 'platform' } })) > 0;
   }
 
-  /** Whether the secret works as an API token, including its rotation grace period, or as a join token. */
+  /** Whether a secret is accepted as an API token, including during a rotation's grace period, or as a join token. */
   async acceptsToken(hash: Uint8Array<ArrayBuffer>): Promise<boolean> {
     const OR = [{ hash }, { formerHash: hash, formerUntil: { gt: new Date() } }];
     return (

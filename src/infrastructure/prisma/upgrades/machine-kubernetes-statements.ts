@@ -1,4 +1,4 @@
-/** Writes a machine's Kubernetes versions together with the cluster's version range. */
+/** Writes a machine's Kubernetes versions together with the range of versions that its cluster runs. */
 import { isDeepStrictEqual } from 'node:util';
 import { Prisma } from '../../../generated/prisma/client';
 import { spanOf } from '../../../domain/kubernetes/components';
@@ -66,7 +66,7 @@ export async function writeKubernetes(
   }
 }
 
-/** Locks the cluster's row. A spec change either commits first and is seen here, or later and sees the new range. */
+/** Locks the cluster's row, so that a concurrent template change is either seen here or sees the new version range. */
 async function holdSpan(tx: Tx, clusterId: string, asked: string | undefined): Promise<unknown> {
   const [cluster] = await tx.$queryRaw<{ version: string; span: unknown }[]>`
     SELECT spec ->> 'kubernetesVersion' AS version, kubernetes_span AS span

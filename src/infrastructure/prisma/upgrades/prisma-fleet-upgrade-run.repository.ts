@@ -24,7 +24,7 @@ interface MemberRow extends Omit<FleetMember, 'cluster' | 'endedAt'> {
   readonly cluster: ClusterRow | null;
 }
 
-/** A cluster that awaits release after a platform restore counts as held. */
+/** A fleet upgrade treats a cluster that is on hold after a platform restore as paused. */
 function memberCluster({ pause, upgradeHold, isRecovering, ...cluster }: ClusterRow): MemberCluster {
   const holds = [
     ...(pause === null ? [] : [{ kind: 'paused', ...holdFrom(pause) } as const]),

@@ -4,7 +4,7 @@ import { type ReportPeriod, UsageRepository, type UsageRow } from '../../../modu
 import type { SystemPrisma } from '../prisma-clients';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 
-/** Counting stops when deletion is requested, however long the teardown takes. */
+/** A cluster's usage stops counting when its deletion is requested, however long the teardown takes. */
 const usageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.tier,
     round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,

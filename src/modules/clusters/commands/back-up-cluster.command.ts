@@ -1,7 +1,7 @@
 import { Command } from '@nestjs/cqrs';
 import type { Invocation } from '../../tenancy/invocation';
 
-/** Requests a backup and returns the request time, which the resulting backup is newer than. */
+/** Requests a cluster backup and returns the time of the request. The resulting backup is newer than that time. */
 export class BackUpCluster extends Command<Date> {
   constructor(
     readonly invocation: Invocation,

@@ -7,7 +7,7 @@ export class DeleteCluster extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,
     readonly name: string,
-    /** The caller's If-Match header; undefined matches any version. */
+    /** The caller's If-Match header. If undefined, any version of the cluster may be deleted. */
     readonly etag: string | undefined,
   ) {
     super();

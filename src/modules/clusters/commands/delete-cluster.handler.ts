@@ -23,7 +23,7 @@ export class DeleteClusterHandler implements ICommandHandler<DeleteCluster> {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       if (cluster.deleteRequestedAt !== null) {
         const running = await this.repository.findUnfinished(tx, cluster.id, 'delete');
-        // If an operator ended the operation manually, a new one tracks the same deletion.
+        // If an operator ended the delete operation manually, start a new one that tracks the same deletion.
         return running ?? this.operations.start(tx, cluster, 'delete', invocation.actor);
       }
       refuseOtherVersion(etag, cluster.version);

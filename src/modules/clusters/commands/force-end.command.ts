@@ -3,7 +3,7 @@ import type { Invocation } from '../../tenancy/invocation';
 import type { Caller } from '../admit-to-machine';
 import type { ClusterMachineRow } from '../cluster.repository';
 
-/** Deletes a forceable machine's record without waiting for its offline provider. The machine may still exist. */
+/** Deletes a stuck machine's record without waiting for its offline provider. The machine may still exist. */
 export class ForceEnd extends Command<ClusterMachineRow> {
   constructor(
     readonly invocation: Invocation,

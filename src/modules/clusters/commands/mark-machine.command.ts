@@ -3,7 +3,7 @@ import type { Invocation } from '../../tenancy/invocation';
 import type { Caller } from '../admit-to-machine';
 import type { ClusterMachineRow } from '../cluster.repository';
 
-/** Sets or removes a lock, or an exclusion from automatic replacement. Idempotent. */
+/** Sets or removes a machine's lock, or its exclusion from automatic replacement. Idempotent. */
 export class MarkMachine extends Command<ClusterMachineRow> {
   constructor(
     readonly invocation: Invocation,
@@ -11,7 +11,7 @@ export class MarkMachine extends Command<ClusterMachineRow> {
     readonly cluster: string,
     readonly machine: string,
     readonly kind: 'lock' | 'keep',
-    /** The reason for the mark; undefined removes the mark. */
+    /** Why the machine is locked or excluded from replacement. Undefined removes the lock or exclusion. */
     readonly reason: string | undefined,
   ) {
     super();

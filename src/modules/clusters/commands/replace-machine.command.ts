@@ -4,8 +4,8 @@ import type { Invocation } from '../../tenancy/invocation';
 import type { Caller } from '../admit-to-machine';
 
 /**
- * Requests a machine's replacement. All checks of automatic remediation apply except the unhealthy timeout; a refusal fails
- * the operation. Repeating it returns the same operation.
+ * Requests a machine's replacement. All checks of automatic remediation apply except the health timeout; a refusal
+ * fails the operation. Repeating the request returns the same operation.
  */
 export class ReplaceMachine extends Command<OperationRow> {
   constructor(

@@ -11,7 +11,7 @@ import { checkSource, restoreOf } from '../restore-source';
 import { RestoreCluster } from './restore-cluster.command';
 import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
 
-/** Restores in place: the reconciler wipes the control plane and restores etcd from the backup. */
+/** Restores an existing cluster: the reconciler wipes its control plane and restores etcd from the backup. */
 @CommandHandler(RestoreCluster)
 export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
   constructor(

@@ -6,7 +6,7 @@ export class SetClusterPause extends Command<ClusterRow> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    /** The pause reason; undefined resumes. */
+    /** Why the cluster is paused. Undefined resumes the cluster. */
     readonly reason: string | undefined,
   ) {
     super();

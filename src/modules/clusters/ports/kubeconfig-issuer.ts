@@ -1,9 +1,9 @@
 export interface KubeconfigRequest {
   readonly clusterId: string;
   readonly clusterName: string;
-  /** The name that the gateway routes by; the kubeconfig's tls-server-name. */
+  /** The hostname by which the gateway routes to the cluster. It becomes the kubeconfig's tls-server-name. */
   readonly endpointHost: string;
-  /** Becomes the common name of the client certificate, and so the user in the cluster's own audit log. */
+  /** The client certificate's common name, which is the user name in the Kubernetes audit log. */
   readonly userName: string;
   readonly ttlSeconds: number;
 }
@@ -15,6 +15,6 @@ export interface IssuedKubeconfig {
 
 /** Issues a short-lived kubeconfig from the cluster's own CA. */
 export abstract class KubeconfigIssuer {
-  /** Throws CLUSTER_NOT_READY while the cluster has no secrets yet. */
+  /** Issues a kubeconfig. Throws CLUSTER_NOT_READY while the cluster has no secrets yet. */
   abstract issue(request: KubeconfigRequest): Promise<IssuedKubeconfig>;
 }

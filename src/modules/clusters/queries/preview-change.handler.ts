@@ -9,7 +9,7 @@ import { existing, existingMachine } from '../existing-cluster';
 import { refuseUnlessForceable, refuseUnlessReplaceable } from '../check-machine-end';
 import { PreviewMachineEnd, PreviewResume } from './preview-change.query';
 
-/** A page large enough for all machines of a cluster. */
+/** A page size large enough for all machines of a cluster. */
 const ALL = { size: 10_000, after: undefined };
 
 @QueryHandler(PreviewResume)

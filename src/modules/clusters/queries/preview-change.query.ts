@@ -11,7 +11,7 @@ export class PreviewResume extends Query<readonly Consequence[]> {
   }
 }
 
-/** Previews a forced removal or replacement, with the same checks. */
+/** Previews a machine's forced removal or replacement, with the same checks as the real request. */
 export class PreviewMachineEnd extends Query<readonly Consequence[]> {
   constructor(
     readonly tenantId: string,

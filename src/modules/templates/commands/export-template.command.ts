@@ -7,7 +7,7 @@ export class ExportTemplate extends Command<PrintedTemplate> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    /** An earlier generation, or undefined for the current spec. */
+    /** The earlier generation of the cluster to export, or undefined for its current template. */
     readonly generation: number | undefined,
   ) {
     super();

@@ -9,7 +9,7 @@ export class ScaleCluster extends Command<SyncedTemplate> {
     readonly invocation: Invocation,
     readonly cluster: string,
     readonly input: ScaleRequest,
-    /** The token of the confirmed preview. If undefined, the change is not checked against a preview. */
+    /** The token of the preview that the user confirmed. If undefined, the change is not checked against a preview. */
     readonly previewToken: string | undefined,
   ) {
     super();

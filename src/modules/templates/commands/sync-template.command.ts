@@ -6,9 +6,9 @@ import type { ChangeTerms, TemplateSource } from '../ports/template-compiler';
 
 export interface SyncedTemplate {
   readonly operation: OperationRow;
-  /** Nothing changed, so `operation` is an earlier one. */
+  /** The sync changed nothing, so the operation that it returns is an earlier one. */
   readonly unchanged: boolean;
-  /** Problems that did not block the sync. */
+  /** Problems in the template that did not block the sync. */
   readonly warnings: readonly Violation[];
 }
 
@@ -18,7 +18,7 @@ export class SyncTemplate extends Command<SyncedTemplate> {
     readonly invocation: Invocation,
     readonly source: TemplateSource,
     readonly terms: ChangeTerms,
-    /** The token of the confirmed preview. If undefined, the sync is not checked against a preview. */
+    /** The token of the preview that the user confirmed. If undefined, the sync is not checked against a preview. */
     readonly previewToken?: string,
   ) {
     super();

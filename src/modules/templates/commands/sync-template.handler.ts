@@ -84,7 +84,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
         : await this.clusters.update(tx, existing.id, {
             ...write,
             unprotectedUpgrade: isUnprotected(plan, existing, terms),
-            // A new target version clears an abort.
+            // A new target version ends the abort of an earlier upgrade.
             upgradeHold: upgradeHoldOf({ ...existing, spec }) === undefined ? null : existing.upgradeHold,
           });
     const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
@@ -104,7 +104,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
   }
 }
 
-/** A new cluster has nothing to wipe, so its restore starts as already begun. */
+/** Builds the restore record of a cluster created from a backup. It has nothing to wipe, so the restore begins at once. */
 function beginFrom(source: BackupRow, invocation: Invocation): StoredRestore {
   const at = new Date();
   return {
@@ -121,6 +121,6 @@ function kindsOf({ spec }: SyncPlan, existing: ClusterRow): readonly [OperationK
   return first === undefined ? ['update'] : [first, ...later];
 }
 
-/** The waiver of a backup lasts until the target version changes. */
+/** A user's consent to upgrade without a backup lasts until the target version changes. */
 const isUnprotected = (plan: SyncPlan, existing: ClusterRow, { allowUnprotected }: ChangeTerms): boolean =>
   allowUnprotected || (!isUpgrade(plan, existing) && existing.unprotectedUpgrade);

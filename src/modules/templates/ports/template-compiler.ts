@@ -5,9 +5,9 @@ import type { ConfigGroup } from '../../../domain/preview/preview-configs';
 
 export interface TemplateSource {
   readonly template: string;
-  /** The file name shown in violations. */
+  /** The template's file name, as error messages show it. */
   readonly fileName: string;
-  /** Files beside the template, by their relative path. The server opens none itself. */
+  /** The patch and manifest files sent with the template, by relative path. The server never opens a file itself. */
   readonly files: Readonly<Record<string, string>>;
   /** How many folders the template is below its repository's root. */
   readonly depth?: number | undefined;
@@ -15,20 +15,20 @@ export interface TemplateSource {
 
 export interface Place {
   readonly file: string;
-  /** The line number, from 1. */
+  /** The line number in the template file, from 1. */
   readonly line: number;
-  /** The column number, from 1. */
+  /** The column number in the template file, from 1. */
   readonly column: number;
 }
 
 export interface CompiledTemplate {
   readonly source: TemplateSource;
   readonly spec: ClusterSpec;
-  /** A hash of the spec. */
+  /** A hash of the cluster spec that the template compiles to. */
   readonly digest: string;
-  /** Non-fatal problems, such as deprecated fields. */
+  /** Problems that do not make the template invalid, such as deprecated fields. */
   readonly warnings: readonly Violation[];
-  /** The position of a path such as `ControlPlane.managed`, or of its closest parent in the text. */
+  /** Finds the line and column of a template path such as `ControlPlane.managed`, or of its closest parent. */
   readonly locate: (path: string) => Place | undefined;
 }
 
@@ -45,9 +45,9 @@ export interface StoredCluster {
 }
 
 export interface TemplateReview {
-  /** Errors in manifests, health checks and disk selectors. */
+  /** Errors in the template's manifests, health checks and disk selectors. */
   readonly contents: readonly Violation[];
-  /** Kernel arguments that would be lost, and etcd downgrades. */
+  /** Errors in the template's images: kernel arguments that would be lost, and etcd downgrades. */
   readonly images: readonly Violation[];
   /** Errors in the merged machine configs. */
   readonly configs: readonly Violation[];
@@ -55,11 +55,11 @@ export interface TemplateReview {
   readonly groups: readonly ConfigGroup[];
 }
 
-/** Risks that the caller explicitly accepts. */
+/** The risks of a template change that the caller explicitly accepts. */
 export interface ChangeTerms {
-  /** Allows a downgrade, except on a managed cluster. */
+  /** Allows a version downgrade, except on a managed cluster. */
   readonly allowDowngrade: boolean;
-  /** Upgrade a control plane of one machine although there is no verified backup. */
+  /** Allows upgrading a one-machine control plane that has no verified backup. */
   readonly allowUnprotected: boolean;
 }
 
@@ -79,7 +79,7 @@ export abstract class TemplateCompiler {
   /** Checks a new cluster against the tenant's current version policy. */
   abstract checkCreate(tenantId: string, compiled: CompiledTemplate): Promise<TemplateVerdict>;
   abstract checkChange(tenantId: string, change: SpecChangeRequest): Promise<TemplateVerdict>;
-  /** Renders and checks the configs. It can take seconds, so call it outside a transaction. */
+  /** Renders and checks a template's machine configs. It can take seconds, so call it outside a transaction. */
   abstract review(
     tenantId: string,
     compiled: CompiledTemplate,

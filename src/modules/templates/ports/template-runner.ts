@@ -6,6 +6,6 @@ export type TaskResult<K extends TaskName> = Awaited<ReturnType<(typeof TEMPLATE
 
 /** Runs template tasks so that one tenant's large template does not delay the others. */
 export abstract class TemplateRunner {
-  /** Throws RATE_LIMITED if the tenant has too many queued tasks, or TEMPLATE_INVALID if a task exceeds its limits. */
+  /** Runs a template task. Throws RATE_LIMITED if the tenant has too many queued, or TEMPLATE_INVALID past a size limit. */
   abstract run<K extends TaskName>(tenantId: string, task: K, input: TaskInput<K>): Promise<TaskResult<K>>;
 }

@@ -50,7 +50,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
   }
 }
 
-/** A refusal with violations becomes part of the preview. */
+/** Returns an error that lists template problems, for the preview to show. Any other error is rethrown. */
 function refusal(error: unknown): DomainError {
   if (error instanceof DomainError && error.violations.length > 0) {
     return error;

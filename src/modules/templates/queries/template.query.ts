@@ -5,7 +5,7 @@ import type { SyncPlan } from '../sync-plan';
 import type { SyncPreview } from '../preview-sync';
 import type { ChangeTerms, CompiledTemplate, TemplateSource } from '../ports/template-compiler';
 
-/** Runs every check of a sync without writing. */
+/** Runs every check of a template sync without writing anything. */
 export class CheckTemplate extends Query<SyncPlan> {
   constructor(
     readonly tenantId: string,

@@ -7,7 +7,7 @@ export class SetUpgradeHold extends Command<ClusterRow> {
   constructor(
     readonly invocation: Invocation,
     readonly cluster: string,
-    /** Undefined resumes a paused upgrade. An aborted one needs a retry instead. */
+    /** Whether to pause or abort the upgrade. Undefined resumes a paused upgrade; an aborted one needs a retry instead. */
     readonly input: { readonly kind: 'paused' | 'aborted'; readonly reason: string } | undefined,
   ) {
     super();

@@ -19,7 +19,7 @@ import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
-/** Verifies the whole backup before anything is wiped. */
+/** Begins a restore. The whole backup is verified before any machine is wiped. */
 export async function beginRestore(
   { store, now, ...tools }: StepTools,
   rows: ClusterRows,
@@ -32,7 +32,7 @@ export async function beginRestore(
   const { archive, keys } = requireBackups(tools.backups);
   try {
     const name = { clusterId: restore.clusterId, id: restore.backupId };
-    // An automatic rebuild skips verification: it has no data left to lose, and can fall back to an older backup.
+    // An automatic rebuild skips verifying the backup: it has no data left to lose, and can fall back to an older one.
     if (restore.by !== REBUILD_ACTOR) {
       await archive.verify(name, await keys.load(restore.clusterId));
     }
@@ -71,7 +71,7 @@ function requireBackups(backups: RestoreTools['backups']): NonNullable<RestoreTo
   return backups;
 }
 
-/** Uploads and verifies the whole snapshot, then bootstraps etcd from it. The call is recorded before it is sent. */
+/** Uploads and verifies a backup's snapshot, then bootstraps etcd from it. The call is recorded before it is sent. */
 export async function recover(
   tools: StepTools,
   { machineId }: StepOf<'Recover'>,
@@ -97,7 +97,7 @@ export async function recover(
     if (broken === undefined || older === undefined) {
       throw error;
     }
-    // The next reconcile restores the older backup.
+    // Switch the restore to an older backup, which the next reconcile uploads.
     return tools.store.restoreOlder(lease, rows.cluster, broken, older);
   }
   if (skipped !== undefined) {
@@ -133,8 +133,8 @@ async function findOlder(
 }
 
 /**
- * Restored Nodes whose machines are gone. For another cluster's backup: every Node in it. For the cluster's own: only
- * Nodes with Quorate hostnames, because a user's own Node would not register again.
+ * Lists the Nodes that a restore brought back although their machines are gone. From another cluster's backup, that is
+ * every Node. From the cluster's own, only Nodes with Quorate hostnames: a user's own Node would not register again.
  */
 async function departedNodes(
   nodes: StepTools['nodes'],
@@ -151,10 +151,10 @@ async function departedNodes(
   );
 }
 
-/** Timeout of the Node cleanup: a restored webhook without its pods may reject every Node change. */
+/** How long a restore tries to delete stale Nodes. A restored webhook without its pods may reject every Node change. */
 const NODES_LIMIT_MS = 60 * 60_000;
 
-/** Ends the restore. Its event reports the period of lost writes. */
+/** Ends a restore, with an event that reports the period whose writes were lost. */
 export async function endRestore(
   tools: StepTools,
   { viaMachineId, staleNodes }: StepOf<'EndRestore'>,

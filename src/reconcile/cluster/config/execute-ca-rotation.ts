@@ -42,7 +42,7 @@ async function understands(
   return facts.contact === 'configured' && (role === 'worker' || facts.kubernetesReady === true);
 }
 
-/** Timeout of the workload restart, so that an admission webhook cannot keep a leaked CA trusted. */
+/** How long a CA rotation tries to restart workloads, so that an admission webhook cannot keep a leaked CA trusted. */
 const RESTART_TIMEOUT_MS = 5 * 60_000;
 
 export async function restartSystemWorkloads(

@@ -17,7 +17,7 @@ import { upgradesKubeProxy } from '../../../domain/machine-config/render/kuberne
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
-/** After a fenced write, a renewed lease lasts at least this long. */
+/** The minimum time for which the reconcile lease stays valid after a write has checked it. */
 const LEASE_CERTAIN_MS = 20_000;
 
 export async function applyConfig(
@@ -39,7 +39,7 @@ export async function applyConfig(
   } else if (machine.configChange !== undefined) {
     await store.recordConfigState(lease, machineId, { change: null });
   }
-  // The lease may have expired during a process pause. Sending now could put cluster secrets on a wiped machine.
+  // The lease may have expired while this process was suspended. A late config could put secrets on a wiped machine.
   if (mode === 'maintenance' && now().getTime() - fencedAt.getTime() > LEASE_CERTAIN_MS) {
     throw new DomainError(
       'unavailable',
@@ -58,7 +58,7 @@ export async function applyConfig(
     .recordConfig(lease, machineId, config.hash, now());
 }
 
-/** The reboot is recorded first, like an upgrade, so that no other control-plane machine is disrupted meanwhile. */
+/** Reboots a machine into a new config. It is recorded first, so that no other control-plane machine is disrupted. */
 export async function rebootIntoConfig(
   tools: StepTools,
   { machineId, version, bootId, forfeitLeadership }: StepOf<'RebootIntoConfig'>,
@@ -83,8 +83,8 @@ export async function rebootIntoConfig(
 }
 
 /**
- * Records what verification and rollback need. The machine's config counts as unknown until it acknowledges the new one.
- * An unverified config never becomes the last good one.
+ * Records what is needed to verify and roll back a config change. The machine's config counts as unknown until it
+ * acknowledges the new one. An unverified config never becomes the last good one.
  */
 async function beginChange(
   { store, talos, now }: StepTools,
@@ -101,7 +101,7 @@ async function beginChange(
     earlier !== undefined || kubernetes?.sent !== undefined
       ? earlier?.previous
       : { hash: configHash, sealed: sealConfig(await talos.readConfig(target), target.secrets, id) };
-  // An upgrade sends kube-proxy's version as a config change, before the kubelet's. A rollback must not undo it.
+  // A Kubernetes upgrade sends kube-proxy's new version as a config change, which a rollback must not undo.
   const isUpgrade =
     previous !== undefined &&
     target.role === 'control-plane' &&

@@ -14,7 +14,7 @@ import { findMachine, targetOf } from '../step-target';
 
 type RollBack = Extract<ClusterStep, { type: 'RollBackConfig' }>;
 
-/** Records the rollout's halt first. The step repeats until the machine acknowledges the previous config. */
+/** Rolls a machine's config back. The rollout's halt is recorded first, and the step repeats until the machine accepts. */
 export async function rollBackConfig(
   tools: StepTools,
   step: RollBack,
@@ -56,7 +56,7 @@ export async function rollBackConfig(
     .recordConfigState(lease, id, { change: null });
 }
 
-/** Adds the component's own error where its log has one. An unreadable log must not prevent the rollback. */
+/** Describes why a config was rolled back, with the error from the failed component's log if that can be read. */
 async function describeCause(
   talos: TalosMachines,
   target: ConfiguredTarget,
@@ -73,7 +73,7 @@ async function describeCause(
   };
   try {
     const [log, config] = await Promise.all([
-      // The container ID may be stale. Without an ID, Talos picks a current container of the pod.
+      // If the container ID is stale, read the log without it: Talos then picks a current container of the pod.
       talos.readLog(target, source).catch(() => talos.readLog(target, { ...source, containerId: undefined })),
       talos.readConfig(target),
     ]);

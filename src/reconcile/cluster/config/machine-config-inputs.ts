@@ -31,7 +31,7 @@ export interface ConfigSurroundings {
 }
 
 export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
-  /** The selector is evaluated when the config is sent. Until then the default disk is a placeholder. */
+  /** The install disk selector, which is evaluated when the config is sent. Until then the default disk is a placeholder. */
   readonly installDiskSelector?: string;
   /** How often the cluster's secrets were replaced; absent if never. */
   readonly secretsRevision?: number;
@@ -43,7 +43,10 @@ export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string 
 const discoveryUrlOf = ({ embeddedDiscovery }: ClusterRow, around: ConfigSurroundings): string =>
   (embeddedDiscovery ? around.embeddedDiscoveryUrl : undefined) ?? around.discoveryUrl;
 
-/** A reverted set uses its last good patches, except on machines that already run the template's. */
+/**
+ * Collects a machine's config inputs. A reverted set uses its last good patches, except on machines that already run
+ * the template's.
+ */
 export function machineConfigInput(
   rows: ClusterRows,
   set: MachineSetView,
@@ -57,7 +60,7 @@ export function machineConfigInput(
   return usesTemplate ? input : goodInput(rows, set, machine, around);
 }
 
-/** The config input with the last good patches instead of the template's. */
+/** Collects a machine's config inputs with the last good patches instead of the template's. */
 export const goodInput = (
   rows: ClusterRows,
   set: MachineSetView,
@@ -88,7 +91,7 @@ function inputFrom(
     talosVersion,
     contractVersion: cluster.createdWithTalos,
     ...configVersions(kubernetesOf(rows, set.role, machine).versions, kubernetesVersion),
-    // The install disk is chosen when the config is sent. The hash uses the default as a placeholder.
+    // The install disk is chosen when the config is sent, so the config hash uses the default disk as a placeholder.
     installDisk: own?.installDisk ?? DEFAULT_INSTALL_DISK,
     ...(own?.installDiskSelector !== undefined && { installDiskSelector: own.installDiskSelector }),
     schematicId: schematicIdFor(rows, around.imageFactory, machine),
@@ -137,8 +140,8 @@ const byName = (a: WeightedPatch, b: WeightedPatch): number =>
   a.origin === 'tenant' || a.name === b.name ? 0 : a.name < b.name ? -1 : 1;
 
 /**
- * Hashes a config's inputs, with secrets represented by their revision. Ignores patch names and field order, because a
- * changed hash triggers a rollout.
+ * Hashes a machine config's inputs, with secrets represented by their revision. Patch names and field order are
+ * ignored, because a changed hash triggers a rollout.
  */
 export function inputHash({ patches, ...input }: SecretlessInput): string {
   const hashWith = (texts: readonly string[]): string =>
@@ -147,7 +150,7 @@ export function inputHash({ patches, ...input }: SecretlessInput): string {
   if (contents.every(({ length }) => length < LARGE_PATCH)) {
     return hashWith(contents);
   }
-  // Cached, or every reconcile would hash a shared patch of megabytes once per machine.
+  // Patch digests are cached, or every reconcile would hash a shared patch of megabytes once per machine.
   const key = hashWith(contents.map(digestOf));
   const hash = largeHashes.get(key) ?? hashWith(contents);
   largeHashes.set(key, hash);

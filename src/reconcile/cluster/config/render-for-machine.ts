@@ -18,7 +18,7 @@ export interface RenderedConfig {
   readonly target: ConfiguredTarget;
   readonly hash: string;
   readonly text: string;
-  /** Where Talos is installed, for messages. */
+  /** The disk that Talos is installed to, as messages show it. */
   readonly installDisk: string;
   readonly faults: readonly string[];
 }
@@ -45,7 +45,7 @@ export async function renderForMachine(
     ...(patched !== undefined && { installDisk: patched }),
     ...own,
   });
-  // The Machine document's install disk overrides patches.
+  // The install disk in a template's Machine document overrides one set by a patch.
   const patches = patched === undefined ? input.patches : [...input.patches, installDiskPatch(disk.path)];
   const text = renderMachineConfig({ ...complete, patches, installDisk: disk.path });
   const faults = validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`);
@@ -53,13 +53,13 @@ export async function renderForMachine(
   if (hasDiskSelector(text)) {
     return { ...config, installDisk: 'the disk that machine.install.diskSelector matches' };
   }
-  // Disk problems matter only in maintenance mode: a running machine is already installed.
+  // Install disk problems matter only in maintenance mode, because a running machine is already installed.
   return disk.fault !== undefined && mode === 'maintenance'
     ? { ...config, faults: [...faults, disk.fault] }
     : config;
 }
 
-/** A patch may set Talos's own selector, which takes precedence over `install.disk`. */
+/** Whether a patch sets Talos's own disk selector, which takes precedence over `install.disk`. */
 const hasDiskSelector = (text: string): boolean =>
   text.includes('diskSelector') &&
   parseConfigDocuments(text).some((document) => Boolean(valueAt(document, 'machine.install.diskSelector')));

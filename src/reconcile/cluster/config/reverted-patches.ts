@@ -16,7 +16,7 @@ export function patchesHash({ patches }: ClusterRows, setId: string): string {
     .digest('hex');
 }
 
-/** The config rejection that reverted the set's patches, if it still applies. */
+/** Returns the config failure that made a set revert to its last good patches, if it still applies. */
 export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
   const revert = rows.cluster.revertedSets?.[setId];
   return revert !== undefined && revert.hash === patchesHash(rows, setId) && !isRetried(revert, rows.cluster)
@@ -24,7 +24,7 @@ export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | un
     : undefined;
 }
 
-/** The last good patches. A machine that had none of its own then keeps its current ones, such as its address. */
+/** Returns the last good patches. A machine that had none of its own at that time keeps its current ones. */
 export function goodPatchesOf({ cluster: { goodPatches }, patches }: ClusterRows): readonly PatchRow[] {
   if (goodPatches === undefined) {
     return patches;

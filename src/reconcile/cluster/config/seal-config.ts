@@ -4,7 +4,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { openBox, sealBox } from '../../../platform/sealed-box';
 
-/** The key derives from the etcd CA key, which is never rotated and never sent to workers. */
+/** The encryption key derives from the etcd CA key, which is never rotated and never sent to workers. */
 const keyOf = ({ certs }: SecretsBundle): Buffer =>
   Buffer.from(hkdfSync('sha256', certs.etcd.key, '', 'quorate/previous-config/1', 32));
 

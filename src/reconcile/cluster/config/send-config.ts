@@ -16,7 +16,7 @@ export async function sendConfig(
         : await talos.applyConfig(target, text, mode);
     return { outcome, message: outcome === 'applied' ? '' : redactMessage(message, text) };
   } catch (error) {
-    // Drop the cause, which has the unredacted message and would be logged.
+    // Drop the error's cause, which has the unredacted message and would be logged.
     throw error instanceof DomainError
       ? new DomainError(error.kind, error.code, redactMessage(error.message, text))
       : error;

@@ -10,7 +10,7 @@ import { nodeNameOf } from '../../../domain/machine/reported-names';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
-/** An unavailable API server does not fail the reconcile: the step is retried or skipped. */
+/** An unavailable API server does not fail the reconcile: the drain or uncordon is retried or skipped. */
 function reasonOf(error: unknown): string {
   if (error instanceof DomainError) {
     return error.message;
@@ -18,7 +18,7 @@ function reasonOf(error: unknown): string {
   throw error;
 }
 
-/** Records the start first, so that the drain timeout runs even if no API server answers. */
+/** Drains a Node. The start is recorded first, so that the drain timeout runs even if no API server answers. */
 export async function drainNode(
   tools: StepTools,
   { machineId, viaMachineId, target: hostname }: StepOf<'DrainNode'>,
@@ -57,7 +57,7 @@ export function giveUpDrain(
     .recordDrain(lease, machineId, { ...drain, endedAt: at });
 }
 
-/** Best effort: a user can uncordon the Node by hand, so a failure blocks nothing. */
+/** Uncordons a Node. A failure blocks nothing, because a user can uncordon it by hand. */
 export async function uncordonNode(
   tools: StepTools,
   { machineId, viaMachineId, target: hostname }: StepOf<'UncordonNode'>,

@@ -18,7 +18,7 @@ export function beginEtcdUpkeep(
   return store.recordEtcdUpkeep(lease, { cause, startedAt: now(), updatedAt: now(), attempted: [] });
 }
 
-/** If compaction fails, maintenance continues: defragmentation alone may free enough space. */
+/** Compacts etcd. If that fails, maintenance continues, because defragmentation alone may free enough space. */
 export async function compactEtcd(
   tools: StepTools,
   { machineId }: StepOf<'CompactEtcd'>,
@@ -28,7 +28,7 @@ export async function compactEtcd(
   const machine = findMachine(rows, machineId);
   const target = await targetOf(tools, rows, machine);
   const { facts } = machine;
-  // Estimate the quota from the file size, which is about equal when the NOSPACE alarm is raised.
+  // Estimate etcd's quota from its database size, which is about equal to the quota when NOSPACE is raised.
   const estimate = Math.max(DEFAULT_ETCD_QUOTA_BYTES, facts?.etcd?.sizeBytes ?? 0);
   const quotaBytes = await tools.etcd.readQuota(target, facts).catch(() => estimate);
   const compactionFailed = await tools.etcd.compact(target, facts).then(
@@ -79,7 +79,7 @@ export function endEtcdUpkeep(
   return store.recordEtcdUpkeep(lease, { ...roundOf(tools, rows), outcome });
 }
 
-/** The current maintenance round, updated for an action that has just finished. */
+/** Returns the current etcd maintenance round, updated for an action that has just finished. */
 function roundOf({ now }: StepTools, { cluster: { etcdUpkeep } }: ClusterRows): EtcdUpkeep {
   if (etcdUpkeep === undefined) {
     throw new Error('the plan continues etcd maintenance that has not begun');

@@ -8,10 +8,10 @@ import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 
-/** How many fields of other field managers are recorded at most. */
+/** The most fields to record as left unchanged because another field manager set them. */
 const MOST_KEPT = 20;
 
-/** Records the bootstrapped machine's versions, since the spec may already ask for newer ones. */
+/** Records the bootstrap with the machine's own versions, because the template may already ask for newer ones. */
 export function recordBootstrapped(
   { store, now }: StepTools,
   { cluster, machines }: ClusterRows,
@@ -28,7 +28,7 @@ export function recordBootstrapped(
   return store.recordBootstrapped(lease, cluster.id, at, made);
 }
 
-/** Errors from applying the manifests are recorded, not thrown. */
+/** Updates the bootstrap manifests. Errors from applying them are recorded, not thrown. */
 export async function syncBootstrapManifests(
   tools: StepTools,
   { viaMachineId }: Extract<ClusterStep, { type: 'SyncBootstrapManifests' }>,
@@ -40,13 +40,13 @@ export async function syncBootstrapManifests(
   const { talosVersion, kubernetesVersion } = spec;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const renewal = await talos.bootstrapManifests(via).then(
-    // Skip Secrets: their token never changes, and Kubernetes stores them in a different form than Talos renders.
+    // Skip bootstrap Secrets: their token never changes, and Kubernetes stores them in another form than Talos renders.
     (made) =>
       kubernetes.renew(
         via,
         made.filter(({ kind }) => kind !== 'Secret'),
       ),
-    // Do not throw: that would skip the reconcile's later steps, which may replace machines.
+    // Record the error instead of throwing it, which would skip the reconcile's later steps, such as machine replacements.
     (error: unknown) => ({ kept: [], failures: [reasonOf(error)] }),
   );
   const at = now();

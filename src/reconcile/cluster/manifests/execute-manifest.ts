@@ -47,13 +47,13 @@ export async function applyManifest(
   }
   const { mode, content } = manifest;
   const hash = hashOf(content);
-  // Objects from a `one-time` apply belong to the tenant, even if the manifest later switches to `full`.
+  // Objects created by a `one-time` manifest belong to the tenant, even if its mode later changes to `full`.
   const before = manifests[name]?.mode === 'full' ? manifests[name].objects : [];
   const yaml = yamlVersionOf(manifests[name], hash);
   const { objects, faults } = await readWithPauses(content, yaml);
   const refs = objects.map(refOf);
   const dropped = mode === 'full' ? before.filter((ref) => !refs.some((one) => isSame(one, ref))) : [];
-  // Record the objects before applying them, so that a crash cannot leave untracked ones.
+  // Record a manifest's objects before applying them, so that a crash cannot leave untracked ones.
   const record: ManifestRecord = { ...manifests[name], mode, objects: [...refs, ...dropped] };
   await store.recordManifest(lease, id, name, record);
   const failure = await failureOf(async () => {
@@ -61,7 +61,7 @@ export async function applyManifest(
     if (fault !== undefined) {
       throw new DomainError('refused', 'KUBERNETES_REFUSED', fault.reason);
     }
-    // Never prune for an empty manifest: a failed `helm template > file` leaves one.
+    // Never delete objects because their manifest became empty: a failed `helm template > file` leaves an empty file.
     if (content.trim() === '' && dropped.length > 0) {
       const message = `manifest ${name} is empty; to delete its objects, remove it from the template`;
       throw new DomainError('refused', 'KUBERNETES_REFUSED', message);
@@ -80,7 +80,7 @@ export async function applyManifest(
   );
 }
 
-/** Deletes the objects of a `full` manifest. Those of a `one-time` manifest belong to the tenant. */
+/** Removes a manifest. In `full` mode its objects are deleted; in `one-time` mode they belong to the tenant and stay. */
 export async function removeManifest(
   tools: Tools,
   { name, viaMachineId }: ManifestStep,
@@ -112,7 +112,7 @@ export async function removeManifest(
 type Failure = NonNullable<ManifestRecord['failure']>;
 type Attempt = Pick<Failure, 'message' | 'final' | 'fault'>;
 
-/** A kind or namespace that is missing for this long is probably misspelled. The operation fails; retries continue. */
+/** A manifest's kind or namespace that is missing for this long is probably misspelled, so the operation fails. */
 const DEPENDENCY_TIMEOUT_MS = 15 * 60_000;
 
 /** Records a manifest failure. Changed content resets the time of the first failure. */
@@ -122,13 +122,13 @@ function nextFailure(previous: Failure | undefined, attempt: Attempt, hash: stri
   return { ...attempt, final: attempt.final || isOverdue, at, since, hash };
 }
 
-/** Objects in any current manifest, since an object can move from one manifest to another. */
+/** Lists the objects of all current manifests, because an object can move from one manifest to another. */
 async function namedBy(manifests: readonly ManifestSpec[]): Promise<ObjectRef[]> {
   const read = await Promise.all(manifests.map(({ content }) => readWithPauses(content, '1.1')));
   return read.flatMap(({ objects }) => objects.map(refOf));
 }
 
-/** A large manifest takes seconds to parse, during which other clusters must still be served. */
+/** Parses a manifest in slices. A large one takes seconds, during which other clusters must still be served. */
 async function readWithPauses(content: string, version: YamlVersion): Promise<ReadManifest> {
   const report = new Report();
   const parts: KubernetesObject[][] = [];

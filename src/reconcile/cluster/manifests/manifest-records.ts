@@ -36,7 +36,7 @@ export function viewManifests(
       mode,
       need: isApplied ? 'nothing' : 'application',
       ...(record?.appliedAt && { appliedAt: record.appliedAt }),
-      // Changed content is tried at once, regardless of an earlier failure.
+      // A changed manifest is applied at once, even if its earlier content failed.
       ...(record?.failure?.hash === hash && { failure: record.failure }),
     };
   });

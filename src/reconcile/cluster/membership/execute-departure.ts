@@ -29,7 +29,7 @@ export async function leaveEtcd(
   await talos.leaveEtcd(target);
 }
 
-/** Transfers etcd leadership. Best effort: it only avoids the pause of an election. */
+/** Transfers etcd leadership away from a departing machine. A failure is ignored: it only costs an election. */
 async function forfeit(tools: StepTools, rows: ClusterRows, machine: MachineRow): Promise<void> {
   try {
     await tools.talos.forfeitLeadership(await targetOf(tools, rows, machine));
@@ -99,7 +99,7 @@ export function endRemediation(
     .endRemediation(lease, remediationId, outcome, now());
 }
 
-/** Best effort: an unavailable discovery service or API server does not block the removal. */
+/** Deletes a removed machine's Node and discovery record. An unavailable service does not block the removal. */
 export async function removeTraces(
   tools: StepTools,
   { machineId, viaMachineId }: StepOf<'RemoveTraces'>,

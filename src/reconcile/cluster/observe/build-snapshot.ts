@@ -1,4 +1,4 @@
-/** Builds the planner's snapshot from stored rows and fresh facts. */
+/** Builds the planner's snapshot of a cluster from stored rows and fresh probe results. */
 import { needsGatewayPort } from '../../../domain/cluster/gateway-ports';
 import { machineHostname } from '../../../domain/cluster/machine-hostname';
 import type { MarkKind } from '../../../domain/machine/machine-marks';
@@ -104,7 +104,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundin
       ...(configRejection && !isRetried(configRejection, rows.cluster) && { configRejection }),
       role: set.role,
       kubernetes: kubernetesOf(rows, set.role, machine),
-      // Recorded Kubernetes versions imply a sent config: they are written just before the first one.
+      // Recorded Kubernetes versions mean that a config was sent, because they are written just before the first one.
       ...(machine.kubernetes && { configSent: true }),
       locked: isLocked || lock !== undefined,
       ...(kept && { kept }),

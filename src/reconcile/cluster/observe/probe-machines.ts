@@ -1,4 +1,4 @@
-/** Probes a cluster's machines before planning. An unreachable machine is recorded as a fact, not thrown. */
+/** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { remember } from '../../../domain/machine/machine-history';
 import { isGone } from '../../../domain/machine/machine-presence';
@@ -13,7 +13,7 @@ import type { SeenFacts } from '../cluster-state.repository';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
-/** Kubernetes takes this long to mark a Node NotReady, so an earlier Ready status proves nothing. */
+/** Kubernetes takes this long to mark a silent Node NotReady, so an earlier Ready status proves nothing. */
 const SILENT_MS = 60_000;
 
 export interface ProbeTerms {
@@ -56,7 +56,7 @@ export async function probeMachines(
     );
   const first = await look(due);
   const { machines } = withFacts(rows, first);
-  // Member lists can differ if a change happened between two probes, so probe once more.
+  // etcd member lists can differ if membership changed between two probes, so probe once more.
   const again = doMembersDisagree(machines) ? machines.filter((m) => !m.gone && m.facts?.etcd) : [];
   const seen = [
     ...first.filter((one) => !again.some(({ id }) => id === one.machineId)),
@@ -65,7 +65,7 @@ export async function probeMachines(
   return withNodeReadiness(nodes, withFacts(rows, seen), seen, terms);
 }
 
-/** The machine is probably in maintenance mode: new or reset. False if unreachable, to avoid a second timeout. */
+/** Whether a machine is probably in maintenance mode: new or reset. False if unreachable, to avoid a second timeout. */
 const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow): boolean =>
   resetSentAt === undefined
     ? configAppliedAt === undefined && (facts === undefined || facts.contact === 'maintenance')
@@ -95,7 +95,7 @@ function withNodeReadiness(
   );
 }
 
-/** A wiped machine of a deleted cluster. It needs no more probes: its provider may now destroy it. */
+/** Whether a deleted cluster's machine is wiped and its provider may destroy it. It then needs no more probes. */
 const isHandedOver = (
   { cluster, requests }: ClusterRows,
   { facts, requestId, resetSentAt }: MachineRow,
@@ -105,7 +105,7 @@ const isHandedOver = (
   facts?.contact === 'maintenance' &&
   requests.some(({ id, gateOpenedAt }) => id === requestId && gateOpenedAt !== undefined);
 
-/** Facts with a future timestamp come from a skewed clock, and count as stale. */
+/** Probe results with a future timestamp come from a skewed clock, and count as stale. */
 function isDue({ destroyed, factsAt, eventAt }: MachineRow, now: Date, maxAgeMs: number): boolean {
   return (
     destroyed !== true &&

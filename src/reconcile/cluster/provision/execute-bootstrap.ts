@@ -5,8 +5,8 @@ import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 
 /**
- * Records the Bootstrap call before sending it, because etcd may exist from then on. On `not-yet` the previous record
- * is restored, since an earlier call may have succeeded without a response.
+ * Bootstraps etcd. The call is recorded before it is sent, because etcd may exist from then on. If the machine is not
+ * ready yet, the previous record is restored, since an earlier call may have succeeded without a response.
  */
 export async function bootstrap(
   tools: StepTools,

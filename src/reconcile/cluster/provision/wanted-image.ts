@@ -15,13 +15,13 @@ import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { withLinkArgs } from '../../../domain/link/join-configuration';
 
 export interface WantedImage {
-  /** The template's image. If absent, the machine keeps its current one. */
+  /** The image schematic that the template asks for. If absent, the machine keeps its current image. */
   readonly wanted?: string;
-  /** An image used for installs and upgrades. Unlike `wanted`, it triggers no upgrade. */
+  /** An image schematic to use whenever the machine is installed or upgraded anyway. It triggers no upgrade itself. */
   readonly preferred?: string;
-  /** The schematic, while it is not registered with the Image Factory. */
+  /** The machine's image schematic, as long as it is not registered with the Image Factory. */
   readonly missing?: UnregisteredSchematic;
-  /** The key under which the factory's response is stored. */
+  /** The key under which the Image Factory's response to the schematic is stored. */
   readonly key?: string;
 }
 
@@ -33,7 +33,7 @@ export function wantedImage(
 ): WantedImage {
   const schematic = withLinkArgs(wantedSchematic(spec, setName, machine?.id), machine?.linkArgs, spec);
   if (schematic === undefined) {
-    // The plain image lacks SideroLink arguments, so the machine would not reconnect after a reset.
+    // A linked machine needs an image with SideroLink kernel arguments, or it would not reconnect after a reset.
     if (machine?.linkArgs === undefined || ownSchematic(machine) !== PLAIN_SCHEMATIC) {
       return {};
     }
@@ -58,7 +58,7 @@ function registration(
   schematic: Schematic,
 ): WantedImage {
   const text = printSchematic(schematic);
-  // The key includes the Image Factory's host, so that a new factory gets the schematic too.
+  // The schematic's key includes the Image Factory's host, so that it is registered again if the factory changes.
   const key = `${factory ?? ''} ${createHash('sha256').update(text).digest('hex')}`.trim();
   const answer = schematics[key];
   return answer !== undefined && 'id' in answer
@@ -66,7 +66,7 @@ function registration(
     : { key, missing: { key, text, ...answer } };
 }
 
-/** The template's schematic if it has one, otherwise the machine's original one. */
+/** Returns the template's image schematic if it has one, or else the one that the machine came with. */
 export function schematicIdFor(
   { cluster, sets }: ClusterRows,
   factory: string | undefined,
@@ -77,7 +77,7 @@ export function schematicIdFor(
   return wanted ?? preferred ?? missing?.key ?? ownSchematic(machine);
 }
 
-/** Adds the image for new machines to each set, and the link's kernel arguments to linked machines. */
+/** Adds the image for new machines to each set, and the SideroLink kernel arguments to linked machines. */
 export function withImages(
   rows: ClusterRows,
   factory: string | undefined,
@@ -96,8 +96,8 @@ export function withImages(
 }
 
 /**
- * Registers the plain schematic, because a private factory serves only posted schematics. A failure blocks no machine:
- * the ID is fixed, and the factory may have it already.
+ * Registers the default schematic, because a private Image Factory serves only registered ones. A failure blocks no
+ * machine: the schematic's ID is fixed, and the factory may have it already.
  */
 function plainImage({ cluster, sets, machines }: ClusterRows, factory: string): WantedImage {
   const image = registration(cluster.schematics, factory, { extensions: [], kernelArgs: [] });
@@ -121,7 +121,7 @@ export function outdatedSchematics(rows: ClusterRows, factory: string | undefine
   return Object.keys(rows.cluster.schematics).filter((key) => !wanted.has(key));
 }
 
-/** The template's distinct schematics that the factory has not registered. */
+/** Lists the template's distinct image schematics that are not registered with the Image Factory yet. */
 export function unregistered(rows: ClusterRows, factory: string | undefined): UnregisteredSchematic[] {
   const missing = allWanted(rows, factory).flatMap((image) => image.missing ?? []);
   return [...new Map(missing.map((one) => [one.key, one])).values()];

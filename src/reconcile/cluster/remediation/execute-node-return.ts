@@ -7,7 +7,7 @@ import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
 
-/** Checks with Kubernetes first, because the Node status from Talos may be stale. */
+/** Restarts a kubelet whose Node is missing. Kubernetes is asked first, because Talos's Node status may be stale. */
 export async function restartKubelet(
   tools: StepTools,
   { machineId, viaMachineId, target: hostname }: Extract<ClusterStep, { type: 'RestartKubelet' }>,

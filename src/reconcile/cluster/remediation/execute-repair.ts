@@ -1,4 +1,4 @@
-/** Executes one repair action. It is recorded first, so that a failed or hanging action is followed by the next. */
+/** Executes one repair action on a machine. It is recorded first, so that a failed or hung action leads to the next. */
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';

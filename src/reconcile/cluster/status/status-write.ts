@@ -1,4 +1,4 @@
-/** Computes the status, operation and event updates for a plan. Pure; returns nothing if nothing changed. */
+/** Computes the status, operation and event updates that follow from a plan, or nothing if none changed. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterPlan, MachineProjection } from '../../../domain/planner/model/cluster-plan';
 import { FAILING } from '../../../domain/planner/status/failing-condition';
@@ -41,7 +41,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   };
 }
 
-/** Adds the cause to the first unfinished step, where `--wait` and the console show it. */
+/** Adds a reconcile error to the first unfinished progress stage, where `--wait` and the console show it. */
 function withFailure(plan: ClusterPlan, cause: string): ClusterPlan {
   const current = plan.progress.find(({ state }) => state !== 'done');
   const progress = plan.progress.map((one) =>
@@ -50,14 +50,14 @@ function withFailure(plan: ClusterPlan, cause: string): ClusterPlan {
   return { ...plan, progress };
 }
 
-/** Operation kinds that end only when the whole template is applied, so they stay open while paused. */
+/** Operation kinds that end only when the whole template is applied, so they stay open while an upgrade is paused. */
 const OF_TEMPLATE: readonly string[] = ['update', 'upgrade', 'upgrade-kubernetes'];
 
 type Turn = Pick<ClusterPlan, 'progress' | 'complete' | 'conditions' | 'explain'> & {
   readonly begun: boolean;
 };
 
-/** The part of the plan that applies to one of several concurrent operations. */
+/** Selects the progress stages of a plan that belong to one of several concurrent operations. */
 function turnOf({ kind }: OperationRow, kinds: readonly string[], plan: ClusterPlan): Turn {
   if (kind === 'rotate-ca') {
     // The plan omits the CA rotation stage once it is complete.
@@ -70,7 +70,7 @@ function turnOf({ kind }: OperationRow, kinds: readonly string[], plan: ClusterP
   const isReady = plan.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
   const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused;
   const progress = plan.progress.filter(({ name }) => name !== CA_STAGE);
-  // A combined Talos and Kubernetes upgrade is two operations.
+  // An upgrade of both Talos and Kubernetes runs as two operations, each with its own stages.
   if (kind === 'upgrade' && kinds.includes('upgrade-kubernetes')) {
     const stages = progress.filter(({ name }) => name !== KUBERNETES_STAGE);
     const conditions = plan.conditions.filter(({ type }) => type !== 'KubernetesUpToDate');
@@ -81,7 +81,7 @@ function turnOf({ kind }: OperationRow, kinds: readonly string[], plan: ClusterP
   return { ...plan, progress, complete, begun: !waits };
 }
 
-/** Updates a running operation from the plan's progress. A delete operation ends only when the rows are deleted. */
+/** Updates a running operation from the plan's progress. A delete operation ends only with the cluster's rows. */
 function advance(
   operation: OperationRow,
   plan: Turn,
@@ -92,7 +92,7 @@ function advance(
     return [{ ...operation, state: 'Superseded', message: 'the cluster is being deleted' }];
   }
   const failure = abortOf(operation, plan, cluster) ?? failureOf(operation, plan, cluster);
-  // A completed operation omits the stages that a user paused or locked.
+  // A completed operation omits the progress stages that a user's pause or lock kept from finishing.
   const progress = plan.complete ? plan.progress.filter((stage) => stage.state === 'done') : plan.progress;
   const steps = mergeProgress(operation.steps, progress, now);
   const open = plan.begun ? 'Running' : 'Pending';
@@ -117,7 +117,7 @@ function abortOf(
   { conditions }: Turn,
   { upgradeHold }: ClusterRow,
 ): OperationFailure | undefined {
-  // Ignore the manifests' condition, which says Aborted even while a machine is still upgrading.
+  // Ignore the bootstrap manifests' condition, which says Aborted even while a machine is still upgrading.
   const aborted = conditions.find((c) => c.reason === 'Aborted' && c.type !== BOOTSTRAP_MANIFESTS);
   return aborted !== undefined && upgradeHold !== undefined && createdAt <= upgradeHold.at
     ? { code: 'UPGRADE_ABORTED', message: aborted.message }
@@ -132,7 +132,7 @@ interface OperationFailure {
 const UPGRADES = ['upgrade', 'upgrade-kubernetes'];
 const CHANGES = ['create', 'update'];
 
-/** Fails an operation only for problems that waiting cannot fix. */
+/** Returns why an operation has failed. Only problems that waiting cannot fix count. */
 function failureOf({ kind }: OperationRow, plan: Turn, before: ClusterRow): OperationFailure | undefined {
   const provisioned = plan.conditions.find((c) => c.type === 'MachinesProvisioned');
   if (provisioned?.reason === 'ProvisioningFailed') {
@@ -148,7 +148,7 @@ function failureOf({ kind }: OperationRow, plan: Turn, before: ClusterRow): Oper
   if (broken !== undefined) {
     return { code: UPGRADE_FAILURES[broken.reason] ?? broken.reason, message: broken.message };
   }
-  // A rejection from before this reconcile fails only operations that change the template.
+  // A config or manifest rejected before this reconcile fails only operations that change the template.
   const concerns = (c: ConditionDraft): boolean => CHANGES.includes(kind) || !isOld(c);
   const manifests = plan.conditions.find((c) => c.reason === 'ManifestRefused' && concerns(c));
   if (manifests !== undefined) {
@@ -177,7 +177,7 @@ function difference(
   return { put, remove };
 }
 
-/** Cluster states in which condition changes become events. During creation the operation shows them instead. */
+/** Cluster states in which condition changes become events. During creation, the create operation shows them instead. */
 const LIVING: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
 
 function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
@@ -189,7 +189,7 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
     ? []
     : turned.map(({ type, status, reason, message }) => ({
         type: plan.state === 'Degraded' && status !== 'True' ? 'Warning' : 'Normal',
-        // Use the type for a true condition, because reasons such as Fresh or AllApplied mean little alone.
+        // Name the event after a true condition's type, because reasons such as Fresh or AllApplied mean little alone.
         reason: status === 'True' ? type : reason,
         message,
       }));

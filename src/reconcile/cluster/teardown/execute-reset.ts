@@ -1,4 +1,4 @@
-/** Wipes a machine. Failed calls are recorded too, because the planner gives up only after repeated attempts. */
+/** Wipes a machine. Failed reset calls are recorded too, because the planner gives up only after repeated attempts. */
 import type { ResetAttempts } from '../../../domain/planner/model/cluster-snapshot';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';

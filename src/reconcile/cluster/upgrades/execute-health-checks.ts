@@ -14,7 +14,7 @@ import type { StepTools } from '../step-tools';
 
 const CHECKS_PER_STEP = 20;
 const DEFAULT_DEADLINE_SECONDS = 600;
-/** How long a finished Job is kept, so that users can read its logs. */
+/** How long a finished health check Job is kept, so that users can read its logs. */
 const KEEP_SECONDS = 3600;
 
 export async function runHealthChecks(
@@ -61,7 +61,7 @@ async function runCheck(
   run: string,
 ): Promise<Pick<HealthCheckResult, 'state' | 'message'>> {
   const job = readHealthCheck(check.content);
-  // Earlier releases accepted any text as a health check.
+  // Skip a stored health check that is not a Job: earlier releases accepted any text as a health check.
   if (job === undefined) {
     return { state: 'passed', message: 'skipped: it is not a Job' };
   }

@@ -29,7 +29,7 @@ const withVersions = (machine: MachineRow, versions: ComponentVersions): Machine
 const current = (rows: ClusterRows, machine: MachineRow): MachineKubernetes =>
   kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
 
-/** A failed image pull is recorded, not thrown. Nothing has changed on the machine yet. */
+/** Pulls images for a Kubernetes upgrade. A failure is recorded, not thrown: nothing has changed on the machine yet. */
 export async function pullImages(
   tools: StepTools,
   { machineId, version }: StepOf<'PullImages'>,
@@ -61,7 +61,7 @@ export async function pullImages(
   await tools.store.recordKubernetes(lease, machineId, { images: pulled });
 }
 
-/** Finds removed APIs used since the API server started. Keeps the first-seen time, so that a retry can override it. */
+/** Finds removed Kubernetes APIs that clients have used. Keeps when that was first seen, so that a retry can override it. */
 async function findDropped(
   { nodes, now, ...tools }: StepTools,
   rows: ClusterRows,
@@ -80,7 +80,7 @@ const placed = ({ component, image }: ComponentImage): MachineImage => ({
   image,
 });
 
-/** Detects a patch that pins an image, with which the component would never reach the target version. */
+/** Detects a patch that pins a Kubernetes component's image, so that it would never reach the target version. */
 function whyFixed(images: readonly ComponentImage[], version: string): string | undefined {
   const fixed = images.find((one) => one.version !== version);
   return fixed && `a patch pins the image of ${COMPONENT_NAMES[fixed.component]}: ${fixed.image}`;
@@ -115,7 +115,7 @@ export async function upgradeComponent(
     .recordKubernetes(lease, machineId, { versions: before, sent: { ...sent, failure } });
 }
 
-/** Only records the kube-proxy version. The normal config rollout sends it, and nothing restarts. */
+/** Upgrades kube-proxy by recording its version. The normal config rollout sends it, and nothing restarts. */
 export function upgradeKubeProxy(
   { store }: StepTools,
   { machineId, version }: StepOf<'UpgradeKubeProxy'>,

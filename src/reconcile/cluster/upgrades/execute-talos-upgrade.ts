@@ -15,7 +15,7 @@ import { findMachine, findSet, targetOf } from '../step-target';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
-/** Records the upgrade before sending it, so that after a crash no other control-plane machine is disrupted. */
+/** Upgrades Talos on a machine. It is recorded first, so that after a crash no other control-plane machine is disrupted. */
 export async function upgradeTalos(
   tools: StepTools,
   step: StepOf<'UpgradeTalos'>,
@@ -43,7 +43,7 @@ export async function upgradeTalos(
     .withEvent(normal('UpgradeStarted', `${machine.hostname}: ${what}`))
     .recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
   const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, around);
-  // A template's schematic comes from the factory. Without one, a patch may name any installer image.
+  // If the template has a schematic, the installer comes from the Image Factory. Otherwise a patch may name any image.
   const image =
     schematicId === undefined
       ? installerOf({ ...input, talosVersion: to, secrets: target.secrets })
@@ -51,7 +51,7 @@ export async function upgradeTalos(
   const beforeReboot = async (): Promise<void> => {
     await refuseUnfit(tools, rows, machine);
     await handOver();
-    // Restart the timeout within which the machine must go down.
+    // The installer has finished, so restart the timeout within which the machine must reboot.
     await store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
   };
   const call = { observed: from, target: to, managed: rows.cluster.managed, image, beforeReboot };
@@ -62,7 +62,7 @@ export async function upgradeTalos(
   );
 }
 
-/** Checks quorum again before the reboot: the installer took minutes, and Talos does not check it. */
+/** Checks etcd quorum again before an upgrade's reboot: the installer took minutes, and Talos does not check it. */
 async function refuseUnfit(tools: StepTools, rows: ClusterRows, { id, setId }: MachineRow): Promise<void> {
   if (findSet(rows, setId).role !== 'control-plane') {
     return;
@@ -81,7 +81,7 @@ async function refuseUnfit(tools: StepTools, rows: ClusterRows, { id, setId }: M
   }
 }
 
-/** Clears an upgrade that certainly did not start. A failed installer halts the upgrade, like a rollback. */
+/** Clears the record of a Talos upgrade that certainly did not start. A failed installer halts the upgrade instead. */
 async function notSent(
   { store }: StepTools,
   machine: MachineRow,

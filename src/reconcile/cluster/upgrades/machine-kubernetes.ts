@@ -1,4 +1,4 @@
-/** The Kubernetes versions for a machine's config: the recorded ones, or for a new machine those the cluster runs. */
+/** Chooses the Kubernetes versions in a machine's config: its recorded ones, or for a new machine the cluster's. */
 import {
   allAt,
   joiningVersion,
@@ -14,17 +14,17 @@ type Role = MachineSetView['role'];
 export function kubernetesOf(rows: ClusterRows, role: Role, machine: MachineRow): MachineKubernetes {
   const { bootstrappedAt, bootstrapSentAt, restore } = rows.cluster;
   const { kubernetes } = machine;
-  // A restore restarts only the control plane. Its older API servers may still run, so workers must not move ahead.
+  // Workers keep their versions in a restore, which restarts only the control plane: older API servers may still run.
   const outlivesRestore = role === 'worker' && restore?.begunAt !== undefined;
   if (bootstrappedAt === undefined && bootstrapSentAt === undefined && !outlivesRestore) {
-    // No running component constrains the version yet.
+    // Before etcd is bootstrapped, no running Kubernetes component limits the version.
     return { versions: allAt(role, versionToStart(rows)) };
   }
   const isJoining = kubernetes === undefined || machine.facts?.contact === 'maintenance';
   return isJoining ? { versions: allAt(role, versionToJoin(rows, machine)) } : kubernetes;
 }
 
-/** The Kubernetes version before bootstrap. Once any machine may have a config, the others start with its version. */
+/** Chooses the Kubernetes version before bootstrap. Once any machine may have a config, the others use its version. */
 function versionToStart({ cluster: { restore, spec }, machines }: ClusterRows): string {
   const former = machines
     .filter(
@@ -43,7 +43,7 @@ function versionToJoin({ cluster, machines }: ClusterRows, self: MachineRow): st
 
 type Versions = Pick<MachineConfigInput, 'kubernetesVersion' | 'kubernetesComponents'>;
 
-/** Collapses equal versions into one, so that a settled machine's config hash does not depend on upgrade records. */
+/** Collapses equal component versions into one, so that a config hash does not depend on past upgrades. */
 export function configVersions(versions: ComponentVersions, asked: string): Versions {
   const kubernetesVersion = versions.kubelet ?? asked;
   const others = Object.entries(versions).filter(([, version]) => version !== kubernetesVersion);
