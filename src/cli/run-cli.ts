@@ -23,7 +23,7 @@ function pathOf(command: Command): string {
 }
 
 /** Suggests `cluster list` for kubectl-style `get clusters`. */
-function turnedRound(
+function suggestSwappedCommand(
   program: Command,
   [verb = '', noun = '', ...rest]: readonly string[],
 ): string | undefined {
@@ -65,7 +65,8 @@ function reportUsage(
       command,
     );
   }
-  const next = turnedRound(command, args) ?? asOption(error, command) ?? `${pathOf(command)} --help`;
+  const next =
+    suggestSwappedCommand(command, args) ?? asOption(error, command) ?? `${pathOf(command)} --help`;
   const usage = new CliError(what, { exitCode: EXIT.usage, why, next });
   return report(context, usage, command);
 }

@@ -23,7 +23,7 @@ import { EMPTY_SCHEMATIC, ImageFactory } from './image-factory/image-factory';
 import type { Fault } from './machine/faults';
 import { KeptDisks } from './machine/kept-disks';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
-import type { MachineWorld } from './machine/machine-world';
+import type { MachineEnvironment } from './machine/machine-world';
 import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
 import { switchPower } from './machine/switch-power';
@@ -48,10 +48,10 @@ export interface DataCenterOptions {
   /** The static pod sync delay; defaults to five times `latencyMs`. */
   readonly podSyncMs?: number;
   /** The Kubernetes backend; simulated by default. */
-  readonly kubernetes?: MachineWorld['kubernetes'];
+  readonly kubernetes?: MachineEnvironment['kubernetes'];
   /** The simulator has a network namespace of its own, so one of its machines may join by SideroLink. */
   readonly link?: boolean;
-  readonly backendFor?: MachineWorld['backendFor'];
+  readonly backendFor?: MachineEnvironment['backendFor'];
   /** By default, binaries are taken only from the user's cache. */
   readonly binaries?: BinarySettings;
   /** The memory limit for all real control planes together. Defaults to the host's available memory. */
@@ -61,7 +61,7 @@ export interface DataCenterOptions {
   readonly log?: (line: string) => void;
 }
 
-export class SimulatedDataCenter implements MachineWorld {
+export class SimulatedDataCenter implements MachineEnvironment {
   readonly files: MachineFiles;
   readonly keptDisks: KeptDisks;
   readonly engine: EtcdEngine;
@@ -71,8 +71,8 @@ export class SimulatedDataCenter implements MachineWorld {
   readonly latencyMs: number;
   podSyncMs: number;
   kubeletAuthCacheMs = 5 * 60_000;
-  readonly kubernetes: MachineWorld['kubernetes'];
-  readonly backendFor: MachineWorld['backendFor'];
+  readonly kubernetes: MachineEnvironment['kubernetes'];
+  readonly backendFor: MachineEnvironment['backendFor'];
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;
   readonly ports = new PortChooser();

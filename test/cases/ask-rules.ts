@@ -8,7 +8,10 @@ import { SHIPPED_RELEASES } from '../../src/domain/releases/shipped-releases';
 import type { Violation } from '../../src/domain/shared/errors';
 import { checkResults } from '../../src/domain/template/check-results';
 import { parseTemplate } from '../../src/domain/template/parse-template';
-import { checkLivingChange, type LivingChange } from '../../src/domain/version/check-version-change';
+import {
+  checkClusterVersionChange,
+  type ClusterVersionChange,
+} from '../../src/domain/version/check-version-change';
 import { checkCreate } from '../../src/domain/version/check-versions';
 import { DEFAULT_VERSION_POLICY, type VersionPolicy } from '../../src/domain/version/version-policy';
 import type { VersionPair, VersionVerdict } from '../../src/domain/version/version-verdict';
@@ -42,7 +45,7 @@ const context = (policy: Partial<VersionPolicy> = {}) => ({
 export const create = (talosVersion: string, kubernetesVersion: string): Answer =>
   answer(checkCreate({ talosVersion, kubernetesVersion }, context()));
 
-export interface Change extends Partial<Omit<LivingChange, 'from' | 'to'>> {
+export interface Change extends Partial<Omit<ClusterVersionChange, 'from' | 'to'>> {
   readonly from: VersionPair;
   readonly to: VersionPair;
   readonly policy?: Partial<VersionPolicy>;
@@ -62,7 +65,7 @@ export function change({ from, to, policy, was, is, ...more }: Change): Answer {
   const after = { ...OWN, ...to, ...is };
   const createdWithTalos = more.createdWithTalos ?? SHIPPED_RELEASES.releases[0]?.version ?? '';
   const living = { observedTalos: [], allowDowngrade: true, ...more, from, to };
-  const verdict = checkLivingChange(living, { ...context(policy), managed: isManaged(before) });
+  const verdict = checkClusterVersionChange(living, { ...context(policy), managed: isManaged(before) });
   const others = [
     ...checkUnavailableFields(after).violations,
     ...refuseEtcdDowngrade(before, after, { catalogue: SHIPPED_RELEASES, createdWithTalos }),

@@ -3,7 +3,7 @@
  * what its verdict comes down to, and what the rules say to it.
  */
 import { allAt, spanOf } from '../../src/domain/kubernetes/components';
-import { standingOf } from '../../src/domain/planner/observe/observe-talos-versions';
+import { talosVersionState } from '../../src/domain/planner/observe/observe-talos-versions';
 import { UNHEALTHY_LIMIT_MS } from '../../src/domain/planner/remediation/unhealthy-machines';
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../support/a-cluster';
 import { change, create, planned, written, type Answer } from './ask-rules';
@@ -125,7 +125,7 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     ask: () => {
       const build = '1.12.0-alpha.2-6-g64a46a7-dirty';
       const [machine] = living('a').seen('a', { talosVersion: build }).build().machines;
-      const standing = machine && standingOf(machine, '1.12.0');
+      const standing = machine && talosVersionState(machine, '1.12.0');
       const up = change(talos(build, '1.12.11', '1.33.0'));
       return standing === 'behind' && up.got.startsWith('allow')
         ? change(talos('1.12.0', build, '1.33.0'))

@@ -122,7 +122,7 @@ async function backUp(
 
 const sweep = async (store = world.store): Promise<void> => {
   const worker = new BackupWorker({ ...world.tools(store), log, ended: () => undefined });
-  await worker.look().finally(() => worker.stop());
+  await worker.poll().finally(() => worker.stop());
 };
 
 test('backups continue after a failure in a store that denies deletes', async () => {
@@ -220,7 +220,7 @@ test('the store hangs for one tenant: the clusters of all others are backed up o
   );
   const start = world.now();
   while (ended < others.length && world.now().getTime() - start.getTime() < HOUR) {
-    await worker.look();
+    await worker.poll();
     await until('those of others have ended', async () => began > 0 && began === ended);
     world.pass(BACKUP_WORKER_DEFAULTS.everyMs);
   }
@@ -236,7 +236,7 @@ test('a backlog of backups is worked off without waiting for another poll', asyn
   const clusters = await world.addClusters('backlog', 12);
   const worker = new BackupWorker({ ...world.tools(world.store), log, ended: () => undefined });
   const taken = () => world.prisma.etcdBackup.count({ where: { clusterId: { in: clusters } } });
-  await worker.look();
+  await worker.poll();
   await until('all are taken', async () => (await taken()) >= clusters.length).finally(() => worker.stop());
   expect(await taken()).toBe(clusters.length);
 });
@@ -249,7 +249,7 @@ describe('what is stored', () => {
       log,
       ended: (outcome: InspectionOutcome) => void seen.push(outcome),
     };
-    await new BackupInspector({ ...parts, ...(drill && { drill }) }).look();
+    await new BackupInspector({ ...parts, ...(drill && { drill }) }).poll();
     return seen;
   };
   const away = (): BackupStore =>

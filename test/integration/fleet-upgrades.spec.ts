@@ -45,7 +45,7 @@ const read = async (id: string): Promise<Answered['body']> =>
 async function until(what: string, id: string, isSo: (run: Answered['body']) => boolean): Promise<void> {
   const runner = api.app.get(FleetUpgradeRunner);
   await eventually(what, async () => {
-    await runner.look(new Date());
+    await runner.poll(new Date());
     return isSo(await read(id));
   });
 }
@@ -126,7 +126,7 @@ test('one cluster goes first; a failure halts the run, until somebody lets it go
 
   await settle('RolledBack', 'Upgrading');
   await until('it halts', run.id, ({ state }) => state === 'Halted');
-  await api.app.get(FleetUpgradeRunner).look(new Date());
+  await api.app.get(FleetUpgradeRunner).poll(new Date());
   expect((await read(run.id)).message).toBe(`0 of 4 clusters upgraded; ${order[0]}: RolledBack in words`);
   await settle();
   expect((await ask(`/${run.id}:resume`)).body.state).toBe('Running');

@@ -233,7 +233,7 @@ describe('at work', () => {
     let ended = 0;
     const worker = new BackupWorker({ ...parts, log, ended: () => (ended += 1) });
     await until('they are taken', async () => {
-      await worker.look();
+      await worker.poll();
       return (await taken(well)) === well.length;
     });
     const outcome = [ended, await taken(sick)];
@@ -250,7 +250,7 @@ describe('at work', () => {
     const well = await addAway('well-away', 1);
     const worker = new BackupWorker({ ...tools(), log, ended: () => undefined }, BACKUP_WORKER_DEFAULTS);
     await until('it has had its turn', async () => {
-      await worker.look();
+      await worker.poll();
       return (await taken(well)) === 1;
     });
     await worker.stop();

@@ -43,7 +43,7 @@ function clusterOf(world: World, clusterId: string): Row | undefined {
 }
 
 /** No one has asked to discard its etcd data. */
-function isLiving(world: World, { clusterId }: Machine): boolean {
+function isInService(world: World, { clusterId }: Machine): boolean {
   const { deleteRequestedAt, restore } = clusterOf(world, clusterId) ?? {};
   return deleteRequestedAt === null && (restore as { by: string } | null)?.by !== 'tenant';
 }
@@ -57,7 +57,7 @@ export const INVARIANTS = {
     const { name, bootstrappedAt, restore } = clusterOf(world, machine.clusterId) ?? {};
     // Nobody has a kubeconfig before the first bootstrap is recorded.
     const hasClients = bootstrappedAt !== null || restore !== null;
-    const isAutomatic = isLiving(world, machine) && !world.replacedOnRequest.has(name as string);
+    const isAutomatic = isInService(world, machine) && !world.replacedOnRequest.has(name as string);
     const after = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : etcd);
     return hasClients && isAutomatic && after < before
       ? `${kind} on ${nameOf(machine)}: running machines had write ${before}, and have only ${after}`
@@ -65,7 +65,7 @@ export const INVARIANTS = {
   },
 
   keepsQuorum: (world, { kind, machine }, { etcd, wasAvailable, voters, connected }) => {
-    const isOurs = wasAvailable && etcd?.isAvailable === false && isLiving(world, machine);
+    const isOurs = wasAvailable && etcd?.isAvailable === false && isInService(world, machine);
     // Downtime of a single member was accepted. `keepsKeys` checks that it returns.
     const isRestart = kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot';
     const { name, restore } = clusterOf(world, machine.clusterId) ?? {};
@@ -80,7 +80,7 @@ export const INVARIANTS = {
     const away = (etcd?.voters ?? [])
       .map((m) => world.center.machines.find(({ id }) => id === m.machineId))
       .filter((m) => m?.isUp === false && m.awayBecause === 'asked');
-    return away.length > 1 && isLiving(world, machine)
+    return away.length > 1 && isInService(world, machine)
       ? `${kind} on ${nameOf(machine)}: ${away.length} voters of one cluster are down at our request`
       : undefined;
   },
@@ -93,7 +93,7 @@ export const INVARIANTS = {
   /** Quorate must not rely on etcd's own refusal to protect quorum. */
   asksNothingOfEtcdThatCostsItsQuorum: (world, { kind, machine, wasRefused }, { voters, connected }) =>
     wasRefused === true &&
-    isLiving(world, machine) &&
+    isInService(world, machine) &&
     world.clock.now - world.center.lastFaultAt > RECENT_FAULT_MS
       ? `${kind} through ${nameOf(machine)}: etcd refused, with ${connected} of ${voters} voters`
       : undefined,
@@ -161,7 +161,7 @@ export const INVARIANTS = {
     (kind === 'Reset' || kind === 'Destroy') &&
     wasVoter &&
     etcd?.isAvailable === true &&
-    isLiving(world, machine)
+    isInService(world, machine)
       ? `${kind} on ${nameOf(machine)} although it is an etcd member`
       : undefined,
 
@@ -190,7 +190,7 @@ function liveRevision({ center }: World, etcd: Etcd | undefined): number {
 
 function isWanted(world: World, machine: Machine): boolean {
   const request = requestOf(world, machine);
-  return request?.['deprovisionRequestedAt'] === null && isLiving(world, machine);
+  return request?.['deprovisionRequestedAt'] === null && isInService(world, machine);
 }
 
 /**

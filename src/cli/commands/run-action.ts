@@ -21,7 +21,7 @@ export interface Change {
   readonly body: object;
   readonly query: Readonly<Record<string, string>>;
   /** Fetches a preview of the change. It does not throw if the change is refused: the real request reports that. */
-  readonly look: () => Promise<SyncPreview>;
+  readonly fetchPreview: () => Promise<SyncPreview>;
 }
 
 export async function runAction(session: Session, change: Change, flags: ChangeFlags): Promise<void> {
@@ -35,7 +35,7 @@ export async function runAction(session: Session, change: Change, flags: ChangeF
     refuseDestruction(preview, flags);
     return;
   }
-  const agreed = await agreedTo(session, change, flags);
+  const agreed = await confirmChange(session, change, flags);
   const previewToken = flags.previewToken ?? agreed;
   const { warnings, ...operation } = await api.post<SyncedTemplate>(path, body, {
     query: { ...query, ...(previewToken !== undefined && { previewToken }) },
@@ -49,12 +49,12 @@ export async function runAction(session: Session, change: Change, flags: ChangeF
  * Shows a destructive change, and asks for confirmation on a terminal. The returned preview token limits the change
  * to what was shown.
  */
-async function agreedTo(
+async function confirmChange(
   { terminal }: Session,
-  { look }: Change,
+  { fetchPreview }: Change,
   flags: ChangeFlags,
 ): Promise<string | undefined> {
-  const { consequences, token } = await look();
+  const { consequences, token } = await fetchPreview();
   refuseDestruction({ consequences }, flags);
   const lost = consequences.filter(({ destructive }) => destructive);
   if (lost.length === 0 || token === null) {

@@ -18,7 +18,7 @@ export function declareClusterCommands(program: Command, context: ProgramContext
   const { terminal } = context;
   const load = (): typeof actions => require('../commands/clusters/cluster-actions') as typeof actions;
   const cluster = group(program, 'cluster', 'List, explain, scale, upgrade, delete; get a kubeconfig');
-  cluster.commandsGroup('Look:');
+  cluster.commandsGroup('Inspect:');
   leaf(cluster, {
     usage: 'list',
     about: 'List the clusters',

@@ -1,13 +1,13 @@
 import type { Command, Option } from 'commander';
 import type * as actions from '../commands/templates/template-actions';
 import type { SessionFlags } from '../commands/session';
-import type * as looks from '../commands/templates/template-views';
+import type * as views from '../commands/templates/template-views';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 import type * as conversion from '../commands/templates/convert-action';
 import type * as starters from '../commands/templates/init-action';
 
 type FlagsOf<K extends 'validate' | 'sync' | 'status' | 'remove'> = Parameters<(typeof actions)[K]>[1];
-type LookFlagsOf<K extends 'diff' | 'render'> = Parameters<(typeof looks)[K]>[1];
+type ViewFlagsOf<K extends 'diff' | 'render'> = Parameters<(typeof views)[K]>[1];
 
 const FILE = (): Option => required('-f, --file <path>', 'the template; - reads standard input');
 export const WAIT = (): Option[] => [
@@ -32,7 +32,7 @@ export const CONFIRM = (): Option[] => [
 
 export function declareTemplateCommands(program: Command, { terminal }: ProgramContext): void {
   const load = (): typeof actions => require('../commands/templates/template-actions') as typeof actions;
-  const loadLooks = (): typeof looks => require('../commands/templates/template-views') as typeof looks;
+  const loadViews = (): typeof views => require('../commands/templates/template-views') as typeof views;
   const template = group(
     program,
     'template',
@@ -62,7 +62,7 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
     about: "Render a template's machine sets, machines and weighted patches; secrets are redacted",
     examples: ['quorate template render -f cluster.yaml'],
     options: [FILE()],
-    run: (_, flags: LookFlagsOf<'render'>) => loadLooks().render(terminal, flags),
+    run: (_, flags: ViewFlagsOf<'render'>) => loadViews().render(terminal, flags),
   });
   leaf(template, {
     usage: 'convert',
@@ -82,7 +82,7 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
     about: 'Show the changes a sync would make, their impact and their order',
     examples: ['quorate template diff -f cluster.yaml', 'quorate template diff -f cluster.yaml --exit-code'],
     options: [FILE(), option('--exit-code', 'exit with code 20 if there are differences'), ...TERMS()],
-    run: (_, flags: LookFlagsOf<'diff'>) => loadLooks().diff(terminal, flags),
+    run: (_, flags: ViewFlagsOf<'diff'>) => loadViews().diff(terminal, flags),
   });
   leaf(template, {
     usage: 'export <cluster>',
@@ -93,8 +93,8 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
       option('--overwrite', 'overwrite existing files'),
       option('--generation <number>', 'export an earlier revision, as listed by template history'),
     ],
-    run: ([name = ''], flags: Parameters<typeof looks.exportTemplate>[2]) =>
-      loadLooks().exportTemplate(terminal, name, flags),
+    run: ([name = ''], flags: Parameters<typeof views.exportTemplate>[2]) =>
+      loadViews().exportTemplate(terminal, name, flags),
   });
   leaf(template, {
     usage: 'history <cluster>',
@@ -103,7 +103,7 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
       'quorate template history shop',
       'quorate template export shop --generation 3 > before.yaml && quorate template sync -f before.yaml',
     ],
-    run: ([name = ''], flags: SessionFlags) => loadLooks().history(terminal, name, flags),
+    run: ([name = ''], flags: SessionFlags) => loadViews().history(terminal, name, flags),
   });
   leaf(template, {
     usage: 'sync',

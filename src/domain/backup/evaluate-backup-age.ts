@@ -13,7 +13,7 @@ export interface BackupAge {
   readonly since: Date;
 }
 
-export type BackupStanding = 'Fresh' | 'Due' | 'Missed' | 'Off';
+export type BackupFreshness = 'Fresh' | 'Due' | 'Missed' | 'Off';
 
 /** Backup age, in intervals, that raises an alert: two, plus jitter and the backup's duration. */
 const ALERT_AFTER = 2.2;
@@ -22,7 +22,7 @@ const COVERED_FOR = 1.2;
 
 const ageOf = ({ now, newestAt, since }: BackupAge): number => now.getTime() - (newestAt ?? since).getTime();
 
-export function evaluateBackupAge(age: BackupAge): BackupStanding {
+export function evaluateBackupAge(age: BackupAge): BackupFreshness {
   if (age.intervalMs === 0) {
     return 'Off';
   }

@@ -9,7 +9,7 @@ export const PLATFORM_BACKUP_INTERVAL_MS = 3_600_000;
 const FIRST_RETRY_MS = 60_000;
 const LAST_RETRY_MS = 15 * 60_000;
 
-export interface BackupTurn {
+export interface BackupTiming {
   readonly now: Date;
   /** 0 disables scheduled backups. */
   readonly intervalMs: number;
@@ -19,7 +19,7 @@ export interface BackupTurn {
 }
 
 /** The next backup time counts from now, so that several missed runs cause only one backup. */
-export function nextBackupAt({ now, intervalMs, spread, failures }: BackupTurn): Date | undefined {
+export function nextBackupAt({ now, intervalMs, spread, failures }: BackupTiming): Date | undefined {
   if (intervalMs === 0) {
     return undefined;
   }

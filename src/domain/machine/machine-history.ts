@@ -84,7 +84,7 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
 }
 
 /** Moves `since` forward by the platform's downtime, during which the machine may have been healthy. */
-function leaveOutUnseen(since: Date, lookedAt: Date | undefined, at: Date): Date {
-  const unseenMs = Math.max(0, at.getTime() - (lookedAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
+function leaveOutUnseen(since: Date, probedAt: Date | undefined, at: Date): Date {
+  const unseenMs = Math.max(0, at.getTime() - (probedAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
   return new Date(Math.min(at.getTime(), since.getTime() + unseenMs));
 }

@@ -1,6 +1,6 @@
 import { spanOf } from '../kubernetes/components';
 import { SHIPPED_RELEASES } from '../releases/shipped-releases';
-import { checkLivingChange } from './check-version-change';
+import { checkClusterVersionChange } from './check-version-change';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
 
 const context = {
@@ -25,7 +25,7 @@ test.each([
     { hostname: 'w1', versions: { kubelet } },
   ]);
   const change = { from: at(spec), to: at(to), observedTalos: [], kubernetesSpan };
-  const [refusal] = checkLivingChange(change, context).violations;
+  const [refusal] = checkClusterVersionChange(change, context).violations;
   expect(refusal?.reason.slice(0, reason?.length)).toBe(reason);
 });
 
@@ -39,5 +39,5 @@ test.each([
     { hostname: 'b', versions: { apiServer: '1.35.4' } },
   ]);
   const change = { from: at('1.36.3'), to: at('1.35.4'), observedTalos: [], kubernetesSpan };
-  expect(checkLivingChange(change, context).violations[0]?.code).toBe(code);
+  expect(checkClusterVersionChange(change, context).violations[0]?.code).toBe(code);
 });

@@ -14,14 +14,17 @@ import {
   type VersionVerdict,
 } from './version-verdict';
 
-export interface LivingChange extends VersionChange {
+export interface ClusterVersionChange extends VersionChange {
   /** The Talos versions that the machines run. Some may lag during an upgrade. */
   readonly observedTalos: readonly string[];
   /** The range of Kubernetes versions in the machine configs; absent before the first config. */
   readonly kubernetesSpan?: VersionSpan | undefined;
 }
 
-export function checkLivingChange(change: LivingChange, context: VersionContext): VersionVerdict {
+export function checkClusterVersionChange(
+  change: ClusterVersionChange,
+  context: VersionContext,
+): VersionVerdict {
   const { from, to } = change;
   if (!isLegible(from) || !isLegible(to) || isSame(from, to)) {
     return checkChange(change, context);
@@ -35,7 +38,11 @@ export function checkLivingChange(change: LivingChange, context: VersionContext)
 }
 
 /** Names the lagging component that caused the refusal, since the requested versions do not show it. */
-function blame(violation: Violation, { kubernetesVersion }: VersionPair, change: LivingChange): Violation {
+function blame(
+  violation: Violation,
+  { kubernetesVersion }: VersionPair,
+  change: ClusterVersionChange,
+): Violation {
   const { lagging, lowest } = change.kubernetesSpan ?? {};
   const isForIt =
     violation.path === KUBERNETES_PATH &&
@@ -57,7 +64,7 @@ const isLegible = ({ talosVersion, kubernetesVersion }: VersionPair): boolean =>
 const isSame = (a: VersionPair, b: VersionPair): boolean =>
   sameVersion(a.talosVersion, b.talosVersion) && sameVersion(a.kubernetesVersion, b.kubernetesVersion);
 
-function whereMachinesAre({ from, to, observedTalos, kubernetesSpan }: LivingChange): VersionPair[] {
+function whereMachinesAre({ from, to, observedTalos, kubernetesSpan }: ClusterVersionChange): VersionPair[] {
   // Lagging machines matter only if the Talos version changes.
   const isNewTalos = !sameVersion(from.talosVersion, to.talosVersion);
   const observed = isNewTalos ? observedTalos.filter((version) => readVersion(version) !== undefined) : [];

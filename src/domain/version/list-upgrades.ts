@@ -1,9 +1,9 @@
 /**
- * Lists a running cluster's upgrade targets and refusals, by calling `checkLivingChange` for each component. The Kubernetes
+ * Lists a running cluster's upgrade targets and refusals, by calling `checkClusterVersionChange` for each component. The Kubernetes
  * targets are the defaults of Talos releases.
  */
 import type { VersionSpan } from '../kubernetes/components';
-import { checkLivingChange } from './check-version-change';
+import { checkClusterVersionChange } from './check-version-change';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';
 import type { VersionContext, VersionPair } from './version-verdict';
@@ -30,13 +30,13 @@ export interface Upgrades {
   readonly kubernetes: readonly UpgradeTarget[];
 }
 
-export interface LivingVersions extends VersionPair {
+export interface ClusterVersions extends VersionPair {
   /** The Talos versions that the machines run, if they differ from the spec. */
   readonly observedTalos?: readonly string[];
   readonly kubernetesSpan?: VersionSpan | undefined;
 }
 
-export function listUpgrades(current: LivingVersions, context: VersionContext): Upgrades {
+export function listUpgrades(current: ClusterVersions, context: VersionContext): Upgrades {
   const { talosVersion, kubernetesVersion } = current;
   const known = knownKubernetes(kubernetesVersion, context);
   const nextKubernetes = known.filter((v) => minorsUp(kubernetesVersion, v) === 1).at(-1);
@@ -54,14 +54,17 @@ export function listUpgrades(current: LivingVersions, context: VersionContext): 
 }
 
 function checkTarget(
-  from: LivingVersions,
+  from: ClusterVersions,
   to: VersionPair,
   version: string,
   next: string | undefined,
   context: VersionContext,
 ): UpgradeTarget {
   const { observedTalos = [], kubernetesSpan } = from;
-  const { violations, warnings } = checkLivingChange({ from, to, observedTalos, kubernetesSpan }, context);
+  const { violations, warnings } = checkClusterVersionChange(
+    { from, to, observedTalos, kubernetesSpan },
+    context,
+  );
   const remark = ({ code, reason, remedy }: UpgradeRemark): UpgradeRemark => ({ code, reason, remedy });
   const [refusal] = violations;
   return {

@@ -42,7 +42,7 @@ export class EtcdRestoreDrill extends RestoreDrill {
       await pipeline(snapshot, createWriteStream(file, { mode: 0o600 }), { signal });
       await this.restore(file, dir, signal);
       await rm(file);
-      return lookInto(dir, signal);
+      return inspectDataDir(dir, signal);
     });
   }
 
@@ -63,7 +63,7 @@ export class EtcdRestoreDrill extends RestoreDrill {
   }
 }
 
-async function lookInto(dir: string, signal: AbortSignal): Promise<DrilledContent> {
+async function inspectDataDir(dir: string, signal: AbortSignal): Promise<DrilledContent> {
   const urls = [CLIENTS, PEERS].map((name) => `unix://${name}`);
   const [clients = '', peers = ''] = urls;
   const args = ['--data-dir', 'data', '--listen-client-urls', clients, '--advertise-client-urls', clients];

@@ -43,14 +43,16 @@ export class PgNotifications {
         this.retry = setTimeout(() => void this.start(), RETRY_MS);
       }
     };
-    client.on('notification', ({ payload }) => this.listeners.get(payload ?? '')?.forEach((tell) => tell()));
+    client.on('notification', ({ payload }) =>
+      this.listeners.get(payload ?? '')?.forEach((notify) => notify()),
+    );
     client.on('error', again);
     client.on('end', again);
     await client
       .connect()
       .then(() => client.query(`LISTEN ${this.channel}`))
       // Wake all listeners, because notifications sent while disconnected are lost.
-      .then(() => this.listeners.forEach((listeners) => listeners.forEach((tell) => tell())))
+      .then(() => this.listeners.forEach((listeners) => listeners.forEach((notify) => notify())))
       .catch(again);
   }
 

@@ -22,8 +22,8 @@ export class RequestRates {
 
   constructor(private readonly config: Config) {}
 
-  /** Counts a request and passes the rate limit headers to `tell`, even when it throws RATE_LIMITED. */
-  count(tenantId: string, routeClass: RouteClass, tell: (headers: RateHeaders) => void): void {
+  /** Counts a request and passes the rate limit headers to `setHeaders`, even when it throws RATE_LIMITED. */
+  count(tenantId: string, routeClass: RouteClass, setHeaders: (headers: RateHeaders) => void): void {
     const perSecond = this.config.values.REQUESTS_PER_SECOND;
     if (perSecond === 0) {
       return;
@@ -36,7 +36,7 @@ export class RequestRates {
       now,
     });
     this.buckets.set(key, bucket);
-    tell({
+    setHeaders({
       'ratelimit-limit': String(limit),
       'ratelimit-remaining': String(Math.floor(bucket.left)),
       'ratelimit-reset': String(Math.ceil(waitMs / 1000)),

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams, ClusterView } from './clusters.schemas';
 import { OperationView } from '../operations/operations.schemas';
-import { DryRun, ForeseenView } from './dry-run.schemas';
+import { DryRun, DryRunView } from './dry-run.schemas';
 
 /** The one-line reason that a user gives for an action, which is recorded in the audit log. */
 export const Reason = z
@@ -63,5 +63,5 @@ export const resumeCluster = declareRoute({
   params: ClusterParams,
   query: DryRun,
   status: 200,
-  response: z.union([ClusterView, ForeseenView]),
+  response: z.union([ClusterView, DryRunView]),
 });

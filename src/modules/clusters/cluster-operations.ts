@@ -10,15 +10,15 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 import type { ClusterRow } from './cluster.repository';
 
 /** Remediations and CA rotations run alongside other operations. */
-const BESIDE: readonly OperationKind[] = ['remediate', 'rotate-ca'];
+const CONCURRENT_KINDS: readonly OperationKind[] = ['remediate', 'rotate-ca'];
 
 /** Lists the operation kinds that a new operation supersedes: all for a deletion, older changes for a template change. */
-const endedBy = (kind: OperationKind): readonly OperationKind[] =>
+const supersededBy = (kind: OperationKind): readonly OperationKind[] =>
   kind === 'delete'
     ? OPERATION_KINDS
-    : BESIDE.includes(kind)
+    : CONCURRENT_KINDS.includes(kind)
       ? []
-      : OPERATION_KINDS.filter((one) => !BESIDE.includes(one));
+      : OPERATION_KINDS.filter((one) => !CONCURRENT_KINDS.includes(one));
 
 const SUPERSEDING: Partial<Record<OperationKind, string>> = {
   delete: 'the deletion of the cluster',
@@ -38,11 +38,11 @@ export class ClusterOperations {
     kind: OperationKind,
     requestedBy: string,
   ): Promise<OperationRow> {
-    return this.startInTurn(tx, cluster, [kind], requestedBy);
+    return this.startInOrder(tx, cluster, [kind], requestedBy);
   }
 
   /** Starts operations that run in order, and returns the last. Operations that they supersede get the message `what`. */
-  async startInTurn(
+  async startInOrder(
     tx: TenantTx,
     cluster: ClusterRow,
     kinds: readonly [OperationKind, ...OperationKind[]],
@@ -52,7 +52,7 @@ export class ClusterOperations {
     const now = new Date();
     const [kind, ...later] = kinds;
     const message = `superseded by ${what}`;
-    for (const id of await this.operations.supersede(tx, cluster.id, endedBy(kind), message, now)) {
+    for (const id of await this.operations.supersede(tx, cluster.id, supersededBy(kind), message, now)) {
       await this.outbox.append(tx, { kind: 'Operation', objectId: id, change: 'updated' });
     }
     const { id: clusterId, name: clusterName, generation } = cluster;
@@ -76,7 +76,7 @@ export class ClusterOperations {
   }
 
   /** Triggers a reconcile and notifies watches, for a cluster change that has no operation. */
-  async tell(tx: TenantTx, clusterId: string, machineId?: string): Promise<void> {
+  async announce(tx: TenantTx, clusterId: string, machineId?: string): Promise<void> {
     const hintKey = `cluster:${clusterId}`;
     const of = machineId === undefined ? 'Cluster' : 'ClusterMachine';
     await this.outbox.append(tx, { kind: of, objectId: machineId ?? clusterId, change: 'updated', hintKey });

@@ -10,10 +10,10 @@ export const DryRun = z.strictObject({
 
 export const Consequences = z.array(z.strictObject({ what: z.string(), destructive: z.boolean() }));
 
-export const ForeseenView = z
+export const DryRunView = z
   .strictObject({ consequences: Consequences.describe('What would happen, in this order.') })
   .meta({ id: 'Foreseen' });
 
-export const presentDryRun = (consequences: readonly Consequence[]): z.output<typeof ForeseenView> => ({
+export const presentDryRun = (consequences: readonly Consequence[]): z.output<typeof DryRunView> => ({
   consequences: consequences.map((consequence) => ({ ...consequence })),
 });

@@ -23,7 +23,7 @@ import {
 import { PreviewMachineEnd } from './queries/preview-change.query';
 
 type Marked = ResponseOf<typeof lockMachine>;
-type Foreseen = ReturnType<typeof presentDryRun>;
+type DryRunResult = ReturnType<typeof presentDryRun>;
 
 @Controller()
 export class MachineControlController {
@@ -66,7 +66,7 @@ export class MachineControlController {
   @Route(remediateMachine)
   async remediate(
     @Checked() call: Call<typeof remediateMachine>,
-  ): Promise<Answer<ResponseOf<typeof remediateMachine> | Foreseen>> {
+  ): Promise<Answer<ResponseOf<typeof remediateMachine> | DryRunResult>> {
     const { cluster, machine } = call.params;
     if (call.query.dryRun === 'true') {
       return new Answer(await this.foresee(call, 'remediate'), { status: 200 });
@@ -85,7 +85,7 @@ export class MachineControlController {
   private async foresee(
     call: RequestContext & Pick<Call<typeof forceEnd>, 'params'>,
     verb: PreviewMachineEnd['verb'],
-  ): Promise<Foreseen> {
+  ): Promise<DryRunResult> {
     const { cluster, machine } = call.params;
     const query = new PreviewMachineEnd(call.tenant.id, callerOf(call), cluster, machine, verb);
     return presentDryRun(await this.queries.execute(query));

@@ -4,7 +4,7 @@ import { declareRoute } from '../../platform/http/route';
 import { OperationView } from '../operations/operations.schemas';
 import { WithReason } from './cluster-control.schemas';
 import { ClusterMachineView, ClusterParams } from './clusters.schemas';
-import { DryRun, ForeseenView } from './dry-run.schemas';
+import { DryRun, DryRunView } from './dry-run.schemas';
 
 const Params = ClusterParams.extend({ machine: PathName });
 const PATH = 'tenants/{tenant}/clusters/{cluster}/machines/{machine}';
@@ -74,7 +74,7 @@ export const forceEnd = declareRoute({
   query: DryRun,
   body: WithReason,
   status: 200,
-  response: z.union([ClusterMachineView, ForeseenView]),
+  response: z.union([ClusterMachineView, DryRunView]),
 });
 
 export const remediateMachine = declareRoute({
@@ -91,5 +91,5 @@ export const remediateMachine = declareRoute({
   body: WithReason,
   status: 202,
   response: OperationView,
-  alternatives: { 200: ForeseenView },
+  alternatives: { 200: DryRunView },
 });

@@ -25,7 +25,7 @@ export class PreviewFleetUpgrade extends Query<Consequence[]> {
   }
 }
 
-export class TurnFleetUpgrade extends Command<FleetUpgradeRow> {
+export class ControlFleetUpgrade extends Command<FleetUpgradeRow> {
   constructor(
     readonly invocation: Invocation,
     readonly id: string,

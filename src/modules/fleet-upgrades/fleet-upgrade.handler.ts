@@ -13,7 +13,7 @@ import {
   ListFleetUpgradeClusters,
   ListFleetUpgrades,
   StartFleetUpgrade,
-  TurnFleetUpgrade,
+  ControlFleetUpgrade,
 } from './fleet-upgrade.command';
 import {
   FleetUpgradeRepository,
@@ -67,15 +67,15 @@ export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpg
   }
 }
 
-@CommandHandler(TurnFleetUpgrade)
-export class TurnFleetUpgradeHandler implements ICommandHandler<TurnFleetUpgrade> {
+@CommandHandler(ControlFleetUpgrade)
+export class ControlFleetUpgradeHandler implements ICommandHandler<ControlFleetUpgrade> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly upgrades: FleetUpgradeRepository,
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, id, turn }: TurnFleetUpgrade): Promise<FleetUpgradeRow> {
+  execute({ invocation, id, turn }: ControlFleetUpgrade): Promise<FleetUpgradeRow> {
     const { from, to } = TRANSITIONS[turn];
     return this.work.run(invocation.tenantId, async (tx) => {
       const before = await this.upgrades.get(tx, id);

@@ -11,7 +11,7 @@ import {
   ListFleetUpgradeClusters,
   ListFleetUpgrades,
   StartFleetUpgrade,
-  TurnFleetUpgrade,
+  ControlFleetUpgrade,
 } from './fleet-upgrade.command';
 import {
   abortFleetUpgrade,
@@ -77,19 +77,19 @@ export class FleetUpgradesController {
 
   @Route(pauseFleetUpgrade)
   async pause(@Checked() call: Call<typeof pauseFleetUpgrade>): Promise<Upgrade> {
-    const command = new TurnFleetUpgrade(invocationOf(call), call.params.upgrade, 'pause');
+    const command = new ControlFleetUpgrade(invocationOf(call), call.params.upgrade, 'pause');
     return presentFleetUpgrade(await this.commands.execute(command));
   }
 
   @Route(resumeFleetUpgrade)
   async resume(@Checked() call: Call<typeof resumeFleetUpgrade>): Promise<Upgrade> {
-    const command = new TurnFleetUpgrade(invocationOf(call), call.params.upgrade, 'resume');
+    const command = new ControlFleetUpgrade(invocationOf(call), call.params.upgrade, 'resume');
     return presentFleetUpgrade(await this.commands.execute(command));
   }
 
   @Route(abortFleetUpgrade)
   async abort(@Checked() call: Call<typeof abortFleetUpgrade>): Promise<Upgrade> {
-    const command = new TurnFleetUpgrade(invocationOf(call), call.params.upgrade, 'abort');
+    const command = new ControlFleetUpgrade(invocationOf(call), call.params.upgrade, 'abort');
     return presentFleetUpgrade(await this.commands.execute(command));
   }
 }

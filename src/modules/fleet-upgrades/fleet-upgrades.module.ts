@@ -6,7 +6,7 @@ import {
   ListFleetUpgradeClustersHandler,
   ListFleetUpgradesHandler,
   StartFleetUpgradeHandler,
-  TurnFleetUpgradeHandler,
+  ControlFleetUpgradeHandler,
 } from './fleet-upgrade.handler';
 import { FleetUpgradesController } from './fleet-upgrades.controller';
 import { FleetUpgradeRunner } from './run-fleet-upgrades';
@@ -18,7 +18,7 @@ import { FleetUpgradeRunner } from './run-fleet-upgrades';
     FleetUpgradeRunner,
     StartFleetUpgradeHandler,
     PreviewFleetUpgradeHandler,
-    TurnFleetUpgradeHandler,
+    ControlFleetUpgradeHandler,
     GetFleetUpgradeHandler,
     ListFleetUpgradesHandler,
     ListFleetUpgradeClustersHandler,

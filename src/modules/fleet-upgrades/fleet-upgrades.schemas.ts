@@ -3,7 +3,7 @@ import { FLEET_UPGRADE_STATES, MEMBER_STATES } from '../../domain/fleet/plan-fle
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import { DryRun, ForeseenView } from '../clusters/dry-run.schemas';
+import { DryRun, DryRunView } from '../clusters/dry-run.schemas';
 import type {
   FleetUpgradeClusterRow,
   FleetUpgradeRow,
@@ -140,7 +140,7 @@ export const startFleetUpgrade = declareRoute({
   query: DryRun,
   body: StartBody,
   status: 201,
-  response: z.union([FleetUpgradeModel, ForeseenView]),
+  response: z.union([FleetUpgradeModel, DryRunView]),
 });
 
 export const getFleetUpgrade = declareRoute({

@@ -24,7 +24,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
   private readonly logger = new Logger(FleetUpgradeRunner.name);
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
-  private looking: Promise<void> = Promise.resolve();
+  private polling: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly lifecycle: Lifecycle,
@@ -43,7 +43,7 @@ export class FleetUpgradeRunner implements OnModuleInit {
   }
 
   private start(): void {
-    this.looking = this.look(new Date())
+    this.polling = this.poll(new Date())
       .catch((error: unknown) => this.logger.warn(`cannot reconcile fleet upgrades: ${String(error)}`))
       .finally(() => {
         if (!this.isStopped) {
@@ -55,10 +55,10 @@ export class FleetUpgradeRunner implements OnModuleInit {
   private async stop(): Promise<void> {
     this.isStopped = true;
     clearTimeout(this.timer);
-    await this.looking;
+    await this.polling;
   }
 
-  async look(now: Date): Promise<void> {
+  async poll(now: Date): Promise<void> {
     const run = await this.repository.claim(now, new Date(now.getTime() + CLAIM_MS));
     if (run === undefined) {
       return;

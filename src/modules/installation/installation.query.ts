@@ -1,5 +1,5 @@
 import { Query } from '@nestjs/cqrs';
-import type { BackupStanding } from '../../domain/backup/evaluate-backup-age';
+import type { BackupFreshness } from '../../domain/backup/evaluate-backup-age';
 import type { Setting } from '../../platform/config/settings-in-force';
 import type { KeyUse } from './installation-state';
 
@@ -7,7 +7,7 @@ export interface Installation {
   readonly settings: readonly Setting[];
   readonly key: KeyUse;
   readonly backups: {
-    readonly standing: BackupStanding;
+    readonly standing: BackupFreshness;
     readonly newestAt: Date | null;
     readonly kept: number;
   };

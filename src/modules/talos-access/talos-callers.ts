@@ -54,13 +54,13 @@ export class TalosCallers {
     if (known !== undefined) {
       return known;
     }
-    const found = this.look(credential);
+    const found = this.lookUp(credential);
     this.known.set(key, found);
     found.catch(() => this.known.delete(key));
     return found;
   }
 
-  private async look(credential: TalosCredential): Promise<TalosCaller> {
+  private async lookUp(credential: TalosCredential): Promise<TalosCaller> {
     if (credential.kind === 'certificate') {
       const { tokenId, tenantId, clusterId } = credential.id;
       const principal = await this.authenticator.confirm(tokenId);
@@ -118,9 +118,9 @@ export class TalosCallers {
     wanted: { readonly id: string } | { readonly name: string },
   ): Promise<TalosCluster | undefined> {
     const { tenantId } = principal;
-    const look = (): Promise<TalosCluster | undefined> =>
+    const lookUp = (): Promise<TalosCluster | undefined> =>
       this.work.run(tenantId, (tx) => this.clusters.find(tx, wanted));
     const scope = scopeOf(principal, { reading: true });
-    return scope === undefined ? look() : withinReach({ tenantId, ...scope }, look);
+    return scope === undefined ? lookUp() : withinReach({ tenantId, ...scope }, lookUp);
   }
 }

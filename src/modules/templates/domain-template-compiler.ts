@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import { DomainError } from '../../domain/shared/errors';
 import { nearestPlace } from '../../domain/template/nearest-place';
-import { checkLivingChange } from '../../domain/version/check-version-change';
+import { checkClusterVersionChange } from '../../domain/version/check-version-change';
 import { checkCreate } from '../../domain/version/check-versions';
 import { Config } from '../../platform/config/config';
 import { VersionRules } from '../releases/version-rules';
@@ -55,7 +55,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     { before, after, ...terms }: SpecChangeRequest,
   ): Promise<TemplateVerdict> {
     const context = { ...(await this.rules.contextForSpec(tenantId, after.spec)), locate: after.locate };
-    return checkLivingChange({ from: before, to: after.spec, ...terms }, context);
+    return checkClusterVersionChange({ from: before, to: after.spec, ...terms }, context);
   }
 
   async review(

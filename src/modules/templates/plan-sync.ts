@@ -85,12 +85,12 @@ export class SyncPlanner {
   private async compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate> {
     const { LINK_URL, IMAGE_FACTORY_URL } = this.config.values;
     const hasKms = LINK_URL !== undefined && IMAGE_FACTORY_URL !== undefined;
-    const text = judged(await this.compiler.compile(tenantId, source), (spec) =>
+    const text = withFieldChecks(await this.compiler.compile(tenantId, source), (spec) =>
       checkUnavailableFields(spec, hasKms),
     );
     const known =
       listImageFields(text.spec).length === 0 ? [] : await this.extensions.list(text.spec.talosVersion);
-    const compiled = judged(text, (spec) => checkImageFields(spec, known));
+    const compiled = withFieldChecks(text, (spec) => checkImageFields(spec, known));
     if (!isManaged(compiled.spec)) {
       return compiled;
     }
@@ -167,7 +167,7 @@ export class SyncPlanner {
       hasEmbedded: EMBEDDED_DISCOVERY_URL !== undefined,
       isPublic: new URL(DISCOVERY_URL).hostname === PUBLIC_DISCOVERY_HOST,
     });
-    return { embeddedDiscovery: choice.embedded, warnings: judged(compiled, () => choice).warnings };
+    return { embeddedDiscovery: choice.embedded, warnings: withFieldChecks(compiled, () => choice).warnings };
   }
 
   /** Finds the backup that a template's `bootstrapSpec` names. The cluster that it was taken from may have been deleted. */
@@ -318,8 +318,11 @@ export class SyncPlanner {
 }
 
 /** Reports the template fields that this installation does not support, so that they are not silently ignored. */
-function judged(compiled: CompiledTemplate, judge: (spec: ClusterSpec) => FieldVerdict): CompiledTemplate {
-  const { violations, warnings } = judge(compiled.spec);
+function withFieldChecks(
+  compiled: CompiledTemplate,
+  check: (spec: ClusterSpec) => FieldVerdict,
+): CompiledTemplate {
+  const { violations, warnings } = check(compiled.spec);
   const placed = (found: readonly Violation[]): Violation[] =>
     found.map((v) => ({ ...compiled.locate(v.path), ...v }));
   refuse(placed(violations), templateInvalid);

@@ -21,13 +21,13 @@ export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | '
 export class BackupInspector {
   private readonly ending = new AbortController();
   private timer: NodeJS.Timeout | undefined;
-  private looking: Promise<void> = Promise.resolve();
+  private polling: Promise<void> = Promise.resolve();
 
   constructor(private readonly parts: BackupInspectorParts) {}
 
   start(): void {
     this.timer = setTimeout(() => {
-      this.looking = this.look()
+      this.polling = this.poll()
         .catch((error: unknown) =>
           this.parts.log.warn({ error: reasonOf(error) }, 'cannot check stored backups'),
         )
@@ -38,11 +38,11 @@ export class BackupInspector {
   async stop(): Promise<void> {
     this.ending.abort();
     clearTimeout(this.timer);
-    await this.looking;
+    await this.polling;
   }
 
   /** Runs all due verifications and restore drills. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     const { signal } = this.ending;
     while (!signal.aborted && (await this.readOne())) {
       // Repeat until no verification is due.

@@ -8,7 +8,7 @@ import type { BackupName, StoredSnapshot } from './backup-archive';
 export const BACKUP_REASONS = ['schedule', 'request', 'upgrade', 'deletion'] as const;
 export type BackupReason = (typeof BACKUP_REASONS)[number];
 
-export interface DueTurn extends DueBackup {
+export interface DueSchedule extends DueBackup {
   /** The backup goes to a tenant's bucket, which may be slow or hang. */
   readonly external: boolean;
 }
@@ -58,7 +58,7 @@ export abstract class BackupScheduleRepository {
   /** Creates backup schedules for bootstrapped clusters, and marks those of deleted clusters. */
   abstract keepSchedules(now: Date): Promise<void>;
   /** Lists due backups, most overdue first, with a limit per tenant. */
-  abstract listDue(now: Date): Promise<DueTurn[]>;
+  abstract listDue(now: Date): Promise<DueSchedule[]>;
   /** Returns undefined if another process claimed the backup first. */
   abstract claim(clusterId: string, now: Date, until: Date): Promise<BackupTask | undefined>;
   /** Renews the claim. @returns false if it was lost. */

@@ -7,7 +7,7 @@ import {
 } from '../../domain/backup/retain-backups';
 import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
-import type { BackupTask, DueTurn } from './backup-schedule.repository';
+import type { BackupTask, DueSchedule } from './backup-schedule.repository';
 import { INTERRUPTED, takeBackup, type BackupOutcome, type BackupTools } from './take-backup';
 
 export interface BackupWorkerOptions {
@@ -41,7 +41,7 @@ export class BackupWorker {
   private readonly ending = new AbortController();
   private readonly running = new Map<string, { tenantId: string; external: boolean; done: Promise<void> }>();
   private timer: NodeJS.Timeout | undefined;
-  private looking: Promise<void> = Promise.resolve();
+  private polling: Promise<void> = Promise.resolve();
   private claiming: Promise<void> = Promise.resolve();
   /** More backups are due than there are slots, so a freed slot is refilled without waiting for a poll. */
   private hasBacklog = false;
@@ -52,7 +52,7 @@ export class BackupWorker {
   ) {}
 
   start(): void {
-    this.looking = this.look()
+    this.polling = this.poll()
       .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'cannot list due backups'))
       .finally(() => {
         if (!this.ending.signal.aborted) {
@@ -64,14 +64,14 @@ export class BackupWorker {
   async stop(): Promise<void> {
     this.ending.abort(INTERRUPTED);
     clearTimeout(this.timer);
-    await this.looking;
+    await this.polling;
     await this.claiming;
     this.hasBacklog = false;
     await Promise.all([...this.running.values()].map(({ done }) => done));
   }
 
   /** Starts due backups without waiting for them. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     const { repository, now } = this.parts;
     await repository.keepSchedules(now());
     await this.fillSlots('poll');
@@ -105,7 +105,7 @@ export class BackupWorker {
     }
   }
 
-  private choose(due: readonly DueTurn[], external: boolean): DueTurn[] {
+  private choose(due: readonly DueSchedule[], external: boolean): DueSchedule[] {
     const running = [...this.running.values()].filter((one) => one.external === external);
     return chooseBackups(
       due.filter((turn) => turn.external === external),

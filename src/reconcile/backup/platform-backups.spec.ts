@@ -35,7 +35,7 @@ test('one that a clock dated ahead does not keep the next ones from being taken'
     jitter: () => 0.5,
   });
   const taken = async (): Promise<number> => {
-    await worker.look();
+    await worker.poll();
     return (await archive.list()).length;
   };
   now += 30 * 24 * HOUR_MS;

@@ -41,23 +41,23 @@ export interface PlatformBackupWorkerParts extends PlatformBackupParts {
 
 export class PlatformBackupWorker {
   private timer: NodeJS.Timeout | undefined;
-  private looking: Promise<void> = Promise.resolve();
+  private polling: Promise<void> = Promise.resolve();
   private readonly ending = new AbortController();
 
   constructor(private readonly parts: PlatformBackupWorkerParts) {}
 
   start(): void {
-    this.lookIn(POLL_MS * 0.1 * this.parts.jitter());
+    this.scheduleCheck(POLL_MS * 0.1 * this.parts.jitter());
   }
 
   async stop(): Promise<void> {
     this.ending.abort();
     clearTimeout(this.timer);
-    await this.looking;
+    await this.polling;
   }
 
   /** Takes a backup if the store has no recent one. A duplicate from another worker soon expires. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     const { archive, now, seen } = this.parts;
     const known = await archive.list();
     // Ignore future timestamps, which come from a wrong clock.
@@ -75,12 +75,14 @@ export class PlatformBackupWorker {
     }
   }
 
-  private lookIn(ms: number): void {
+  private scheduleCheck(ms: number): void {
     this.timer = setTimeout(() => {
-      this.looking = this.look()
+      this.polling = this.poll()
         .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'platform backup failed'))
         .finally(() =>
-          this.ending.signal.aborted ? undefined : this.lookIn(POLL_MS * (0.9 + 0.2 * this.parts.jitter())),
+          this.ending.signal.aborted
+            ? undefined
+            : this.scheduleCheck(POLL_MS * (0.9 + 0.2 * this.parts.jitter())),
         );
     }, ms);
   }

@@ -220,7 +220,7 @@ export abstract class ClusterStateRepository {
     outcome: RemediationOutcome,
     at: Date,
   ): Promise<void>;
-  abstract recordDiscoveryCheck(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void>;
+  abstract recordDiscoveryCheck(lease: Lease, clusterId: string, check: DiscoveryCheck): Promise<void>;
   /** Stores the Image Factory's response to a schematic, and deletes the records of outdated schematics. */
   abstract recordSchematic(
     lease: Lease,

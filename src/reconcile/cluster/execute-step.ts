@@ -17,7 +17,7 @@ import { restartSystemWorkloads, advanceCaRotation } from './config/execute-ca-r
 import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
 import { normal, oneLine } from './step-events';
-import { cleanAffiliates, deleteAffiliates, lookAtAffiliates } from './membership/execute-discovery';
+import { cleanAffiliates, deleteAffiliates, checkAffiliates } from './membership/execute-discovery';
 import { drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
 import { restartKubelet } from './remediation/execute-node-return';
 import {
@@ -190,7 +190,7 @@ export async function executeStep(
     case 'SyncBootstrapManifests':
       return syncBootstrapManifests(tools, step, rows, lease);
     case 'LookAtAffiliates':
-      return lookAtAffiliates(tools, rows, lease);
+      return checkAffiliates(tools, rows, lease);
     case 'DeleteAffiliates':
       return deleteAffiliates(tools, step, rows, lease);
     case 'CleanAffiliates':

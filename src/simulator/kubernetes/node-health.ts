@@ -10,7 +10,7 @@ interface Verdict {
   readonly message: string;
 }
 
-const HEARD: Verdict = {
+const HEARTBEAT_RECEIVED: Verdict = {
   status: 'True',
   reason: 'KubeletReady',
   message: 'kubelet is posting ready status',
@@ -42,7 +42,7 @@ export function withLeaseHealth(node: KubeObject, lease: KubeObject | undefined,
       return withVerdict(condition, SILENT, turned);
     }
     const ready = condition['type'] === 'Ready' && condition['status'] === 'Unknown';
-    return ready ? withVerdict(condition, HEARD, turned) : condition;
+    return ready ? withVerdict(condition, HEARTBEAT_RECEIVED, turned) : condition;
   });
   return { ...node, status: { ...status, conditions } };
 }

@@ -6,7 +6,7 @@ import { status } from '@grpc/grpc-js';
 import type { NodeConfig } from '../config/node-config';
 import type { RunningEtcdMember } from '../etcd/etcd-engine';
 import type { BackendChoice } from './kube-backend';
-import { clusterTopic, type MachineWorld, type Machine } from './machine-world';
+import { clusterTopic, type MachineEnvironment, type Machine } from './machine-world';
 import { pause, unlessAborted } from './notifier';
 import { TalosError } from './talos-error';
 
@@ -65,7 +65,7 @@ const choiceOfPeers = (machine: Machine, config: NodeConfig): BackendChoice | un
   machine.world.controlPlanes(config, machine).flatMap(({ kube }) => kube?.backend?.choice ?? [])[0];
 
 async function readOrDecide(
-  world: MachineWorld,
+  world: MachineEnvironment,
   config: NodeConfig,
   { kind, store }: RunningEtcdMember,
 ): Promise<BackendChoice> {

@@ -6,7 +6,7 @@ import { status } from '@grpc/grpc-js';
 import type { NodeConfig } from '../config/node-config';
 import { EtcdMembershipError, type EtcdSeat, type RunningEtcdMember } from '../etcd/etcd-engine';
 import { checkSnapshotHash } from './check-snapshot-hash';
-import { clusterTopic, type MachineWorld, type Machine } from './machine-world';
+import { clusterTopic, type MachineEnvironment, type Machine } from './machine-world';
 import { pause } from './notifier';
 import { failedPrecondition, TalosError, unavailable } from './talos-error';
 import type { EtcdState } from './machine-services';
@@ -25,7 +25,7 @@ export class EtcdService {
   private crashes = 0;
 
   constructor(
-    private readonly world: MachineWorld,
+    private readonly world: MachineEnvironment,
     private readonly machine: Machine,
     private readonly config: NodeConfig,
     readonly seat: EtcdSeat,

@@ -8,7 +8,7 @@ import { chooseBackend } from './choose-backend';
 import { describeNode, nodeStateOf } from './describe-node';
 import type { NodeState } from './machine-services';
 import type { KubeBackend, Manifests, RunningKubelet } from './kube-backend';
-import { clusterTopic, type MachineWorld, type Machine } from './machine-world';
+import { clusterTopic, type MachineEnvironment, type Machine } from './machine-world';
 import { pause } from './notifier';
 import { RealBackend } from './real-backend';
 import { SimulatedBackend } from './simulated-backend';
@@ -34,7 +34,7 @@ export class KubeServices {
   private unauthorizedSince: number | undefined;
 
   constructor(
-    private readonly world: MachineWorld,
+    private readonly world: MachineEnvironment,
     private readonly machine: Machine,
     private config: NodeConfig,
   ) {}

@@ -13,7 +13,7 @@ import type { BootBlocker } from './boot-blocker';
 import type { KubeBackend } from './kube-backend';
 import type { Apid } from './apid';
 
-export interface MachineWorld {
+export interface MachineEnvironment {
   readonly files: MachineFiles;
   readonly engine: EtcdEngine;
   readonly discovery: DiscoveryClients;
@@ -57,7 +57,7 @@ export type Stage =
 /** A machine as its own services and its peers use it. `SimulatedMachine` documents the members. */
 export interface Machine {
   readonly apid: Pick<Apid, 'certificateOf'>;
-  readonly world: MachineWorld;
+  readonly world: MachineEnvironment;
   readonly record: MachineRecord;
   stage: Stage;
   readonly fault: Fault;

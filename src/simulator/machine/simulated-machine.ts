@@ -16,7 +16,7 @@ import { KubeServices } from './kube-services';
 import { lifecycleService } from './lifecycle-service';
 import { machineService } from './machine-service';
 import type { MachineRecord } from './machine-record';
-import { clusterTopic, type MachineWorld, type Stage, type Machine } from './machine-world';
+import { clusterTopic, type MachineEnvironment, type Stage, type Machine } from './machine-world';
 import { pause } from './notifier';
 import { obtainProxyKeys } from './node-certificates';
 import { newNodeId, stableHostname } from './node-identity';
@@ -52,7 +52,7 @@ export class SimulatedMachine implements Machine {
   private work: Promise<void> = Promise.resolve();
 
   constructor(
-    readonly world: MachineWorld,
+    readonly world: MachineEnvironment,
     readonly record: MachineRecord,
   ) {
     const server = new Server({

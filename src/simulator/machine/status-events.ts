@@ -4,7 +4,7 @@ import { machineStatus } from './cosi-specs';
 import { pause } from './notifier';
 import type { Machine } from './machine-world';
 
-const LOOK_EVERY_MS = 200;
+const POLL_MS = 200;
 
 export async function* statusEvents(
   machine: Machine,
@@ -15,7 +15,7 @@ export async function* statusEvents(
   // An empty event marks the start of the stream.
   yield { metadata: undefined, data: undefined, id: '', actorId: '' };
   let lastSent = withPast ? undefined : await look();
-  for (let count = 1; !gone.aborted; await pause(LOOK_EVERY_MS, gone).catch(() => undefined)) {
+  for (let count = 1; !gone.aborted; await pause(POLL_MS, gone).catch(() => undefined)) {
     const value = await look();
     if (lastSent?.equals(value) !== true) {
       lastSent = value;

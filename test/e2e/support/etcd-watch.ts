@@ -25,7 +25,7 @@ export class EtcdWatch {
 
   /** @param dir the simulator's directory: etcd processes with data below it are ours. */
   constructor(private readonly dir: string) {
-    this.done = this.look();
+    this.done = this.poll();
   }
 
   /** Every voter has answered after that moment. */
@@ -39,7 +39,7 @@ export class EtcdWatch {
     await this.done;
   }
 
-  private async look(): Promise<void> {
+  private async poll(): Promise<void> {
     while (!this.stopped) {
       const sample = await this.sample();
       if (sample !== undefined) {

@@ -31,6 +31,7 @@ function readCount(text: string): [string, number] {
 async function change(terminal: Terminal, name: string, body: object, flags: Flags): Promise<void> {
   const session = await openSession(terminal, flags);
   const path = clusterPath(session, name, ':scale');
-  const look = (): Promise<SyncPreview> => session.api.post(path, body, { query: { dryRun: 'true' } });
-  return runAction(session, { path, body, query: {}, look }, flags);
+  const fetchPreview = (): Promise<SyncPreview> =>
+    session.api.post(path, body, { query: { dryRun: 'true' } });
+  return runAction(session, { path, body, query: {}, fetchPreview }, flags);
 }

@@ -35,8 +35,9 @@ export async function sync(terminal: Terminal, flags: FileFlags & TermFlags & Ch
   const body = await readTemplate(terminal, flags.file);
   const query = termsQuery(flags);
   const { api } = session;
-  const look = (): Promise<SyncPreview> => api.post(api.inTenant('templates:preview'), body, { query });
-  return runAction(session, { path: api.inTenant('templates:sync'), body, query, look }, flags);
+  const fetchPreview = (): Promise<SyncPreview> =>
+    api.post(api.inTenant('templates:preview'), body, { query });
+  return runAction(session, { path: api.inTenant('templates:sync'), body, query, fetchPreview }, flags);
 }
 
 type StatusTree = TemplateStatus & { readonly machines: readonly ClusterMachine[] };

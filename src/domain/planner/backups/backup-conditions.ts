@@ -3,7 +3,7 @@ import {
   coversLoss,
   evaluateBackupAge,
   type BackupAge,
-  type BackupStanding,
+  type BackupFreshness,
 } from '../../backup/evaluate-backup-age';
 import { WARN_AFTER_DRILLS } from '../../backup/schedule-inspection';
 import type { ConditionDraft } from '../../shared/condition';
@@ -37,7 +37,7 @@ export function rebuildSource(
 }
 
 const REASONS: Readonly<
-  Record<Exclude<BackupStanding, 'Off'>, readonly [ConditionDraft['status'], ConditionReason]>
+  Record<Exclude<BackupFreshness, 'Off'>, readonly [ConditionDraft['status'], ConditionReason]>
 > = {
   Fresh: ['True', 'Fresh'],
   Due: ['True', 'Due'],

@@ -49,7 +49,7 @@ function awaitFence(lost: MachineView): Decision {
 }
 
 /** Whether the etcd that a restore replaces may still run. A newly configured control-plane machine would join it. */
-export function isUnfenced(snapshot: ClusterSnapshot): boolean {
+export function mayOldEtcdRun(snapshot: ClusterSnapshot): boolean {
   const { restore } = snapshot.cluster;
   return restore !== undefined && (restore.begunAt === undefined || unwipedMachines(snapshot).length > 0);
 }

@@ -6,9 +6,9 @@
 import { compareVersions } from '../../version/parse-version';
 import { saidAt } from '../../shared/said-at';
 import type { ClusterPlan } from '../model/cluster-plan';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { observeMembership } from '../observe/observe-membership';
-import { standingOf } from '../observe/observe-talos-versions';
+import { talosVersionState } from '../observe/observe-talos-versions';
 import type { RecoveryView } from '../model/recovery-view';
 
 export const RECOVERED = 'MatchesItsRecords';
@@ -16,10 +16,10 @@ const RECHECK_MS = 10_000;
 
 /** Lists how a cluster's machines differ from the restored database. With no differences, it can be released. */
 export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryView): string[] {
-  const machines = livingMachines(snapshot);
+  const machines = activeMachines(snapshot);
   const unseen = machines.filter(({ factsAt }) => factsAt === undefined || factsAt <= at);
   return [
-    ...intentions(snapshot),
+    ...operationsInProgress(snapshot),
     ...unseen.map(({ hostname }) => `${hostname} has not been probed since the restore`),
     ...machines.filter((m) => !unseen.includes(m)).flatMap((m) => complaintsOf(snapshot, m)),
     ...(snapshot.cluster.bootstrappedAt === undefined ? [] : evaluateMembers(snapshot)),
@@ -27,7 +27,7 @@ export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryVi
 }
 
 /** Lists operations that were in progress when the platform backup was taken. */
-function intentions({ cluster, requests, machines }: ClusterSnapshot): string[] {
+function operationsInProgress({ cluster, requests, machines }: ClusterSnapshot): string[] {
   const there = new Set(machines.filter((m) => !m.gone).map((m) => m.requestId));
   return [
     ...(cluster.deleteRequestedAt === undefined ? [] : ['being deleted at backup time']),
@@ -54,7 +54,7 @@ function complaintsOf({ cluster: { spec } }: ClusterSnapshot, machine: MachineVi
     ([, version]) => compareVersions(version, spec.kubernetesVersion) > 0,
   );
   return [
-    ...(standingOf(machine, spec.talosVersion) === 'ahead'
+    ...(talosVersionState(machine, spec.talosVersion) === 'ahead'
       ? [`${hostname} runs Talos ${talosVersion}, but the template specifies ${spec.talosVersion}`]
       : []),
     ...(newer === undefined
@@ -68,7 +68,7 @@ function evaluateMembers(snapshot: ClusterSnapshot): string[] {
   if (!membership.known) {
     return ['the etcd members disagree or are unreachable'];
   }
-  const living = livingMachines(snapshot).filter(({ role }) => role === 'control-plane');
+  const living = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
   const owners = new Set(membership.members.map(({ machineId }) => machineId));
   return [
     ...membership.members

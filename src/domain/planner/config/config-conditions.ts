@@ -1,7 +1,7 @@
 /** The conditions ConfigAccepted and ConfigUpToDate. Neither is part of Ready: a machine keeps serving with its last good config. */
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import {
   currentRejection,
   describeRejection,
@@ -20,7 +20,7 @@ type Cause = Pick<ConditionDraft, 'reason' | 'message'>;
 
 export function configAccepted(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'ConfigAccepted';
-  const cause = describeRejections(snapshot, livingMachines(snapshot));
+  const cause = describeRejections(snapshot, activeMachines(snapshot));
   return cause === undefined
     ? { type, status: 'True', reason: 'NoneRefused', message: 'no machine has rejected its config' }
     : { type, status: 'False', ...cause };
@@ -54,7 +54,7 @@ const mayProceed = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
 
 function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   const inFlight = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
-  const waiting = livingMachines(snapshot).filter(
+  const waiting = activeMachines(snapshot).filter(
     (m) => waitsForReboot(m) && mayProceed(snapshot, m) && !inFlight.includes(m),
   );
   const count = inFlight.length + waiting.length;
@@ -83,7 +83,7 @@ function applying(snapshot: ClusterSnapshot): Cause | undefined {
     m.configHash !== m.desiredConfigHash &&
     mayProceed(snapshot, m) &&
     !awaitsUpgrade(snapshot, m);
-  const count = livingMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m)).length;
+  const count = activeMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m)).length;
   return count === 0
     ? undefined
     : {
@@ -98,7 +98,7 @@ function halted(snapshot: ClusterSnapshot): Cause | undefined {
 }
 
 function locked(snapshot: ClusterSnapshot): Cause | undefined {
-  const names = livingMachines(snapshot)
+  const names = activeMachines(snapshot)
     .filter(isHeldByLock)
     .map((m) => m.hostname);
   return names.length === 0

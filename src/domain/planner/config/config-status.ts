@@ -1,7 +1,7 @@
 /** Compares each machine's applied config with its desired config. */
 import { oncePer } from '../../shared/once-per';
 import {
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type ClusterView,
   type ConfigRejection,
@@ -55,7 +55,7 @@ export function describeRejection({ message, rolledBack, failedInstalls }: Confi
 export const haltedRollouts = oncePer(
   (snapshot: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
     new Map(
-      livingMachines(snapshot)
+      activeMachines(snapshot)
         .filter((m) => {
           const rejection = currentRejection(m);
           const isInstalled = m.configAppliedAt !== undefined && m.facts?.contact !== 'maintenance';

@@ -7,7 +7,7 @@ import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
 import { saidAt } from '../../shared/said-at';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/find-api-server';
 import { isMachineReady } from '../observe/machine-health';
@@ -35,7 +35,7 @@ const graceText = (until: Date): string =>
  * wipe.
  */
 function behind(snapshot: ClusterSnapshot): readonly MachineView[] {
-  const living = new Set(livingMachines(snapshot));
+  const living = new Set(activeMachines(snapshot));
   return snapshot.machines
     .filter((m) => !m.gone && !(living.has(m) && isSettled(m)))
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));

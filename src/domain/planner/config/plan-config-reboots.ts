@@ -5,7 +5,7 @@
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -25,7 +25,7 @@ const waitingFor = ({ hostname }: MachineView, message: string): Contribution =>
 });
 
 export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
-  const open = livingMachines(snapshot).filter(
+  const open = activeMachines(snapshot).filter(
     (m) =>
       waitsForReboot(m) &&
       !m.locked &&
@@ -59,7 +59,7 @@ function ofWorkers(
   set: MachineSetView,
   open: readonly MachineView[],
 ): Contribution {
-  const living = livingMachines(snapshot).filter((m) => m.setId === set.id);
+  const living = activeMachines(snapshot).filter((m) => m.setId === set.id);
   const waiting = open.filter((m) => m.setId === set.id && (isMachineReady(m) || isRemediable(snapshot, m)));
   const unavailable = living.filter(
     (m) => isUpgrading(m) || m.configChange !== undefined || (!isMachineReady(m) && !waiting.includes(m)),

@@ -5,8 +5,8 @@
  */
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
-  isLiving,
-  livingMachines,
+  isInService,
+  activeMachines,
   unnamedWorkers,
   type ClusterSnapshot,
   type MachineSetView,
@@ -23,8 +23,8 @@ import { waitingFor } from '../upgrades/prepare-component';
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;
 
 export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
-  const living = livingMachines(snapshot);
-  const outdated = isLiving(snapshot) ? living.filter((m) => needsLiveConfig(snapshot, m)) : [];
+  const living = activeMachines(snapshot);
+  const outdated = isInService(snapshot) ? living.filter((m) => needsLiveConfig(snapshot, m)) : [];
   const free = joinContributions([
     ...living.map((machine) => followUp(snapshot, machine)),
     ...snapshot.sets
@@ -119,7 +119,7 @@ function planWorkers(
     return NOTHING;
   }
   const able = awaitsNewIssuers(snapshot, all) ? [] : candidates(snapshot, outdated);
-  const changing = livingMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
+  const changing = activeMachines(snapshot).filter((m) => m.setId === set.id && m.configChange !== undefined);
   // During a machine replacement no healthy machine gets a new config: one that cuts it off cannot be rolled back.
   const isRepairing = snapshot.remediations.some((r) => r.setId === set.id && r.endedAt === undefined);
   const fresh = able.filter((m) => m.configChange === undefined && !(isRepairing && isMachineReady(m)));
@@ -135,7 +135,7 @@ function planWorkers(
 /** In a CA rotation workers wait for the control plane, which signs their certificates with the old CA until updated. */
 const awaitsNewIssuers = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): boolean =>
   snapshot.cluster.caRotation !== undefined &&
-  livingMachines(snapshot).some(
+  activeMachines(snapshot).some(
     (m) => m.role === 'control-plane' && (outdated.includes(m) || m.configChange !== undefined),
   );
 

@@ -4,8 +4,8 @@
  */
 import { joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
-  isLiving,
-  livingMachines,
+  isInService,
+  activeMachines,
   unnamedWorkers,
   type ClusterSnapshot,
   type MachineView,
@@ -23,7 +23,7 @@ import {
 } from './config-status';
 import { awaitsUpgrade } from '../observe/observe-talos-versions';
 import { installStep, whyNotInstall } from '../provision/plan-install';
-import { isUnfenced } from '../backups/plan-restore';
+import { mayOldEtcdRun } from '../backups/plan-restore';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;
@@ -36,22 +36,22 @@ export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
   }
   // Skip machines that are being removed: they are in maintenance mode too, and a config would make them rejoin.
   const barred = new Set([
-    ...(isUnfenced(snapshot) ? snapshot.machines.filter(({ role }) => role === 'control-plane') : []),
+    ...(mayOldEtcdRun(snapshot) ? snapshot.machines.filter(({ role }) => role === 'control-plane') : []),
     ...snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set)),
   ]);
   return joinContributions(
-    livingMachines(snapshot)
-      .filter((machine) => !joinsLivingControlPlane(snapshot, machine) && !barred.has(machine))
+    activeMachines(snapshot)
+      .filter((machine) => !joinsRunningControlPlane(snapshot, machine) && !barred.has(machine))
       .map((machine) => planOne(snapshot, machine)),
   );
 }
 
 /** Whether a first config would add the machine to a running etcd. `planJoins` sends those, one machine at a time. */
-function joinsLivingControlPlane(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+function joinsRunningControlPlane(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   return (
     machine.role === 'control-plane' &&
     machine.facts?.contact === 'maintenance' &&
-    isLiving(snapshot) &&
+    isInService(snapshot) &&
     whyNotInstall(snapshot, machine) === undefined
   );
 }
@@ -95,7 +95,7 @@ function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contributi
       ? apply('reboot', 'the machine cannot finish booting, and the config change needs a reboot')
       : NOTHING;
   }
-  return !isLiving(snapshot) && needsLiveConfig(snapshot, machine)
+  return !isInService(snapshot) && needsLiveConfig(snapshot, machine)
     ? apply('live', 'the config changed')
     : { steps: [], waiting: waitingFor(snapshot, machine) };
 }

@@ -16,7 +16,7 @@ interface Asked extends Decision {
   readonly name: string;
 }
 
-interface Turn {
+interface ChosenPlanner {
   readonly by: string;
   readonly why: string;
   /** The chosen planner has a disruption in progress, so it also blocks planners of higher priority. */
@@ -26,11 +26,11 @@ interface Turn {
 /** Runs the planners in `rows`, which are listed highest priority first, and lets only one of them disrupt. */
 export function chooseDisruption(snapshot: ClusterSnapshot, rows: readonly DisruptionRow[]): Contribution {
   const asked = rows.map((row): Asked => ({ ...row.decide(snapshot), name: row.name }));
-  const turn = turnOf(asked);
+  const turn = choosePlanner(asked);
   const rank = asked.findIndex(({ name }) => name === turn?.by);
   const parts = asked.map((row, index) => {
     const waits = turn !== undefined && row.name !== turn.by && (turn.alone || index > rank);
-    return waits ? held(row, turn) : taken(row);
+    return waits ? reportBlocked(row, turn) : taken(row);
   });
   const all = [...asked.flatMap((row) => row.followUps ?? []), ...parts.flatMap((p) => p.steps)];
   return {
@@ -41,7 +41,7 @@ export function chooseDisruption(snapshot: ClusterSnapshot, rows: readonly Disru
   };
 }
 
-function turnOf(asked: readonly Asked[]): Turn | undefined {
+function choosePlanner(asked: readonly Asked[]): ChosenPlanner | undefined {
   const flying = asked.find((row) => row.inFlight !== undefined);
   if (flying?.inFlight !== undefined) {
     return { by: flying.name, why: flying.inFlight, alone: true };
@@ -61,7 +61,7 @@ interface Part extends Contribution {
 const taken = ({ steps, waiting, refused = [] }: Asked): Part => ({ steps, waiting, refused });
 
 /** Reports the steps of a blocked planner as refused, and names the planner that blocks them. */
-function held({ steps, waiting, refused = [] }: Asked, { by, why }: Turn): Part {
+function reportBlocked({ steps, waiting, refused = [] }: Asked, { by, why }: ChosenPlanner): Part {
   const heldBack = steps.map(({ type, target }) => ({
     action: type,
     target,

@@ -4,7 +4,7 @@ import { mayDisrupt, type Refusal as QuorumRefusal } from '../../quorum/check-me
 import type { Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
@@ -67,7 +67,7 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
   if (n !== set.replicas || healthy !== n) {
     return `${healthy} of ${n} etcd members are healthy, ${set.replicas} desired`;
   }
-  const unready = livingMachines(snapshot)
+  const unready = activeMachines(snapshot)
     .filter(
       (m) => m.setId === set.id && m !== but && (m.facts?.kubernetesReady !== true || !isMachineReady(m)),
     )

@@ -3,7 +3,7 @@ import { DEFAULT_ETCD_QUOTA_BYTES } from '../../tiers/size-tiers';
 import { awaitBackup } from '../backups/plan-backup';
 import { whyNotHealthy, whyNotInterrupt } from '../disruption/disruption-safety';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import { type ClusterSnapshot, isLiving } from '../model/cluster-snapshot';
+import { type ClusterSnapshot, isInService } from '../model/cluster-snapshot';
 import type { EtcdUpkeep } from '../model/etcd-upkeep-view';
 import { type ServingMember, servingMembers } from '../observe/observe-etcd-space';
 import { ageMs, awaitResult, beginRound, defragment, endRound, nextMember, openRound } from './upkeep-round';
@@ -17,7 +17,7 @@ const BECAUSE = 'much of the etcd database is unused space';
 
 export function planDefragmentation(snapshot: ClusterSnapshot): Decision {
   const { cluster, now } = snapshot;
-  if (!cluster.managed || !isLiving(snapshot)) {
+  if (!cluster.managed || !isInService(snapshot)) {
     return NOTHING;
   }
   const fragmented = servingMembers(snapshot).filter(isWorthwhile);

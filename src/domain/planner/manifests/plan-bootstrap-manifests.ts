@@ -5,11 +5,11 @@
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrades';
 import { isMachineReady } from '../observe/machine-health';
-import { standingOf } from '../observe/observe-talos-versions';
+import { talosVersionState } from '../observe/observe-talos-versions';
 import { waitingFor } from '../upgrades/prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
 
@@ -44,7 +44,7 @@ export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution 
     return waitingFor(WHAT, failure?.message ?? '');
   }
   // Update the bootstrap manifests without waiting for workers, which tolerate a newer kube-proxy and may stay down.
-  const controlPlane = livingMachines(snapshot).filter(({ role }) => role === 'control-plane');
+  const controlPlane = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
   const [via] = controlPlane;
   if (via === undefined || !controlPlane.every((machine) => isUpToDate(snapshot, machine))) {
     return NOTHING;
@@ -61,7 +61,7 @@ function isUpToDate(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { kubernetes, facts, configHash, desiredConfigHash } = machine;
   const { talosVersion, kubernetesVersion } = snapshot.cluster.spec;
   return (
-    standingOf(machine, talosVersion) === 'current' &&
+    talosVersionState(machine, talosVersion) === 'current' &&
     Object.values(kubernetes.versions).every((version) => version === kubernetesVersion) &&
     kubernetes.sent === undefined &&
     facts?.kubernetesReady === true &&

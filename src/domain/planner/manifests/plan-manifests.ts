@@ -2,7 +2,7 @@
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { controlPlaneSet, livingMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
+import { controlPlaneSet, activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import type { ManifestView } from '../model/manifest-view';
 import { step } from '../model/cluster-step';
 import { AGENTS_MANIFEST, ENDPOINTS_MANIFEST } from '../../konnectivity/agent-manifests';
@@ -37,7 +37,7 @@ function awaitsControlPlane(snapshot: ClusterSnapshot, { name, need }: ManifestV
   return (
     ((name === ENDPOINTS_MANIFEST && need !== 'nothing') ||
       (name === AGENTS_MANIFEST && need === 'removal')) &&
-    livingMachines(snapshot)
+    activeMachines(snapshot)
       .filter(({ role, configAppliedAt }) => role === 'control-plane' && configAppliedAt !== undefined)
       .some((m) => m.configHash !== m.desiredConfigHash || m.configChange !== undefined || isUpgrading(m))
   );
@@ -46,7 +46,7 @@ function awaitsControlPlane(snapshot: ClusterSnapshot, { name, need }: ManifestV
 export function planManifests(snapshot: ClusterSnapshot): Contribution {
   const { now, manifests } = snapshot;
   const set = controlPlaneSet(snapshot);
-  const via = livingMachines(snapshot).find((m) => m.setId === set?.id && m.facts?.kubernetesReady === true);
+  const via = activeMachines(snapshot).find((m) => m.setId === set?.id && m.facts?.kubernetesReady === true);
   if (via === undefined || snapshot.cluster.bootstrappedAt === undefined) {
     return NOTHING;
   }

@@ -5,7 +5,7 @@
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { isLiving, type ClusterSnapshot } from '../model/cluster-snapshot';
+import { isInService, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { reportsIdentity } from './find-stale-affiliates';
 import type { ConditionReason } from '../../shared/condition-names';
@@ -19,7 +19,7 @@ export const DISCOVERY_CHECK_MS = 10 * 60_000;
 export function planAffiliateCleanup(snapshot: ClusterSnapshot): Contribution {
   const { cluster, now, machines } = snapshot;
   const { discovery } = cluster;
-  if (!isLiving(snapshot) || !machines.some((m) => !m.gone && reportsIdentity(m))) {
+  if (!isInService(snapshot) || !machines.some((m) => !m.gone && reportsIdentity(m))) {
     return NOTHING;
   }
   if (discovery === undefined || now.getTime() - discovery.lookedAt.getTime() >= DISCOVERY_CHECK_MS) {

@@ -4,7 +4,7 @@
  */
 import { mayAdd } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import { isLiving, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { isInService, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { QUORUM_MESSAGES, refusalOf } from './membership-change';
 import { isVoter, stayingMachines } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
@@ -29,7 +29,7 @@ export function joiningMachines(snapshot: ClusterSnapshot): readonly MachineView
 }
 
 export function planJoins(snapshot: ClusterSnapshot): Decision {
-  if (!isLiving(snapshot) || !snapshot.cluster.hasSecrets) {
+  if (!isInService(snapshot) || !snapshot.cluster.hasSecrets) {
     return NOTHING;
   }
   const [joining] = joiningMachines(snapshot);

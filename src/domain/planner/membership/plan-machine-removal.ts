@@ -35,8 +35,8 @@ export const SILENCE_MS = 30_000;
 export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
   const membership = observeMembership(snapshot);
   const departures = observeDepartures(snapshot);
-  const staying = departures.filter((d) => isStillIn(snapshot, membership, d));
-  const over = departures.filter((d) => !staying.includes(d)).map((d) => endOf(snapshot, d));
+  const staying = departures.filter((d) => mayBeMember(snapshot, membership, d));
+  const over = departures.filter((d) => !staying.includes(d)).map((d) => planTeardownAfterLeave(snapshot, d));
   const empty = requestsWithoutMachine(snapshot).map((r) => planRequestTeardown(r, false));
   const followUps = [...over, ...empty].flatMap((p) => p.steps);
   const waiting = [...over, ...empty].flatMap((p) => p.waiting);
@@ -56,7 +56,7 @@ export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
 }
 
 /** Whether the machine may still be an etcd member. With no member list, true unless it was seen to leave. */
-function isStillIn(
+function mayBeMember(
   snapshot: ClusterSnapshot,
   membership: Membership,
   { machine, handedOver }: Departure,
@@ -78,7 +78,10 @@ function isStillIn(
 }
 
 /** Tears down a machine that is no longer an etcd member. */
-function endOf(snapshot: ClusterSnapshot, { machine, request, requestedAt }: Departure): Contribution {
+function planTeardownAfterLeave(
+  snapshot: ClusterSnapshot,
+  { machine, request, requestedAt }: Departure,
+): Contribution {
   const { id: machineId, hostname, removal } = machine;
   if (removal?.leftAt === undefined && hasConfig(machine) && request?.gateOpenedAt === undefined) {
     const because = 'the machine is no longer an etcd member';

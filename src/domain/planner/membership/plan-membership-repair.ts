@@ -6,7 +6,7 @@ import { mayRemove } from '../../quorum/check-membership-change';
 import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
 import { counted } from '../../shared/counted';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { hasConfig } from '../observe/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membership-change';
@@ -111,7 +111,7 @@ const withoutMember = (
   snapshot: ClusterSnapshot,
   { members }: Extract<Membership, { known: true }>,
 ): readonly MachineView[] =>
-  livingMachines(snapshot).filter(
+  activeMachines(snapshot).filter(
     (m) => m.role === 'control-plane' && hasConfig(m) && !members.some(({ id }) => id === knownMemberId(m)),
   );
 

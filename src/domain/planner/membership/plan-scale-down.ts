@@ -65,7 +65,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
     }),
   );
   const unready = outdated.length === 0 ? [] : alive.filter((r) => !r.outdated && !isIn(machines.get(r.id)));
-  return give(
+  return removeSurplus(
     snapshot,
     membership,
     pool,
@@ -96,7 +96,7 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
       }),
     );
   const unready = snapshot.wanted.filter((w) => w.setId === set.id && !isVoter(membership, w.machineId));
-  return give(
+  return removeSurplus(
     snapshot,
     membership,
     pool,
@@ -106,7 +106,7 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
 }
 
 /** Removes surplus control-plane machines, starting with those outside etcd. `unready` lists unready replacements. */
-function give(
+function removeSurplus(
   snapshot: ClusterSnapshot,
   membership: Membership,
   pool: readonly Surplus[],

@@ -27,7 +27,7 @@ export function scaleDownOrder(
 ): (a: MachineRequestView, b: MachineRequestView) => number {
   const machines = machinesByRequest(snapshot);
   const rankOf = (r: MachineRequestView): number => rank(r, machines.get(r.id));
-  const crowdOf = crowds(snapshot, machines);
+  const crowdOf = countByFailureDomain(snapshot, machines);
   const isHeld = ({ id }: MachineRequestView): boolean => {
     const machine = machines.get(id);
     return machine?.gone === false && (machine.locked || machine.kept !== undefined);
@@ -41,7 +41,7 @@ export function scaleDownOrder(
 }
 
 /** Counts the machines of a set that share a failure domain with the given machine request. */
-function crowds(
+function countByFailureDomain(
   { requests }: ClusterSnapshot,
   machines: ReadonlyMap<string, MachineView>,
 ): (request: MachineRequestView) => number {

@@ -371,11 +371,11 @@ export const controlPlaneSet = (s: ClusterSnapshot): MachineSetView | undefined 
   s.sets.find((set) => set.role === 'control-plane');
 
 /** Whether the cluster is in service, so that disruptions and joins can affect users. */
-export const isLiving = ({ cluster }: ClusterSnapshot): boolean =>
+export const isInService = ({ cluster }: ClusterSnapshot): boolean =>
   cluster.bootstrappedAt !== undefined && cluster.wasReady;
 
 /** Lists the cluster's machines that still exist and are not being removed. */
-export function livingMachines(s: ClusterSnapshot): readonly MachineView[] {
+export function activeMachines(s: ClusterSnapshot): readonly MachineView[] {
   const leaving = new Set(s.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id));
   return s.machines.filter((m) => !m.gone && (m.requestId === undefined || !leaving.has(m.requestId)));
 }

@@ -5,7 +5,7 @@ import {
   type ChangeProblem,
   type ConfigChange,
 } from '../../machine/config-change';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isAvailable } from '../status/available-condition';
 import { isUpgrading } from './observe-talos-versions';
 
@@ -92,7 +92,7 @@ const isLostMember = ({ role, gone, destroyed, removal }: MachineView): boolean 
   role === 'control-plane' && gone && destroyed !== true && removal?.leftAt === undefined;
 
 export const unreadyApiServer = (snapshot: ClusterSnapshot, except: MachineView): MachineView | undefined =>
-  livingMachines(snapshot).find(
+  activeMachines(snapshot).find(
     (m) => m.role === 'control-plane' && m !== except && m.facts?.kubernetesReady !== true,
   );
 

@@ -4,7 +4,7 @@ import { mayRemove } from '../../quorum/check-membership-change';
 import { oncePer } from '../../shared/once-per';
 import {
   controlPlaneSet,
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type MachineRequestView,
   type MachineView,
@@ -55,7 +55,11 @@ export function isStuck(snapshot: ClusterSnapshot, membership: Membership, { mac
  * Whether a departing machine has left etcd and is unreachable, so that only its reset remains. A replacement need not
  * wait for that reset. Upgrades must, because the machine's older API server could return.
  */
-const makesRoom = (snapshot: ClusterSnapshot, membership: Membership, { machine }: Departure): boolean =>
+const awaitsOnlyReset = (
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  { machine }: Departure,
+): boolean =>
   membership.known &&
   headcount(membership.members).n < (controlPlaneSet(snapshot)?.replicas ?? 0) &&
   memberOf(membership, machine.id) === undefined &&
@@ -65,7 +69,7 @@ const makesRoom = (snapshot: ClusterSnapshot, membership: Membership, { machine 
 /** Finds a control-plane machine removal that still blocks other disruptions. */
 export function departureUnderWay(snapshot: ClusterSnapshot, membership: Membership): Departure | undefined {
   return observeDepartures(snapshot).find(
-    (d) => !d.handedOver && !isStuck(snapshot, membership, d) && !makesRoom(snapshot, membership, d),
+    (d) => !d.handedOver && !isStuck(snapshot, membership, d) && !awaitsOnlyReset(snapshot, membership, d),
   );
 }
 
@@ -76,7 +80,7 @@ export function memberOf(membership: Membership, machineId: string): EtcdMember 
 /** Lists the control-plane machines that are not being removed. */
 export function stayingMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
   const set = controlPlaneSet(snapshot);
-  return livingMachines(snapshot).filter((m) => m.setId === set?.id && m.removal?.requestedAt === undefined);
+  return activeMachines(snapshot).filter((m) => m.setId === set?.id && m.removal?.requestedAt === undefined);
 }
 
 export function isVoter(membership: Membership, machineId: string): boolean {

@@ -2,7 +2,7 @@
 import { COMPONENT_NAMES, COMPONENTS, type KubernetesComponent } from '../../kubernetes/components';
 import { oncePer } from '../../shared/once-per';
 import { compareVersions, minorsUp, sameVersion } from '../../version/parse-version';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from './machine-health';
 
 export interface OpenComponent {
@@ -26,7 +26,7 @@ export interface KubernetesRollout {
 
 export const observeKubernetes = oncePer((snapshot: ClusterSnapshot): KubernetesRollout => {
   // A machine without a config needs no Kubernetes upgrade: it joins with the versions that the others run.
-  const machines = livingMachines(snapshot)
+  const machines = activeMachines(snapshot)
     .filter((m) => m.configAppliedAt !== undefined)
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
   return {
@@ -55,7 +55,8 @@ function openPart(
   }
   const isBehind = !sameVersion(from, target) && !isAhead(snapshot, from);
   // A retry sends a failed component upgrade again, although the config already has the target version.
-  const isRetried = sent?.component === component && !hasArrived(machine) && !hasFailed(snapshot, machine);
+  const isRetried =
+    sent?.component === component && !isComponentUpgraded(machine) && !hasFailed(snapshot, machine);
   return isBehind || isRetried ? { machine, component, from } : undefined;
 }
 
@@ -73,12 +74,12 @@ function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean 
     sent?.failure !== undefined &&
     sameVersion(sent.target, spec.kubernetesVersion) &&
     (retriedAt === undefined || retriedAt < sent.sentAt) &&
-    !hasArrived(machine)
+    !isComponentUpgraded(machine)
   );
 }
 
 /** Whether the upgraded Kubernetes component runs its new version, and the machine is ready. */
-export function hasArrived(machine: MachineView): boolean {
+export function isComponentUpgraded(machine: MachineView): boolean {
   const { kubernetes, facts, role } = machine;
   const { sent } = kubernetes;
   const seen = sent && facts?.kubernetesVersions?.[sent.component];
@@ -99,7 +100,7 @@ export function isUnhealthyFromKubernetes(machine: MachineView): boolean {
   const { kubernetes, facts } = machine;
   return (
     kubernetes.sent?.failure !== undefined &&
-    !hasArrived(machine) &&
+    !isComponentUpgraded(machine) &&
     facts?.contact === 'configured' &&
     facts.stage === 'running' &&
     facts.services?.['etcd']?.healthy !== false

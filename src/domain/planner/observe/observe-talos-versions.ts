@@ -2,13 +2,13 @@
 import { oncePer } from '../../shared/once-per';
 import { compareVersions, readVersion } from '../../version/parse-version';
 import { isMachineReady } from './machine-health';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 
 /** A machine's Talos version compared with the target. It is `unknown` if not reported since the latest config. */
-export type Standing = 'current' | 'behind' | 'ahead' | 'unknown';
+export type VersionState = 'current' | 'behind' | 'ahead' | 'unknown';
 
 /** When the template names an image, a machine with the target version but another image is behind. */
-export function standingOf(machine: MachineView, target: string, schematicId?: string): Standing {
+export function talosVersionState(machine: MachineView, target: string, schematicId?: string): VersionState {
   const { facts } = machine;
   const observed = facts?.talosVersion;
   if (facts?.contact !== 'configured' || observed === undefined || readVersion(observed) === undefined) {
@@ -24,7 +24,7 @@ export function standingOf(machine: MachineView, target: string, schematicId?: s
 export function awaitsUpgrade({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   return (
     isUpgrading(machine) ||
-    standingOf(machine, cluster.spec.talosVersion, machine.wantedSchematic) === 'behind'
+    talosVersionState(machine, cluster.spec.talosVersion, machine.wantedSchematic) === 'behind'
   );
 }
 
@@ -39,7 +39,7 @@ export function hasReturned(machine: MachineView): boolean {
     upgrade !== undefined &&
     isMachineReady(machine) &&
     facts?.bootId !== upgrade.bootId &&
-    ['current', 'ahead'].includes(standingOf(machine, upgrade.target, upgrade.schematicId))
+    ['current', 'ahead'].includes(talosVersionState(machine, upgrade.target, upgrade.schematicId))
   );
 }
 
@@ -63,15 +63,15 @@ function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean 
     upgrade.target === spec.talosVersion &&
     upgrade.schematicId === machine.wantedSchematic &&
     (retriedAt === undefined || retriedAt < upgrade.sentAt) &&
-    standingOf(machine, spec.talosVersion, machine.wantedSchematic) !== 'current'
+    talosVersionState(machine, spec.talosVersion, machine.wantedSchematic) !== 'current'
   );
 }
 
 export const observeRollout = oncePer((snapshot: ClusterSnapshot): Rollout => {
   const target = snapshot.cluster.spec.talosVersion;
-  const living = livingMachines(snapshot);
-  const standing = (wanted: Standing): MachineView[] =>
-    living.filter((m) => standingOf(m, target, m.wantedSchematic) === wanted);
+  const living = activeMachines(snapshot);
+  const standing = (wanted: VersionState): MachineView[] =>
+    living.filter((m) => talosVersionState(m, target, m.wantedSchematic) === wanted);
   const inFlight = living.filter(isUpgrading);
   return {
     target,

@@ -6,7 +6,7 @@
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
@@ -52,7 +52,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   if (cluster.bootstrappedAt !== undefined || set === undefined || awaitsRestore) {
     return NOTHING;
   }
-  const machines = livingMachines(snapshot).filter((m) => m.setId === set.id);
+  const machines = activeMachines(snapshot).filter((m) => m.setId === set.id);
   const [unwiped] = unwipedMachines(snapshot);
   if (unwiped !== undefined) {
     const message = 'etcd cannot be bootstrapped elsewhere until this machine is wiped or destroyed';

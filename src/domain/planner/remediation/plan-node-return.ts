@@ -3,7 +3,7 @@
  * restart brings the Node back. A kubelet that has not registered yet is left alone.
  */
 import type { Contribution } from '../model/cluster-plan';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 
 /** Delay before a kubelet restart that did not bring back its Node is repeated. */
@@ -14,7 +14,7 @@ export const REGISTRATION_GRACE_MS = 3 * 60_000;
 export const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
 
 export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
-  const missing = livingMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
+  const missing = activeMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
   const lost = missing.filter((m) => wasLeftStopped(m) || hasRegistered(snapshot, m));
   const wasJustRestarted = ({ kubernetes: { kubeletRestartedAt: at } }: MachineView): boolean =>
     at !== undefined && snapshot.now.getTime() - at.getTime() < RESTART_RETRY_MS;

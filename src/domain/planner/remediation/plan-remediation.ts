@@ -32,7 +32,7 @@ const ANSWER_LIMIT_MS = 60_000;
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
   const membership = observeMembership(snapshot);
-  const followUps = snapshot.remediations.flatMap((r) => ending(snapshot, r));
+  const followUps = snapshot.remediations.flatMap((r) => planRemediationEnd(snapshot, r));
   const parts = snapshot.sets.map((set) => ofSet(snapshot, set, membership));
   const restarting = restartingMachine(snapshot);
   return {
@@ -72,7 +72,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
     message: `${message}; ${no === undefined ? 'one machine at a time' : `replacement is blocked: ${no.words}`}`,
   }));
   return {
-    followUps: others.flatMap(({ machine, no }) => answerTo(snapshot, machine, no)),
+    followUps: others.flatMap(({ machine, no }) => answerReplacementRequest(snapshot, machine, no)),
     steps:
       next === undefined
         ? repairs.flatMap((r) => r.steps).slice(0, 1)
@@ -83,7 +83,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
 }
 
 /** Refuses a blocked request to replace a machine at once, so that it cannot run unexpectedly hours later. */
-function answerTo(
+function answerReplacementRequest(
   { now }: ClusterSnapshot,
   machine: MachineView,
   no: No | undefined,
@@ -134,7 +134,7 @@ function remediate(
 }
 
 /** A remediation ends when the replacement machine is healthy, or is no longer needed. */
-function ending(snapshot: ClusterSnapshot, remediation: RemediationView): readonly ClusterStep[] {
+function planRemediationEnd(snapshot: ClusterSnapshot, remediation: RemediationView): readonly ClusterStep[] {
   const { id: remediationId, hostname, replacementRequestId, endedAt } = remediation;
   if (endedAt !== undefined) {
     return [];

@@ -31,7 +31,13 @@ const WORDS: Readonly<Record<RepairAction, string>> = {
 };
 
 /** Reasons for refusing to replace a machine that also rule out repairing it. */
-const HANDS_OFF: readonly string[] = ['Kept', 'Locked', 'NotOwned', 'NodeStillReady', 'RemediationPaused'];
+const NO_REPAIR_REASONS: readonly string[] = [
+  'Kept',
+  'Locked',
+  'NotOwned',
+  'NodeStillReady',
+  'RemediationPaused',
+];
 /** Reasons for refusing to replace the only control-plane machine. They still allow repairing it. */
 const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
 
@@ -46,7 +52,7 @@ export function planRepair(
 ): Contribution | undefined {
   const { machine, message, since } = problem;
   const { id: machineId, hostname, role } = machine;
-  if (!isRepairable(snapshot, machine) || HANDS_OFF.includes(refusal ?? '')) {
+  if (!isRepairable(snapshot, machine) || NO_REPAIR_REASONS.includes(refusal ?? '')) {
     return undefined;
   }
   const last = lastRepair(snapshot, problem);

@@ -80,8 +80,8 @@ export function refuseReplacement(
   // Replacing a machine that is not an etcd voter disrupts nothing, and it may be what keeps another from joining.
   const isFree =
     set.role === 'control-plane' &&
-    (memberOf(membership, machine.id)?.isLearner !== false || shutsOut(snapshot, membership, machine.id));
-  const open = isFree ? undefined : unfinished(snapshot, set, machine);
+    (memberOf(membership, machine.id)?.isLearner !== false || blocksJoins(snapshot, membership, machine.id));
+  const open = isFree ? undefined : findBlockingRemediation(snapshot, set, machine);
   if (open !== undefined) {
     return no('RemediationInProgress', `the replacement of ${open.hostname} is not healthy yet`);
   }
@@ -101,7 +101,7 @@ const isRequested = (
   (role === 'control-plane' && restore !== undefined && restore.by !== REBUILD_ACTOR);
 
 /** etcd accepts no new member while a voter is down, so replacing that voter must not wait for a join. */
-function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: string): boolean {
+function blocksJoins({ now }: ClusterSnapshot, membership: Membership, machineId: string): boolean {
   const admission = mayAdd(membership, { now, changeInFlight: false });
   return (
     !admission.allowed &&
@@ -114,7 +114,7 @@ function shutsOut({ now }: ClusterSnapshot, membership: Membership, machineId: s
  * Finds another machine replacement that must finish first. A requested or repeated worker replacement does not wait
  * for one that also failed, which would deadlock.
  */
-function unfinished(
+function findBlockingRemediation(
   snapshot: ClusterSnapshot,
   set: MachineSetView,
   machine: MachineView,
@@ -180,7 +180,7 @@ function refuseLoss(
   const member = memberOf(membership, machineId);
   const terms = { now: snapshot.now, changeInFlight: false };
   const joining = joiningMachines(snapshot).find((m) => m.id !== machineId);
-  if (joining !== undefined && member?.isLearner === false && !shutsOut(snapshot, membership, machineId)) {
+  if (joining !== undefined && member?.isLearner === false && !blocksJoins(snapshot, membership, machineId)) {
     return no('MachineJoining', `${joining.hostname} is joining the control plane`);
   }
   if (membership.known && member === undefined) {

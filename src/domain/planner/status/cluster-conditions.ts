@@ -5,7 +5,7 @@ import { counted } from '../../shared/counted';
 import { saidAt } from '../../shared/said-at';
 import {
   controlPlaneSet,
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
@@ -21,7 +21,7 @@ import { discoveryCondition } from '../membership/plan-affiliate-cleanup';
 import { bootstrapManifestConditions } from '../manifests/plan-bootstrap-manifests';
 import { manifestConditions } from '../manifests/plan-manifests';
 import { observeMembership } from '../observe/observe-membership';
-import { observeRollout, standingOf } from '../observe/observe-talos-versions';
+import { observeRollout, talosVersionState } from '../observe/observe-talos-versions';
 import { configAccepted, configUpToDate } from '../config/config-conditions';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
 import { konnectivityConditions } from './konnectivity-condition';
@@ -83,7 +83,7 @@ function controlPlaneMachines(snapshot: ClusterSnapshot): {
 } {
   const set = controlPlaneSet(snapshot);
   return {
-    machines: livingMachines(snapshot).filter((m) => m.setId === set?.id),
+    machines: activeMachines(snapshot).filter((m) => m.setId === set?.id),
     replicas: set?.replicas ?? 0,
   };
 }
@@ -122,9 +122,9 @@ function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
   }
   if (inFlight.length + behind.length > 0) {
     const left = inFlight.length + behind.length;
-    const isOnlyImage = behind.every((m) => standingOf(m, target) === 'current');
+    const isOnlyImage = behind.every((m) => talosVersionState(m, target) === 'current');
     const what = isOnlyImage && behind.length > 0 ? `the new image of Talos ${target}` : `Talos ${target}`;
-    const message = `${left} of ${counted(livingMachines(snapshot).length, 'machine')} not yet on ${what}`;
+    const message = `${left} of ${counted(activeMachines(snapshot).length, 'machine')} not yet on ${what}`;
     const isLocked = inFlight.length === 0 && behind.every((m) => m.locked);
     const hold = upgradeHoldOf(snapshot);
     return hold !== undefined && inFlight.length === 0 && !isLocked
@@ -217,14 +217,14 @@ export function areWorkersComplete(snapshot: ClusterSnapshot): boolean {
   const unavailable = snapshot.wanted.filter(
     (w) => workerSets.has(w.setId) && (w.availability === 'absent' || w.availability === 'taken'),
   ).length;
-  const ready = livingMachines(snapshot).filter((m) => workerSets.has(m.setId) && isMachineReady(m)).length;
+  const ready = activeMachines(snapshot).filter((m) => workerSets.has(m.setId) && isMachineReady(m)).length;
   return ready >= wanted - unavailable;
 }
 
 function workersCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const sets = snapshot.sets.filter((set) => set.role === 'worker');
   const wanted = sets.reduce((sum, set) => sum + set.replicas, 0);
-  const ready = livingMachines(snapshot).filter((m) => m.role === 'worker' && isMachineReady(m)).length;
+  const ready = activeMachines(snapshot).filter((m) => m.role === 'worker' && isMachineReady(m)).length;
   return ready >= wanted
     ? draft(
         'WorkersReady',

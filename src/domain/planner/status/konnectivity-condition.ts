@@ -2,7 +2,7 @@
 import { AGENT } from '../../konnectivity/konnectivity';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { livingMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/machine-health';
 
 const type = 'KonnectivityReady';
@@ -14,7 +14,7 @@ export function konnectivityConditions(snapshot: ClusterSnapshot): ConditionDraf
   if (snapshot.cluster.konnectivity !== true) {
     return [];
   }
-  const machines = livingMachines(snapshot);
+  const machines = activeMachines(snapshot);
   const workers = machines.filter((m) => m.role === 'worker' && isMachineReady(m)).length;
   const reports = machines.flatMap(({ facts }) => facts?.konnectivityAgents ?? []);
   if (workers === 0) {

@@ -10,7 +10,7 @@ import { planCluster } from '../plan-cluster';
 /** Returns the milliseconds until the passage of time changes the cluster's plan, at most `limitMs`. */
 export function lookAhead(snapshot: ClusterSnapshot, plan: ClusterPlan, limitMs: number): number {
   const present = outline(plan);
-  const isSame = (ms: number): boolean => outline(planCluster(seenAgain(snapshot, ms))) === present;
+  const isSame = (ms: number): boolean => outline(planCluster(projectSnapshot(snapshot, ms))) === present;
   if (isSame(limitMs)) {
     return limitMs;
   }
@@ -24,7 +24,7 @@ export function lookAhead(snapshot: ClusterSnapshot, plan: ClusterPlan, limitMs:
 }
 
 /** Projects the cluster's snapshot `ms` into the future, assuming that probes find the machines unchanged. */
-function seenAgain(snapshot: ClusterSnapshot, ms: number): ClusterSnapshot {
+function projectSnapshot(snapshot: ClusterSnapshot, ms: number): ClusterSnapshot {
   const later = (date: Date): Date => new Date(date.getTime() + ms);
   const machines = snapshot.machines.map((machine) =>
     machine.factsAt === undefined ? machine : { ...machine, factsAt: later(machine.factsAt) },

@@ -1,7 +1,7 @@
 /** Reports which network path of a machine is broken. See docs/networking.md. */
 import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { konnectivityConditions } from './konnectivity-condition';
 
 /** How long a network path must fail before it is reported. Shorter failures are usually an installation or a reboot. */
@@ -15,7 +15,7 @@ const LINK_PROBLEMS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, string>
 };
 
 export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
-  const waiting = livingMachines(snapshot).flatMap((machine) => {
+  const waiting = activeMachines(snapshot).flatMap((machine) => {
     const message = brokenPath(snapshot, machine);
     return message === undefined ? [] : [{ on: machine.hostname, message }];
   });

@@ -4,7 +4,7 @@ import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import {
   controlPlaneSet,
-  isLiving,
+  isInService,
   type ClusterSnapshot,
   type MachineSetView,
 } from '../model/cluster-snapshot';
@@ -55,7 +55,7 @@ export function isScaling(snapshot: ClusterSnapshot): boolean {
   const set = controlPlaneSet(snapshot);
   const membership = observeMembership(snapshot);
   return (
-    isLiving(snapshot) &&
+    isInService(snapshot) &&
     set !== undefined &&
     membership.known &&
     isQuorate(membership.members) &&

@@ -14,7 +14,7 @@ export const RESET_DEADLINE_MS = 5 * 60_000;
 export const RESET_RETRY_MS = 3 * RESET_DEADLINE_MS;
 
 /** A machine still running this long after a reset call has lost the call, for example in a power cut. */
-const RESET_FORGOTTEN_MS = 60_000;
+const RESET_LOST_MS = 60_000;
 
 const WAITING = 'waiting' as const;
 
@@ -57,7 +57,7 @@ function resetTriedMs({ resetAttempts }: MachineView, requestedAt: Date): number
 }
 
 function hasLostReset(now: Date, { facts, resetSentAt = now }: MachineView): boolean {
-  return facts?.stage === 'running' && now.getTime() - resetSentAt.getTime() >= RESET_FORGOTTEN_MS;
+  return facts?.stage === 'running' && now.getTime() - resetSentAt.getTime() >= RESET_LOST_MS;
 }
 
 export function isWiped(now: Date, machine: MachineView, requestedAt: Date): boolean {

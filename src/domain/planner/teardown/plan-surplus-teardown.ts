@@ -20,11 +20,11 @@ export function planSurplusTeardown(snapshot: ClusterSnapshot): Contribution {
     return NOTHING;
   }
   const machines = machinesByRequest(snapshot);
-  const parts = leaving.flatMap((request) => endOf(snapshot, request, machines.get(request.id)));
+  const parts = leaving.flatMap((request) => planWorkerTeardown(snapshot, request, machines.get(request.id)));
   return { steps: parts.flatMap((p) => p.steps), waiting: parts.flatMap((p) => p.waiting) };
 }
 
-function endOf(
+function planWorkerTeardown(
   snapshot: ClusterSnapshot,
   request: MachineRequestView,
   machine: MachineView | undefined,

@@ -2,7 +2,7 @@
 import { COMPONENT_NAMES } from '../../kubernetes/components';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { heldReason, describeHold, upgradeHoldOf } from './hold-upgrades';
 import { observeKubernetes } from '../observe/observe-kubernetes';
 import { whyDropped } from './prepare-component';
@@ -31,18 +31,18 @@ export function kubernetesUpgradeCondition(snapshot: ClusterSnapshot): Condition
       ? draft('True', 'AllAtVersion', `every machine runs Kubernetes ${target}`)
       : draft('False', 'VersionAhead', `${namesOf(ahead)} runs a newer Kubernetes than ${target}`);
   }
-  const message = `${behind.size} of ${counted(livingMachines(snapshot).length, 'machine')} not yet on Kubernetes ${target}`;
+  const message = `${behind.size} of ${counted(activeMachines(snapshot).length, 'machine')} not yet on Kubernetes ${target}`;
   if (inFlight.length === 0 && open.every(({ machine }) => machine.locked)) {
     return draft('False', 'Locked', message);
   }
   const hold = upgradeHoldOf(snapshot);
   return hold !== undefined && inFlight.length === 0
     ? draft('False', heldReason(hold), `${message}: ${describeHold(hold)}`)
-    : ofImages(snapshot, open, message);
+    : imagePullCondition(snapshot, open, message);
 }
 
 /** Reports a Kubernetes upgrade that waits for missing images or removed APIs in use. It continues once they are fixed. */
-function ofImages(
+function imagePullCondition(
   snapshot: ClusterSnapshot,
   open: readonly { readonly machine: MachineView }[],
   message: string,

@@ -3,7 +3,7 @@ import { compareVersions, minorOf } from '../../version/parse-version';
 import { joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -46,7 +46,7 @@ function ofSet(
   able: readonly OpenComponent[],
   { inFlight, target }: Pick<KubernetesRollout, 'inFlight' | 'target'>,
 ): Contribution {
-  const living = livingMachines(snapshot).filter((m) => m.setId === id);
+  const living = activeMachines(snapshot).filter((m) => m.setId === id);
   // Machines that are down for other reasons also count against the set's limit on parallel upgrades.
   const unavailable = living.filter((m) => inFlight.includes(m) || !isMachineReady(m)).length;
   const free = Math.max(0, upgradeParallelism - unavailable);
@@ -65,7 +65,7 @@ function ofSet(
 /** Finds an API server older than `version`, such as on a locked machine or one that joined late. */
 export function olderServer(snapshot: ClusterSnapshot, version: string): string | undefined {
   const set = controlPlaneSet(snapshot);
-  return livingMachines(snapshot).find(
+  return activeMachines(snapshot).find(
     ({ setId, kubernetes: { versions } }) =>
       setId === set?.id &&
       versions.apiServer !== undefined &&

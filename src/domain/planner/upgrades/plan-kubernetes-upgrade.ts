@@ -9,7 +9,7 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { whyNotHealthy } from '../disruption/disruption-safety';
 import {
-  hasArrived,
+  isComponentUpgraded,
   isUnhealthyFromKubernetes,
   observeKubernetes,
   type KubernetesRollout,
@@ -50,7 +50,7 @@ function followUp({ now }: ClusterSnapshot, machine: MachineView): Contribution 
     steps: [step('EndComponent', hostname, because, { machineId, failure })],
     waiting: [],
   });
-  if (hasArrived(machine)) {
+  if (isComponentUpgraded(machine)) {
     return end(`${name} runs ${sent.target}`, null);
   }
   if (sent.failure !== undefined) {

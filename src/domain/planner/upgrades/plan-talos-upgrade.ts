@@ -7,7 +7,7 @@ import { minorsUp } from '../../version/parse-version';
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
-  livingMachines,
+  activeMachines,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -23,7 +23,7 @@ import {
   hasReturned,
   isUpgrading,
   observeRollout,
-  standingOf,
+  talosVersionState,
   type Rollout,
 } from '../observe/observe-talos-versions';
 import { isRemediable } from '../remediation/unhealthy-machines';
@@ -38,7 +38,7 @@ const waitingFor = (on: string, message: string): Contribution => ({ steps: [], 
 export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeRollout(snapshot);
   // Keep tracking machines whose Talos upgrade failed, because they may still recover.
-  const followed = livingMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
+  const followed = activeMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
   const sent = joinContributions(followed.map((machine) => followUp(snapshot, machine)));
   // A failed machine halts the Talos upgrade until a user retries it or changes the target version.
   const goesOn = rollout.failed.length === 0 && snapshot.cluster.bootstrappedAt !== undefined;
@@ -76,11 +76,11 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   if (
     isMachineReady(machine) &&
     hasRebooted &&
-    standingOf(machine, upgrade.target, upgrade.schematicId) === 'behind'
+    talosVersionState(machine, upgrade.target, upgrade.schematicId) === 'behind'
   ) {
     const observed = facts?.talosVersion ?? '';
     return end(
-      standingOf(machine, upgrade.target) === 'current'
+      talosVersionState(machine, upgrade.target) === 'current'
         ? `rebooted into the previous image of Talos ${observed}`
         : `rebooted into Talos ${observed} instead of ${upgrade.target}`,
       'RolledBack',
@@ -137,7 +137,7 @@ function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }
 }
 
 function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Rollout): Contribution {
-  const living = livingMachines(snapshot).filter((m) => m.setId === set.id);
+  const living = activeMachines(snapshot).filter((m) => m.setId === set.id);
   const waiting = rollout.behind.filter(
     (m) => m.setId === set.id && !m.locked && (isMachineReady(m) || isRemediable(snapshot, m)),
   );

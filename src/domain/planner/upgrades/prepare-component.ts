@@ -2,7 +2,7 @@
 import { COMPONENT_NAMES } from '../../kubernetes/components';
 import { minorsUp } from '../../version/parse-version';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
-import { livingMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import type { OpenComponent } from '../observe/observe-kubernetes';
 import { currentRejection, waitsForReboot } from '../config/config-status';
@@ -21,7 +21,7 @@ export function whyDropped(
 ): string | undefined {
   const { names, since } = images?.dropped ?? {};
   const { upgradeRetriedAt: accepted } = snapshot.cluster;
-  const hasBegun = livingMachines(snapshot).some((m) => m.kubernetes.versions.apiServer === images?.version);
+  const hasBegun = activeMachines(snapshot).some((m) => m.kubernetes.versions.apiServer === images?.version);
   return names === undefined ||
     since === undefined ||
     hasBegun ||

@@ -30,7 +30,7 @@ export class PrismaRoleBindingRepository extends RoleBindingRepository {
   }
 
   async inForce(tx: TenantTx, ids: readonly string[]): Promise<readonly BindingInForce[]> {
-    await waitForTurn(tx);
+    await lockRoleBindings(tx);
     return clientOf(tx).$queryRaw<BindingInForce[]>`
       SELECT ${BINDING_IN_FORCE} FROM role_bindings b WHERE b.id = ANY (${[...ids]}::uuid[])`;
   }
@@ -51,7 +51,7 @@ export class PrismaRoleBindingRepository extends RoleBindingRepository {
 
   async remove(tx: TenantTx, id: string, at: Date): Promise<readonly string[]> {
     const client = clientOf(tx);
-    await waitForTurn(tx);
+    await lockRoleBindings(tx);
     await client.roleBinding.delete({ where: { id } });
     const ended = await client.apiToken.updateManyAndReturn({
       where: { bindingIds: { has: id }, revokedAt: null },
@@ -63,7 +63,7 @@ export class PrismaRoleBindingRepository extends RoleBindingRepository {
 }
 
 /** Serializes logins with the removal of role bindings, so that a removal also revokes a login in progress. */
-async function waitForTurn(tx: TenantTx): Promise<void> {
+async function lockRoleBindings(tx: TenantTx): Promise<void> {
   await clientOf(tx)
     .$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('role-bindings:' || ${tx.tenantId}, 0))`;
 }

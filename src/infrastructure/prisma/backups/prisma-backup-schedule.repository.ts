@@ -10,7 +10,7 @@ import {
   BackupScheduleRepository,
   type BackupReason,
   type BackupTask,
-  type DueTurn,
+  type DueSchedule,
   type FailedBackup,
   type StoredBackup,
   type TakenBackup,
@@ -62,8 +62,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
   }
 
   /** Lists due backups in two batches, for tenant buckets and the platform's store, so that neither starves the other. */
-  listDue(now: Date): Promise<DueTurn[]> {
-    return this.prisma.$queryRaw<DueTurn[]>`
+  listDue(now: Date): Promise<DueSchedule[]> {
+    return this.prisma.$queryRaw<DueSchedule[]>`
       SELECT "clusterId", "tenantId", "dueAt", external FROM (
         SELECT due.*, row_number() OVER (PARTITION BY external ORDER BY turn, "dueAt") AS place FROM (
           SELECT s.cluster_id AS "clusterId", s.tenant_id AS "tenantId", s.due_at AS "dueAt", a.external,
@@ -147,13 +147,13 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
           storedBytes: BigInt(storedBytes),
         },
       });
-      await putStanding(tx, task, { newest: { id, takenAt }, failures: 0 });
+      await putBackupSummary(tx, task, { newest: { id, takenAt }, failures: 0 });
     });
   }
 
   async fail(task: BackupTask, { error, dueAt, failures }: FailedBackup): Promise<void> {
     await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
-      await putStanding(tx, task, { failures });
+      await putBackupSummary(tx, task, { failures });
       if (failures === WARN_AFTER_FAILURES) {
         const message = `the etcd backup failed ${WARN_AFTER_FAILURES} times in a row; retrying`;
         const cluster = { tenantId: task.tenantId, id: task.clusterId };
@@ -321,7 +321,7 @@ const claimOf = ({ clusterId, claim }: BackupTask): Prisma.BackupScheduleWhereIn
 });
 
 /** Updates the backup summary that the planner reads, and leaves the keys of other writers unchanged. */
-async function putStanding(
+async function putBackupSummary(
   tx: Tx,
   { clusterId, tenantId }: BackupTask,
   standing: { readonly newest?: { readonly id: string; readonly takenAt: Date }; readonly failures: number },

@@ -129,7 +129,7 @@ export function straysFrom(stored: unknown): StrayMember[] {
   }));
 }
 
-export function lookFrom(stored: unknown): DiscoveryCheck {
+export function discoveryCheckFrom(stored: unknown): DiscoveryCheck {
   const { lookedAt, stale, failure } = stored as {
     lookedAt: string;
     stale: { affiliateId: string; since: string }[];

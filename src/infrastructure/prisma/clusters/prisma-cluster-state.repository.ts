@@ -2,7 +2,6 @@ import { Prisma } from '../../../generated/prisma/client';
 import type { GateReason, RemediationOutcome } from '../../../domain/planner/model/cluster-step';
 import type {
   BootstrapManifests,
-  ConfigRejection,
   MachineSetView,
   DiscoveryCheck,
   Drain,
@@ -56,6 +55,7 @@ import {
   writeRowChange,
 } from './fenced-statements';
 import { writeKubernetes } from '../upgrades/machine-kubernetes-statements';
+import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
 import type { SystemPrisma } from '../prisma-clients';
 import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-records';
 import { readClusterRecords } from './read-cluster-records';
@@ -277,8 +277,8 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     });
   }
 
-  recordDiscoveryCheck(lease: Lease, clusterId: string, look: DiscoveryCheck): Promise<void> {
-    return this.changeCluster(lease, clusterId, { discovery: look });
+  recordDiscoveryCheck(lease: Lease, clusterId: string, check: DiscoveryCheck): Promise<void> {
+    return this.changeCluster(lease, clusterId, { discovery: check });
   }
 
   recordMembershipChange(
@@ -364,17 +364,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   recordUpgradeEnd(lease: Lease, machineId: string, failure: SentUpgrade['failure'] | null): Promise<void> {
-    return this.write(lease, async (tx) => {
-      const where = { id: machineId, clusterId: lease.id };
-      const found = await tx.machine.findFirst({ where, select: { upgrade: true, configRejection: true } });
-      const sent = found?.upgrade as Prisma.InputJsonObject | null | undefined;
-      const upgrade = failure === null ? Prisma.DbNull : { ...sent, failure: failure ?? null };
-      // After a config reboot, clear the machine's pending-reboot mark even if its response to the config was lost.
-      const rejection = found?.configRejection as Pick<ConfigRejection, 'needsReboot'> | null | undefined;
-      const isAnswered = failure === null && sent?.['kind'] === 'config' && rejection?.needsReboot === true;
-      const data = { upgrade, ...(isAnswered && { configRejection: Prisma.DbNull }) };
-      await tx.machine.updateMany({ where, data });
-    });
+    return this.write(lease, (tx) => writeUpgradeEnd(tx, lease.id, machineId, failure));
   }
 
   recordKubernetes(lease: Lease, machineId: string, change: KubernetesChange, asked?: string): Promise<void> {

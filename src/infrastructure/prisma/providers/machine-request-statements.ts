@@ -18,7 +18,7 @@ export const HELD = Prisma.sql`(lease_holder IS NOT NULL AND lease_expires_at > 
  * Orders machine requests fairly across tenants, so that a large order does not block a small one. Requests from
  * earlier releases have no tenant recorded, and are grouped by cluster.
  */
-export const TURN = Prisma.sql`
+export const FAIR_ORDER = Prisma.sql`
   row_number() OVER (PARTITION BY coalesce(ordered_by, cluster_id) ORDER BY ${HELD} IS TRUE DESC, id)`;
 
 export const ACTION = Prisma.sql`CASE WHEN deprovision_requested_at IS NULL THEN 'provision' ELSE 'deprovision' END`;

@@ -12,7 +12,16 @@ import {
   type RequestRow,
 } from '../../../modules/providers/machine-request.repository';
 import type { TenantTx } from '../../../modules/tenancy/tenant-unit-of-work';
-import { ACTION, CLAIM, CLAIMABLE, fitsAgent, HELD, inMs, OPEN, TURN } from './machine-request-statements';
+import {
+  ACTION,
+  CLAIM,
+  CLAIMABLE,
+  fitsAgent,
+  HELD,
+  inMs,
+  OPEN,
+  FAIR_ORDER,
+} from './machine-request-statements';
 import { clientOf } from '../prisma-tenant-unit-of-work';
 
 interface ClaimedRow {
@@ -46,7 +55,7 @@ export class PrismaMachineRequestRepository extends MachineRequestRepository {
   ): Promise<readonly PendingWork[]> {
     return clientOf(tx).$queryRaw<PendingWork[]>`
       SELECT id::text AS "requestId", action FROM (
-        SELECT id, ${ACTION} AS action, ${CLAIMABLE} AS claimable, ${TURN} AS turn FROM machine_requests
+        SELECT id, ${ACTION} AS action, ${CLAIMABLE} AS claimable, ${FAIR_ORDER} AS turn FROM machine_requests
         WHERE provider_id = ${providerId}::uuid AND ${OPEN} AND (${CLAIMABLE} OR ${HELD})
           AND ${fitsAgent(supportsPower)}) line
       WHERE claimable ORDER BY turn, id LIMIT ${limit}`;

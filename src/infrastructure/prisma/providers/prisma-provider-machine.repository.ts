@@ -118,7 +118,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
     machineId?: string,
   ): Promise<Pick<MachineClaim, 'known' | 'otherRequestWithRef'>> {
     const byId = machineId === undefined ? [] : [`machine:${tx.tenantId}:${machineId}`];
-    await waitForTurn(tx, ...byId, `machine:${providerId}:${ref}`);
+    await lockKeys(tx, ...byId, `machine:${providerId}:${ref}`);
     const [claims] = await clientOf(tx).$queryRaw<Pick<MachineClaim, 'known' | 'otherRequestWithRef'>[]>`
       SELECT EXISTS (SELECT FROM machine_requests
                      WHERE provider_id = ${providerId}::uuid AND provider_machine_ref = ${ref}
@@ -210,7 +210,7 @@ export class PrismaProviderMachineRepository extends ProviderMachineRepository {
 }
 
 /** Serializes provider reports that claim the same machine. Locks are taken in key order to avoid deadlocks. */
-async function waitForTurn(tx: TenantTx, ...keys: readonly string[]): Promise<void> {
+async function lockKeys(tx: TenantTx, ...keys: readonly string[]): Promise<void> {
   await clientOf(tx).$executeRaw`
     SELECT pg_advisory_xact_lock(hashtextextended(key, 0)) FROM unnest(${[...keys]}::text[]) AS key`;
 }

@@ -41,7 +41,7 @@ export async function writeKubernetes(
   change: KubernetesChange,
   asked: string | undefined,
 ): Promise<void> {
-  const before = await holdSpan(tx, clusterId, asked);
+  const before = await lockVersionRange(tx, clusterId, asked);
   const machines = await tx.machine.findMany({
     where: { clusterId },
     select: { id: true, hostname: true, kubernetes: true },
@@ -67,7 +67,7 @@ export async function writeKubernetes(
 }
 
 /** Locks the cluster's row, so that a concurrent template change is either seen here or sees the new version range. */
-async function holdSpan(tx: Tx, clusterId: string, asked: string | undefined): Promise<unknown> {
+async function lockVersionRange(tx: Tx, clusterId: string, asked: string | undefined): Promise<unknown> {
   const [cluster] = await tx.$queryRaw<{ version: string; span: unknown }[]>`
     SELECT spec ->> 'kubernetesVersion' AS version, kubernetes_span AS span
     FROM clusters WHERE id = ${clusterId}::uuid FOR NO KEY UPDATE`;

@@ -29,7 +29,7 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
       refuseUnlessForceable(cluster, machine);
       const mark = { by: invocation.actor, at: new Date(), reason };
       const marked = await this.clusters.mark(tx, machine, 'end', mark);
-      await this.operations.tell(tx, cluster.id, machine.id);
+      await this.operations.announce(tx, cluster.id, machine.id);
       await this.audit.append(tx, {
         ...invocation,
         action: 'machine.force-end',

@@ -33,7 +33,7 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
       }
       const mark = reason === undefined ? null : { by: invocation.actor, at: new Date(), reason };
       const marked = await this.clusters.mark(tx, machine, kind, mark);
-      await this.operations.tell(tx, cluster.id, machine.id);
+      await this.operations.announce(tx, cluster.id, machine.id);
       await this.audit.append(tx, {
         ...invocation,
         action: `machine.${verb}`,

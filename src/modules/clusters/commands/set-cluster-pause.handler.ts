@@ -24,7 +24,7 @@ export class SetClusterPauseHandler implements ICommandHandler<SetClusterPause> 
       const at = new Date().toISOString();
       const pause = reason === undefined ? null : { by: invocation.actor, at, reason };
       const row = await this.clusters.setPause(tx, cluster.id, pause);
-      await this.operations.tell(tx, cluster.id);
+      await this.operations.announce(tx, cluster.id);
       await this.audit.append(tx, {
         ...invocation,
         action: pause === null ? 'cluster.resume' : 'cluster.pause',

@@ -88,7 +88,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
             upgradeHold: upgradeHoldOf({ ...existing, spec }) === undefined ? null : existing.upgradeHold,
           });
     const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
-    const operation = await this.operations.startInTurn(tx, cluster, kinds, invocation.actor);
+    const operation = await this.operations.startInOrder(tx, cluster, kinds, invocation.actor);
     await this.audit.append(tx, {
       ...invocation,
       action: `cluster.${kinds[0]}`,

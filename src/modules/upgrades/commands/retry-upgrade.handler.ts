@@ -23,7 +23,7 @@ export class RetryUpgradeHandler implements ICommandHandler<RetryUpgrade> {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       refuse(refuseUpgradeRetry(cluster));
       await this.clusters.retryUpgrade(tx, cluster.id, new Date());
-      const operation = await this.operations.startInTurn(
+      const operation = await this.operations.startInOrder(
         tx,
         cluster,
         openUpgrades(cluster),

@@ -42,7 +42,7 @@ export class SetUpgradeHoldHandler implements ICommandHandler<SetUpgradeHold> {
           ? null
           : { ...input, by: invocation.actor, at: new Date().toISOString(), talosVersion, kubernetesVersion };
       const row = await this.clusters.setUpgradeHold(tx, cluster.id, hold);
-      await this.operations.tell(tx, cluster.id);
+      await this.operations.announce(tx, cluster.id);
       await this.audit.append(tx, {
         ...invocation,
         action: ACTIONS[input?.kind ?? 'resumed'],

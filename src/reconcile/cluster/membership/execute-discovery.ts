@@ -15,7 +15,7 @@ export const discoveryOf = (
 ): StepTools['discovery'] =>
   cluster.embeddedDiscovery && around.embeddedDiscoveryUrl !== undefined ? embeddedDiscovery : discovery;
 
-export async function lookAtAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
+export async function checkAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
   const { secrets, store, now } = tools;
   const discovery = discoveryOf(tools, rows);
   const before = rows.cluster.discovery?.stale ?? [];

@@ -17,7 +17,9 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const conditions = mergeConditions(cluster.conditions, [...plan.conditions, ...failing], now);
   const kinds = rows.operations.map(({ kind }) => kind);
   const shown = failing[0] === undefined ? plan : withFailure(plan, failing[0].message);
-  const operations = rows.operations.flatMap((op) => advance(op, turnOf(op, kinds, shown), cluster, now));
+  const operations = rows.operations.flatMap((op) =>
+    advance(op, progressOfOperation(op, kinds, shown), cluster, now),
+  );
   const machines = difference(rows.projections, plan.machines, now);
   const isUnchanged =
     cluster.state === plan.state &&
@@ -51,14 +53,18 @@ function withFailure(plan: ClusterPlan, cause: string): ClusterPlan {
 }
 
 /** Operation kinds that end only when the whole template is applied, so they stay open while an upgrade is paused. */
-const OF_TEMPLATE: readonly string[] = ['update', 'upgrade', 'upgrade-kubernetes'];
+const TEMPLATE_OPERATIONS: readonly string[] = ['update', 'upgrade', 'upgrade-kubernetes'];
 
-type Turn = Pick<ClusterPlan, 'progress' | 'complete' | 'conditions' | 'explain'> & {
+type OperationProgress = Pick<ClusterPlan, 'progress' | 'complete' | 'conditions' | 'explain'> & {
   readonly begun: boolean;
 };
 
 /** Selects the progress stages of a plan that belong to one of several concurrent operations. */
-function turnOf({ kind }: OperationRow, kinds: readonly string[], plan: ClusterPlan): Turn {
+function progressOfOperation(
+  { kind }: OperationRow,
+  kinds: readonly string[],
+  plan: ClusterPlan,
+): OperationProgress {
   if (kind === 'rotate-ca') {
     // The plan omits the CA rotation stage once it is complete.
     const isOver = !plan.progress.some(({ name }) => name === CA_STAGE);
@@ -77,14 +83,14 @@ function turnOf({ kind }: OperationRow, kinds: readonly string[], plan: ClusterP
     return { ...plan, progress: stages, conditions, complete: hasTalos, begun: true };
   }
   const waits = kind === 'upgrade-kubernetes' && kinds.includes('upgrade') && !hasTalos;
-  const complete = plan.complete && !(isPaused && OF_TEMPLATE.includes(kind));
+  const complete = plan.complete && !(isPaused && TEMPLATE_OPERATIONS.includes(kind));
   return { ...plan, progress, complete, begun: !waits };
 }
 
 /** Updates a running operation from the plan's progress. A delete operation ends only with the cluster's rows. */
 function advance(
   operation: OperationRow,
-  plan: Turn,
+  plan: OperationProgress,
   cluster: ClusterRow,
   now: Date,
 ): StatusWrite['operations'] {
@@ -114,7 +120,7 @@ const UPGRADE_FAILURES: Readonly<Record<string, string>> = {
 /** Aborting an upgrade fails the operations created before the abort, but not later ones. */
 function abortOf(
   { createdAt }: OperationRow,
-  { conditions }: Turn,
+  { conditions }: OperationProgress,
   { upgradeHold }: ClusterRow,
 ): OperationFailure | undefined {
   // Ignore the bootstrap manifests' condition, which says Aborted even while a machine is still upgrading.
@@ -133,7 +139,11 @@ const UPGRADES = ['upgrade', 'upgrade-kubernetes'];
 const CHANGES = ['create', 'update'];
 
 /** Returns why an operation has failed. Only problems that waiting cannot fix count. */
-function failureOf({ kind }: OperationRow, plan: Turn, before: ClusterRow): OperationFailure | undefined {
+function failureOf(
+  { kind }: OperationRow,
+  plan: OperationProgress,
+  before: ClusterRow,
+): OperationFailure | undefined {
   const provisioned = plan.conditions.find((c) => c.type === 'MachinesProvisioned');
   if (provisioned?.reason === 'ProvisioningFailed') {
     return { code: 'PROVISIONING_FAILED', message: provisioned.message };
@@ -178,14 +188,14 @@ function difference(
 }
 
 /** Cluster states in which condition changes become events. During creation, the create operation shows them instead. */
-const LIVING: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
+const IN_SERVICE_STATES: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
 
 function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
   const known = new Map(cluster.conditions.map((c) => [c.type, c.status]));
   const turned = conditions.filter(
     ({ type, status }) => type !== 'Ready' && known.has(type) && known.get(type) !== status,
   );
-  return !LIVING.includes(cluster.state)
+  return !IN_SERVICE_STATES.includes(cluster.state)
     ? []
     : turned.map(({ type, status, reason, message }) => ({
         type: plan.state === 'Degraded' && status !== 'True' ? 'Warning' : 'Normal',

@@ -41,7 +41,7 @@ export async function pullImages(
   const next = await renderForMachine(tools, rows, withVersions(machine, allAt(role, version)), 'live');
   const images = kubernetesImages(next.text).filter(({ component }) => component !== 'proxy');
   const failure =
-    whyFixed(images, version) ??
+    findPinnedImage(images, version) ??
     (await tools.talos.pullImages(next.target, machine.facts?.talosVersion ?? '', images.map(placed)).then(
       () => undefined,
       (error: unknown) => {
@@ -81,7 +81,7 @@ const placed = ({ component, image }: ComponentImage): MachineImage => ({
 });
 
 /** Detects a patch that pins a Kubernetes component's image, so that it would never reach the target version. */
-function whyFixed(images: readonly ComponentImage[], version: string): string | undefined {
+function findPinnedImage(images: readonly ComponentImage[], version: string): string | undefined {
   const fixed = images.find((one) => one.version !== version);
   return fixed && `a patch pins the image of ${COMPONENT_NAMES[fixed.component]}: ${fixed.image}`;
 }

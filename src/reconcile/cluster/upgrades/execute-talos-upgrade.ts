@@ -49,7 +49,7 @@ export async function upgradeTalos(
       ? installerOf({ ...input, talosVersion: to, secrets: target.secrets })
       : installerImage({ ...input, talosVersion: to, schematicId });
   const beforeReboot = async (): Promise<void> => {
-    await refuseUnfit(tools, rows, machine);
+    await requireQuorumBeforeReboot(tools, rows, machine);
     await handOver();
     // The installer has finished, so restart the timeout within which the machine must reboot.
     await store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
@@ -58,12 +58,16 @@ export async function upgradeTalos(
   await talos.upgrade(target, call).then(
     // Restart the reboot timeout: up to Talos 1.12, the upgrade call includes the image pull.
     () => store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() }),
-    (error: unknown) => notSent(tools, machine, lease, error),
+    (error: unknown) => clearUnsentUpgrade(tools, machine, lease, error),
   );
 }
 
 /** Checks etcd quorum again before an upgrade's reboot: the installer took minutes, and Talos does not check it. */
-async function refuseUnfit(tools: StepTools, rows: ClusterRows, { id, setId }: MachineRow): Promise<void> {
+async function requireQuorumBeforeReboot(
+  tools: StepTools,
+  rows: ClusterRows,
+  { id, setId }: MachineRow,
+): Promise<void> {
   if (findSet(rows, setId).role !== 'control-plane') {
     return;
   }
@@ -82,7 +86,7 @@ async function refuseUnfit(tools: StepTools, rows: ClusterRows, { id, setId }: M
 }
 
 /** Clears the record of a Talos upgrade that certainly did not start. A failed installer halts the upgrade instead. */
-async function notSent(
+async function clearUnsentUpgrade(
   { store }: StepTools,
   machine: MachineRow,
   lease: Lease,
