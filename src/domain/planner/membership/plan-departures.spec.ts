@@ -352,6 +352,37 @@ describe('the end of one machine of a control plane', () => {
       steps: [],
     },
     {
+      name: 'a machine that joins etcd while it awaits its provider leaves etcd before it is reset',
+      given: living(1)
+        .machine('d', 'ready', {
+          removal: { leftAt: ago(2 * RESET_DEADLINE_MS) },
+          history: { memberId: 'd' },
+        })
+        .leaving('d', { ...leaving, gateOpenedAt: ago(RESET_DEADLINE_MS) }),
+      steps: ['LeaveEtcd d'],
+    },
+    {
+      name: 'it is not reset while the members disagree about whether it has joined',
+      given: living(1)
+        .machine('d', 'ready', {
+          removal: { leftAt: ago(2 * RESET_DEADLINE_MS) },
+          history: { memberId: 'd' },
+        })
+        .seen('a', {
+          etcd: { memberId: 'a', members: [also('a')], isLearner: false, alarms: [], leaderId: 'a' },
+        })
+        .leaving('d', { ...leaving, gateOpenedAt: ago(RESET_DEADLINE_MS) }),
+      steps: [],
+    },
+    {
+      name: 'a peer removes it if it is unreachable',
+      given: living(3)
+        .machine('d', 'down', { ...silent(SILENCE_MS, 'd'), removal: { leftAt: ago(2 * RESET_DEADLINE_MS) } })
+        .members(also('d'))
+        .leaving('d', { ...leaving, gateOpenedAt: ago(RESET_DEADLINE_MS) }),
+      steps: ['RemoveMember d'],
+    },
+    {
       name: 'destroyed: its traces go, then its row',
       given: living(3)
         .machine('d', 'gone', { removal: { leftAt: ago(1000) } })

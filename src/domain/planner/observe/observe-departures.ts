@@ -9,6 +9,7 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { observeMembership } from './observe-membership';
 
 export interface Departure {
   readonly machine: MachineView;
@@ -30,13 +31,25 @@ export const observeDepartures = oncePer((snapshot: ClusterSnapshot): readonly D
       if (requestedAt === undefined) {
         return [];
       }
-      const handedOver = request?.gateOpenedAt !== undefined;
+      const handedOver = request?.gateOpenedAt !== undefined && !hasJoinedLate(snapshot, machine);
       return [{ machine, requestedAt, handedOver, ...(request && { request }) }];
     })
     .sort(
       (a, b) => a.requestedAt.getTime() - b.requestedAt.getTime() || (a.machine.id < b.machine.id ? -1 : 1),
     );
 });
+
+/**
+ * An unwiped machine can return and join etcd while it waits for its provider. It must then leave again, because
+ * destroying a voter can break quorum. A restore is exempt: it discards that etcd.
+ */
+function hasJoinedLate(snapshot: ClusterSnapshot, { id, gone, facts }: MachineView): boolean {
+  if (gone || snapshot.cluster.restore !== undefined) {
+    return false;
+  }
+  const membership = observeMembership(snapshot);
+  return membership.known ? memberOf(membership, id) !== undefined : facts?.etcd !== undefined;
+}
 
 /**
  * Whether a machine's removal would break quorum because another etcd voter is down. Such a removal must not block that
