@@ -1,4 +1,4 @@
-/** On a real terminal: `script`, which every Debian has, lends one to the built command. */
+/** Runs the built CLI on a real pseudo-terminal, which the `script` program provides. */
 import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -34,7 +34,7 @@ const CTRL_C = '\u0003';
 const interrupt = (args: string, until: RegExp, env?: NodeJS.ProcessEnv): Promise<Seen> =>
   press(CTRL_C, args, until, env);
 
-/** Types the keys once `until` was on the screen. */
+/** Types the keys once the output matches `until`. */
 async function press(keys: string, args: string, until: RegExp, env: NodeJS.ProcessEnv = {}): Promise<Seen> {
   const command = `stty cols ${COLUMNS} rows 24; exec '${process.execPath}' '${QUORATE}' ${args}`;
   const own = { QUORATE_ENDPOINT: server.url, QUORATE_TOKEN: 't', QUORATE_TENANT: 'acme' };

@@ -9,17 +9,17 @@ import { LocalProviderService } from './local-provider-service';
 import { PROMISE_NAMES, type PromiseName, type Verdict } from './promises';
 import { OUTLASTED_SECONDS, SmallAgent, type Flaw, type Memory } from '../../../test/fakes/small-agent';
 
-/** Of what an agent does nobody waits to the end: only a busy machine needs that long. */
+/** Generous timeouts for a busy test machine. A working agent never reaches them. */
 const LIMITS: CheckLimits = {
   callMs: 60_000,
   machineMs: 60_000,
   certificateMs: 10_000,
   leaseSeconds: 10,
-  // For longer than any agent is silent.
+  // The simulated outage lasts longer than the interval between any agent's calls.
   outageMs: 2_000,
   retryMs: 50,
 };
-/** For the call that a flawed agent never makes. */
+/** How long to wait for a call that a flawed agent never makes. */
 const NEVER_MS = 5_000;
 
 const BREAKS: readonly (readonly [Flaw, PromiseName])[] = [
@@ -100,7 +100,7 @@ it('finds every promise kept by an agent that keeps them', async () => {
   expect(cloud.list('sound')).toEqual([]);
 });
 
-/** Side by side: they mostly wait for what a flawed agent does not do. */
+/** These tests run concurrently, because they mostly wait for calls that never come. */
 describe('an agent that', () => {
   let found: Map<Flaw, Verdict[]>;
   beforeAll(async () => {

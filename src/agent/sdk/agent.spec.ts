@@ -20,7 +20,7 @@ import {
 import { LocalProviderService } from '../check/local-provider-service';
 import { pause } from './wait';
 
-/** Makes machines at once, unless a test puts something else in place. */
+/** A provider that creates machines at once, unless a test overrides its methods. */
 class FakeProvider implements InfraProvider {
   machines = new Map<string, InventoryMachine>();
   powerControl?: PowerControl;

@@ -4,11 +4,11 @@ test.each([
   { domains: 'abc', peers: '', ordinal: 0, chosen: 'a' },
   { domains: 'abc', peers: '', ordinal: 1, chosen: 'b' },
   { domains: 'abc', peers: '', ordinal: 2, chosen: 'c' },
-  // A replacement goes where the lost one was.
+  // A replacement machine goes into the failure domain of the lost one.
   { domains: 'abc', peers: 'ac', ordinal: 2, chosen: 'b' },
   { domains: 'abc', peers: 'abc', ordinal: 4, chosen: 'b' },
   { domains: 'ab', peers: 'aab', ordinal: 0, chosen: 'b' },
-  // One that the provider has no more does not count.
+  // A failure domain that the provider no longer offers is ignored.
   { domains: 'ab', peers: 'xxb', ordinal: 0, chosen: 'a' },
   { domains: 'a', peers: 'aa', ordinal: 2, chosen: 'a' },
   { domains: '', peers: '', ordinal: 0, chosen: undefined },

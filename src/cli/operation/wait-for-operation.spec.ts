@@ -13,7 +13,7 @@ const step = (name: string, state: string, message = ''): OperationStep => ({
   finishedAt: state === 'done' ? '2026-06-01T12:00:09.000Z' : null,
 });
 
-/** One reply per look, the last one for ever. */
+/** Sets the server's reply to each poll. The last one repeats. */
 function replies(...list: Reply[]): void {
   let at = 0;
   server.on('GET tenants/acme/operations/op-1', () => list[Math.min(at++, list.length - 1)] ?? {});

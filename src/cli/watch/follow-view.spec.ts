@@ -13,7 +13,7 @@ const provider = (name: string, health: string): object => ({
 const frame = (type: string, object?: object): string =>
   `id: x\nevent: ${type}\ndata: ${JSON.stringify({ type, object })}\n\n`;
 
-/** Each time that the watch is opened it tells of one change; then the token is revoked. */
+/** Serves the lists in order. Each watch reports one change, and after the last list the token is revoked. */
 function lists(...all: (readonly object[] | 'away')[]): void {
   let at = 0;
   server.on('GET tenants/acme/providers', (): Reply => {

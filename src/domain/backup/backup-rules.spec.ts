@@ -46,7 +46,7 @@ test.each([
 
 describe('retention', () => {
   const none = { last: 0, hourly: 0, daily: 0, weekly: 0 };
-  /** Named by their age in hours. */
+  /** Builds backups that are named by their age in hours. */
   const taken = (...hours: number[]): KeptBackup[] =>
     hours.map((h) => ({ id: String(h), takenAt: ago(h * HOUR), verified: false }));
   const keeps = (backups: KeptBackup[], retention: Partial<typeof none>): string[] => {
@@ -54,7 +54,7 @@ describe('retention', () => {
     return backups.map((b) => b.id).filter((id) => !expired.includes(id));
   };
 
-  // Wednesday noon: 13 hours ago was yesterday, 61 hours ago was last week.
+  // It is Wednesday noon, so a 13-hour-old backup is from yesterday and a 61-hour-old one from last week.
   test.each([
     { retention: { last: 2 }, kept: ['0', '0.2'] },
     { retention: { hourly: 2 }, kept: ['0', '0.2'] },

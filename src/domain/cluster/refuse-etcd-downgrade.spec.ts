@@ -5,7 +5,7 @@ import { refuseEtcdDowngrade } from './refuse-etcd-downgrade';
 
 const context = { catalogue: SHIPPED_RELEASES, createdWithTalos: '1.13.9' };
 const pin = (tag: string): string => `cluster: {etcd: {image: registry.test/etcd:${tag}}}`;
-/** Talos 1.13.9 brings etcd 3.6.12. */
+/** Talos 1.13.9 ships etcd 3.6.12. */
 const withPatches = (...contents: readonly string[]): ClusterSpec => ({
   ...A_SPEC,
   controlPlane: {

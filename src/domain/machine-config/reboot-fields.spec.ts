@@ -5,7 +5,7 @@ const BASE = 'machine: {type: worker, files: [], features: {rbac: true}}\ncluste
 
 describe('fields that make a machine reboot', () => {
   test.each([
-    // changed to, fields
+    // Columns: the changed config, and the fields that need a reboot.
     [BASE, []],
     ['cluster: {clusterName: b}\nmachine: {features: {rbac: true}, files: [], type: worker}\n', []],
     [`${BASE}---\napiVersion: v1alpha1\nkind: HostnameConfig\nhostname: a\n`, []],

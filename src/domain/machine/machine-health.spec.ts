@@ -56,7 +56,7 @@ test.each<{ name: string; facts: MachineFacts; says: string }>([
 
 test.each<{ name: string; facts?: MachineFacts; says: string }>([
   { name: 'nobody has looked at', says: '???????' },
-  // What cannot be asked is not known to be broken.
+  // A service that cannot be probed is not known to be unhealthy.
   { name: 'is silent', facts: { contact: 'unreachable' }, says: 'F??????' },
   {
     name: 'is silent, and Kubernetes hears its kubelet',

@@ -1,4 +1,4 @@
-/** Whatever is written: what is accepted leaves the reserved fields as they were, and what reaches one is refused. */
+/** Properties of any patch: an accepted one leaves reserved fields unchanged, and one that changes them is refused. */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { applyPatch } from '../machine-config/merge/apply-patch';
@@ -58,7 +58,7 @@ const nested = (path: Steps, value: unknown, lists: boolean): unknown =>
 
 const isKind = ([first = '']: Steps): boolean => /^[A-Z]/.test(first);
 
-/** A patch that puts the value at the path, in a document of its kind. */
+/** Builds a patch that sets the value at the path, in a document of the path's kind. */
 function patchAt(path: Steps, value: unknown): unknown {
   if (!isKind(path)) {
     return nested(path, value, true);
@@ -97,7 +97,7 @@ const HOSTED_OPEN = leavesOf(reservedFor({ role: 'control-plane', managed: true 
   (path) => !isKind(path),
 );
 
-/** Values that are the same object are printed as anchor and alias. */
+/** Generates patch text. Values that are the same object are printed as a YAML anchor and alias. */
 const patchText = fc
   .tuple(
     fc.array(fc.constantFrom(...ALL_FIELDS, ...HOSTED_OPEN, ...HOSTED_OPEN), { minLength: 1, maxLength: 4 }),
@@ -107,7 +107,7 @@ const patchText = fc
     stringify(paths.map((path, i) => nested(path, values[i % values.length], true)).reduce(deepMerge)),
   );
 
-/** What is left of a config when all that is open, or says nothing, is taken out of it. */
+/** Returns the reserved part of a config, by removing all permitted fields and empty values. */
 function reservedPart(value: ConfigValue, policy: FieldPolicy): unknown {
   if (policy.below.size === 0) {
     return policy.verdict.kind === 'reserved' ? value : undefined;
@@ -157,7 +157,7 @@ test.each(TARGETS.map((target) => [JSON.stringify(target), target] as const))(
       }),
       { numRuns: 300, seed: 7 },
     );
-    // Else the property says nothing.
+    // Enough patches must be accepted, or the property would hold trivially.
     expect(applied).toBeGreaterThan(20);
   },
 );

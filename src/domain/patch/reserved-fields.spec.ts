@@ -1,4 +1,4 @@
-/** What a patch may not touch, in every form in which it can. */
+/** Tests that a patch cannot change reserved fields, in any syntax that could reach them. */
 import { Report } from '../yaml/report';
 import { readYaml } from '../yaml/read-yaml';
 import { checkPatch } from './check-patch';
@@ -15,7 +15,7 @@ function check(text: string, target: PatchTarget, talosVersion = '1.14.0') {
   checkPatch(readYaml({ text, file: 'p' }, report), { ...target, talosVersion, path: 'p', at }, report);
   return report.violations;
 }
-/** `line:column code field`. */
+/** Lists a patch's errors as `line:column code field`. */
 const faults = (text: string, target: PatchTarget, talosVersion?: string): string[] =>
   check(text, target, talosVersion).map(
     ({ line, column, code, path }) => `${line}:${column} ${code.replace('PATCH_', '')} ${path.slice(3)}`,
@@ -24,7 +24,7 @@ const kind = (name: string, rest = ''): string => `apiVersion: v1alpha1\nkind: $
 
 describe('a hosted control plane', () => {
   test.each([
-    // It would run code, or read and write files.
+    // Fields that would run code, or read and write files.
     ['machine: {files: [{path: /var/a, content: a, op: create}]}', 'machine.files'],
     ['machine: {pods: [{kind: Pod}]}', 'machine.pods'],
     ['machine: {baseRuntimeSpecOverrides: {process: {}}}', 'machine.baseRuntimeSpecOverrides'],
@@ -60,7 +60,7 @@ describe('a hosted control plane', () => {
     [kind('WatchdogTimerConfig', 'device: /dev/sda'), 'WatchdogTimerConfig'],
     [kind('KubeletConfig', 'image: a'), 'KubeletConfig.image'],
     [kind('KubeAdmissionControlConfig', 'name: ImagePolicyWebhook'), 'KubeAdmissionControlConfig'],
-    // It would lead pulls and requests elsewhere, or let the platform's machine fetch.
+    // Fields that would redirect image pulls and requests, or make a platform machine fetch a URL.
     ['machine: {registries: {mirrors: {}}}', 'machine.registries'],
     ['machine: {env: {https_proxy: a}}', 'machine.env'],
     ['machine: {network: {nameservers: [a]}}', 'machine.network.nameservers'],
@@ -78,7 +78,7 @@ describe('a hosted control plane', () => {
     [kind('StaticHostConfig', 'name: a'), 'StaticHostConfig'],
     [kind('ResolverConfig'), 'ResolverConfig'],
     [kind('KubeExternalManifestConfig', 'name: a'), 'KubeExternalManifestConfig'],
-    // It would cut the platform off, or tell of its machine.
+    // Fields that would cut off the platform's access, or reveal details of its machine.
     ['machine: {sysctls: {kernel.core_pattern: "|/a"}}', 'machine.sysctls'],
     ['machine: {kernel: {modules: [{name: a}]}}', 'machine.kernel'],
     ['machine: {time: {servers: [a]}}', 'machine.time'],

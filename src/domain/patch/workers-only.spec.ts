@@ -6,7 +6,7 @@ const MIRRORS = 'machine: {registries: {mirrors: {docker.io: {endpoints: [https:
 
 describe('a patch of a whole managed cluster', () => {
   test.each([
-    // patch, fields by which it reaches the workers only
+    // Columns: the patch, and the fields that limit it to workers.
     [MIRRORS, ['machine.registries']],
     ['machine: {nodeLabels: {a: b}}', undefined],
     ['machine: {sysctls: {a: "1"}, nodeLabels: {a: b}}', ['machine.sysctls']],
@@ -15,11 +15,11 @@ describe('a patch of a whole managed cluster', () => {
       `${MIRRORS}\n---\napiVersion: v1alpha1\nkind: UserVolumeConfig\nname: a`,
       ['machine.registries', 'UserVolumeConfig'],
     ],
-    // Something of the cluster beside it: who reads it would not know which part counts where.
+    // A patch that also has cluster-wide fields is refused, because it would be unclear which part applies where.
     [`${MIRRORS}\ncluster: {proxy: {disabled: true}}`, undefined],
     ['cluster: {etcd: {extraArgs: {a: b}}}', undefined],
     [`${MIRRORS}\n---\napiVersion: v1alpha1\nkind: KubeProxyConfig\nenabled: false`, undefined],
-    // Reserved for workers as well.
+    // These fields are reserved on workers too.
     ['machine: {token: a}', undefined],
     [`${MIRRORS}\n---\napiVersion: v1alpha1\nkind: KubeSpanConfig\nenabled: false`, undefined],
     ['machine: {registries: {$patch: delete}}', ['machine.registries']],

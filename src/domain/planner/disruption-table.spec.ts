@@ -1,4 +1,4 @@
-/** The table of who may disrupt a control plane: where two rows want to, the higher one does, and it alone. */
+/** Tests the disruption table: when two planners want to disrupt, only the one with higher priority does. */
 import { allAt } from '../kubernetes/components';
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import { DISRUPTIONS } from './disruption-table';
@@ -9,12 +9,12 @@ const word = { by: 'token:ann', at: NOW, reason: 'bad disk' };
 
 interface Wish {
   row: string;
-  /** Makes this row, and no other, want its step. */
+  /** Changes the snapshot so that this planner, and no other, has a step to run. */
   wants: (given: SnapshotBuilder) => void;
   step: string;
 }
 
-/** Highest first, as the table has them. */
+/** The planners in the order of the disruption table, highest priority first. */
 const WISHES: readonly Wish[] = [
   {
     row: 'RestoreStart',

@@ -4,7 +4,7 @@ import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './config/config-status';
 import { planCluster } from './plan-cluster';
 import { RESET_DEADLINE_MS, RESET_RETRY_MS } from './teardown/plan-machine-teardown';
 
-/** `Type target` of each step, in order. */
+/** Lists a plan's steps in order, as `Type target`. */
 const stepsOf = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`);
 const readyOf = (given: SnapshotBuilder): string => {

@@ -1,4 +1,4 @@
-/** What people reported of other control planes, and what this planner does there. Rows that a table of their own has are not here. */
+/** Tests the planner against failures reported for other control-plane managers. Cases with their own spec are omitted. */
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import type { EtcdMemberFact } from '../machine/machine-facts';
 import { STARTUP_LIMIT_MS, UNHEALTHY_LIMIT_MS } from './remediation/unhealthy-machines';

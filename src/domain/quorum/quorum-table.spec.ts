@@ -1,4 +1,4 @@
-/** Every control plane of one to seven voters, with any number of them away: what may be done to it. */
+/** Tests which membership changes are allowed for one to seven etcd voters, with any number of them down. */
 import type { EtcdMember, Membership } from './etcd-membership';
 import { headcount, isQuorate } from './etcd-membership';
 import { mayAdd, mayDisrupt, mayRemove, type Verdict } from './check-membership-change';
@@ -6,7 +6,7 @@ import { mayAdd, mayDisrupt, mayRemove, type Verdict } from './check-membership-
 const now = new Date('2026-01-01T00:00:00Z');
 const calm = { now, changeInFlight: false, singleMemberCovered: false };
 
-/** `-`: there is no such member. */
+/** In this table, `-` means that there is no such member. */
 const TABLE = `
 voters away | one that is up leaves | one that is away leaves | one that is up reboots | another one joins
   1     0   | LastVoter             | -                       | BackupRequired         | yes
@@ -61,7 +61,7 @@ const ROWS = TABLE.trim()
     return { voters, away, verdicts };
   });
 
-/** Ways in which a voter does not count: none of them may be taken for a healthy one. */
+/** The states in which an etcd voter must not count as healthy. */
 const AWAY = {
   'do not answer': { health: 'unhealthy', machineId: 'm' },
   'are unknown': { health: 'unknown', machineId: 'm' },
@@ -103,7 +103,7 @@ describe.each(Object.entries(AWAY))('voters that %s', (_, how) => {
       up === undefined ? '-' : said(mayDisrupt(list, up, calm)),
       said(mayAdd(list, calm)),
     ]).toEqual(row.verdicts);
-    // Whatever is allowed leaves a quorum behind, by etcd's own count.
+    // Every allowed change leaves a quorum, as etcd itself counts it.
     expect(isQuorate(members)).toBe(row.verdicts[3] !== 'QuorumLost');
   });
 
@@ -111,13 +111,13 @@ describe.each(Object.entries(AWAY))('voters that %s', (_, how) => {
     const members = [...membersOf(row, how), member('learner', { isLearner: true })];
     const list = listOf(members);
     const voters = members.filter((m) => !m.isLearner);
-    // It has no vote: it changes no count, and no voter may go and no other member come until it has one.
+    // A learner does not change the quorum, and no member may leave or join until it is promoted.
     expect(headcount(members)).toEqual(headcount(voters));
     expect(new Set(voters.map((m) => said(mayRemove(list, m.id, calm))))).toEqual(
       new Set([row.voters === 1 ? 'LastVoter' : 'LearnerPending']),
     );
     expect(said(mayAdd(list, calm))).toBe('LearnerPending');
-    // It can go itself wherever etcd can still decide anything.
+    // The learner itself can be removed whenever etcd has quorum.
     expect(said(mayRemove(list, 'learner', calm))).toBe(isQuorate(voters) ? 'yes' : 'QuorumLost');
   });
 });

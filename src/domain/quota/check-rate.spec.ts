@@ -1,6 +1,6 @@
 import { checkRate, type Bucket, type RouteClass } from './check-rate';
 
-/** How many of `count` requests pass that come at the same moment. */
+/** Returns how many of `count` simultaneous requests are allowed. */
 function burst(
   count: number,
   routeClass: RouteClass,

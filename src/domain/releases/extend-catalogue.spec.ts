@@ -9,7 +9,7 @@ test.each([
   ['1.14.1', ['1.14.1']],
   ['v1.15.0-alpha.0', ['1.15.0-alpha.0']],
   ['v1.13.9', []],
-  // Older than what is known of its minor, or older than the whole catalogue: left out on purpose.
+  // Releases older than the newest known patch of their minor, or than the whole catalog, are left out on purpose.
   ['v1.13.0-rc.0', []],
   ['v1.7.6', []],
   ['v1.14', []],

@@ -14,7 +14,7 @@ const node = (hostname: string, names: string[], values: Partial<TalosNode> = {}
   ...values,
 });
 
-/** Its control plane is the platform's. */
+/** A cluster with a managed control plane. */
 const HOSTED: NamedCluster = {
   name: 'shop',
   nodes: [
@@ -35,7 +35,7 @@ interface Asked extends Partial<Omit<TalosCall<TalosNode>, 'method'>> {
   readonly method?: string;
 }
 
-/** `hostname as role`, for each machine that is reached; or the code of the refusal. */
+/** Returns `hostname as role` for each machine that a call reaches, or the code of the refusal. */
 function judge({ method = 'Version', ...asked }: Asked): string {
   try {
     const route = checkTalosCall({

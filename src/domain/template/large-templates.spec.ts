@@ -1,4 +1,4 @@
-/** A template may hold thousands of sets and machines: what judges it must look at each a fixed number of times. */
+/** A template may have thousands of sets and machines, so validation must read each a constant number of times. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
 import { diffClusterSpec } from '../cluster/diff-cluster-spec';
 import { checkUnavailableFields } from '../cluster/check-unavailable-fields';
@@ -33,7 +33,7 @@ function specOf(sets: number): ClusterSpec {
   return spec;
 }
 
-/** The same value, and how many of its fields and items were read. */
+/** Wraps a value, and counts how many of its fields and items are read. */
 function counted<T extends object>(value: T): { readonly value: T; reads(): number } {
   let count = 0;
   const watch = <V>(inner: V): V =>

@@ -9,7 +9,7 @@ const OWN = `---\nkind: ControlPlane\nmachines: [${A}]\n`;
 
 const parse = (text: string, files: Record<string, string> = {}): ParsedTemplate =>
   parseTemplate({ text, fileName: 'demo.yaml', files });
-/** `CODE line:column`, sorted as reported. */
+/** Lists a template's errors as `CODE line:column`, in the order reported. */
 const said = (result: ParsedTemplate): string[] =>
   result.violations.map(({ code, line, column }) => `${code} ${line}:${column}`);
 const codes = (result: ParsedTemplate): string[] => result.violations.map(({ code }) => code);
@@ -124,7 +124,7 @@ describe('patches', () => {
     ['{machine: {install: {extraKernelArgs: [a]}}}', WORKERS],
     ['{machine: {features: {kubernetesTalosAPIAccess: {allowedRoles: [os:reader]}}}}', OWN],
     ['{machine: }', OWN],
-    // What is deleted may be given again.
+    // A patch may set a document or field again after deleting it.
     [
       '[{apiVersion: v1alpha1, kind: HostnameConfig, $patch: delete}, {apiVersion: v1alpha1, kind: HostnameConfig, auto: stable}]',
       OWN,

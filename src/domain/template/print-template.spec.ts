@@ -12,7 +12,7 @@ function readBack(spec: ClusterSpec): unknown {
 }
 
 const name = fc.stringMatching(/^[a-z][a-z0-9-]{0,20}$/);
-/** Texts that YAML would read as something else, besides ordinary ones. */
+/** Generates ordinary strings, and strings that YAML would read as another type. */
 const text = fc.oneof(
   fc.constantFrom(
     'true',

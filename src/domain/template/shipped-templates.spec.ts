@@ -20,7 +20,7 @@ function read(file: string): ClusterSpec {
   return spec;
 }
 
-/** What each is there to show. */
+/** What each shipped template is meant to demonstrate. */
 const SHOWS: Readonly<Record<string, (spec: ClusterSpec) => unknown>> = {
   'managed-xs.yaml': ({ controlPlane }) => controlPlane.source,
   'managed-ha.yaml': ({ controlPlane }) => controlPlane.source,

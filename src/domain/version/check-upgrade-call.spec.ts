@@ -1,7 +1,7 @@
 import { refuseIllegalUpgrade } from './check-upgrade-call';
 
 test.each([
-  // observed, target, managed, own machines
+  // Columns: observed version, target version, result when managed, result on a tenant's own machines.
   ['1.12.11', '1.13.9', 'sent', 'sent'],
   ['1.13.9', '1.13.9', 'sent', 'sent'],
   ['1.13.9-rc.1', '1.13.9', 'sent', 'sent'],

@@ -12,12 +12,12 @@ const context = {
 const at = (kubernetesVersion: string) => ({ talosVersion: '1.13.9', kubernetesVersion });
 
 test.each([
-  // what the spec says, what the kubelet of one worker has, what is asked for
+  // Columns: the spec's version, one worker's kubelet version, the requested version, and the expected error.
   ['1.35.4', '1.35.4', '1.36.3', undefined],
   ['1.36.0', '1.35.4', '1.36.3', undefined],
   ['1.35.4', '1.33.2', '1.35.5', 'The kubelet of w1 still runs Kubernetes 1.33.2.'],
   ['1.35.4', '1.34.1', '1.36.3', 'The kubelet of w1 still runs Kubernetes 1.34.1.'],
-  // Nobody is behind: the step itself is wrong.
+  // No kubelet is behind here; the requested upgrade itself is not allowed.
   ['1.34.1', '1.34.1', '1.36.3', 'Upgrading Kubernetes 1.34.1 to 1.36.3 skips a minor version.'],
 ])('%s with a kubelet of %s to %s: %s', (spec, kubelet, to, reason) => {
   const kubernetesSpan = spanOf([
@@ -30,7 +30,7 @@ test.each([
 });
 
 test.each([
-  // Kubernetes 1.36 was asked for, and its first API server has it, or has not yet
+  // Kubernetes 1.36 was requested earlier. Going back depends on whether an API server already runs it.
   ['1.35.4', undefined],
   ['1.36.3', 'DOWNGRADE_REFUSED'],
 ])('back to 1.35 while the newest API server has %s: %s', (apiServer, code) => {

@@ -17,7 +17,7 @@ const warned = ({ warnings }: VersionVerdict): string =>
 
 describe('create', () => {
   test.each([
-    // Talos, Kubernetes, managed, the tenant's own machines
+    // Columns: Talos version, Kubernetes version, result when managed, result on a tenant's own machines.
     ['1.13.9', '1.36.3', 'allowed', 'allowed'],
     ['v1.14.0', 'v1.37.0', 'allowed', 'allowed'],
     ['1.8.2', '1.31.1', 'allowed', 'allowed'],
@@ -62,7 +62,7 @@ describe('create', () => {
     ['1.8.4', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT'],
     ['1.8.4', 'refuse', 'TALOS_END_OF_SUPPORT', 'nothing'],
     ['1.12.11', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT'],
-    // Its successor came out on 2026-09-03, less than 120 days before.
+    // The next Talos minor was released on 2026-09-03, less than 120 days earlier.
     ['1.13.9', 'refuse', 'allowed', 'nothing'],
     ['1.14.0', 'refuse', 'allowed', 'nothing'],
   ] as const)(
@@ -91,7 +91,7 @@ describe('create', () => {
   });
 
   test.each([
-    // The newest that is offered and runs the Kubernetes at hand, after the newest patch of what was asked for.
+    // The suggestion is the newest patch of the requested minor, or else the newest Talos that runs this Kubernetes.
     ['1.8.0', '1.30.1', true, {}, 'Use v1.12.11.'],
     ['1.8.0', '1.33.2', true, {}, 'Use v1.14.0.'],
     ['1.8.0', '1.32.0', true, {}, 'Use v1.13.9.'],
@@ -172,7 +172,7 @@ describe('change of Talos', () => {
   };
 
   test.each([
-    // from, to, managed, own machines
+    // Columns: current version, target version, result when managed, result on a tenant's own machines.
     ['1.13.8', '1.13.9', 'allowed', 'allowed'],
     ['v1.13.8', '1.13.8', 'allowed', 'allowed'],
     ['1.12.11', '1.13.9', 'allowed', 'allowed'],
@@ -193,7 +193,7 @@ describe('change of Talos', () => {
   });
 
   test.each<[string, string, Partial<VersionPolicy>, string]>([
-    // Whoever is below what is offered to new clusters may go up, and passes through what is not offered, too.
+    // A cluster below the minimum for new clusters may upgrade, also through versions that are not offered.
     ['1.10.0', '1.10.9', { managedMinimum: '1.13.0' }, 'allowed'],
     ['1.10.9', '1.11.6', { managedMinimum: '1.13.0' }, 'allowed'],
     ['1.10.9', '1.11.6', { endOfSupport: 'refuse' }, 'allowed'],
@@ -282,7 +282,7 @@ describe('change of Talos', () => {
 
 describe('change of Kubernetes', () => {
   test.each([
-    // from, to, managed, own machines; on Talos 1.13.9
+    // Columns: current version, target version, result when managed, result on a tenant's own machines. Talos is 1.13.9.
     ['1.35.2', '1.36.0', 'allowed', 'allowed'],
     ['1.36.0', '1.36.3', 'allowed', 'allowed'],
     ['1.36.0', 'v1.36.0', 'allowed', 'allowed'],

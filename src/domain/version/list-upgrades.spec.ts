@@ -40,7 +40,7 @@ test('the rest of the minor, all of the next one, and the next stop on the way t
 });
 
 test.each([
-  // what the cluster runs, its newest Talos and Kubernetes targets, and the remedy of the first refusal
+  // Each row has the cluster's versions, its newest Talos and Kubernetes targets, and the fix for the first refusal.
   {
     at: ['1.12.11', '1.30.1'],
     talos: '1.14.0 MINOR_SKIPPED 1.13.9',

@@ -1,4 +1,4 @@
-/** What holds for every path that is made of allowed steps, whoever asks for them and in which order. */
+/** Properties of every sequence of allowed upgrades, in any order. */
 import * as fc from 'fast-check';
 import { SHIPPED_RELEASES } from '../releases/shipped-releases';
 import { checkChange } from './check-versions';

@@ -11,7 +11,7 @@ function read(text: string): { documents: readonly YamlNode[]; codes: string[] }
   return { documents, codes: report.violations.map(({ code, line, column }) => `${line}:${column} ${code}`) };
 }
 
-/** a: nine times nothing, b: nine times a, and so on. */
+/** Builds a YAML alias bomb: each level is a list of nine aliases of the previous one. */
 const bomb = (levels: number): string =>
   Array.from({ length: levels }, (_, i) => {
     const item = i === 0 ? 'x' : `*a${i - 1}`;

@@ -4,7 +4,7 @@ import { joinSockets } from './join-sockets';
 
 const HELD = { highWaterMark: 256 * 1024 };
 
-/** Both ends of a connection. */
+/** Opens a TCP connection and returns both of its sockets. */
 async function pair(): Promise<[Socket, Socket]> {
   const server = createServer(HELD).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -20,7 +20,7 @@ test('who reads slowly gets all that the machine had sent when it hung up', asyn
   joinSockets(front, behind);
   const piece = Buffer.alloc(64 * 1024);
   let sent = 0;
-  // Until the system takes no more for the client.
+  // Write until the kernel's buffer towards the client is full.
   while (front.writableLength === 0) {
     machine.write(piece);
     sent += piece.length;

@@ -8,7 +8,7 @@ import { readServerName } from './read-server-name';
 
 const noPorts = { preload: () => Promise.resolve(), ports: () => Promise.resolve(new Map<number, string>()) };
 
-/** Nobody verifies it: `ask` looks at what the server says. */
+/** Creates a certificate that is never verified: tests identify a backend by its response. */
 async function certificateOf(commonName: string): Promise<{ key: string; cert: string }> {
   const now = new Date();
   const ca = await CertificateAuthority.load(await CertificateAuthority.create({ kind: 'p256', now }));
@@ -16,7 +16,7 @@ async function certificateOf(commonName: string): Promise<{ key: string; cert: s
   return { key: toStandardLabel(key), cert: crt };
 }
 
-/** A TLS server that greets with its own name. */
+/** Starts a TLS server that sends its own name. */
 async function backend(name: string): Promise<{ endpoint: string; close(): void }> {
   const server = createServer(await certificateOf(name), (socket: TLSSocket) =>
     socket.end(`hello from ${name}`),
@@ -72,7 +72,7 @@ test('one cluster has so many connections, and the others theirs', async () => {
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 2 },
   );
   const port = await gateway.start();
-  /** Both ends of a connection. */
+  /** Opens a connection through the gateway and returns both of its ends. */
   const open = async (servername: string): Promise<{ client: TLSSocket; machine: Socket }> => {
     const arrived = once(quiet, 'connection') as Promise<[Socket]>;
     const client = connectTls({ host: '127.0.0.1', port, servername, rejectUnauthorized: false });
@@ -124,7 +124,7 @@ interface SmallGateway {
 }
 
 describe('an unauthenticated client', () => {
-  /** Resolves to a gateway for one connection to each cluster, and how to end it. */
+  /** Starts a gateway that allows one connection per cluster, and returns it with a function that stops it. */
   async function small({ unauthenticatedMs = 5000, resolve }: SmallGateway) {
     const options = {
       host: '127.0.0.1',
@@ -154,7 +154,7 @@ describe('an unauthenticated client', () => {
     const socket = connect({ host: '127.0.0.1', port, allowHalfOpen: true }).on('error', () => undefined);
     socket.write(await helloOf('other.test'));
     await once(socket.resume(), 'end');
-    // Only who writes hears that there is nobody any more.
+    // Keep writing, because a client notices a closed connection only when it writes.
     const more = setInterval(() => socket.write('more'), 10);
     await new Promise((resolve) => socket.once('close', resolve));
     clearInterval(more);

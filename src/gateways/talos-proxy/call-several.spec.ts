@@ -59,7 +59,7 @@ test('machines cannot answer with more than is taken of one, however many they a
   const answers = (stream: ServerHttp2Stream): void => {
     stream.respond({ ':status': 200 }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(statusTrailers(0)));
-    // One entry of `messages`: field 1, and its length in four bytes.
+    // One entry of the `messages` field: protobuf field 1, with a length that takes four bytes.
     const length = 12 * MIB;
     const head = [0x0a, ...[0, 7, 14].map((shift) => ((length >> shift) & 0x7f) | 0x80), length >> 21];
     stream

@@ -20,9 +20,9 @@ let machine: Http2Server;
 let proxy: Http2Server;
 let upstream: ClientHttp2Session;
 let client: ClientHttp2Session;
-/** `stream` for each call that reaches the machine. */
+/** Emits `stream` for each call that reaches the machine. */
 const arrived = new EventEmitter();
-/** `closed` for each call that the proxy has made. */
+/** Emits `closed` when a call that the proxy made has ended. */
 const left = new EventEmitter();
 
 const listen = async (onStream: (stream: ServerHttp2Stream) => void): Promise<[Http2Server, string]> => {
@@ -90,7 +90,7 @@ test('a client that hangs up while the machine takes nothing of its request is n
   call.write(Buffer.alloc(40_000));
   const [stream] = (await once(full, 'stream')) as [ServerHttp2Stream];
   const closed = new Promise((resolve) => stream.on('error', () => undefined).once('close', resolve));
-  // A code that says of no error leaves the stream open in the proxy as long as some of the request waits to be read.
+  // Closing with NO_ERROR leaves the proxy's stream open while part of the request is unread.
   call.close(constants.NGHTTP2_NO_ERROR);
   await closed;
   expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL);

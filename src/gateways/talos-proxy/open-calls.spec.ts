@@ -2,7 +2,7 @@ import { DomainError } from '../../domain/shared/errors';
 import type { GrpcAnswer } from './grpc-answer';
 import { OpenCalls, type OpenCall } from './open-calls';
 
-/** An answer that somebody waits for until `end`. */
+/** A call that stays open until `end` is called. */
 function call(): OpenCall & { readonly end: () => void } {
   const over = new AbortController();
   const answer = { over: over.signal } as unknown as GrpcAnswer;

@@ -1,4 +1,4 @@
-/** What every store of backups does, on a directory and on a server that speaks S3. */
+/** Tests the behavior common to all backup stores, on a directory and on an S3 server. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
@@ -21,7 +21,7 @@ const server = new S3rver({
 const stores: Partial<Record<'a directory' | 'S3', BackupStore>> = {};
 beforeAll(async () => {
   const { port } = await server.run();
-  // The server's own, for everybody.
+  // The fixed credentials of the S3 test server.
   const login = { accessKeyId: 'S3RVER', secretAccessKey: 'S3RVER' };
   const place = { endpoint: `http://127.0.0.1:${port}`, region: 'us-east-1', bucket: 'backups' };
   stores['S3'] = new S3BackupStore({ ...place, ...login });

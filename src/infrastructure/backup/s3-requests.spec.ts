@@ -2,7 +2,7 @@ import type { ClientRequest } from 'node:http';
 import { Agent } from 'node:https';
 import { S3BackupStore } from './s3-backup-store';
 
-/** The headers of the first request, which never leaves the process. */
+/** Returns the headers of the first S3 request, which is intercepted before it leaves the process. */
 async function headersOf(hostCredentials: boolean) {
   let headers = {};
   const agent = Object.assign(new Agent(), {

@@ -1,4 +1,4 @@
-/** Where Google and Entra ID differ from other issuers, against a fake that behaves as they are reported to. */
+/** Tests where Google and Entra ID differ from other OIDC issuers, against a fake that behaves as they are reported to. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

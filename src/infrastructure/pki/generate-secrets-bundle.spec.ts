@@ -33,7 +33,7 @@ describe('generateSecretsBundle', () => {
   ] as const)('makes the %s CA', (name, subject, keyType) => {
     const { crt, key } = bundle.certs[name];
     const certificate = new X509Certificate(crt);
-    // Node says undefined for an empty subject, and its types do not.
+    // Node returns undefined for an empty subject, although its types say string.
     expect((certificate.subject as string | undefined) ?? '').toBe(subject);
     expect(certificate.publicKey.asymmetricKeyType).toBe(keyType);
     expect(certificate.checkPrivateKey(createPrivateKey(toStandardLabel(key)))).toBe(true);

@@ -34,7 +34,7 @@ describe('RsaKeyPool', () => {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
     pool.close();
-    // This process has waited, and made none.
+    // The keys were generated elsewhere, so this process used little CPU.
     expect(process.cpuUsage(before).user).toBeLessThan(1_000_000);
   });
 

@@ -1,7 +1,7 @@
 import type { AppPrisma } from './prisma-clients';
 import { PrismaTenantUnitOfWork } from './prisma-tenant-unit-of-work';
 
-/** What PostgreSQL itself says is tried on it, in test/integration/database-away.spec.ts. */
+/** A client that fails with a given code. Real PostgreSQL errors are tested in test/integration/database-away.spec.ts. */
 const failing = (code: string): AppPrisma =>
   ({
     $transaction: () => Promise.reject(Object.assign(new Error('x'), { code })),

@@ -1,4 +1,4 @@
-/** The platform's own certificates: how long one is used, and when it is another one. */
+/** Tests the platform's Talos client certificates: how long one is cached, and when it is replaced. */
 import { rotateCas } from '../../domain/machine-config/secrets/rotate-cas';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { generateAuthorities, generateSecretsBundle } from '../pki/generate-secrets-bundle';

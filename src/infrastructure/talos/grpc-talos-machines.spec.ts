@@ -476,7 +476,7 @@ describe('GrpcTalosMachines', () => {
       'images.pull': [{ response: { $case: 'name', value: 'pulled' } }],
       'lifecycle.upgrade': exit(0),
     };
-    /** What the machine was asked, in order, the last word among it. */
+    /** Upgrades a machine and returns the calls that it received in order, including the check before the reboot. */
     async function upgraded(observed: string, over: object = {}, lastWord = async () => undefined) {
       const { endpoint, received } = await cluster({ ...answers, ...over });
       const beforeReboot = (): Promise<void> => {

@@ -9,7 +9,7 @@ import type { ChangeFeed } from './change-feed';
 import { WatchHub } from './watch-hub';
 import type { WatchedObjects } from './watched-kinds';
 
-/** Watches stay at their beginning. */
+/** A database that never answers, so that watches stay at their starting position. */
 class BusyDatabase extends TenantUnitOfWork {
   run(): Promise<never> {
     return new Promise(() => undefined);

@@ -9,10 +9,10 @@ import { toProblem } from './problem';
 import { PROBLEM_CODES } from './problem-codes';
 
 const SRC = path.resolve(__dirname, '../..');
-/** They refuse over gRPC or on a terminal, and have codes of their own. */
+/** These folders report errors over gRPC or on a terminal, and have their own codes. */
 const ELSEWHERE = ['agent', 'cli', 'simulator', 'generated'];
 
-/** Where the code is no text beside its kind, and the file that spells it. */
+/** Files that throw a code from a variable, each with the file in which the code is written out. */
 const SPELLED_IN: Readonly<Record<string, string>> = {
   'modules/clusters/evaluate-cluster-actions.ts': 'modules/clusters/evaluate-cluster-actions.ts',
   'platform/http/framework-error.ts': 'platform/http/framework-error.ts',
@@ -32,7 +32,7 @@ function sources(): string[] {
 const read = (file: string): string => readFileSync(path.join(SRC, file), 'utf8');
 const codesIn = (text: string): string[] => [...text.matchAll(CODE)].map(([, code]) => code ?? '');
 
-/** The second argument of every `new DomainError(`, over line breaks. */
+/** Collects the second argument of every `new DomainError(` call, including those that span lines. */
 function thrownCodes(): string[] {
   const found = sources().flatMap((file) =>
     [...read(file).matchAll(/new DomainError\(\s*'[a-z-]+',\s*([^,]+),/g)].flatMap(([, argument = '']) => {

@@ -15,7 +15,7 @@ const name = { clusterId: 'c1', id: 'b1' };
 const file = path.join(dir, 'c1', 'b1');
 const calm = new AbortController().signal;
 
-/** As etcd ends it. */
+/** etcd ends a snapshot with the SHA-256 of its content. */
 const content = Buffer.concat([randomBytes(512 * 40), Buffer.alloc(512 * 2000, 'kubernetes')]);
 const snapshot = Buffer.concat([content, createHash('sha256').update(content).digest()]);
 

@@ -13,7 +13,7 @@ afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const HOUR_MS = 3_600_000;
 
-/** As newId, at another time than now. */
+/** Builds an ID like `newId`, but for the given time. */
 const idAt = (time: number): string => {
   const hex = time.toString(16).padStart(12, '0');
   return `${hex.slice(0, 8)}-${hex.slice(8)}${newId().slice(13)}`;

@@ -1,6 +1,6 @@
 import { FairShare } from './fair-share';
 
-/** Runs that end when the test says so. */
+/** Creates runs that end only when the test ends them. */
 function slots(count: number, quietMs = 10_000) {
   const running = new Map<string, () => void>();
   const ran: string[] = [];

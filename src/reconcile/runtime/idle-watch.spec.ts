@@ -3,7 +3,7 @@ import type { Lease } from './lease';
 
 const lease = (key: string, fence = 1n): Lease => ({ key, id: key, tenantId: 't', owner: 'me', fence });
 
-/** Keys in memory: `hinted` are those that somebody else has taken or made due. */
+/** An in-memory queue. `hinted` holds the keys that another worker has taken or made due. */
 function idle() {
   let now = 0;
   const hinted = new Set<string>();

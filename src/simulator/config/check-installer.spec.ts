@@ -25,7 +25,7 @@ test.each([
   ['1.14.0', '1.11.6', 'host version 1.14.0 is too new to downgrade to Talos 1.11.6'],
   ['1.14.0', '1.15.0', 'Talos 1.15.0 is not a supported version'],
   ['1.13.9', '2.0.0', 'Talos 2.0.0 is not a supported version'],
-  // The host is right; what it would boot with is not.
+  // The running Talos version allows the upgrade, but the new version rejects the config.
   ['1.12.11', '1.13.9', expect.stringContaining('surprise')],
 ])('from %s to %s: %s', (host, target, fault) => {
   expect(findInstallerFault({ host, target, config: 'version: v1alpha1\nsurprise: true\n' })).toEqual(fault);

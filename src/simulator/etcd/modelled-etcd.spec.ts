@@ -88,7 +88,7 @@ test('a journal cut off in the middle of a line keeps all that was acknowledged'
   ]);
   expect(after.put('c', '3')).toBe(revision + 1);
   after.close();
-  // The second start reads a snapshot: what happened before it can no longer be watched.
+  // The second start loads a snapshot, so earlier revisions can no longer be watched.
   const last = new ModelledHistory(file);
   last.close();
   const snapshot = new ModelledHistory(file);

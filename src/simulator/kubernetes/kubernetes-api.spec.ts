@@ -20,7 +20,7 @@ interface Answer {
   readonly body: JsonObject;
 }
 
-/** A plain HTTPS client: what holds must not hang on kubectl's manners. */
+/** Uses a plain HTTPS client, so that the results do not depend on kubectl's behavior. */
 function call(
   identity: FakeIdentity | undefined,
   method: string,
@@ -204,7 +204,7 @@ describe('evictions', () => {
     const kept = await evict();
     await call(admin, 'PUT', `${budgets}/dns`, budget(1));
     expect([kept, await evict(), await evict()]).toEqual([429, 201, 404]);
-    // What a scheduler would do.
+    // Recreate the evicted pod, as a controller would.
     const { status: _, ...again } = pod;
     await call(admin, 'POST', '/api/v1/namespaces/kube-system/pods', again);
   });

@@ -1,7 +1,7 @@
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { defineResource } from './resource-definitions';
 
-/** By which names people ask for a type; Talos gives these to its own. */
+/** The aliases by which users name a resource type, as in real Talos. */
 test.each([
   ['Members.cluster.talos.dev', ['members', 'member', 'members.cluster.talos']],
   ['MachineStatuses.runtime.talos.dev', ['machinestatuses', 'machinestatus', 'ms']],
@@ -11,7 +11,7 @@ test.each([
   const { id, spec, proto } = defineResource([type, { namespace: 'some', view: async () => [] }]);
   expect(id).toBe(type.toLowerCase());
   expect((spec as { allAliases: string[] }).allAliases).toEqual(expect.arrayContaining(names));
-  // talosctl reads no YAML here.
+  // talosctl reads the protobuf form of a resource definition, not the YAML.
   const fields: string[] = [];
   for (const reader = new BinaryReader(proto!); reader.pos < reader.len; ) {
     fields.push(`${reader.uint32() >>> 3} ${reader.string()}`);

@@ -37,7 +37,7 @@ function workOf(changes: Partial<WorkRequest> = {}, signal = new AbortController
   };
 }
 
-/** A new process each time: it knows what the host tells, and nothing else. */
+/** Creates a new provider each time, as after an agent restart, so that it knows only what the libvirt host reports. */
 const agent = (options: Partial<LibvirtProviderOptions> = {}): LibvirtProvider =>
   new LibvirtProvider({
     virsh,

@@ -11,7 +11,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(dir, { recursive: true }));
 
-/** Runs a script that is called virsh. */
+/** Runs a shell script in place of virsh. */
 function run(script: string, signal = new AbortController().signal): Promise<string> {
   writeFileSync(path.join(dir, 'virsh'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   return new VirshCommand('qemu:///system', dir).run(['start', 'fox'], signal);

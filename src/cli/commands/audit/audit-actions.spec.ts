@@ -7,7 +7,7 @@ import { FakeTerminal } from '../../../../test/fakes/terminal';
 
 const TENANT = '01930b6e-7c00-7000-8000-000000000001';
 
-/** An export as the server writes it: three rows and the end. */
+/** An audit export as the server writes it: three rows and the final line. */
 function exportLines(): { lines: string[]; head: AuditHead } {
   let head = NO_ROWS;
   const lines = [1, 2, 3].map((n) => {

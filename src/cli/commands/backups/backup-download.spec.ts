@@ -6,7 +6,7 @@ import { FakeTerminal } from '../../../../test/fakes/terminal';
 
 const SNAPSHOT = 'all that etcd holds';
 const MADE = {
-  // Where browsers reach the server; the command takes its own way.
+  // The server's public URL for browsers. The CLI must use its own endpoint instead.
   url: 'https://quorate.example/api/v1/backup-downloads/qd_code',
   expiresAt: '2026-12-17T08:05:00.000Z',
   fileName: 'shop-20261217T080000Z.db',

@@ -1,4 +1,4 @@
-/** What kubectl gets to use, how often the server is asked for it, and what happens while nobody answers. */
+/** Tests the kubectl credential plugin: its output, how often it calls the server, and its behavior in an outage. */
 import { parse } from 'yaml';
 import { FakeApiServer } from '../../../../test/fakes/api-server';
 import { FakeTerminal } from '../../../../test/fakes/terminal';
@@ -24,7 +24,7 @@ afterEach(async () => {
   terminal.remove();
 });
 
-/** Valid for an hour from now. */
+/** Makes the server issue a certificate that is valid for one hour. */
 function issue(certificate: string): void {
   const user = { 'client-certificate-data': base64(certificate), 'client-key-data': base64('key') };
   server.on('POST tenants/acme/clusters/shop/kubeconfig', {
@@ -36,7 +36,7 @@ function issue(certificate: string): void {
   });
 }
 
-/** As another kubectl than the last one. */
+/** Fetches a credential as a new kubectl process. */
 function fetched(): Promise<string> {
   terminal.callerId += 1;
   return fetchedAgain();

@@ -130,7 +130,7 @@ test('a fleet upgrade is foreseen, started and held', async () => {
   expect(terminal.stdout).toContain('Paused');
   expect(await terminal.run('fleet', 'upgrade', 'start', '--reason', 'why')).toBe(2);
   expect(terminal.stderr).toContain('add --talos VERSION');
-  // Of an empty variable, perhaps: all tenants are not what was meant.
+  // An empty `--only`, as from an unset shell variable, must not select all tenants.
   const asked = server.asked.length;
   expect(await terminal.run(...line, '--only', '')).toBe(2);
   expect(server.asked).toHaveLength(asked);

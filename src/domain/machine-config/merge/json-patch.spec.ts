@@ -87,7 +87,7 @@ it.each([
   ['[{op: merge, path: /machine, value: 1}]', 'op must be one of'],
   ['[{op: copy, path: /machine}]', 'from must be a JSON pointer'],
   ['[text]', 'op must be one of'],
-  // Members that JavaScript objects are born with are no members of a config.
+  // Properties that every JavaScript object inherits are not fields of a config.
   ['[{op: add, path: /constructor/prototype/x, value: 1}]', '"constructor" not found'],
   ['[{op: test, path: /__proto__, value: {}}]', '"__proto__" not found'],
 ])('refuses %s', (patch, expected) => {

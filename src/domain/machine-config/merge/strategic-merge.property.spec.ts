@@ -1,4 +1,4 @@
-/** What holds for every merge, and for every text that is printed and read again. */
+/** Properties of every strategic merge, and of printing a config and parsing it again. */
 import fc from 'fast-check';
 import { Report } from '../../yaml/report';
 import { readYaml } from '../../yaml/read-yaml';
@@ -45,7 +45,7 @@ const texts = fc.dictionary(text, text, { maxKeys: 3 });
 const list = fc.array(fc.string({ minLength: 1, maxLength: 3 }), { maxLength: 3 });
 const flags = fc.dictionary(fc.constantFrom('a', 'b', 'c'), fc.constantFrom('1', '2', ''), { maxKeys: 3 });
 
-/** Fields of each kind that a merge tells apart, some of them absent. */
+/** Generates configs with a field for each merge rule, some of them absent. */
 const config = fc.record(
   {
     machine: fc.record(
@@ -82,7 +82,7 @@ const config = fc.record(
 
 const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 const merge = (left: ConfigMap, right: ConfigMap): ConfigMap => mergeDocuments([left], [right])[0] ?? {};
-/** Two patches of the same names in one list are two elements; merged by name they are one, whenever that happens. */
+/** Removes duplicate names from lists: a merge by name would combine those elements, depending on the order of merges. */
 const namedOnce = (value: ConfigMap): ConfigMap =>
   merge({ cluster: { apiServer: { admissionControl: [] } } }, value);
 

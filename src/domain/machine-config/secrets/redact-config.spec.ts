@@ -79,7 +79,7 @@ test.each([
   expect(redacted).toContain('**REDACTED**');
   expect(redacted).not.toContain('hush');
   expect(redacted.split('seen').length).toBe(text.split('seen').length);
-  // What is redacted is redacted already, and still YAML.
+  // Redacting again changes nothing, and the result is still valid YAML.
   expect(redactConfig(redacted)).toBe(redacted);
 });
 

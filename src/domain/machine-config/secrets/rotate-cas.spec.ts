@@ -7,7 +7,7 @@ import type { Authorities, SecretsBundle } from './secrets-bundle';
 const fresh: Authorities = { os: { crt: 'new os', key: 'K' }, k8s: { crt: 'new k8s', key: 'K' } };
 const other: Authorities = { os: { crt: 'other', key: 'K' }, k8s: { crt: 'other', key: 'K' } };
 
-/** The bundle as it was made, and after each turn of one rotation. */
+/** The original secrets, and the secrets after each phase of one CA rotation. */
 const turns: SecretsBundle[] = [fixtureSecrets];
 for (let turn = 0; turn < ROTATION_PHASES; turn += 1) {
   turns.push(rotateCas(turns.at(-1) ?? fixtureSecrets, turn === 0 ? fresh : other));

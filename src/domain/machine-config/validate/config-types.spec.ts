@@ -1,4 +1,4 @@
-/** What loads nowhere, or loads and is refused: each row was tried with Talos's own loader and validation (1.13.9). */
+/** Configs that Talos cannot parse or that fail its validation. Each row was checked with Talos 1.13.9. */
 import { applyPatch } from '../merge/apply-patch';
 import { parseConfigDocuments, printConfigDocuments } from '../config-document';
 import { readShape } from '../schema/field-shape';
@@ -16,7 +16,7 @@ const link = (rest: string): string => `machine: {network: {interfaces: [{interf
 
 describe('a config is refused for', () => {
   test.each([
-    // Of another type.
+    // Values of the wrong type.
     ['machine: {install: {wipe: 7}}', 'machine.install.wipe'],
     ['machine: {kubelet: {registerWithFQDN: maybe}}', 'machine.kubelet.registerWithFQDN'],
     ['machine: {sysctls: {a: [b]}}', 'machine.sysctls.a'],
@@ -41,7 +41,7 @@ describe('a config is refused for', () => {
       'machine: {registries: {config: {a: {tls: {insecureSkipVerify: "true"}}}}}',
       'machine.registries.config.a.tls.insecureSkipVerify',
     ],
-    // Unknown, or missing.
+    // Unknown fields, and required fields that are missing.
     ['machine: {registries: {mirrors: {a: {endpoint: b}}}}', 'machine.registries.mirrors.a.endpoint'],
     ['machine: {registries: {mirrors: {a: }}}', 'machine.registries.mirrors.a'],
     ['machine: {registries: {config: {a: }}}', 'machine.registries.config.a'],
@@ -56,7 +56,7 @@ describe('a config is refused for', () => {
     [kind('UserVolumeConfig', 'name: a'), 'UserVolumeConfig.provisioning.diskSelector.match'],
     [kind('ExtensionServiceConfig', 'name: a'), 'ExtensionServiceConfig'],
     [kind('WatchdogTimerConfig', 'timeout: 60s'), 'WatchdogTimerConfig.device'],
-    // No address, no name, no number that is meant.
+    // Invalid addresses, names and numbers.
     ['machine: {kubelet: {nodeIP: {validSubnets: ["${subnet}"]}}}', 'machine.kubelet.nodeIP.validSubnets.0'],
     ['cluster: {etcd: {advertisedSubnets: [a]}}', 'cluster.etcd.advertisedSubnets.0'],
     ['cluster: {network: {dnsDomain: "a b"}}', 'cluster.network.dnsDomain'],
@@ -231,7 +231,7 @@ test.each(['a(b', 'a:x', 'a)'])('a table that is written wrongly is not read: %s
   expect(() => readShape(written)).toThrow();
 });
 
-/** Legal YAML, and Talos's own reader takes it for something else: each was tried with it. */
+/** Valid YAML that Talos's parser reads differently. Each row was checked with that parser. */
 test.each([
   ['a tab first in a block', '\tserver\nend\n', '"\\tserver\\nend\\n"'],
   ['a tab first behind empty lines', '\n\n\tserver\n', '"\\n\\n\\tserver\\n"'],

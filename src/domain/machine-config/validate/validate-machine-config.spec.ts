@@ -16,7 +16,7 @@ it.each(versions.flatMap((v) => [[v, 'control-plane'] as const, [v, 'worker'] as
   },
 );
 
-/** What an upgrade leaves behind: the layout that the cluster was created with, on a newer Talos. */
+/** After an upgrade, a newer Talos must accept the config layout that the cluster was created with. */
 it.each(versions.flatMap((then, index) => versions.slice(index).map((now) => [then, now] as const)))(
   'takes the layout of Talos %s on Talos %s',
   (contractVersion, talosVersion) => {

@@ -11,7 +11,7 @@ const backedUp = (minutes: number): object => ({
   backup: { failures: 0, newest: { id: 'newest', takenAt: ago(minutes) } },
 });
 
-/** A cluster that has served for a day. */
+/** A cluster that has been in service for a day. */
 const served = (replicas: number): SnapshotBuilder =>
   aCluster(replicas).at(NOW).with({ spec: hourly, bootstrappedAt: T0, wasReady: true });
 const steps = (given: SnapshotBuilder): string[] =>

@@ -1,4 +1,4 @@
-/** New certificate authorities: each turn waits until every machine has the one before, and is well with it. */
+/** Tests CA rotation: each phase waits until every machine is healthy on the previous one. */
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { planCluster } from '../plan-cluster';
 
@@ -10,7 +10,7 @@ const asked = {
   restart: { since: T0, triedAt: T0, done: true },
 };
 
-/** Three machines of the control plane and a worker, all well, `turnsLeft` in it. */
+/** Three control-plane machines and a worker, all healthy, with `turnsLeft` rotation phases remaining. */
 const rotating = (turnsLeft?: number): SnapshotBuilder =>
   aCluster(3)
     .at(later(10 * MINUTE))
@@ -73,7 +73,7 @@ it('lets clients learn of the new ones before they issue', () => {
     ['TurnAuthorities'],
   ]);
   expect(turnsOf(given(2, 10))).toEqual(['TurnAuthorities']);
-  // What else was asked for does not wait for that.
+  // Other operations complete without waiting for the rotation's grace period.
   expect(planCluster(given(2, 11).build()).complete).toBe(true);
   expect(planCluster(given(2, 11).build()).explain.waiting).toEqual([
     {

@@ -11,7 +11,7 @@ const conditionOf = (given: SnapshotBuilder): string => {
   return `${found?.status} ${found?.reason}`;
 };
 
-/** It said that it would take the wanted config with a reboot. */
+/** A machine that has reported that its desired config needs a reboot. */
 const asked: Partial<MachineView> = {
   desiredConfigHash: 'new',
   configRejection: { hash: 'new', message: 'needs a reboot', at: T0, needsReboot: true },

@@ -16,7 +16,7 @@ const begun = (ms: number, over: Partial<Drain> = {}): { drain: Drain } => ({
 });
 const done = begun(1000, { left: [], endedAt: NOW });
 
-/** Machines `a`, `b`, ... of a control plane, and a set of one worker `w` that is a Node. */
+/** A control plane with machines `a`, `b` and so on, and one worker `w` that has a Node. */
 function living(names: string): SnapshotBuilder {
   const given = aCluster(Math.min(3, names.length)).at(NOW).with({ bootstrappedAt: T0, wasReady: true });
   names.split('').forEach((name) => given.machine(name, 'ready').seen(name, registered));

@@ -14,7 +14,7 @@ const backedUp = (takenAt: Date): BackupView => ({ failures: 0, newest: { id: 'b
 const ALARM = { alarms: ['NOSPACE'], sizeBytes: 100 * MIB };
 const FRAGMENTED = { sizeBytes: 500 * MIB, usedBytes: 100 * MIB };
 
-/** Machine a leads. */
+/** Builds a cluster whose etcd leader is machine `a`. */
 function cluster(
   etcd: Partial<EtcdFacts>,
   round?: Partial<EtcdUpkeep>,

@@ -66,7 +66,7 @@ test.each<[string, SnapshotBuilder, string[], string | undefined]>([
   const plan = planCluster(given.build());
   expect(plan.steps.map(({ type }) => type).filter((type) => type !== 'CreateSecrets')).toEqual(steps);
   expect(plan.conditions.find(({ type }) => type === 'ManifestsApplied')?.reason).toBe(reason);
-  // What is refused as it is ends the change that brought it, and nothing else waits for it.
+  // A manifest that the API server rejects ends the operation that added it, and blocks nothing else.
   const isOver = [undefined, 'AllApplied', 'ManifestRefused'].includes(reason);
   expect(plan.complete).toBe(steps.length === 0 && isOver);
 });

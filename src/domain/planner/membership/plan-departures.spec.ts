@@ -1,4 +1,4 @@
-/** Rows 4 to 7 of the table of disruptions: repair, removal, remediation and joins, as a living control plane sees them. */
+/** Tests membership repair, machine removal, remediation and joins in a running control plane. */
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { allAt } from '../../kubernetes/components';
 import type { EtcdMemberFact } from '../../machine/machine-facts';
@@ -14,7 +14,7 @@ const LATE = later(3_600_000);
 const ago = (ms: number): Date => new Date(LATE.getTime() - ms);
 const healthy = { healthyAt: T0 };
 
-/** A control plane that has served for an hour: machines a, b, c ... are its members, `a` leads. */
+/** A control plane that has run for an hour. Machines `a`, `b` and so on are its etcd members, and `a` is the leader. */
 function living(replicas: number, names = 'abcde'.slice(0, replicas)): SnapshotBuilder {
   const cluster = aCluster(replicas).at(LATE).with({ bootstrappedAt: T0, wasReady: true });
   names
@@ -23,15 +23,15 @@ function living(replicas: number, names = 'abcde'.slice(0, replicas)): SnapshotB
   return cluster;
 }
 
-/** A member that does not answer, since so long. */
+/** The history of an etcd member that has been unreachable for `ms`. */
 const silent = (ms: number, memberId: string): object => ({
   history: { ...healthy, memberId, unhealthySince: ago(ms) },
 });
 
-/** What etcd reports beside the members that answer. */
+/** An entry of etcd's member list, for a member that does not answer itself. */
 const also = (id: string, hostname = id, isLearner = false): EtcdMemberFact => ({ id, hostname, isLearner });
 
-/** All but its kubelet is upgraded. */
+/** Kubernetes state in which every component except the kubelet is upgraded. */
 const kubeletNext = {
   versions: { ...allAt('control-plane', '1.37.0'), kubelet: '1.36.3' },
   images: { version: '1.37.0', at: LATE },

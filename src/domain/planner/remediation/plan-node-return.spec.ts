@@ -13,12 +13,12 @@ const stopped = {
 const rebooted = (agoMs: number) => ({
   history: { registeredKubelet: 'earlier boot', unhealthySince: later(-agoMs) },
 });
-/** So long ago its kubelet was told to restart. */
+/** The state of a machine whose kubelet was restarted `agoMs` ago. */
 const asked = (agoMs: number): Pick<MachineView, 'kubernetes'> => ({
   kubernetes: { versions: {}, kubeletRestartedAt: later(-agoMs) },
 });
 
-/** Machines `a`, `b`, `c` and the worker `w`; those that are named have lost their Nodes. */
+/** Control-plane machines `a`, `b`, `c` and worker `w`. The named ones have lost their Nodes. */
 function without(...names: readonly string[]): SnapshotBuilder {
   const given = aCluster(3)
     .with({ bootstrappedAt: T0, wasReady: true })

@@ -7,7 +7,7 @@ const silent = (ms: number): object => ({
   history: { healthyAt: T0, unhealthySince: new Date(NOW.getTime() - ms) },
 });
 
-/** 'a b! c? d~': a is up; b has been silent for long, c for a moment; the provider no longer has d. */
+/** In 'a b! c? d~', a is up, b has long been unreachable, c briefly, and the provider no longer has d. */
 function cluster(text: string): SnapshotBuilder {
   const names = text.split(' ');
   const given = aCluster(names.length).at(NOW).with({ bootstrappedAt: T0, wasReady: true });
@@ -44,7 +44,7 @@ test.each([
   expect(conditions.some((c) => c.type === 'EtcdHealthy' && c.reason === 'Lost')).toBe(expected);
   expect(stuck.some((s) => s.waitsFor === 'Restore')).toBe(expected);
   if (expected) {
-    // Whoever is left keeps what is left.
+    // After a quorum loss, no step touches the remaining members or their data.
     expect(steps.filter((s) => /Member|LeaveEtcd|Remediate|Reset/.test(s.type))).toEqual([]);
   }
 });

@@ -10,7 +10,7 @@ const also = (id: string): EtcdMemberFact => ({ id, hostname: id, isLearner: fal
 const dead = { history: { healthyAt: T0, memberId: 'c', unhealthySince: T0 } };
 const LATE = later(UNHEALTHY_LIMIT_MS);
 
-/** `Kind name Reason`, with ! where its end may be forced. */
+/** Lists stuck objects as `Kind name Reason`, with ! if their deletion can be forced. */
 const stuckOf = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).stuck.map(
     ({ kind, name, waitsFor, forceable }) => `${kind} ${name} ${waitsFor}${forceable ? ' !' : ''}`,
@@ -20,7 +20,7 @@ const living = (...names: string[]): SnapshotBuilder =>
     (cluster, name) => cluster.machine(name, 'ready', { history: { healthyAt: T0, memberId: name } }),
     aCluster(3).at(LATE).with({ bootstrappedAt: T0, wasReady: true }),
   );
-/** Of a cluster that is taken apart: handed to a provider that long ago. */
+/** A deleted cluster whose machine was handed to its provider `ms` ago. */
 const handedOver = (ms: number): SnapshotBuilder =>
   aCluster(1)
     .with({ deleteRequestedAt: T0, teardownStartedAt: T0 })

@@ -1,4 +1,4 @@
-/** A cluster that waits may go unseen for a minute, and no rule is late for that. */
+/** Tests that a waiting cluster can be reconciled as rarely as once a minute without missing a deadline. */
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { LOST_AFTER_MS } from '../remediation/quorum-loss';
 import { lookAhead } from './look-ahead';

@@ -21,7 +21,7 @@ const conditionOf = (given: SnapshotBuilder): string => {
 const waitingOf = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).explain.waiting.map(({ on, message }) => `${on}: ${message}`);
 
-/** The first so many components, in their order, are there already. */
+/** Component versions in which the first `count` components in upgrade order are already upgraded. */
 const done = (count: number): ComponentVersions =>
   Object.fromEntries(COMPONENTS.map((component, index) => [component, index < count ? NEW : OLD]));
 

@@ -22,7 +22,7 @@ const sent = (over: Partial<SentUpgrade> = {}): { upgrade: SentUpgrade } => ({
   upgrade: { kind: 'upgrade', target: NEW, sentAt: T0, bootId: 'boot', ...over },
 });
 
-/** Three members; a leads. Names given run the old Talos. */
+/** Three etcd members, of which `a` is the leader. The named machines run the old Talos version. */
 const three = (...old: string[]): SnapshotBuilder => behind(threeReady(), old);
 const threeReady = (): SnapshotBuilder =>
   aCluster(3)

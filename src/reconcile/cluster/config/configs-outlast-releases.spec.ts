@@ -1,11 +1,10 @@
 /**
- * A new version of the platform sends no config to any machine that runs, unless somebody decided so. Two things say
- * when that breaks:
- * - Another hash sends a config to each machine of each installation as soon as the new version starts. A new field
- *   belongs into the input only where it says something: absent fields are in no hash.
- * - Another text reaches a machine that runs with the next change of its cluster, unannounced and maybe with a reboot.
- *   Bind it to `contractVersion`, which is that of clusters made from then on.
- * Whoever changes either on purpose says in CHANGELOG.md what machines that run will see of it.
+ * Checks that a new Quorate release does not change the configs of running machines by accident.
+ * - A changed hash sends a config to every machine as soon as the release starts. Add a field to the input only where
+ *   it has a value: absent fields are not hashed.
+ * - Changed config text reaches a machine with its cluster's next change, unannounced and possibly with a reboot. Make
+ *   it depend on `contractVersion`, so that only new clusters get it.
+ * Describe any deliberate change, and its effect on running machines, in CHANGELOG.md.
  */
 import { createTwoFilesPatch } from 'diff';
 import { A_SPEC } from '../../../../test/support/a-cluster';
@@ -82,7 +81,7 @@ test('neither the order of fields nor the name of a patch sends a config', () =>
   expect(inputHash({ ...input, patches: input.patches.slice(1) })).not.toBe(inputHash(input));
 });
 
-/** The first in full, each later one by what Talos's layout made different. */
+/** The first config is stored in full, and each later one as its difference from the previous Talos version. */
 test.each<Role>(['control-plane', 'worker'])(
   'the config of a %s, by what its cluster was made with',
   (role) => {
