@@ -96,12 +96,12 @@ describe('cluster', () => {
     ['POST fleet/upgrades/u-1:pause', 'fleet upgrade pause fleet-upgrade/u-1'],
     ['DELETE tenants/acme/support-sessions/s-1', 'support end support-session/s-1'],
     ['DELETE tenants/acme/machine-classes/small', 'machine-class delete machine-class/small'],
-  ])('%s: takes a name as `-o name` wrote it', async (route, line) => {
+  ])('%s accepts a name as `-o name` prints it', async (route, line) => {
     server.on(route, { body: { ...CLUSTER, id: 'u-1', items: [], template: '', files: {} } });
     expect(await terminal.run(...line.split(' '))).toBe(0);
   });
 
-  test('an earlier template is found, and written', async () => {
+  test('lists and exports an earlier template revision', async () => {
     const items = [{ generation: 3, until: '2026-06-01T11:55:00.000Z', changedBy: 'token:ann' }];
     server
       .on('GET tenants/acme/clusters/shop/revisions', { body: { items } })
@@ -136,7 +136,7 @@ Operation op-1: create Running, 0s ago
 `);
   });
 
-  test('explain shows the arithmetic of a refusal', async () => {
+  test('explain shows the member counts behind a refusal', async () => {
     const refused = [{ action: 'remove', target: 'm2', reason: 'quorum', arithmetic: { n: 3, healthy: 2 } }];
     const body = {
       cluster: 'shop',
@@ -153,7 +153,7 @@ Operation op-1: create Running, 0s ago
     expect(terminal.stdout).toBe('shop: Ready, settled\nRefused\n  remove m2: quorum  n 3, healthy 2\n');
   });
 
-  test('explain tells which machines were replaced, why, and by which arithmetic', async () => {
+  test('explain lists replaced machines with the reason and member counts', async () => {
     const replaced = {
       machine: 'shop-cp-2',
       reason: 'MachineGone',
@@ -223,7 +223,7 @@ Operation op-1: create Running, 0s ago
   test.each([
     ['kubeconfig', 'clusters: [{name: shop}]\n', 'clusters: [{name: mine}]\n'],
     ['talosconfig', 'contexts: {shop: {}}\n', 'contexts: {mine: {}}\n'],
-  ])('%s goes to stdout, or to a private file that holds nothing else', async (kind, config, mine) => {
+  ])('%s goes to stdout, or to a private file with no other clusters', async (kind, config, mine) => {
     server.on(`POST tenants/acme/clusters/shop/${kind}`, {
       status: 201,
       body: { [kind]: config, expiresAt: '2026-06-01T20:00:00Z' },
@@ -242,7 +242,7 @@ Operation op-1: create Running, 0s ago
   });
 });
 
-test('upgrades say where to go, and why not elsewhere; a halted one is tried again', async () => {
+test('upgrades lists targets and refusals, and a halted upgrade can be retried', async () => {
   const target = (version: string, more: object): object => ({
     version,
     allowed: true,
@@ -283,7 +283,7 @@ test('upgrades say where to go, and why not elsewhere; a halted one is tried aga
   expect(terminal.stdout).toBe('upgrade shop: Running (operation op-1)\n');
 });
 
-test('versions that a cluster is on already are nothing to do', async () => {
+test('upgrading to the current versions changes nothing', async () => {
   const plan = { cluster: 'shop', allowed: true, operations: [], machines: [{ name: 'shop-cp-1' }] };
   server
     .on('POST tenants/acme/clusters/shop/upgrade:plan', { body: plan })
@@ -300,7 +300,7 @@ test('versions that a cluster is on already are nothing to do', async () => {
   expect(await told('start-upgrade')).toBe('shop: unchanged, Ready\n');
 });
 
-test('what an operator holds is said with who, since when and why', async () => {
+test('a pause or lock is shown with who set it, when and why', async () => {
   const hold = { by: 'token:ann', at: '2026-06-01T11:55:00.000Z', reason: 'sale' };
   const run = {
     cluster: 'shop',
@@ -348,7 +348,7 @@ const PREVIEW = {
   token: 'tok',
 };
 
-describe('another size', () => {
+describe('scale', () => {
   const preview = { ...PREVIEW, consequences: [{ what: '2 machines of set gpu added', destructive: false }] };
   const done = { status: 202, body: { ...fakeOperation(), unchanged: false, warnings: [] } };
   beforeEach(() =>
@@ -360,24 +360,24 @@ describe('another size', () => {
   test.each([
     [['scale', 'shop', 'gpu=5', 'control-planes=3'], { machines: { gpu: 5, 'control-planes': 3 } }],
     [['resize', 'shop', 'm'], { size: 'm' }],
-  ])('%j is looked at and then asked for', async (words, body) => {
+  ])('previews %j and then requests it', async (words, body) => {
     expect(await terminal.run('cluster', ...words)).toBe(0);
     expect(server.asked.map((one) => one.body)).toEqual([body, body]);
   });
 
-  test('is shown alone with --dry-run', async () => {
+  test('only previews with --dry-run', async () => {
     expect(await terminal.run('cluster', 'scale', 'shop', 'gpu=5', '--dry-run')).toBe(0);
     expect(terminal.stdout).toContain('1. 2 machines of set gpu added');
     expect(server.asked).toHaveLength(1);
   });
 
-  test.each(['gpu', 'gpu=many', 'gpu=-1', '=1'])('%s is no number of a set', async (text) => {
+  test.each(['gpu', 'gpu=many', 'gpu=-1', '=1'])('rejects %s as a machine count', async (text) => {
     expect(await terminal.run('cluster', 'scale', 'shop', text)).toBe(2);
     expect([server.asked, terminal.stderr]).toEqual([[], expect.stringContaining('gpu=3')]);
   });
 });
 
-test('a machine is marked and replaced by its name', async () => {
+test('a machine is locked and replaced by its name', async () => {
   const mark = { kind: 'lock', by: 'token:ann', at: '2026-06-01T11:55:00.000Z', reason: 'job' };
   server
     .on('POST tenants/acme/clusters/shop/machines/w-1:lock', ({ body }) => ({
@@ -397,7 +397,7 @@ test('a machine is marked and replaced by its name', async () => {
   expect(terminal.stdout).toBe('remediate shop: Running (operation op-1)\n');
 });
 
-test('what is stuck is listed with what can be done, of one tenant or of all', async () => {
+test('stuck lists objects with their fixes, for one tenant or all', async () => {
   const stuck = {
     kind: 'MachineRequest',
     name: 'shop-cp-1',
@@ -444,7 +444,7 @@ describe('template', () => {
     expect(terminal.stderr).toBe('Next: quorate operation watch op-1\n');
   });
 
-  describe('a sync that has nothing to change', () => {
+  describe('a sync without changes', () => {
     const sync = (...flags: string[]): Promise<number> =>
       terminal.run('template', 'sync', '-f', 'shop.yaml', ...flags);
     const answer = (more: object): void =>
@@ -456,7 +456,7 @@ describe('template', () => {
     const ready = { body: { ...CLUSTER, conditions: conditions('True') } };
     const degraded = { body: { ...CLUSTER, state: 'Degraded', conditions: conditions('False') } };
 
-    test('says so, and how the cluster is', async () => {
+    test('reports that, with the state of the cluster', async () => {
       answer({ state: 'Succeeded' });
       server.on('GET tenants/acme/clusters/shop', ready);
       expect(await sync()).toBe(0);
@@ -468,7 +468,7 @@ describe('template', () => {
       expect(JSON.parse(terminal.stdout)).toMatchObject({ id: 'op-1', unchanged: true });
     });
 
-    test('does not hide that the cluster is not well', async () => {
+    test('shows that the cluster is unhealthy', async () => {
       answer({ state: 'Failed' });
       server.on('GET tenants/acme/clusters/shop', degraded);
       expect(await sync()).toBe(0);
@@ -511,7 +511,7 @@ describe('template', () => {
       server.on('POST tenants/acme/templates:sync', done);
     });
 
-    test('says so, and is held to what it said', async () => {
+    test('lists them, and sends the preview token', async () => {
       expect(await terminal.run('template', 'sync', '-f', 'shop.yaml')).toBe(0);
       expect(terminal.stderr).toContain('Destroys: 1 machine of set gpu wiped\n');
       expect(synced()).toEqual(['tenants/acme/templates:sync?previewToken=tok']);
@@ -520,7 +520,7 @@ describe('template', () => {
     test.each([
       ['no', 1, 0],
       ['yes', 0, 1],
-    ])('asks on a terminal; %s ends with %i', async (answer, code, syncs) => {
+    ])('asks on a terminal; the answer %s exits with %i', async (answer, code, syncs) => {
       terminal.stdinIsTty = true;
       terminal.stderrIsTty = true;
       terminal.answers.push(answer);
@@ -535,7 +535,7 @@ describe('template', () => {
       expect(synced()).toHaveLength(1);
     });
 
-    test('takes the token of a preview that was looked at before', async () => {
+    test('accepts the token of an earlier preview', async () => {
       await terminal.run(
         'template',
         'sync',
@@ -564,7 +564,7 @@ describe('template', () => {
       diff,
     };
 
-    test('shows fields, configs and what happens, in this order', async () => {
+    test('shows fields, configs and consequences, in this order', async () => {
       previewed({
         changes: [{ path: 'labels.a', change: 'added', after: 'b' }],
         groups: [group],
@@ -586,14 +586,14 @@ describe('template', () => {
       ['update', 0, 20],
       ['create', 0, 20],
       ['none', 0, 0],
-    ])('%s ends with %i, with --exit-code with %i', async (action, plainly, withCode) => {
+    ])('%s exits with %i, or with %i given --exit-code', async (action, plainly, withCode) => {
       previewed({ action });
       expect(await terminal.run('template', 'diff', '-f', 'shop.yaml')).toBe(plainly);
       expect(await terminal.run('template', 'diff', '-f', 'shop.yaml', '--exit-code')).toBe(withCode);
       expect(terminal.stderr).toBe('');
     });
 
-    test('of what would be refused says where and why', async () => {
+    test('shows the place and reason of a refused change', async () => {
       const violation = {
         file: 'shop.yaml',
         line: 3,
@@ -636,7 +636,7 @@ describe('template', () => {
       expect(terminal.stdout).toBe('kind: Cluster\n');
     });
 
-    test('with files needs a folder, and overwrites nothing unasked', async () => {
+    test('needs a folder for several files, and does not overwrite by default', async () => {
       exported({ 'patches/001-a.yaml': 'machine: {}\n' });
       expect(await terminal.run('template', 'export', 'shop')).toBe(2);
       expect(terminal.stderr).toContain('quorate template export shop --dir shop');
@@ -652,7 +652,7 @@ describe('template', () => {
       expect(await terminal.run('template', 'export', 'shop', '--dir', 'out', '--overwrite')).toBe(0);
     });
 
-    test('writes nothing outside of the folder, whatever the server says', async () => {
+    test('writes nothing outside the folder, whatever paths the server sends', async () => {
       exported({ '../escaped.yaml': 'x' });
       expect(await terminal.run('template', 'export', 'shop', '--dir', 'out')).toBe(1);
       expect(() => read('escaped.yaml')).toThrow('ENOENT');
@@ -670,7 +670,7 @@ describe('template', () => {
     expect(terminal.stdout).toBe('would update managed cluster shop\n  ~ size: xs -> s\n');
   });
 
-  test('every fault comes with its place and remedy', async () => {
+  test('every error has its place and fix', async () => {
     const errors = [
       {
         file: 'shop.yaml',
@@ -714,7 +714,7 @@ describe('template', () => {
     );
   });
 
-  test('what is too large is told before it is read, or sent', async () => {
+  test('an oversized file is refused before it is read or sent', async () => {
     const large = 'x'.repeat(2 ** 24);
     writeFileSync(path.join(terminal.cwd, 'large.yaml'), large + large);
     expect(await terminal.run('template', 'validate', '-f', 'large.yaml')).toBe(2);
@@ -732,7 +732,7 @@ describe('template', () => {
     expect(server.asked).toEqual([]);
   });
 
-  test('a file that is not there is told before any server is asked for', async () => {
+  test('a missing file is reported before the server is called', async () => {
     expect(await terminal.run('template', 'sync', '-f', 'none.yaml')).toBe(1);
     expect(terminal.stderr).toContain('file not found');
     expect(server.asked).toEqual([]);
@@ -759,19 +759,19 @@ describe('exit codes', () => {
   describe.each(['json', 'yaml'])('with -o %s the refusal is one line of JSON on stderr', (format) => {
     test.each([
       {
-        name: 'a problem of the server, whole',
+        name: 'a complete server problem',
         args: ['template', 'validate', '-f', 'shop.yaml'],
         code: 1,
         refusal: { code: 'TEMPLATE_INVALID', status: 422, errors: [{ path: 'size', line: 3 }] },
       },
       {
-        name: 'what the server does not know',
+        name: 'a route that the server does not have',
         args: ['cluster', 'get', 'none'],
         code: 4,
         refusal: { code: 'ROUTE_NOT_FOUND', status: 404, requestId: 'req-1' },
       },
       {
-        name: 'a refusal of the command itself',
+        name: 'an error from the CLI itself',
         args: ['template', 'sync', '-f', 'none.yaml'],
         code: 1,
         refusal: { code: 'FAILED', title: expect.stringContaining('none.yaml') },
@@ -783,7 +783,7 @@ describe('exit codes', () => {
         refusal: { code: 'USAGE', help: 'quorate cluster get --help' },
       },
       {
-        name: 'no server at all',
+        name: 'an unreachable server',
         args: ['cluster', 'list', '--endpoint', 'http://127.0.0.1:9'],
         code: 9,
         refusal: { code: 'UNREACHABLE' },
@@ -802,7 +802,7 @@ describe('exit codes', () => {
     });
   });
 
-  test('of many faults the first are told', async () => {
+  test('prints the first of many errors', async () => {
     const fault = (_: unknown, line: number) => ({
       line,
       path: '',
@@ -820,7 +820,7 @@ describe('exit codes', () => {
     expect(terminal.stderr).toContain('\n  and 20 more; use -o json to list all\n');
   });
 
-  test('a server that is not there is 9; an answer that is not ours is told so', async () => {
+  test('an unreachable server exits with 9, and a foreign response is reported as such', async () => {
     server.on('GET tenants/acme/clusters', { status: 502, body: '<html>bad gateway</html>' });
     expect(await terminal.run('cluster', 'list')).toBe(9);
     expect(terminal.stderr).toContain('the response is not from a Quorate server');
@@ -844,15 +844,15 @@ describe('exit codes', () => {
     [['cluster', 'list', '-o', 'xml'], 'use -o table|wide|json|yaml|name'],
     [['template', 'sync', '-f', 'shop.yaml', '--timeout', 'soon'], 'is not a duration'],
     [['operation', 'list', '--limit', '0'], 'is not a valid row count'],
-  ])('%p is wrong usage', async (args, told) => {
+  ])('%p is a usage error', async (args, told) => {
     expect(await terminal.run(...args)).toBe(2);
     expect(terminal.stderr).toContain(told);
     expect(terminal.stdout).toBe('');
   });
 });
 
-describe('the smaller commands', () => {
-  test('what people are told in words, programs read as data', async () => {
+describe('other commands', () => {
+  test('commands with text output also print machine-readable data', async () => {
     const asked = { askedAt: '2026-12-17T08:00:00.000Z' };
     server.on('POST tenants/acme/clusters/shop:back-up', { body: asked });
     await terminal.run('backup', 'create', 'shop', '-o', 'json');
@@ -931,7 +931,7 @@ describe('the smaller commands', () => {
     expect(terminal.stdout).toBe('items: []\n');
   });
 
-  test('a support session is kept as a context of its own, and the one in use stays', async () => {
+  test('a support session is saved as a separate context, and the current context is unchanged', async () => {
     const session = {
       id: 's-1',
       staff: 'alice',

@@ -89,7 +89,7 @@ function planOf(...wishes: readonly Wish[]): string[] {
   return steps.filter((s) => s.disruptive).map((s) => `${s.type} ${s.target}`);
 }
 
-test('the rows of this test are those of the table, in its order', () => {
+test('this test covers every row of the table, in order', () => {
   const rows = DISRUPTIONS.map(({ name }) => name);
   expect(rows.filter((name) => WISHES.some(({ row }) => row === name))).toEqual(WISHES.map(({ row }) => row));
 });

@@ -21,7 +21,7 @@ interface Row {
 describe('building a cluster', () => {
   test.each<Row>([
     {
-      name: 'a new cluster asks for machines first and makes its secrets meanwhile',
+      name: 'a new cluster requests machines first, and generates its secrets meanwhile',
       given: aCluster(3)
         .with({ hasSecrets: false })
         .set({ id: 'cps', name: 'control-planes', replicas: 3, requestSet: undefined }),
@@ -33,7 +33,7 @@ describe('building a cluster', () => {
       steps: ['CreateRequests control-planes'],
     },
     {
-      name: 'no request more when all are there',
+      name: 'no more requests once all exist',
       given: aCluster(3).request('a').request('b').request('c'),
       steps: [],
     },
@@ -43,7 +43,7 @@ describe('building a cluster', () => {
       steps: ['CreateRequests control-planes'],
     },
     {
-      name: "a failed request is the provider's to try again, and is not replaced",
+      name: 'a failed request is retried by the provider, not replaced',
       given: aCluster(1).request('a', { phase: 'Failed', neverClaimed: false }),
       steps: [],
     },
@@ -85,21 +85,21 @@ describe('building a cluster', () => {
       steps: ['ApplyConfig a'],
     },
     {
-      name: 'a config that the machine refused is not sent again, and holds nobody else up',
+      name: 'a rejected config is not sent again, and blocks no other machine',
       given: aCluster(2)
         .machine('a', 'maintenance', { configRejection: { hash: 'hash', message: 'no', at: T0 } })
         .machine('b', 'waiting'),
       steps: ['PinBootstrap b'],
     },
     {
-      name: 'another config is sent at once',
+      name: 'a different config is sent at once after a rejection',
       given: aCluster(1).machine('a', 'maintenance', {
         configRejection: { hash: 'older', message: 'no', at: T0 },
       }),
       steps: ['ApplyConfig a'],
     },
     {
-      name: 'the same is tried again in the end',
+      name: 'a rejected config is retried after a delay',
       given: aCluster(1)
         .at(later(REJECTED_RETRY_MS))
         .machine('a', 'maintenance', { configRejection: { hash: 'hash', message: 'no', at: T0 } }),
@@ -124,7 +124,7 @@ describe('building a cluster', () => {
       steps: [],
     },
     {
-      name: 'a machine that forgot the call is asked again',
+      name: 'a lost Bootstrap call is repeated',
       given: aCluster(1)
         .with({ bootstrapMachineId: 'a', bootstrapSentAt: T0 })
         .at(later(BOOTSTRAP_SETTLE_MS))
@@ -132,12 +132,12 @@ describe('building a cluster', () => {
       steps: ['Bootstrap a'],
     },
     {
-      name: 'the pin holds while its machine is away',
+      name: 'the pin stays while its machine is unreachable',
       given: aCluster(2).with({ bootstrapMachineId: 'b' }).machine('a', 'waiting').machine('b', 'down'),
       steps: [],
     },
     {
-      name: 'nor is one started that is on its way out',
+      name: 'a machine that is being removed is not bootstrapped',
       given: aCluster(2)
         .with({ bootstrapMachineId: 'b' })
         .machine('a', 'waiting')
@@ -151,7 +151,7 @@ describe('building a cluster', () => {
       steps: ['PinBootstrap a', 'Remediate b'],
     },
     {
-      name: 'and never when the call may have reached it: it could come back',
+      name: 'the pin stays if the call may have reached a machine that could return',
       given: aCluster(2)
         .with({ bootstrapMachineId: 'b', bootstrapSentAt: T0 })
         .machine('a', 'waiting')
@@ -159,7 +159,7 @@ describe('building a cluster', () => {
       steps: ['Remediate b'],
     },
     {
-      name: 'unless it is destroyed for certain',
+      name: 'the pin moves when its machine is confirmed destroyed',
       given: aCluster(2)
         .with({ bootstrapMachineId: 'b', bootstrapSentAt: T0 })
         .machine('a', 'waiting')
@@ -180,7 +180,7 @@ describe('building a cluster', () => {
       steps: [],
     },
     {
-      name: 'a named machine is allocated when it is free',
+      name: 'a machine listed by ID is allocated when it is free',
       given: aCluster(1)
         .set({ id: 'cps', name: 'control-planes', replicas: 2, sourceKind: 'machines' })
         .named('a', 'free')
@@ -196,7 +196,7 @@ describe('building a cluster', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  test('a worker set gives up what costs least', () => {
+  test('a shrinking worker set first drops a request that has no machine', () => {
     const cluster = aCluster(1).with({ bootstrappedAt: T0 }).machine('a', 'ready');
     cluster.set({ id: 'workers', name: 'workers', role: 'worker', replicas: 1, sourceKind: 'class' });
     cluster.machine('w1', 'ready', { setId: 'workers' }).request('w2', { setId: 'workers' });
@@ -209,14 +209,14 @@ describe('shrinking', () => {
   const living = (): SnapshotBuilder => aCluster(1).with({ bootstrappedAt: T0 }).machine('a', 'ready');
   test.each<Row>([
     {
-      name: 'a set that the template no longer names gives up its machines',
+      name: 'a set removed from the template releases its machines',
       given: living()
         .set({ ...workers, sourceKind: 'class', retired: true })
         .machine('w', 'ready', { setId: 'workers' }),
       steps: ['RequestDeprovision w'],
     },
     {
-      name: 'a worker on its way out is reset before its gate opens',
+      name: 'a departing worker is reset before it is deprovisioned',
       given: living()
         .set({ ...workers, sourceKind: 'class' })
         .machine('w', 'ready', { setId: 'workers' })
@@ -224,21 +224,21 @@ describe('shrinking', () => {
       steps: ['ResetMachine w'],
     },
     {
-      name: 'a named worker that is no longer named is wiped',
+      name: 'a worker that the template no longer lists is wiped',
       given: living()
         .set({ ...workers, sourceKind: 'machines' })
         .bare('w', 'ready', { setId: 'workers' }),
       steps: ['ResetMachine w'],
     },
     {
-      name: 'and given back',
+      name: 'a wiped worker is returned to its owner',
       given: living()
         .set({ ...workers, sourceKind: 'machines' })
         .bare('w', 'wiped', { setId: 'workers', resetSentAt: T0 }),
       steps: ['RemoveTraces w', 'ReleaseMachine w'],
     },
     {
-      name: 'without the config of the cluster, however long it had one',
+      name: 'a released worker does not get the cluster config again',
       given: living()
         .at(later(CONFIG_SETTLE_MS))
         .set({ ...workers, sourceKind: 'machines' })
@@ -257,12 +257,12 @@ describe('shrinking', () => {
       steps,
     })),
     {
-      name: 'an empty set that is no longer named is forgotten',
+      name: 'an empty set that was removed from the template is deleted',
       given: living().set({ ...workers, sourceKind: 'class', retired: true }),
       steps: ['ForgetMachineSet workers'],
     },
     {
-      name: 'an empty set that is still named stays',
+      name: 'an empty set that is still in the template stays',
       given: living().set({ ...workers, sourceKind: 'class' }),
       steps: [],
     },
@@ -271,7 +271,7 @@ describe('shrinking', () => {
   });
 });
 
-test('a smaller set gives up what costs least, and last what somebody holds on to', () => {
+test('a shrinking set removes locked and excluded machines last', () => {
   const w = { setId: 'w' } as const;
   const claimed = { ...w, neverClaimed: false } as const;
   const word = { by: 'token:ann', at: T0, reason: 'its disk is being read' };
@@ -297,7 +297,7 @@ test('a smaller set gives up what costs least, and last what somebody holds on t
   });
 });
 
-describe('what is said about it', () => {
+describe('status', () => {
   const bootstrapped = { bootstrapMachineId: 'a', bootstrappedAt: T0 };
   test.each([
     { name: 'no machines yet', given: aCluster(3).request('a'), ready: 'False WaitingForMachines' },
@@ -317,7 +317,7 @@ describe('what is said about it', () => {
       ready: 'Unknown MembershipUnknown',
     },
     {
-      name: 'all is well',
+      name: 'everything is healthy',
       given: aCluster(2).with(bootstrapped).machine('a', 'ready').machine('b', 'ready'),
       ready: 'True ControlPlaneReady',
     },
@@ -325,7 +325,7 @@ describe('what is said about it', () => {
     expect(readyOf(given)).toBe(ready);
   });
 
-  test('no stage of the progress is done before those that it stands on', () => {
+  test('no progress stage is done before those it depends on', () => {
     const { progress } = planCluster(aCluster(3).with({ hasSecrets: false }).build());
     expect(progress.map((stage) => stage.state)).toEqual([
       'running',
@@ -344,7 +344,7 @@ describe('what is said about it', () => {
     expect([down(true), down(false)]).toEqual(['Degraded', 'Provisioning']);
   });
 
-  test('an operation waits for the workers that can be had, and for no others', () => {
+  test('an operation waits only for workers that are available', () => {
     const ready = (): SnapshotBuilder => aCluster(1).with(bootstrapped).machine('a', 'ready');
     const named = {
       id: 'w',
@@ -366,7 +366,7 @@ describe('what is said about it', () => {
     ]).toEqual([true, true, false, true, false, true]);
   });
 
-  test('nobody waits for a run of upgrades that has halted, nor for the Kubernetes behind it', () => {
+  test('an operation does not wait for a halted Talos upgrade, or the Kubernetes upgrade after it', () => {
     const upgrade = { kind: 'upgrade', target: A_SPEC.talosVersion, sentAt: T0, bootId: 'before' } as const;
     const given = aCluster(1)
       .with({ spec: { ...A_SPEC, kubernetesVersion: '1.36.4' }, bootstrappedAt: T0, wasReady: true })
@@ -375,7 +375,7 @@ describe('what is said about it', () => {
     expect(planCluster(given.build())).toMatchObject({ state: 'Ready', complete: true, steps: [] });
   });
 
-  test('an upgrade says how far it is', () => {
+  test('an upgrade reports its progress', () => {
     const given = aCluster(1)
       .with({ ...bootstrapped, wasReady: true })
       .machine('a', 'ready')
@@ -390,7 +390,7 @@ describe('what is said about it', () => {
     expect(planCluster(snapshot)).toEqual(planCluster(snapshot));
   });
 
-  test('one member is said to lead etcd', () => {
+  test('one member is shown as the etcd leader', () => {
     const three = aCluster(3).machine('a', 'ready').machine('b', 'ready').machine('c', 'ready');
     const leaders = planCluster(three.build()).machines.filter(({ conditions }) =>
       conditions.some(({ type }) => type === 'EtcdLeader'),
@@ -398,7 +398,7 @@ describe('what is said about it', () => {
     expect(leaders.map(({ name }) => name)).toEqual(['a']);
   });
 
-  test('the tenant sees no id of a machine, only its request', () => {
+  test('the tenant sees the ID of a machine request, never of the machine', () => {
     const { machines } = planCluster(aCluster(1).machine('a', 'ready').build());
     expect(machines.flatMap((m) => m.conditions).map((c) => c.status)).toEqual(Array(9).fill('True'));
     expect(machines.map(({ conditions: _, ...machine }) => machine)).toEqual([
@@ -417,7 +417,7 @@ describe('what is said about it', () => {
   });
 });
 
-describe('taking a cluster apart', () => {
+describe('deleting a cluster', () => {
   const deleted = { deleteRequestedAt: T0, teardownStartedAt: T0 };
   const workers = {
     id: 'workers',
@@ -428,7 +428,7 @@ describe('taking a cluster apart', () => {
   } as const;
   test.each<Row>([
     {
-      name: 'requests are given up and running machines are reset, without etcd leave',
+      name: 'requests are deprovisioned and running machines are reset, without leaving etcd',
       given: aCluster(2).with(deleted).machine('a', 'ready').machine('b', 'ready'),
       steps: ['ResetMachine a', 'ResetMachine b', 'RequestDeprovision a', 'RequestDeprovision b'],
     },
@@ -444,7 +444,7 @@ describe('taking a cluster apart', () => {
       steps: ['ResetMachine w'],
     },
     {
-      name: 'a request that nobody claimed is forgotten at once',
+      name: 'an unclaimed request is deleted at once',
       given: aCluster(1).with(deleted).request('a').leaving('a'),
       steps: ['ForgetRequest a'],
     },
@@ -462,17 +462,17 @@ describe('taking a cluster apart', () => {
       steps: ['OpenGate a'],
     },
     {
-      name: 'the gate stays shut until the reset is confirmed',
+      name: 'a machine is not deprovisioned until its reset is confirmed',
       given: aCluster(1).with(deleted).machine('a', 'down', { resetSentAt: T0 }).leaving('a'),
       steps: [],
     },
     {
-      name: 'and opens when it is',
+      name: 'a machine is deprovisioned once its reset is confirmed',
       given: aCluster(1).with(deleted).machine('a', 'wiped', { resetSentAt: T0 }).leaving('a'),
       steps: ['OpenGate a'],
     },
     {
-      name: 'one that was told just now is not told again',
+      name: 'a recent reset is not repeated',
       given: aCluster(1)
         .with(deleted)
         .at(later(59_000))
@@ -481,7 +481,7 @@ describe('taking a cluster apart', () => {
       steps: [],
     },
     {
-      name: 'one that runs on as ever lost its power before it began, and is told again',
+      name: 'a reset that was lost in a power cut is repeated',
       given: aCluster(1)
         .with(deleted)
         .at(later(60_000))
@@ -511,7 +511,7 @@ describe('taking a cluster apart', () => {
       steps: ['OpenGate a'],
     },
     {
-      name: 'a machine that took its config just now may still be installing',
+      name: 'a machine that just accepted its config may still be installing',
       given: aCluster(1)
         .with(deleted)
         .at(later(CONFIG_SETTLE_MS - 1))
@@ -520,7 +520,7 @@ describe('taking a cluster apart', () => {
       steps: [],
     },
     {
-      name: 'an unreachable machine holds it shut',
+      name: 'an unreachable machine is not deprovisioned before the deadline',
       given: aCluster(1)
         .with(deleted)
         .at(later(RESET_DEADLINE_MS - 1))
@@ -529,12 +529,12 @@ describe('taking a cluster apart', () => {
       steps: [],
     },
     {
-      name: 'but only until the deadline',
+      name: 'an unreachable machine is deprovisioned at the deadline',
       given: aCluster(1).with(deleted).at(later(RESET_DEADLINE_MS)).machine('a', 'down').leaving('a'),
       steps: ['OpenGate a'],
     },
     {
-      name: 'a control plane that answers is wiped, however long the workers took',
+      name: 'a reachable control plane is wiped, however long the workers took',
       given: aCluster(1).with(deleted).at(later(RESET_DEADLINE_MS)).machine('a', 'ready').leaving('a'),
       steps: ['ResetMachine a'],
     },
@@ -584,12 +584,12 @@ describe('taking a cluster apart', () => {
       steps: [],
     },
     {
-      name: 'a machine that took a config whose answer was lost is wiped, too',
+      name: 'a machine whose config response was lost is wiped too',
       given: aCluster(1).with(deleted).machine('a', 'ready', { configAppliedAt: undefined }).leaving('a'),
       steps: ['ResetMachine a'],
     },
     {
-      name: 'a machine that the provider lost does not hold it',
+      name: 'a machine that the provider lost is deprovisioned at once',
       given: aCluster(1).with(deleted).machine('a', 'gone').leaving('a'),
       steps: ['OpenGate a'],
     },
@@ -602,7 +602,7 @@ describe('taking a cluster apart', () => {
       steps: [],
     },
     {
-      name: 'what it destroyed is forgotten',
+      name: 'the records of destroyed machines are deleted',
       given: aCluster(1)
         .with(deleted)
         .machine('a', 'gone')
@@ -610,18 +610,22 @@ describe('taking a cluster apart', () => {
       steps: ['ForgetRequest a'],
     },
     {
-      name: 'a named machine goes back to its owner',
+      name: 'a machine listed by ID returns to its owner',
       given: aCluster(1).with(deleted).bare('a', 'wiped', { resetSentAt: T0 }),
       steps: ['ReleaseMachine a'],
     },
     {
-      name: 'affiliates go when the machines are gone',
+      name: 'discovery records are deleted after the machines',
       given: aCluster(1).with(deleted),
       steps: ['CleanAffiliates demo'],
     },
-    { name: 'the rows go last', given: aCluster(1).with(deleted).cleaned(), steps: ['DeleteCluster demo'] },
     {
-      name: 'nothing to clean without secrets',
+      name: 'the cluster rows are deleted last',
+      given: aCluster(1).with(deleted).cleaned(),
+      steps: ['DeleteCluster demo'],
+    },
+    {
+      name: 'a cluster without secrets has no discovery records to delete',
       given: aCluster(1).with({ ...deleted, hasSecrets: false }),
       steps: ['DeleteCluster demo'],
     },
@@ -629,7 +633,7 @@ describe('taking a cluster apart', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  test('the record says why a gate opened', () => {
+  test('the reason for allowing deprovisioning is recorded', () => {
     const [open] = planCluster(
       aCluster(1).with(deleted).at(later(RESET_DEADLINE_MS)).machine('a', 'down').leaving('a').build(),
     ).steps;

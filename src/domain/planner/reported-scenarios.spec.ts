@@ -70,7 +70,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['RepairMachine c'],
   },
   {
-    name: 'the cluster is deleted while a machine leaves it: etcd is asked for nothing any more (cluster-api-k3s 125)',
+    name: 'deleting the cluster during a machine removal makes no more etcd calls (cluster-api-k3s 125)',
     given: living(1, 'ab')
       .leaving('b', leaving)
       .marked('b', { removal: { leaveAskedAt: ago(1000) } })
@@ -78,7 +78,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['ResetMachine a', 'ResetMachine b', 'RequestDeprovision a'],
   },
   {
-    name: 'an old list of members is no reason to remove one (omni 750)',
+    name: 'an outdated member list never causes a removal (omni 750)',
     given: living(3, 'abc')
       .members(also('x'))
       .with({ strays: [{ memberId: 'x', since: T0 }] })
@@ -86,22 +86,22 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: [],
   },
   {
-    name: 'a worker is not replaced for what its control plane did to it (cluster-api 3026)',
+    name: 'a worker is not replaced because of a control-plane outage (cluster-api 3026)',
     given: withWorkers(living(1, 'a'), ago(UNHEALTHY_LIMIT_MS - 1)),
     steps: [],
   },
   {
-    name: 'but when it stays ill under one that serves',
+    name: 'a worker is repaired if it stays unhealthy under an available control plane',
     given: withWorkers(living(1, 'a'), ago(UNHEALTHY_LIMIT_MS)),
     steps: ['RepairMachine w3'],
   },
   {
-    name: 'nor while no API server answers',
+    name: 'a worker is not replaced while no API server answers',
     given: withWorkers(living(1, 'a').seen('a', { kubernetesReady: false }), T0),
     steps: [],
   },
   {
-    name: 'a machine never got further than to be a learner without a name: that goes first (cluster-api 13667)',
+    name: 'the unstarted learner of a failed machine is removed first (cluster-api 13667)',
     given: living(3, 'ab')
       .machine('c', 'waiting', { configAppliedAt: ago(STARTUP_LIMIT_MS) })
       .members({ id: 'x', hostname: '', isLearner: true })
@@ -109,7 +109,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['RemoveMember x'],
   },
   {
-    name: 'the same when it was given up: the next one could not join beside it (cluster-api 13221)',
+    name: 'the unstarted learner of a replaced machine is removed, so that the next can join (cluster-api 13221)',
     given: living(3, 'ab')
       .members({ id: 'x', hostname: '', isLearner: true })
       .with({ strays: [{ memberId: 'x', since: ago(STRAY_AFTER_MS) }] })
@@ -122,7 +122,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['RequestDeprovision d'],
   },
   {
-    name: 'a machine of another shape stays until the one in its place votes (k0smotron 1481)',
+    name: 'an outdated machine stays until its replacement is a voter (k0smotron 1481)',
     given: living(3, 'abc')
       .requested('a', { outdated: true })
       .machine('d', 'member', { configAppliedAt: ago(60_000) })
@@ -131,12 +131,12 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: [],
   },
   {
-    name: 'etcd restarts over and over on a machine that is given up: a peer removes its member (omni 1995)',
+    name: 'a peer removes the member of a departing machine whose etcd keeps restarting (omni 1995)',
     given: living(3, 'ab').machine('c', 'waiting', ill).members(also('c')).leaving('c', leaving),
     steps: ['CreateRequests control-planes', 'RemoveMember c'],
   },
   {
-    name: 'etcd calls its members by other names than we do: none is treated as unknown (control-plane-provider-talos 260)',
+    name: 'members whose names differ from the hostnames are not treated as unknown (control-plane-provider-talos 260)',
     given: ['a', 'b', 'c'].reduce(
       (all, id) =>
         all.seen(id, {
@@ -153,7 +153,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: [],
   },
   {
-    name: 'two machines have changed their addresses: neither is touched in the place of the other (omni 888)',
+    name: 'two machines that swapped addresses are not mistaken for each other (omni 888)',
     given: ['b', 'c'].reduce(
       (all, id) =>
         all
@@ -164,12 +164,12 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['CreateRequests control-planes'],
   },
   {
-    name: 'an upgrade fails on a worker: the control plane stays where it is (omni 2373)',
+    name: 'a failed worker upgrade does not touch the control plane (omni 2373)',
     given: failedWorker(),
     steps: [],
   },
   {
-    name: 'and goes on there when somebody asks for it',
+    name: 'the failed worker is upgraded again after a retry',
     given: failedWorker().with({ upgradeRetriedAt: NOW }),
     steps: ['UpgradeTalos w1'],
   },

@@ -49,19 +49,19 @@ const caRotation = { by: 'ada', at: '2026-01-01T00:00:00Z', reason: 'leaked' };
 
 test.each([
   {
-    name: 'an operator, of a cluster at rest',
+    name: 'an operator, for an idle cluster',
     row: cluster(),
     by: viewer('operator'),
     refused: { 'abort-upgrade': 'NOTHING_TO_ABORT', 'retry-upgrade': 'NOTHING_TO_RETRY' },
   },
   {
-    name: 'an operator, of one in an upgrade that halted',
+    name: 'an operator, for a cluster whose upgrade halted',
     row: cluster({ conditions: [{ ...upToDate, status: 'False', reason: 'RolledBack' }] }),
     by: viewer('operator'),
     refused: { 'rotate-ca': 'UPGRADE_RUNNING' },
   },
   {
-    name: 'an operator, of one that is being deleted, whatever else was asked for',
+    name: 'an operator, for a cluster that is being deleted',
     row: cluster({ deleteRequestedAt: new Date(0), caRotation }),
     by: viewer('operator'),
     refused: {
@@ -75,7 +75,7 @@ test.each([
     },
   },
   {
-    name: 'an operator, of one that has just been made',
+    name: 'an operator, for a new cluster',
     row: cluster({ bootstrappedAt: null, observedGeneration: 0 }),
     by: viewer('operator'),
     refused: {
@@ -85,7 +85,7 @@ test.each([
     },
   },
   {
-    name: 'an operator, of one that gets new certificate authorities',
+    name: 'an operator, for a cluster in a CA rotation',
     row: cluster({ caRotation }),
     by: viewer('operator'),
     refused: {
@@ -98,7 +98,7 @@ test.each([
   expect(codes(evaluateClusterActions(row, by))).toEqual(refused);
 });
 
-test('a viewer may do nothing, and reads why', () => {
+test('a viewer may do nothing, and is told why', () => {
   const { allowedActions, refusedActions } = evaluateClusterActions(cluster(), viewer('viewer'));
   expect([allowedActions, new Set(refusedActions.map(({ code }) => code))]).toEqual([
     [],
@@ -109,7 +109,7 @@ test('a viewer may do nothing, and reads why', () => {
   );
 });
 
-test('a support session may act on the cluster that it is elevated on, and takes no kubeconfig there', () => {
+test('an elevated support session may act on its cluster, but not fetch a kubeconfig', () => {
   const support = {
     sessionId: 's',
     staff: 'alice',
@@ -133,21 +133,21 @@ test('a support session may act on the cluster that it is elevated on, and takes
 });
 
 test.each([
-  { name: 'a worker of one’s own', row: machine(), by: viewer('operator'), refused: {} },
+  { name: "a tenant's own worker", row: machine(), by: viewer('operator'), refused: {} },
   {
-    name: 'a machine that leaves',
+    name: 'a machine that is being removed',
     row: machine({ state: 'Deleting' }),
     by: viewer('operator'),
     refused: { remediate: 'MACHINE_LEAVING' },
   },
   {
-    name: 'a control plane of one’s own',
+    name: "a tenant's own control-plane machine",
     row: machine({ role: 'control-plane' }),
     by: viewer('admin'),
     refused: { lock: 'CONTROL_PLANE_NOT_LOCKED' },
   },
   {
-    name: 'a machine of the platform, for its tenant',
+    name: 'a platform machine, for its tenant',
     row: machine({ role: 'control-plane', managed: true }),
     by: viewer('admin'),
     refused: {
@@ -159,7 +159,7 @@ test.each([
     },
   },
   {
-    name: 'a machine of the platform, for its staff',
+    name: 'a platform machine, for a platform operator',
     row: machine({ role: 'control-plane', managed: true }),
     by: viewer('platform-admin', { tenantId: 'p', tenantName: 'platform', isPlatform: true }),
     refused: { lock: 'MANAGED_RESOURCE', unlock: 'MANAGED_RESOURCE' },

@@ -44,7 +44,7 @@ test.each([
     'factory.test/metal-installer/asked:v1.13.9',
   ],
   ['the registry that a patch names', undefined, 'registry.test/mine', 'registry.test/mine:v1.13.9'],
-])('a machine is upgraded by an image from %s', async (_what, schematicId, patched, expected) => {
+])('a machine is upgraded with an image from %s', async (_what, schematicId, patched, expected) => {
   const images: string[] = [];
   const store = { withEvent: () => store, recordUpgradeSent: () => undefined };
   const tools = {
@@ -81,7 +81,7 @@ test.each([
 test.each([
   ['is tried again for an hour', 59, []],
   ['then keeps no restore from its end', 60, ['; not removed: Node old']],
-])('a Node that the Kubernetes API does not let go %s', async (_what, minutes, expected) => {
+])('a Node that the Kubernetes API refuses to delete %s', async (_what, minutes, expected) => {
   const told: (string | undefined)[] = [];
   const store = {
     withEvent: ({ message }: { message: string }) => ({

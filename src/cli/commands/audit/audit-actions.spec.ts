@@ -56,7 +56,7 @@ describe('quorate audit', () => {
     return terminal.run('audit', 'verify', '--file', file, '--offline');
   };
 
-  test('an export is printed as it comes, and holds by itself', async () => {
+  test('streams an export that can be verified on its own', async () => {
     server.on('GET tenants/acme/audit:export', { body: whole });
     expect(await terminal.run('audit', 'export')).toBe(0);
     expect(terminal.stdout).toBe(whole);
@@ -80,12 +80,12 @@ describe('quorate audit', () => {
     { what: 'a row behind the end', text: `${whole}${lines[0] ?? ''}\n`, why: 'line 5: unexpected data' },
     { what: 'half a line', text: whole.slice(0, 40), why: 'line 1: invalid JSON' },
     { what: 'no line at all', text: '', why: 'the export is truncated' },
-  ])('$what shows offline', async ({ text, why }) => {
+  ])('offline verification detects $what', async ({ text, why }) => {
     expect(await offline(text)).toBe(1);
     expect(terminal.stderr).toContain(why);
   });
 
-  test('no byte of an export can be flipped unseen', async () => {
+  test('changing any byte of an export is detected', async () => {
     const unseen: number[] = [];
     for (let at = 0; at < whole.length; at += 7) {
       const flipped = String.fromCharCode(whole.charCodeAt(at) ^ 1);
@@ -108,7 +108,7 @@ describe('quorate audit', () => {
     expect(await terminal.run('audit', 'verify')).toBe(0);
   });
 
-  test('follow prints what was, and each row that comes once, until Ctrl-C', async () => {
+  test('follow prints earlier rows, then each new row once, until Ctrl-C', async () => {
     const row = (seq: number) => {
       const at = `2026-06-01T11:00:0${Math.floor(seq / 2)}.000Z`;
       return { seq, at, actor: 'token:ci', action: 'token.create', object: 'token/x', outcome: 'allowed' };
@@ -145,7 +145,7 @@ describe('quorate audit', () => {
     expect(terminal.stderr.match(/retrying/g)).toHaveLength(1);
   });
 
-  test('list asks with its filter, and refuses what is no time', async () => {
+  test('list sends its filter, and rejects an invalid time', async () => {
     const row = { seq: 7, at: '2026-06-01T11:00:00.000Z', actor: 'token:ci', action: 'token.create' };
     const items = [{ ...row, object: 'token/x', outcome: 'allowed' }];
     server.on('GET tenants/acme/audit', { body: { items, nextPageToken: '' } });

@@ -31,7 +31,7 @@ afterEach(async () => {
 const download = (...more: string[]): Promise<number> => terminal.run('backup', 'download', 'b-1', ...more);
 const fileOf = (name: string): string => path.join(terminal.cwd, name);
 
-test('writes a file that nobody else reads, and sends the token to no link', async () => {
+test('writes an owner-only file, and does not send the token to the download link', async () => {
   expect(await download()).toBe(0);
   expect(readFileSync(fileOf(MADE.fileName), 'utf8')).toBe(SNAPSHOT);
   expect(statSync(fileOf(MADE.fileName)).mode & 0o777).toBe(0o600);

@@ -81,7 +81,7 @@ test('replaces an unexpired certificate when the same process asks again', async
   expect(await fetched()).toBe('after the authorities were replaced');
 });
 
-test('another token does not get what an earlier one left', async () => {
+test('a token never gets the certificate cached for another token', async () => {
   await fetched();
   issue('other');
   terminal.env['QUORATE_TOKEN'] = 'another';

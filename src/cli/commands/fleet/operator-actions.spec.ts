@@ -24,7 +24,7 @@ const quota = (clusters: number): object => ({
   tokens: { limit: 10, used: 1 },
 });
 
-test('tenant quota shows what there may be, and is', async () => {
+test('tenant quota shows limits and usage', async () => {
   server.on('GET tenants/acme/quota', { body: quota(5) });
   expect(await terminal.run('tenant', 'quota')).toBe(0);
   expect(terminal.stdout).toBe(
@@ -38,7 +38,7 @@ test('tenant quota sets one limit and leaves the others as they are', async () =
   expect(server.asked.at(-1)?.body).toEqual({ clusters: 20, machines: 50, tokens: 10 });
 });
 
-test('tenant quota asks nobody when a number is none', async () => {
+test('tenant quota rejects an invalid number without calling the server', async () => {
   expect(await terminal.run('tenant', 'quota', '--tokens', 'many')).toBe(2);
   expect(server.asked).toEqual([]);
 });
@@ -56,7 +56,7 @@ test('release withdraw and restore name the release as the server does', async (
   expect(terminal.stdout).toContain('yes');
 });
 
-test('a field of a version policy is set, and the others stay as they are written', async () => {
+test('setting one field of a version policy leaves the others unchanged', async () => {
   const found = {
     ...{ scope: 'tenant', subject: 'acme', version: 3 },
     policy: { managedMinimum: '1.13.0', supportGraceDays: 9 },
@@ -81,7 +81,7 @@ test('a field of a version policy is set, and the others stay as they are writte
   expect(terminal.stdout).toBe('policy/installation\n');
 });
 
-test('fleet says what waits, for how long, and which clusters are behind a signal', async () => {
+test('fleet shows what clusters wait for and how long, and lists the clusters with a problem', async () => {
   const since = '2026-06-01T11:55:00.000Z';
   const waits = [{ value: 'QuorumLost', count: 2, since }];
   const signals = [{ value: 'inquorate', count: 2, since }];
@@ -108,7 +108,7 @@ test('fleet says what waits, for how long, and which clusters are behind a signa
   expect(terminal.stdout).toContain('globex/shop');
 });
 
-test('a fleet upgrade is foreseen, started and held', async () => {
+test('a fleet upgrade is previewed, started and paused', async () => {
   const run = {
     ...{ id: 'u-1', talosVersion: '1.13.9', kubernetesVersion: null, state: 'Running', reason: 'a hole' },
     ...{ message: 'stage 1 of 3', by: 'token:ann', startedAt: '2026-06-01T11:55:00.000Z' },

@@ -95,7 +95,7 @@ it.each([
   expect(refusal(patch)).toContain(expected);
 });
 
-it('keeps a member named like the prototype a member', () => {
+it('treats __proto__ as an ordinary key', () => {
   const text = printConfigDocuments(
     applyPatch(parseConfigDocuments(CONFIG), '[{op: add, path: /machine/__proto__, value: {polluted: "1"}}]'),
   );
@@ -112,12 +112,12 @@ it('applies all of its operations or none', () => {
   expect(printConfigDocuments(documents)).toBe(before);
 });
 
-it('refuses to double a config until no memory holds it', () => {
+it('refuses copy operations that grow a config exponentially', () => {
   const copies = Array.from({ length: 40 }, (_, i) => `{op: copy, from: /machine, path: /machine/c${i}}`);
   expect(refusal(`[${copies.join(', ')}]`)).toMatch(/operation \d+ .*copies more than 10000 values/);
 });
 
-it('is for configs of one document only, as Talos says', () => {
+it('applies only to single-document configs, as in Talos', () => {
   const base = `${CONFIG}\n---\napiVersion: v1alpha1\nkind: HostnameConfig\nhostname: a`;
   expect(refusal('- {op: add, path: /machine/a, value: 1}', base)).toBe(
     'JSON_PATCH_UNSUPPORTED: JSON6902 patches are not supported for multi-document machine configuration',

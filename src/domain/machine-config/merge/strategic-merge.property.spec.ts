@@ -86,7 +86,7 @@ const merge = (left: ConfigMap, right: ConfigMap): ConfigMap => mergeDocuments([
 const namedOnce = (value: ConfigMap): ConfigMap =>
   merge({ cluster: { apiServer: { admissionControl: [] } } }, value);
 
-test('patches may be merged before they are applied', () => {
+test('merging is associative', () => {
   fc.assert(
     fc.property(config, config, config, (a, b, c) => {
       const [x, y, z] = [namedOnce(a), namedOnce(b), namedOnce(c)];
@@ -114,7 +114,7 @@ test('an empty patch, and the config itself without its lists, change nothing', 
   );
 });
 
-test('merging changes neither side', () => {
+test('merging modifies neither input', () => {
   fc.assert(
     fc.property(config, config, (a, b) => {
       const before = JSON.stringify([a, b]);
@@ -141,7 +141,7 @@ function read(yaml: string): readonly YamlNode[] {
   return documents;
 }
 
-test('what is printed reads back, by either reader', () => {
+test('a printed config parses back to the same value with both parsers', () => {
   fc.assert(
     fc.property(fc.dictionary(text, anything, { maxKeys: 3 }), (document) => {
       const printed = printConfigDocuments([document]);
@@ -152,7 +152,7 @@ test('what is printed reads back, by either reader', () => {
   );
 });
 
-test('a tree that is printed reads back as it was written', () => {
+test('a printed syntax tree parses back as it was written', () => {
   const bare = (node: YamlNode): unknown =>
     JSON.parse(JSON.stringify(node, (key, value: unknown) => (key === 'at' ? undefined : value)));
   fc.assert(

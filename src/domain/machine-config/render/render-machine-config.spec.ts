@@ -100,7 +100,7 @@ describe('the layout by Talos contract', () => {
     );
   });
 
-  it('refuses a Talos whose layout is not known', () => {
+  it('refuses a Talos version whose layout is unknown', () => {
     expect(() => render({ talosVersion: '1.7.7' })).toThrow('the machine config format of Talos 1.7.7');
     expect(() => render({ talosVersion: '1.15.0' })).toThrow('1.15.0');
   });
@@ -174,7 +174,7 @@ describe('a worker', () => {
   const text = renderMachineConfig(fixtureInput({ role: 'worker' }));
   const v1alpha1 = base(parseConfigDocuments(text));
 
-  it('holds no private key and nothing of the control plane', () => {
+  it('has no private key and no control-plane settings', () => {
     expect(valueAt(v1alpha1, 'machine.ca')).toEqual({ crt: b64(fixtureSecrets.certs.os.crt), key: '' });
     expect(valueAt(v1alpha1, 'cluster.ca')).toEqual({ crt: b64(fixtureSecrets.certs.k8s.crt), key: '' });
     expect(Object.keys(valueAt(v1alpha1, 'cluster') as ConfigMap).sort()).toEqual([
@@ -194,13 +194,13 @@ describe('a worker', () => {
     expect(secrets.filter((secret) => text.includes(secret))).toEqual([]);
   });
 
-  it('has the type worker and no label of the control plane', () => {
+  it('has the type worker and no control-plane label', () => {
     expect(valueAt(v1alpha1, 'machine.type')).toBe('worker');
     expect(valueAt(v1alpha1, 'machine.nodeLabels')).toBeUndefined();
   });
 });
 
-it('takes IPv6 networks for a literal IPv6 endpoint', () => {
+it('uses IPv6 subnets for an IPv6 endpoint', () => {
   const v1alpha1 = base(render({ endpoint: 'https://[fd00::1]:6443', talosVersion: '1.11.6' }));
   expect(valueAt(v1alpha1, 'cluster.network.podSubnets')).toEqual(['fc00:db8:10::/56']);
   expect(valueAt(v1alpha1, 'cluster.network.serviceSubnets')).toEqual(['fc00:db8:20::/112']);
@@ -226,12 +226,12 @@ describe('patches', () => {
     expect(valueAt(v1alpha1, 'machine.certSANs')).toEqual(['127.0.0.1', 'one', 'two']);
   });
 
-  it('render the same text again', () => {
+  it('render deterministically', () => {
     const input = fixtureInput({ patches: [patch('a', 100, 'machine: {certSANs: [x]}')] });
     expect(renderMachineConfig(input)).toBe(renderMachineConfig(input));
   });
 
-  it('may replace the host name document', () => {
+  it('may replace the hostname document', () => {
     const content =
       'apiVersion: v1alpha1\nkind: HostnameConfig\n$patch: delete\n---\napiVersion: v1alpha1\nkind: HostnameConfig\nauto: stable';
     expect(render({ patches: [patch('stable', 100, content)] })[1]).toEqual({
@@ -241,7 +241,7 @@ describe('patches', () => {
     });
   });
 
-  it('may name the machine in the main document, as before Talos 1.12', () => {
+  it('may set the hostname in the v1alpha1 document, as before Talos 1.12', () => {
     const documents = render({ patches: [patch('name', 400, 'machine: {network: {hostname: mine}}')] });
     expect(documents.slice(1)).toEqual([]);
     expect(valueAt(base(documents), 'machine.network.hostname')).toBe('mine');
@@ -259,7 +259,7 @@ describe('patches', () => {
     expect(valueAt(v1alpha1, 'machine.install')).toMatchObject({ disk: '/dev/sda', image: expected });
   });
 
-  it('name the tenant patch that does not apply, and only the kind of a hidden one', () => {
+  it('that fail are named if they belong to the tenant, and otherwise only by their origin', () => {
     const bad = 'machine: {type: {a: 1}}';
     expect(() => render({ patches: [patch('mine', 100, bad)] })).toThrow(
       'patch "mine": machine.type: a mapping cannot be merged into a scalar',

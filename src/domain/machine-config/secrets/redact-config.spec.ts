@@ -101,7 +101,7 @@ test('aliases of aliases are followed once', () => {
   expect(redacted).toContain('a0: &l0 ["**REDACTED**"]');
 });
 
-test('a text that is no YAML is not shown at all', () => {
+test('text that is not YAML is redacted entirely', () => {
   expect(redactConfig('a: [hush')).not.toContain('hush');
   expect(redactConfig(`${'['.repeat(100_000)}hush`)).not.toContain('hush');
 });

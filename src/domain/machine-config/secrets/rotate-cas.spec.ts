@@ -26,7 +26,7 @@ it.each([
   expect(trustedBundle(bundle, 'os')).toBe(trusted);
 });
 
-it('leaves no private key of an authority that issues no more, and everything else as it was', () => {
+it('drops the private keys of the old CAs, and changes no other secret', () => {
   const last = turns[ROTATION_PHASES];
   expect(JSON.stringify(turns[2])).not.toContain(JSON.stringify(old.key));
   expect(last).toEqual({
@@ -36,7 +36,7 @@ it('leaves no private key of an authority that issues no more, and everything el
   });
 });
 
-it('two neighbours in a rotation always accept what the other shows', () => {
+it("machines in adjacent rotation phases trust each other's certificates", () => {
   for (const [index, one] of turns.slice(1).entries()) {
     const before = turns[index] ?? fixtureSecrets;
     for (const name of ['os', 'k8s'] as const) {
@@ -46,7 +46,7 @@ it('two neighbours in a rotation always accept what the other shows', () => {
   }
 });
 
-it.each(['control-plane', 'worker'] as const)('a %s is told whom to trust, and only meanwhile', (role) => {
+it.each(['control-plane', 'worker'] as const)('a %s has accepted CAs only during a rotation', (role) => {
   const accepted = turns.map((secrets) => {
     const [main] = parseConfigDocuments(renderMachineConfig(fixtureInput({ role, secrets })));
     return ['machine', 'cluster'].map((section) => valueAt(main ?? {}, `${section}.acceptedCAs`));

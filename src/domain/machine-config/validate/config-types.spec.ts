@@ -153,7 +153,7 @@ describe('a config is refused for', () => {
       kind('UserVolumeConfig', 'name: a, volumeType: directory'),
       'UserVolumeConfig',
     ],
-  ])('two documents that describe one thing: %s', (one, other, path) => {
+  ])('two documents that configure the same thing: %s', (one, other, path) => {
     expect(faults(`${one}\n---\n${other}`)).toEqual([path]);
     expect(faults(`${one}\n---\n${other.replace('name: a', 'name: c')}`)).toEqual([]);
   });
@@ -165,14 +165,14 @@ describe('a config is refused for', () => {
     ]);
   });
 
-  test('a device selector that selects nothing', () => {
+  test('an empty device selector', () => {
     expect(faults('machine: {network: {interfaces: [{deviceSelector: {}, dhcp: true}]}}')).toContain(
       'machine.network.interfaces.0.deviceSelector',
     );
   });
 });
 
-describe('a config is taken with', () => {
+describe('a config is accepted with', () => {
   test.each([
     'machine: {kubelet: {nodeIP: {validSubnets: [192.0.2.0/24, "!192.0.2.8/29", 2001:db8::1]}}}',
     'machine: {sysctls: {a: 0644, b: 1.10, c: true, d: 0x1F, e: }}',
@@ -216,7 +216,7 @@ describe('a config is taken with', () => {
     expect(faults(patch)).toEqual([]);
   });
 
-  test('a field that a later Talos may have, in a document of that Talos', () => {
+  test('an unknown field in a document of a newer Talos version', () => {
     const patch = kind('LinkConfig', 'name: eth0, speed: 1');
     expect(faults(patch, '1.14.0')).toEqual([]);
     expect(faults(kind('LinkConfig', 'name: eth0, mtu: a'), '1.14.0')).toEqual(['LinkConfig.mtu']);
@@ -227,7 +227,7 @@ describe('a config is taken with', () => {
   });
 });
 
-test.each(['a(b', 'a:x', 'a)'])('a table that is written wrongly is not read: %s', (written) => {
+test.each(['a(b', 'a:x', 'a)'])('invalid field type notation is rejected: %s', (written) => {
   expect(() => readShape(written)).toThrow();
 });
 
@@ -238,7 +238,7 @@ test.each([
   ['a line separator', 'a\u2028b', '"a\\u2028b"'],
   ['a next line', 'a\u0085b\n', '"a\\u0085b\\n"'],
   ['a tab elsewhere', 'server\n\tend\n', '|\n  server\n  \tend'],
-])('a text with %s is printed so that Talos reads it', (_what, text, expected) => {
+])('a string with %s is printed so that Talos can read it', (_what, text, expected) => {
   const printed = printConfigDocuments([{ a: text }]);
   expect(printed).toBe(`a: ${expected}\n`);
   expect(parseConfigDocuments(printed)).toEqual([{ a: text }]);

@@ -62,7 +62,7 @@ test('a CNI without a name, which only control planes read', () => {
   expect(verdict(flannel, 'worker')).toEqual([]);
 });
 
-test('what only control planes may have', () => {
+test('fields that only control planes may have', () => {
   const vip = 'machine: {network: {interfaces: [{interface: a, vip: {ip: 192.0.2.1}}]}}';
   const access = 'machine: {features: {kubernetesTalosAPIAccess: {enabled: true}}}';
   expect([verdict(vip), verdict(access)]).toEqual([[], []]);

@@ -8,7 +8,7 @@ import { validateMachineConfig } from './validate-machine-config';
 const versions = ['1.8.4', '1.9.6', '1.10.9', '1.11.6', '1.12.11', '1.13.9', '1.14.0'];
 
 it.each(versions.flatMap((v) => [[v, 'control-plane'] as const, [v, 'worker'] as const]))(
-  'takes what is rendered for Talos %s as %s',
+  'accepts the config rendered for Talos %s as %s',
   (talosVersion, role) => {
     expect(
       validateMachineConfig(renderMachineConfig(fixtureInput({ talosVersion, role })), talosVersion),
@@ -18,7 +18,7 @@ it.each(versions.flatMap((v) => [[v, 'control-plane'] as const, [v, 'worker'] as
 
 /** After an upgrade, a newer Talos must accept the config layout that the cluster was created with. */
 it.each(versions.flatMap((then, index) => versions.slice(index).map((now) => [then, now] as const)))(
-  'takes the layout of Talos %s on Talos %s',
+  'accepts the layout of Talos %s on Talos %s',
   (contractVersion, talosVersion) => {
     const faults = (['control-plane', 'worker'] as const).flatMap((role) =>
       validateMachineConfig(
@@ -104,7 +104,7 @@ describe('refuses', () => {
     expect(verdict('apiVersion: v1alpha1\nkind: OOMConfig', 'worker', talosVersion)).toEqual(expected);
   });
 
-  it('text that is no YAML, no v1alpha1 document, the same document twice', () => {
+  it('invalid YAML, a missing v1alpha1 document, and a duplicate document', () => {
     const codes = (yaml: string): string[] => validateMachineConfig(yaml, '1.13.9').map((v) => v.code);
     expect(codes('a: [')).toEqual(['CONFIG_NOT_YAML']);
     expect(

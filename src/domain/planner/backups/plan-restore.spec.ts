@@ -22,7 +22,7 @@ const silent = (ms: number): object => ({
   history: { healthyAt: T0, unhealthySince: new Date(NOW.getTime() - ms) },
 });
 
-describe('the one machine of a control plane', () => {
+describe('a one-machine control plane', () => {
   test('a machine of three is replaced without any backup', () => {
     const given = served(3)
       .with(backedUp(30))
@@ -38,7 +38,7 @@ describe('the one machine of a control plane', () => {
   test.each([
     [30, 'UpgradeTalos a'],
     [90, undefined],
-  ])('it is upgraded with a backup of %i minutes: %s', (minutes, expected) => {
+  ])('an upgrade with a backup that is %i minutes old: %s', (minutes, expected) => {
     const given = served(1)
       .with(backedUp(minutes))
       .machine('a', 'ready')
@@ -47,7 +47,7 @@ describe('the one machine of a control plane', () => {
     expect(steps(given).includes('AskForBackup demo')).toBe(expected === undefined);
   });
 
-  test('nothing of a managed cluster is wiped before its last backup, for as long as one can be had', () => {
+  test('a managed cluster is not wiped before its final backup, while one is possible', () => {
     const given = served(1)
       .with({ ...backedUp(30), deleteRequestedAt: ago(1) })
       .machine('a', 'ready');
@@ -116,12 +116,12 @@ describe('a restore', () => {
     expect(steps(given)).toEqual([]);
   });
 
-  test('wipes one whose config was never answered for: its etcd is the one that is given up', () => {
+  test('wipes a machine whose config response was lost, because it may run the old etcd', () => {
     const given = begun(2).machine('a', 'wiped').machine('b', 'ready', { configAppliedAt: undefined });
     expect(steps(given)).toEqual(['ResetMachine b']);
   });
 
-  test('wipes one that took a changed config in the very moment in which it began', () => {
+  test('wipes a machine that accepted a config just as the restore began', () => {
     const given = begun(2)
       .machine('a', 'wiped')
       .machine('b', 'ready', { configAppliedAt: ago(9) });
@@ -138,7 +138,7 @@ describe('a restore', () => {
     expect(refusals(given)).toEqual(['ControlPlaneAway']);
   });
 
-  test('gives a wiped machine its config at once, however new the one before was', () => {
+  test('sends a wiped machine its config at once, however recent the previous one was', () => {
     const tookOne = { configAppliedAt: new Date(NOW.getTime() - 1000) };
     const given = begun(1).machine('a', 'wiped', tookOne);
     expect(steps(given)).toEqual([]);
@@ -146,7 +146,7 @@ describe('a restore', () => {
     expect(steps(given)).toEqual(['ApplyConfig a']);
   });
 
-  test('waits for the end of a machine that was given up and may still run', () => {
+  test('waits for the teardown of a replaced machine that may still run', () => {
     const given = begun(1).machine('old', 'down', silent(LOST_AFTER_MS)).leaving('old');
     given.machine('new', 'waiting', { configAppliedAt: ago(1) });
     expect(steps(given).filter((s) => /Pin|Bootstrap |Recover/.test(s))).toEqual([]);
@@ -156,7 +156,7 @@ describe('a restore', () => {
     expect(steps(given)).toContain('Recover new');
   });
 
-  test('gives a machine its backup again when it lost it before etcd began: it never starts empty', () => {
+  test('uploads the backup again if the machine lost it, so that etcd never starts empty', () => {
     const given = begun(1).machine('a', 'waiting', { configAppliedAt: ago(8) });
     given.with({ bootstrapMachineId: 'a', bootstrapSentAt: ago(1) });
     expect(steps(given)).toEqual([]);
@@ -164,7 +164,7 @@ describe('a restore', () => {
     expect(steps(given)).toEqual(['Recover a']);
   });
 
-  test('ends with the Nodes that came back and have no machine any more', () => {
+  test('ends by deleting restored Nodes that have no machine', () => {
     const given = served(1)
       .with({ ...backedUp(5), restore: { ...restore, begunAt: ago(9) } })
       .machine('a', 'ready');
@@ -178,7 +178,7 @@ test.each([
   [backedUp(30), 'Fresh', 'True'],
   [backedUp(90), 'Due', 'True'],
   [backedUp(140), 'BackupMissed', 'False'],
-])('a cluster with %j says %s', (backup, reason, status) => {
+])('a cluster with %j reports %s', (backup, reason, status) => {
   const plan = planCluster(served(1).with(backup).machine('a', 'ready').build());
   expect(plan.conditions.find((c) => c.type === 'BackedUp')).toMatchObject({ reason, status });
 });

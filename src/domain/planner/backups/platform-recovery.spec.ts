@@ -53,7 +53,7 @@ test.each([
   ['whose machines are all lost', three().marked('a', { gone: true }).marked('b', { gone: true })],
   ['that is new', aCluster(3).with({ recovery })],
   ['that is being deleted', three().with({ deleteRequestedAt: T0 })],
-])('nothing is done to a cluster %s before it is released', (_, given) => {
+])('no steps run on a cluster %s before it is released', (_, given) => {
   const { steps, explain } = planCluster(given.build());
   expect(steps).toEqual([]);
   expect(explain.summary).toContain('reconciliation is on hold: the platform was restored');

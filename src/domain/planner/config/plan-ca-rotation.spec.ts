@@ -64,7 +64,7 @@ describe('kube-system', () => {
   });
 });
 
-it('lets clients learn of the new ones before they issue', () => {
+it('gives clients time to fetch the new CAs before they issue certificates', () => {
   const given = (turnsLeft: number, minutes: number): SnapshotBuilder =>
     rotating().with({ caRotation: { ...asked, turnsLeft, issueAfter: later(minutes * MINUTE) } });
   expect([3, 2, 1].map((turnsLeft) => turnsOf(given(turnsLeft, 11)))).toEqual([

@@ -79,7 +79,7 @@ describe('configs that need a reboot', () => {
     expect(conditionOf(given)).toBe(condition);
   });
 
-  test('workers wait for the control plane, then go as many at a time as the set says', () => {
+  test("workers wait for the control plane, then reboot within their set's parallelism", () => {
     const workers = (b: Partial<MachineView>): SnapshotBuilder =>
       three(b)
         .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 3, updateParallelism: 2 })
@@ -90,7 +90,7 @@ describe('configs that need a reboot', () => {
     expect(stepsOf(workers({}))).toEqual(['RebootIntoConfig g1', 'RebootIntoConfig g3']);
   });
 
-  test('a locked machine keeps its config, live or not, and that is said', () => {
+  test('a locked machine keeps its config, with or without a reboot, and is reported', () => {
     const given = three({})
       .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 1 })
       .machine('g1', 'ready', { setId: 'gpu', desiredConfigHash: 'new', locked: true });

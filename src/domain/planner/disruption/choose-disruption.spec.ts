@@ -20,26 +20,26 @@ interface Case {
 }
 
 test.each<Case>([
-  { name: 'nobody has anything to do', rows: [row('A'), row('B')], steps: [] },
+  { name: 'no planner has work', rows: [row('A'), row('B')], steps: [] },
   {
-    name: 'the higher row goes first',
+    name: 'the higher priority goes first',
     rows: [row('A', { steps: [disrupt('a')] }), row('B', { steps: [disrupt('b')] })],
     steps: ['a'],
     held: ['b by A'],
   },
   {
-    name: 'an idle higher row holds nobody back',
+    name: 'an idle planner blocks no other',
     rows: [row('A'), row('B', { steps: [disrupt('b')] })],
     steps: ['b'],
   },
   {
-    name: 'a higher row that waits holds the lower ones back',
+    name: 'a waiting planner blocks those of lower priority',
     rows: [row('A', { holds: 'it waits for a peer' }), row('B', { steps: [disrupt('b')] })],
     steps: [],
     held: ['b by A'],
   },
   {
-    name: 'a lower row in flight ends before a higher one begins',
+    name: 'a disruption in progress finishes before one of higher priority starts',
     rows: [
       row('A', { steps: [disrupt('a')] }),
       row('B', { inFlight: 'b is down', steps: [] }),
@@ -49,13 +49,13 @@ test.each<Case>([
     held: ['a by B', 'c by B'],
   },
   {
-    name: 'bookkeeping is done whoever has the turn',
+    name: 'follow-up steps run whichever planner is chosen',
     rows: [row('A', { steps: [disrupt('a')] }), row('B', { followUps: [free('b')], steps: [disrupt('c')] })],
     steps: ['b', 'a'],
     held: ['c by A'],
   },
   {
-    name: 'one disruptive step is taken, and as the last',
+    name: 'only one disruptive step runs, and it is last',
     rows: [row('A', { steps: [disrupt('a'), disrupt('b'), free('c')] })],
     steps: ['c', 'a'],
   },
@@ -66,7 +66,7 @@ test.each<Case>([
   expect(chosen.steps.filter((s) => s.disruptive).length).toBeLessThanOrEqual(1);
 });
 
-test('who waits says whom for and why', () => {
+test('a blocked planner reports its blocker and the reason', () => {
   const rows = [row('A', { holds: 'a is leaving' }), row('B', { steps: [disrupt('b')] })];
   expect(chooseDisruption(snapshot, rows).refused).toEqual([
     { action: 'ResetMachine', target: 'b', reason: 'HeldBack', arithmetic: { by: 'A', why: 'a is leaving' } },

@@ -36,43 +36,43 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['DrainNode w'],
   },
   {
-    name: 'and stays so until it goes',
+    name: 'a drained worker is then upgraded',
     given: living('a')
       .marked('w', done)
       .seen('w', { ...registered, ...OLD }),
     steps: ['UpgradeTalos w'],
   },
   {
-    name: 'when the run halts its pods come back',
+    name: 'a drained worker is uncordoned when the upgrade halts',
     given: living('a')
       .marked('w', { ...done, upgrade: { ...rolledBack, target: A_SPEC.talosVersion } })
       .seen('w', { ...registered, ...OLD }),
     steps: ['UncordonNode w'],
   },
   {
-    name: 'a control-plane machine that leaves is drained while etcd still counts on it',
+    name: 'a departing control-plane machine is drained while it is still an etcd member',
     given: living('abcd').leaving('d', leaving),
     steps: ['DrainNode d'],
   },
   {
-    name: 'and leaves etcd then',
+    name: 'a drained control-plane machine then leaves etcd',
     given: living('abcd').marked('d', done).leaving('d', leaving),
     steps: ['LeaveEtcd d'],
   },
   {
-    name: 'pods that may not go yet are asked again',
+    name: 'blocked evictions are retried',
     given: living('abcd').marked('d', begun(DRAIN_RETRY_MS)).leaving('d', leaving),
     steps: ['DrainNode d'],
   },
   {
-    name: 'after a moment',
+    name: 'evictions are retried only after a delay',
     given: living('abcd')
       .marked('d', begun(DRAIN_RETRY_MS - 1))
       .leaving('d', leaving),
     steps: [],
   },
   {
-    name: 'and not for ever',
+    name: 'a drain ends at its timeout',
     given: living('abcd').marked('d', begun(DRAIN_LIMIT_MS)).leaving('d', leaving),
     steps: ['GiveUpDrain d'],
   },
@@ -84,17 +84,17 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['DrainNode w'],
   },
   {
-    name: 'a machine without a Node has nothing to move',
+    name: 'a machine without a Node is not drained',
     given: living('abcd').seen('d', { nodeReady: undefined }).leaving('d', leaving),
     steps: ['LeaveEtcd d'],
   },
   {
-    name: 'the pods of a dead kubelet cannot move',
+    name: 'a machine with a dead kubelet is not drained',
     given: living('abcd').seen('d', { nodeReady: false }).leaving('d', leaving),
     steps: ['LeaveEtcd d'],
   },
   {
-    name: 'an API server that is away is waited for',
+    name: 'a drain waits for an unavailable API server',
     given: living('a')
       .seen('a', { kubernetesReady: false })
       .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 0 })
@@ -102,7 +102,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: [],
   },
   {
-    name: 'for a minute: an end needs no cluster that works',
+    name: 'a drain waits for an API server for one minute at most',
     given: living('a')
       .seen('a', { kubernetesReady: false })
       .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 0 })
@@ -110,7 +110,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['ResetMachine w'],
   },
   {
-    name: 'a whole cluster is taken apart without a drain',
+    name: 'deleting a cluster drains nothing',
     given: living('a').with({ deleteRequestedAt: NOW, teardownStartedAt: NOW }).leaving('a').leaving('w'),
     steps: ['ResetMachine w'],
   },
@@ -120,29 +120,29 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['DrainNode b'],
   },
   {
-    name: 'and reboots then',
+    name: 'a drained machine then reboots',
     given: living('abc').marked('b', { ...reboot, ...done }),
     steps: ['RebootIntoConfig b'],
   },
   {
-    name: 'one that is drained goes before one that is not',
+    name: 'a drained machine goes before one that is not drained',
     given: living('abc')
       .marked('b', reboot)
       .marked('c', { ...reboot, ...done }),
     steps: ['RebootIntoConfig c'],
   },
   {
-    name: 'the only control-plane machine reboots with what it runs',
+    name: 'the only control-plane machine reboots without a drain',
     given: living('a').with({ unprotectedUpgrade: true }).marked('a', reboot),
     steps: ['RebootIntoConfig a'],
   },
   {
-    name: 'a machine that is back takes pods again',
+    name: 'a machine that is back is uncordoned',
     given: living('abc').marked('b', done),
     steps: ['UncordonNode b'],
   },
   {
-    name: 'so does one whose reboot somebody holds',
+    name: 'a machine whose reboot is paused is uncordoned',
     given: living('abc')
       .marked('b', { ...reboot, ...done })
       .with({
@@ -161,7 +161,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
   expect(planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`)).toEqual(steps);
 });
 
-test('who waits for pods names them', () => {
+test('a waiting drain names the remaining pods', () => {
   const pods = ['a/1', 'a/2', 'a/3', 'a/4'];
   const given = living('abcd')
     .marked('d', begun(1, { left: pods }))

@@ -56,7 +56,7 @@ describe('NOSPACE', () => {
     [{ ...compacted, attempted: ['b', 'c', 'a'] }, 'DisarmEtcdAlarm etcd'],
     [{ quotaBytes: 101 * MIB, attempted: ['b', 'c', 'a'] }, 'EndEtcdUpkeep etcd'],
     [{ outcome: 'full', updatedAt: ago(15 * MINUTE) }, 'BeginEtcdUpkeep etcd'],
-  ])('after %j comes %s', (round, expected) => {
+  ])('after %j, plans %s', (round, expected) => {
     expect(next(cluster(ALARM, round))).toEqual([expected]);
   });
 
@@ -98,7 +98,7 @@ describe('routine defragmentation', () => {
     [{}, 'DefragmentEtcd b'],
     [{ attempted: ['b', 'c'] }, 'DefragmentEtcd a'],
     [{ attempted: ['b', 'c', 'a'] }, 'EndEtcdUpkeep etcd'],
-  ])('after %j comes %s', (round, expected) => {
+  ])('after %j, plans %s', (round, expected) => {
     expect(next(cluster(FRAGMENTED, round))).toEqual([expected]);
   });
 

@@ -82,7 +82,7 @@ test.each<[string, SnapshotBuilder, string[], string, boolean]>([
   expect(plan.steps.some(({ disruptive }) => disruptive)).toBe(false);
 });
 
-test('the condition names what others have set, and what fails', () => {
+test('the condition names fields owned by other managers, and failures', () => {
   const told = (view: Partial<ClusterView>): string | undefined =>
     planCluster(given(view).build()).conditions.find(({ type }) => type === 'BootstrapManifestsUpToDate')
       ?.message;
@@ -92,7 +92,7 @@ test('the condition names what others have set, and what fails', () => {
   expect(told(failing(0, 0))).toBe('ConfigMap coredns: denied');
 });
 
-test('a cluster without an etcd has none', () => {
+test('a cluster without etcd has no bootstrap manifests', () => {
   const plan = planCluster(aCluster(1).machine('a', 'maintenance').build());
   expect(plan.conditions.map(({ type }) => type)).not.toContain('BootstrapManifestsUpToDate');
 });

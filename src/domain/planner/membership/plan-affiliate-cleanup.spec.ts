@@ -17,7 +17,7 @@ const look = (since: Date, lookedAt: Date): DiscoveryCheck => ({
 const FIRST = T0;
 const SECOND = later(DISCOVERY_CHECK_MS);
 
-describe('discovery records of a living cluster', () => {
+describe('discovery records of a running cluster', () => {
   const stepsOf = (given: SnapshotBuilder): string[] =>
     planCluster(given.build()).steps.map((s) =>
       s.type === 'DeleteAffiliates' ? `${s.type} ${s.affiliateIds.join()}` : s.type,
@@ -89,7 +89,7 @@ describe('which records are stale', () => {
     ),
   );
 
-  test('keeps since when a record is stale, and forgets one that is no more', () => {
+  test('keeps the time a record became stale, and drops a record that is gone', () => {
     const before = [
       { affiliateId: 'x', since: FIRST },
       { affiliateId: 'y', since: FIRST },

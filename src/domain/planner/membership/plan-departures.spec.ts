@@ -58,7 +58,7 @@ const check = ({ given, steps, refused }: Row): void => {
   }
 };
 
-describe('members that no machine owns', () => {
+describe('etcd members without a machine', () => {
   const since = (ms: number): object => ({ strays: [{ memberId: 'x', since: ago(ms) }] });
   test.each<Row>([
     {
@@ -67,14 +67,14 @@ describe('members that no machine owns', () => {
       steps: ['MarkStrays demo'],
     },
     {
-      name: 'stay for a minute',
+      name: 'are kept for a minute',
       given: living(3)
         .members(also('x'))
         .with(since(STRAY_AFTER_MS - 1)),
       steps: [],
     },
     {
-      name: 'and are removed by id after it',
+      name: 'are removed by ID after a minute',
       given: living(3).members(also('x')).with(since(STRAY_AFTER_MS)),
       steps: ['RemoveMember x'],
     },
@@ -84,14 +84,14 @@ describe('members that no machine owns', () => {
       steps: ['MarkStrays demo'],
     },
     {
-      name: 'one at a time',
+      name: 'are removed one at a time',
       given: living(5)
         .members(also('x'), also('y'))
         .with({ strays: ['x', 'y'].map((memberId) => ({ memberId, since: T0 })) }),
       steps: ['RemoveMember x'],
     },
     {
-      name: 'not when etcd would lose its quorum by it',
+      name: 'are kept if removal would break quorum',
       given: living(3, 'ab')
         .members(also('x'), also('y'))
         .with({
@@ -101,22 +101,22 @@ describe('members that no machine owns', () => {
       refused: ['RemoveMember x QuorumLost'],
     },
     {
-      name: 'an earlier life of a machine that has another member now is one of them',
+      name: 'include the former member of a machine that has a new one',
       given: living(3).members(also('x', 'c')).with(since(STRAY_AFTER_MS)),
       steps: ['RemoveMember c'],
     },
     {
-      name: 'the member of a machine that is silent is none',
+      name: 'exclude the member of an unreachable machine',
       given: living(3, 'ab').machine('c', 'down', silent(1, 'cc')).members(also('cc', 'other-name')),
       steps: [],
     },
     {
-      name: 'the member of a machine that is gone is none',
+      name: 'exclude the member of a machine that is gone',
       given: living(3, 'ab').machine('c', 'gone', silent(1, 'cc')).members(also('cc', 'c')),
       steps: ['Remediate c'],
     },
     {
-      name: 'one without a name may be of the machine that joins right now',
+      name: 'are kept if unstarted while a machine is joining',
       given: living(3, 'ab')
         .machine('c', 'waiting', { configAppliedAt: ago(60_000) })
         .members(also('x', '', true))
@@ -124,7 +124,7 @@ describe('members that no machine owns', () => {
       steps: [],
     },
     {
-      name: 'but not for ever',
+      name: 'are removed if they stay unstarted past the timeout',
       given: living(3, 'ab')
         .machine('c', 'waiting', { configAppliedAt: ago(60_000) })
         .members(also('x', '', true))
@@ -132,7 +132,7 @@ describe('members that no machine owns', () => {
       steps: ['RemoveMember x'],
     },
     {
-      name: 'the new member of a machine that was wiped, and cannot tell it while it learns, is none',
+      name: 'exclude the learner of a wiped machine, which cannot report its ID',
       given: living(3, 'ab')
         .machine('c', 'waiting', { configAppliedAt: ago(60_000), ...silent(1, 'before') })
         .members(also('x', 'c', true))
@@ -140,7 +140,7 @@ describe('members that no machine owns', () => {
       steps: ['MarkStrays demo'],
     },
     {
-      name: 'nor is one without a name, which may be about to start there',
+      name: 'exclude an unstarted member that a wiped machine may be about to start',
       given: living(3, 'ab')
         .machine('c', 'waiting', { configAppliedAt: ago(60_000), ...silent(1, 'before') })
         .members(also('x', '', true))
@@ -148,7 +148,7 @@ describe('members that no machine owns', () => {
       steps: [],
     },
     {
-      name: 'a machine that was wiped behind our back has lost its member',
+      name: 'include the member of a machine that someone else wiped',
       given: living(3, 'ab')
         .machine('c', 'wiped', { history: { ...healthy, memberId: 'c' } })
         .members(also('c'))
@@ -156,7 +156,7 @@ describe('members that no machine owns', () => {
       steps: ['RemoveMember c'],
     },
     {
-      name: 'nothing follows while a removal is not confirmed',
+      name: 'are not removed while an earlier removal is unconfirmed',
       given: living(3)
         .members(also('x'))
         .with({
@@ -166,7 +166,7 @@ describe('members that no machine owns', () => {
       steps: [],
     },
     {
-      name: 'one that got lost is made again',
+      name: 'are removed again if the removal call was lost',
       given: living(3)
         .members(also('x'))
         .with({
@@ -178,28 +178,28 @@ describe('members that no machine owns', () => {
   ])('$name', check);
 });
 
-describe('the end of one machine of a control plane', () => {
+describe('removing a control-plane machine', () => {
   const leaving = { neverClaimed: false, deprovisionRequestedAt: ago(60_000) };
   test.each<Row>([
     {
-      name: 'leaves etcd by itself first',
+      name: 'it first leaves etcd by itself',
       given: living(3, 'abcd').leaving('d', leaving),
       steps: ['LeaveEtcd d'],
     },
     {
-      name: 'also when the answer to its config was lost',
+      name: 'it leaves etcd even if the response to its config was lost',
       given: living(3).machine('d', 'ready', { configAppliedAt: undefined }).leaving('d', leaving),
       steps: ['LeaveEtcd d'],
     },
     {
-      name: 'nor is it handed over as one without secrets while it installs with that config',
+      name: 'it does not count as unconfigured while it installs with that config',
       given: living(3)
         .machine('d', 'down', { configAppliedAt: undefined, configSent: true })
         .leaving('d', leaving),
       steps: ['RecordLeft d'],
     },
     {
-      name: 'and when it is silent by now: a peer removes its member',
+      name: 'a peer removes its member if it has since become unreachable',
       given: living(3)
         .machine('d', 'down', { ...silent(SILENCE_MS, 'd'), configAppliedAt: undefined })
         .members(also('d'))
@@ -207,7 +207,7 @@ describe('the end of one machine of a control plane', () => {
       steps: ['RemoveMember d'],
     },
     {
-      name: 'also when nobody has noted yet that etcd was started',
+      name: 'it leaves etcd even if the bootstrap is not recorded yet',
       given: living(3, 'abcd')
         .with({ bootstrappedAt: undefined, bootstrapSentAt: ago(60_000), bootstrapMachineId: 'a' })
         .leaving('d', leaving),
@@ -221,7 +221,7 @@ describe('the end of one machine of a control plane', () => {
       steps: [],
     },
     {
-      name: 'silent at leave: it may answer again',
+      name: 'a briefly unreachable machine is given time to return',
       given: living(3)
         .machine('d', 'down', silent(SILENCE_MS - 1, 'd'))
         .members(also('d'))
@@ -229,19 +229,19 @@ describe('the end of one machine of a control plane', () => {
       steps: [],
     },
     {
-      name: 'silent for longer: a peer removes its member',
+      name: 'a peer removes the member of a machine that stays unreachable',
       given: living(3).machine('d', 'down', silent(SILENCE_MS, 'd')).members(also('d')).leaving('d', leaving),
       steps: ['RemoveMember d'],
     },
     {
-      name: 'it tried long enough: a peer removes its member',
+      name: 'a peer removes the member after leaving has timed out',
       given: living(3, 'abc')
         .machine('d', 'ready', { removal: { leaveAskedAt: ago(LEAVE_LIMIT_MS) } })
         .leaving('d', leaving),
       steps: ['RemoveMember d'],
     },
     {
-      name: 'deleted while it joins: the learner is removed',
+      name: 'the learner of a joining machine is removed',
       given: living(3)
         .machine('d', 'down', silent(SILENCE_MS, 'd'))
         .members(also('d', 'd', true))
@@ -249,13 +249,13 @@ describe('the end of one machine of a control plane', () => {
       steps: ['RemoveMember d'],
     },
     {
-      name: 'etcd cannot spare it: it waits, and says by what numbers',
+      name: 'it waits if leaving would break quorum, and reports the member counts',
       given: living(3, 'ab').machine('c', 'down', silent(1, 'c')).members(also('c')).leaving('b', leaving),
       steps: ['CreateRequests control-planes'],
       refused: ['LeaveEtcd b QuorumAtRisk'],
     },
     {
-      name: 'quorum lost: it waits',
+      name: 'it waits while quorum is lost',
       given: living(3, 'a')
         .machine('b', 'down', silent(1, 'b'))
         .machine('c', 'down', silent(SILENCE_MS, 'c'))
@@ -265,18 +265,18 @@ describe('the end of one machine of a control plane', () => {
       refused: ['LeaveEtcd c QuorumLost'],
     },
     {
-      name: 'the last one of a living cluster stays',
+      name: 'the last member of a running cluster stays',
       given: living(1).leaving('a', leaving),
       steps: ['CreateRequests control-planes'],
       refused: ['LeaveEtcd a LastVoter'],
     },
     {
-      name: 'two at once: one after the other',
+      name: 'two departing machines leave one after the other',
       given: living(3, 'abcde').leaving('d', leaving).leaving('e', leaving),
       steps: ['LeaveEtcd d'],
     },
     {
-      name: 'of two the one that etcd can spare',
+      name: 'of two departing machines, the one that quorum allows goes first',
       given: living(3, 'ab')
         .machine('c', 'down', silent(SILENCE_MS, 'c'))
         .members(also('c'))
@@ -285,12 +285,12 @@ describe('the end of one machine of a control plane', () => {
       steps: ['CreateRequests control-planes', 'RemoveMember c'],
     },
     {
-      name: 'its member is gone: that is recorded first',
+      name: 'its departure from etcd is recorded first',
       given: living(3).machine('d', 'waiting').leaving('d', leaving),
       steps: ['RecordLeft d'],
     },
     {
-      name: 'then it is reset',
+      name: 'it is reset after it has left etcd',
       given: living(3)
         .machine('d', 'waiting', { removal: { leftAt: ago(1000) } })
         .leaving('d', leaving),
@@ -304,14 +304,14 @@ describe('the end of one machine of a control plane', () => {
       steps: ['LeaveEtcd d'],
     },
     {
-      name: 'unreachable at reset: the gate stays shut until the deadline',
+      name: 'an unreachable machine is not deprovisioned before the reset deadline',
       given: living(3)
         .machine('d', 'down', { removal: { leftAt: ago(RESET_DEADLINE_MS - 1) } })
         .leaving('d', leaving),
       steps: [],
     },
     {
-      name: 'and whoever takes its place does not wait for that: two members can spare none',
+      name: 'its replacement joins without waiting for that deadline',
       given: living(3, 'ab')
         .machine('c', 'down', { removal: { leftAt: ago(1000) } })
         .leaving('c', leaving)
@@ -319,7 +319,7 @@ describe('the end of one machine of a control plane', () => {
       steps: ['ApplyConfig d'],
     },
     {
-      name: 'but no kubelet becomes newer than its API server, which may come back',
+      name: 'kubelet upgrades wait, because its older API server may return',
       given: 'abc'
         .split('')
         .reduce(
@@ -331,21 +331,21 @@ describe('the end of one machine of a control plane', () => {
       steps: [],
     },
     {
-      name: 'and opens then',
+      name: 'an unreachable machine is deprovisioned at the reset deadline',
       given: living(3)
         .machine('d', 'down', { removal: { leftAt: ago(RESET_DEADLINE_MS) } })
         .leaving('d', leaving),
       steps: ['OpenGate d'],
     },
     {
-      name: 'wiped: the provider has its turn',
+      name: 'a wiped machine is deprovisioned',
       given: living(3)
         .machine('d', 'wiped', { removal: { leftAt: ago(1000) }, resetSentAt: ago(900) })
         .leaving('d', leaving),
       steps: ['OpenGate d'],
     },
     {
-      name: 'the provider is offline: it is waited for',
+      name: 'an offline provider is waited for',
       given: living(3)
         .machine('d', 'wiped', { removal: { leftAt: ago(1000) }, resetSentAt: ago(900) })
         .leaving('d', { ...leaving, gateOpenedAt: ago(800) }),
@@ -383,19 +383,19 @@ describe('the end of one machine of a control plane', () => {
       steps: ['RemoveMember d'],
     },
     {
-      name: 'destroyed: its traces go, then its row',
+      name: 'after it is destroyed, its Node and then its record are deleted',
       given: living(3)
         .machine('d', 'gone', { removal: { leftAt: ago(1000) } })
         .leaving('d', { ...leaving, gateOpenedAt: ago(800), phase: 'Deprovisioned' }),
       steps: ['RemoveTraces d', 'ForgetRequest d'],
     },
     {
-      name: 'gone already: its member is removed by a peer, at once',
+      name: 'a peer removes the member of a machine that is gone, at once',
       given: living(3).machine('d', 'gone', silent(0, 'd')).members(also('d')).leaving('d', leaving),
       steps: ['RemoveMember d'],
     },
     {
-      name: 'nobody tells the members: nothing is touched',
+      name: 'no member is removed while no machine reports the member list',
       given: living(3, '')
         .machine('a', 'down')
         .machine('b', 'down')
@@ -404,7 +404,7 @@ describe('the end of one machine of a control plane', () => {
       steps: ['CreateRequests control-planes'],
     },
     {
-      name: 'members disagree: nothing is touched',
+      name: 'nothing changes while members disagree',
       given: living(3, 'abcd')
         .seen('a', {
           etcd: { memberId: 'a', members: [also('a')], isLearner: false, alarms: [], leaderId: 'a' },
@@ -415,11 +415,11 @@ describe('the end of one machine of a control plane', () => {
   ])('$name', check);
 });
 
-describe('size', () => {
+describe('resizing', () => {
   const named = { id: 'cps', name: 'control-planes', replicas: 1, sourceKind: 'machines' } as const;
   test.each<Row>([
     {
-      name: 'smaller: whoever has a vote is counted, also when the answer to its config was lost',
+      name: 'scale-down counts a voter whose config response was lost',
       given: living(1, 'a')
         .machine('b', 'down', silent(1, 'b'))
         .members(also('b'))
@@ -427,29 +427,29 @@ describe('size', () => {
       steps: ['RequestDeprovision b'],
     },
     {
-      name: 'larger: machines are asked for',
+      name: 'scale-up requests machines',
       given: living(3, 'a'),
       steps: ['CreateRequests control-planes'],
     },
     {
-      name: 'they are let in one at a time',
+      name: 'new machines join one at a time',
       given: living(3, 'a').machine('b', 'maintenance').machine('c', 'maintenance'),
       steps: ['ApplyConfig b'],
     },
     {
-      name: 'not while another one joins',
+      name: 'no machine joins while another is joining',
       given: living(3, 'a')
         .machine('b', 'installing', { configAppliedAt: ago(30_000) })
         .machine('c', 'maintenance'),
       steps: [],
     },
     {
-      name: 'the next when that one is a voter',
+      name: 'the next machine joins when the previous one is a voter',
       given: living(3, 'ab').machine('c', 'maintenance'),
       steps: ['ApplyConfig c'],
     },
     {
-      name: 'not while etcd has no quorum',
+      name: 'no machine joins while etcd has no quorum',
       given: living(3, 'a')
         .machine('b', 'down', silent(1, 'b'))
         .members(also('b'))
@@ -458,7 +458,7 @@ describe('size', () => {
       refused: ['ApplyConfig c QuorumLost'],
     },
     {
-      name: 'not while etcd would refuse it: it would only keep the lost one from being replaced',
+      name: 'no machine joins while etcd would refuse it, which would block replacing the lost one',
       given: living(5, 'ab')
         .machine('c', 'down', silent(1, 'c'))
         .members(also('c'))
@@ -468,7 +468,7 @@ describe('size', () => {
       refused: ['ApplyConfig d VoterAway'],
     },
     {
-      name: 'the lost one goes first',
+      name: 'a lost machine is replaced before a new one joins',
       given: living(5, 'ab')
         .machine('c', 'gone', silent(1, 'c'))
         .members(also('c'))
@@ -478,7 +478,7 @@ describe('size', () => {
       refused: ['ApplyConfig d VoterAway'],
     },
     {
-      name: 'smaller: the newest goes, one at a time',
+      name: 'scale-down removes the newest machine, one at a time',
       given: living(1, 'a')
         .machine('b', 'ready', {})
         .machine('c', 'ready', {})
@@ -486,7 +486,7 @@ describe('size', () => {
       steps: ['RequestDeprovision c'],
     },
     {
-      name: 'one out of the fullest failure domain before the newest',
+      name: 'scale-down prefers the fullest failure domain over the newest machine',
       given: living(2, 'abc')
         .marked('a', { failureDomain: 'east' })
         .marked('b', { failureDomain: 'east' })
@@ -495,17 +495,17 @@ describe('size', () => {
       steps: ['RequestDeprovision a'],
     },
     {
-      name: 'an unhealthy one before a healthy one',
+      name: 'scale-down prefers an unhealthy machine',
       given: living(2, 'ab').machine('c', 'down', silent(1, 'c')).members(also('c')),
       steps: ['RequestDeprovision c'],
     },
     {
-      name: 'what has not joined costs nothing, and goes at once',
+      name: 'scale-down removes machines that have not joined at once',
       given: living(1, 'a').machine('b', 'maintenance').request('c'),
       steps: ['RequestDeprovision c', 'RequestDeprovision b'],
     },
     {
-      name: 'not the one on which etcd is being started',
+      name: 'scale-down spares the machine that is being bootstrapped',
       given: aCluster(1)
         .with({ bootstrapMachineId: 'b', bootstrapSentAt: ago(1) })
         .machine('a', 'waiting')
@@ -513,7 +513,7 @@ describe('size', () => {
       steps: ['RequestDeprovision a'],
     },
     {
-      name: 'nor when all are of another shape',
+      name: 'the bootstrap machine is spared even if all machines have an outdated size',
       given: aCluster(1)
         .with({ bootstrapMachineId: 'a', bootstrapSentAt: ago(1) })
         .machine('a', 'waiting')
@@ -522,27 +522,27 @@ describe('size', () => {
       steps: [],
     },
     {
-      name: 'nothing while one is on its way out',
+      name: 'scale-down waits while a machine is being removed',
       given: living(1, 'abc').leaving('c', { deprovisionRequestedAt: ago(1), neverClaimed: false }),
       steps: ['LeaveEtcd c'],
     },
     {
-      name: 'another shape: one more is made first',
+      name: 'a size change first requests one extra machine',
       given: living(3).requested('a', { outdated: true }),
       steps: ['CreateRequests control-planes'],
     },
     {
-      name: 'and the old one stays until that one is a voter',
+      name: 'an outdated machine stays until its replacement is a voter',
       given: living(3).requested('a', { outdated: true }).machine('d', 'maintenance'),
       steps: ['ApplyConfig d'],
     },
     {
-      name: 'then it goes',
+      name: 'an outdated machine is removed once its replacement is a voter',
       given: living(3, 'abcd').requested('a', { outdated: true }),
       steps: ['RequestDeprovision a'],
     },
     {
-      name: 'a named machine that the template adds is let in like any other',
+      name: 'a machine that the template adds by ID joins like any other',
       given: living(1, '')
         .set({ ...named, replicas: 2, wantedMachineIds: ['a', 'b'] })
         .bare('a', 'ready')
@@ -552,7 +552,7 @@ describe('size', () => {
       steps: ['ApplyConfig b'],
     },
     {
-      name: 'one that it drops waits for those in its place',
+      name: 'a machine that the template drops waits for its replacements',
       given: living(1, '')
         .set({ ...named, wantedMachineIds: ['b'] })
         .bare('a', 'ready')
@@ -561,7 +561,7 @@ describe('size', () => {
       steps: [],
     },
     {
-      name: 'and is marked when they are voters',
+      name: 'a dropped machine is marked for removal once its replacements are voters',
       given: living(1, '')
         .set({ ...named, wantedMachineIds: ['b'] })
         .bare('a', 'ready')
@@ -579,7 +579,7 @@ describe('size', () => {
       steps: ['LeaveEtcd a'],
     },
     {
-      name: 'and goes back to its owner when it is wiped',
+      name: 'a dropped machine returns to its owner when it is wiped',
       given: living(1, '')
         .set({ ...named, wantedMachineIds: ['b'] })
         .bare('a', 'wiped', { removal: { requestedAt: ago(1000), leftAt: ago(900) }, resetSentAt: ago(800) })
@@ -589,7 +589,7 @@ describe('size', () => {
     },
   ])('$name', check);
 
-  test('the leader hands its leadership over before it leaves', () => {
+  test('the leader transfers leadership before it leaves', () => {
     const { steps } = planCluster(
       living(3, 'abcd')
         .leaving('a', { deprovisionRequestedAt: ago(1), neverClaimed: false })
@@ -603,7 +603,7 @@ describe('remediation', () => {
   const dead = (ms: number): SnapshotBuilder =>
     living(3, 'ab').machine('c', 'down', silent(ms, 'c')).members(also('c'));
   test.each<Row>([
-    { name: 'one missed look is nothing', given: dead(0), steps: [] },
+    { name: 'one missed probe changes nothing', given: dead(0), steps: [] },
     { name: 'unhealthy for less than the limit', given: dead(UNHEALTHY_LIMIT_MS - 1), steps: [] },
     { name: 'unhealthy for the limit', given: dead(UNHEALTHY_LIMIT_MS), steps: ['Remediate c'], refused: [] },
     {
@@ -628,25 +628,25 @@ describe('remediation', () => {
       refused: ['Remediate c Kept'],
     },
     {
-      name: 'asked for: without waiting for the limit',
+      name: 'a requested replacement skips the health timeout',
       given: living(3, 'ab')
         .machine('c', 'down', { ...silent(0, 'c'), replacementAsked: word })
         .members(also('c')),
       steps: ['Remediate c'],
     },
     {
-      name: 'asked for: also of a healthy machine',
+      name: 'a healthy machine is replaced on request',
       given: living(3, 'ab').machine('c', 'ready', { history: healthy, replacementAsked: word }),
       steps: ['Remediate c'],
     },
     {
-      name: 'asked for, and the machine is kept: answered at once',
+      name: 'a request for a machine excluded from replacement is refused at once',
       given: living(3, 'ab').machine('c', 'ready', { history: healthy, kept: word, replacementAsked: word }),
       steps: ['RefuseReplacement c'],
       refused: ['Remediate c Kept'],
     },
     {
-      name: 'asked for while another one is down: the arithmetic says no',
+      name: 'a request is refused for quorum while another machine is down',
       given: living(3, 'a')
         .machine('b', 'down', silent(0, 'b'))
         .machine('c', 'ready', { history: healthy, replacementAsked: word })
@@ -655,13 +655,13 @@ describe('remediation', () => {
       refused: ['Remediate c QuorumAtRisk'],
     },
     {
-      name: 'asked for of the only machine',
+      name: 'a request to replace the only machine',
       given: living(1, '').machine('a', 'ready', { history: healthy, replacementAsked: word }),
       steps: ['RefuseReplacement a'],
       refused: ['Remediate a BackupRequired'],
     },
     {
-      name: 'asked for while etcd is being started on it: waits for that',
+      name: 'a request waits while the machine is bootstrapping etcd',
       given: aCluster(1)
         .at(LATE)
         .with({ bootstrapMachineId: 'a', bootstrapSentAt: LATE })
@@ -670,7 +670,7 @@ describe('remediation', () => {
       refused: ['Remediate a MembershipStarting'],
     },
     {
-      name: 'asked for, and the members were not looked at just now: waits for a look',
+      name: 'a request waits for a fresh member list',
       given: living(3, 'ab')
         .machine('c', 'ready', { history: healthy, replacementAsked: word, factsAt: LATE })
         .at(later(3_600_000 + 20_000)),
@@ -678,7 +678,7 @@ describe('remediation', () => {
       refused: ['Remediate c MembershipStale'],
     },
     {
-      name: 'a named machine is its owner’s',
+      name: 'a machine listed by ID is left to its owner',
       given: living(3, 'ab')
         .bare('c', 'down', silent(UNHEALTHY_LIMIT_MS, 'c'))
         .members(also('c'))
@@ -687,18 +687,18 @@ describe('remediation', () => {
       refused: ['Remediate c NotOwned'],
     },
     {
-      name: 'one that is silent to us alone may be the fault of the way there',
+      name: 'a machine that only the platform cannot reach is not replaced',
       given: dead(UNHEALTHY_LIMIT_MS).seen('c', { nodeReady: true }),
       steps: [],
       refused: ['Remediate c NodeStillReady'],
     },
     {
-      name: 'unless somebody asks for it',
+      name: 'a machine that only the platform cannot reach is replaced on request',
       given: dead(UNHEALTHY_LIMIT_MS).seen('c', { nodeReady: true }).marked('c', { replacementAsked: word }),
       steps: ['Remediate c'],
     },
     {
-      name: 'too many at once look like something bigger',
+      name: 'too many unhealthy machines stop replacement',
       given: living(3, 'a')
         .machine('b', 'down', silent(UNHEALTHY_LIMIT_MS, 'b'))
         .machine('c', 'down', silent(UNHEALTHY_LIMIT_MS, 'c'))
@@ -707,7 +707,7 @@ describe('remediation', () => {
       refused: ['Remediate b TooManyUnhealthy', 'Remediate c TooManyUnhealthy'],
     },
     {
-      name: 'two of five: the one that is ill for longer, and it alone',
+      name: 'with two of five unhealthy, only the one unhealthy for longer is replaced',
       given: living(5, 'abc')
         .machine('d', 'down', silent(UNHEALTHY_LIMIT_MS, 'd'))
         .machine('e', 'down', silent(UNHEALTHY_LIMIT_MS + 1, 'e'))
@@ -715,7 +715,7 @@ describe('remediation', () => {
       steps: ['Remediate e'],
     },
     {
-      name: 'one without a member before one with',
+      name: 'a machine without an etcd member is replaced first',
       given: living(5, 'abc')
         .machine('d', 'down', silent(UNHEALTHY_LIMIT_MS + 1, 'd'))
         .members(also('d'))
@@ -723,14 +723,14 @@ describe('remediation', () => {
       steps: ['Remediate e'],
     },
     {
-      name: 'the replacement before it is not healthy yet',
+      name: 'it waits for an earlier replacement to become healthy',
       given: dead(UNHEALTHY_LIMIT_MS)
         .remediated({ hostname: 'x', replacementRequestId: 'request-d', startedAt: ago(60_000) })
         .request('d'),
       steps: ['RequestDeprovision d'],
     },
     {
-      name: 'the machine in the place of another one is not healthy yet',
+      name: 'it waits for the replacement of another machine to become healthy',
       given: living(5, 'abc')
         .machine('d', 'down', silent(UNHEALTHY_LIMIT_MS, 'd'))
         .members(also('d'), { ...also('e'), isLearner: true })
@@ -740,7 +740,7 @@ describe('remediation', () => {
       refused: ['Remediate d RemediationInProgress'],
     },
     {
-      name: 'a machine is leaving the control plane',
+      name: 'it waits while a machine is leaving the control plane',
       given: living(4, 'abcd')
         .machine('e', 'down', silent(UNHEALTHY_LIMIT_MS, 'e'))
         .members(also('e'))
@@ -750,7 +750,7 @@ describe('remediation', () => {
       refused: ['Remediate e MachineBeingDeleted'],
     },
     {
-      name: 'another machine joins right now: it is a learner already',
+      name: 'it waits while another machine is a learner',
       given: living(5, 'abc')
         .machine('d', 'down', silent(UNHEALTHY_LIMIT_MS, 'd'))
         .members(also('d'), { ...also('e'), isLearner: true })
@@ -759,7 +759,7 @@ describe('remediation', () => {
       refused: ['Remediate d MachineJoining'],
     },
     {
-      name: 'another machine has its config, and etcd lets it in only without the lost one',
+      name: 'it does not wait for a join that etcd refuses until the lost member is removed',
       given: living(5, 'ab')
         .machine('c', 'gone', silent(1, 'c'))
         .members(also('c'))
@@ -768,7 +768,7 @@ describe('remediation', () => {
       steps: ['Remediate c'],
     },
     {
-      name: 'a replacement that fails too: not before the pause is over',
+      name: 'a failed replacement is not replaced before the retry delay',
       given: dead(UNHEALTHY_LIMIT_MS).remediated({
         hostname: 'x',
         replacementRequestId: 'request-c',
@@ -778,7 +778,7 @@ describe('remediation', () => {
       refused: ['Remediate c RetryTooSoon'],
     },
     {
-      name: 'but after it',
+      name: 'a failed replacement is replaced after the retry delay',
       given: dead(UNHEALTHY_LIMIT_MS).remediated({
         hostname: 'x',
         replacementRequestId: 'request-c',
@@ -787,7 +787,7 @@ describe('remediation', () => {
       steps: ['Remediate c'],
     },
     {
-      name: 'not more than so many in a row',
+      name: 'replacement stops at the retry limit',
       given: dead(UNHEALTHY_LIMIT_MS).remediated({
         hostname: 'x',
         replacementRequestId: 'request-c',
@@ -798,7 +798,7 @@ describe('remediation', () => {
       refused: ['Remediate c RetriesExhausted'],
     },
     {
-      name: 'unless the last one lived long enough',
+      name: 'a replacement that lasted long enough resets the retry count',
       given: dead(UNHEALTHY_LIMIT_MS).remediated({
         hostname: 'x',
         replacementRequestId: 'request-c',
@@ -808,29 +808,29 @@ describe('remediation', () => {
       steps: ['Remediate c'],
     },
     {
-      name: 'a control plane of one waits for people',
+      name: 'a one-machine control plane waits for a user',
       given: living(1, '').machine('a', 'down', silent(UNHEALTHY_LIMIT_MS, 'a')),
       steps: [],
       refused: ['Remediate a BackupRequired'],
     },
     {
-      name: 'of two, none can be spared',
+      name: 'neither member of a two-member etcd is replaced',
       given: living(2, 'a').machine('b', 'down', silent(UNHEALTHY_LIMIT_MS, 'b')).members(also('b')),
       steps: [],
       refused: ['Remediate b QuorumLost'],
     },
     {
-      name: 'a machine that never became a node has longer',
+      name: 'a machine that was never healthy gets the longer startup timeout',
       given: living(3, 'ab').machine('c', 'installing', { configAppliedAt: ago(STARTUP_LIMIT_MS - 1) }),
       steps: [],
     },
     {
-      name: 'but not for ever',
+      name: 'a machine that was never healthy is replaced after the startup timeout',
       given: living(3, 'ab').machine('c', 'installing', { configAppliedAt: ago(STARTUP_LIMIT_MS) }),
       steps: ['Remediate c'],
     },
     {
-      name: 'one that refuses its config is not replaced: the next would refuse it too',
+      name: 'a machine that rejects its config is not replaced',
       given: living(3, 'ab').machine('c', 'maintenance', {
         firstSeenAt: T0,
         configRejection: { hash: 'hash', message: 'no', at: ago(1000) },
@@ -839,12 +839,12 @@ describe('remediation', () => {
       refused: [],
     },
     {
-      name: 'it is over when the machine in its place is healthy',
+      name: 'a remediation ends when the replacement is healthy',
       given: living(3).remediated({ hostname: 'x', replacementRequestId: 'request-c' }),
       steps: ['EndRemediation x'],
     },
     {
-      name: 'or failed when that one had to be replaced too',
+      name: 'a remediation fails when its replacement is replaced too',
       given: living(3)
         .remediated({ hostname: 'x', replacementRequestId: 'request-y' })
         .remediated({ hostname: 'y', replacementRequestId: 'request-z' })
@@ -853,7 +853,7 @@ describe('remediation', () => {
       steps: ['ForgetRequest z', 'EndRemediation x', 'EndRemediation y'],
     },
     {
-      name: 'a worker is replaced too, while its control plane serves',
+      name: 'a worker is replaced while its control plane is available',
       given: living(3)
         .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 3 })
         .machine('w1', 'ready', { setId: 'w' })
@@ -862,7 +862,7 @@ describe('remediation', () => {
       steps: ['Remediate w3'],
     },
     {
-      name: 'but not while that is away',
+      name: 'a worker is not replaced while its control plane is unavailable',
       given: living(1)
         .seen('a', { kubernetesReady: false })
         .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'class', replicas: 1 })
@@ -872,7 +872,7 @@ describe('remediation', () => {
     },
   ])('$name', check);
 
-  test('a dead machine and a departure that waits for it do not wait for each other', () => {
+  test('a dead machine and a removal that waits for it do not deadlock', () => {
     const given = dead(UNHEALTHY_LIMIT_MS).leaving('b', {
       deprovisionRequestedAt: ago(1),
       neverClaimed: false,
@@ -880,7 +880,7 @@ describe('remediation', () => {
     expect(stepsOf(given)).toEqual(['CreateRequests control-planes', 'Remediate c']);
   });
 
-  test('a refusal shows its arithmetic', () => {
+  test('a refusal shows the member counts', () => {
     const { explain, conditions } = planCluster(
       living(3, 'a')
         .machine('b', 'down', silent(UNHEALTHY_LIMIT_MS, 'b'))

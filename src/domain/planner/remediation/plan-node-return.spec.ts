@@ -35,30 +35,38 @@ function without(...names: readonly string[]): SnapshotBuilder {
 
 test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
   { name: 'a worker whose Node was deleted registers again', given: without('w'), restarted: ['w'] },
-  { name: 'so does a machine of the control plane', given: without('b'), restarted: ['b'] },
-  { name: 'one of them at a time, and all workers', given: without('a', 'b', 'w'), restarted: ['a', 'w'] },
   {
-    name: 'the next one when the first is back',
+    name: 'a control-plane machine whose Node was deleted registers again',
+    given: without('b'),
+    restarted: ['b'],
+  },
+  {
+    name: 'control-plane kubelets restart one at a time, and worker kubelets together',
+    given: without('a', 'b', 'w'),
+    restarted: ['a', 'w'],
+  },
+  {
+    name: 'the next control-plane kubelet restarts when the first is back',
     given: without('a', 'b').marked('a', asked(RESTART_RETRY_MS - 1)),
     restarted: [],
   },
   {
-    name: 'a kubelet that was told goes on trying',
+    name: 'a restarted kubelet gets time to register',
     given: without('w').marked('w', asked(RESTART_RETRY_MS - 1)),
     restarted: [],
   },
   {
-    name: 'and is told again when it comes to nothing',
+    name: 'an ineffective restart is repeated',
     given: without('w').marked('w', asked(RESTART_RETRY_MS)),
     restarted: ['w'],
   },
   {
-    name: 'a Node that is there and not ready is no matter of registering',
+    name: 'a NotReady Node needs no restart',
     given: without('w').seen('w', { nodeReady: false }),
     restarted: [],
   },
   {
-    name: 'a machine that misses more than its Node is left to itself',
+    name: 'a machine with other problems is not restarted',
     given: without('w').seen('w', { unmetConditions: ['services', 'nodeReady'] }),
     restarted: [],
   },
@@ -73,7 +81,7 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
     restarted: [],
   },
   {
-    name: 'until so much later that its Node must have been lost between two probes',
+    name: 'a kubelet that was never seen with a Node is restarted after a long timeout',
     given: without('w').marked('w', { history: { unhealthySince: later(-FIRST_REGISTRATION_GRACE_MS) } }),
     restarted: ['w'],
   },
@@ -83,7 +91,7 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
     restarted: [],
   },
   {
-    name: 'and is restarted after it',
+    name: 'a new kubelet process is restarted once that time has passed',
     given: without('w').marked('w', rebooted(REGISTRATION_GRACE_MS)),
     restarted: ['w'],
   },
@@ -97,7 +105,7 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
     given: without('w').seen('w', stopped),
     restarted: [],
   },
-  { name: 'a machine on its way out needs no Node', given: without('w').leaving('w'), restarted: [] },
+  { name: 'a machine that is being removed needs no Node', given: without('w').leaving('w'), restarted: [] },
 ])('$name', ({ given, restarted }) => {
   const { steps } = planCluster(given.build());
   expect(steps.filter(({ type }) => type === 'RestartKubelet').map(({ target }) => target)).toEqual(

@@ -49,7 +49,7 @@ test.each([
   }
 });
 
-test('a cluster that never had an etcd has none to lose', () => {
+test('a cluster that never had etcd cannot lose quorum', () => {
   expect(detectQuorumLoss(aCluster(1).machine('a', 'gone').build())).toBeUndefined();
 });
 

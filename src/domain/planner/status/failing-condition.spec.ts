@@ -4,7 +4,7 @@ import { failingCondition } from './failing-condition';
 const messageOf = (text: string): string =>
   failingCondition(new DomainError('unavailable', 'MACHINE_UNREACHABLE', text)).message;
 
-test('says the code and the words of a refusal', () => {
+test('shows the code and message of a domain error', () => {
   expect(failingCondition(new DomainError('refused', 'MACHINE_REFUSED', 'the machine refuses: no'))).toEqual({
     type: 'Reconciling',
     status: 'False',
@@ -33,7 +33,7 @@ test('keeps times and versions', () => {
   );
 });
 
-test('of an error that is no refusal says the class only', () => {
+test('shows only the class of an unexpected error', () => {
   const { message } = failingCondition(new TypeError('secret of 10.0.0.1'));
   expect(message).toContain('an internal error (TypeError)');
   expect(message).not.toContain('secret');

@@ -28,36 +28,36 @@ const handedOver = (ms: number): SnapshotBuilder =>
     .machine('a', 'gone')
     .leaving('a', { gateOpenedAt: T0 });
 
-describe('what is stuck', () => {
+describe('stuck objects', () => {
   test.each<{ name: string; given: SnapshotBuilder; stuck: string[] }>([
     { name: 'nothing', given: living('a', 'b', 'c'), stuck: [] },
     {
-      name: 'a machine that an online provider is destroying is none',
+      name: 'a machine that an online provider is destroying is not stuck',
       given: handedOver(PROVIDER_LIMIT_MS - 1),
       stuck: [],
     },
     {
-      name: 'one that it destroys for too long is, and is not forced',
+      name: 'a machine whose destruction takes too long is stuck, but cannot be forced',
       given: handedOver(PROVIDER_LIMIT_MS),
       stuck: ['MachineRequest a WaitingForProvider'],
     },
     {
-      name: 'one of an offline provider is at once, and may be forced',
+      name: 'a machine of an offline provider is stuck at once, and can be forced',
       given: handedOver(0).requested('a', { providerHealth: 'Offline' }),
       stuck: ['MachineRequest a WaitingForProvider !'],
     },
     {
-      name: 'what the provider confirmed is none',
+      name: 'a machine whose destruction is confirmed is not stuck',
       given: handedOver(0).requested('a', { providerHealth: 'Offline', phase: 'Deprovisioned' }),
       stuck: [],
     },
     {
-      name: 'a machine that an offline provider shall make',
+      name: 'a machine requested from an offline provider',
       given: aCluster(1).request('a', { providerHealth: 'NeverSeen' }),
       stuck: ['MachineRequest a WaitingForProvider'],
     },
     {
-      name: 'a machine that its provider cannot make',
+      name: 'a machine that its provider cannot create',
       given: aCluster(1).request('a', { phase: 'Failed', givenUp: true }),
       stuck: ['MachineRequest a ProvisioningFailed'],
     },
@@ -88,19 +88,19 @@ describe('what is stuck', () => {
       stuck: ['Machine b ConfigRejected'],
     },
     {
-      name: 'an unhealthy machine that carries a mark',
+      name: 'an unhealthy machine that is excluded from replacement',
       given: living('a', 'b')
         .machine('c', 'down', { ...dead, kept: word })
         .members(also('c')),
       stuck: ['Machine c Kept'],
     },
     {
-      name: 'an unhealthy machine that is replaced is none',
+      name: 'an unhealthy machine that is being replaced is not stuck',
       given: living('a', 'b').machine('c', 'down', dead).members(also('c')),
       stuck: [],
     },
     {
-      name: 'a departure that etcd cannot spare',
+      name: 'a removal that would break quorum',
       given: living('a', 'b')
         .machine('c', 'down', { ...dead, kept: word })
         .members(also('c'))
@@ -113,7 +113,7 @@ describe('what is stuck', () => {
       stuck: ['Cluster demo Resume'],
     },
     {
-      name: 'a paused upgrade that has something to do',
+      name: 'a paused upgrade with remaining work',
       given: living('a', 'b', 'c')
         .seen('b', { talosVersion: '1.12.11' })
         .with({ upgradeHold: { kind: 'paused', ...word, talosVersion, kubernetesVersion } }),
@@ -126,15 +126,12 @@ describe('what is stuck', () => {
   test.each([
     { name: 'offline', health: 'Offline', steps: ['ForgetRequest a'] },
     { name: 'online again', health: 'Healthy', steps: [] },
-  ] as const)(
-    'an end that was forced is carried out while its provider is offline: $name',
-    ({ health, steps }) => {
-      const given = handedOver(0).requested('a', { providerHealth: health, endForced: word });
-      expect(planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`)).toEqual(steps);
-    },
-  );
+  ] as const)('a forced removal proceeds while the provider is offline: $name', ({ health, steps }) => {
+    const given = handedOver(0).requested('a', { providerHealth: health, endForced: word });
+    expect(planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`)).toEqual(steps);
+  });
 
-  test('an end is not forced before its gate is open', () => {
+  test('a removal is not forced before deprovisioning is allowed', () => {
     const given = aCluster(1)
       .with({ deleteRequestedAt: T0, teardownStartedAt: T0 })
       .machine('a', 'ready')

@@ -24,7 +24,7 @@ const also = (id: string) => ({ id, hostname: id, isLearner: false });
 
 test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>([
   {
-    name: 'most of it is down for good: nothing will be done by itself',
+    name: 'a majority is permanently down, so nothing is scheduled',
     given: living('a')
       .machine('b', 'down', down(LOST_AFTER_MS))
       .machine('c', 'down', down(LOST_AFTER_MS))
@@ -32,14 +32,14 @@ test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>
     dueInMs: 60_000,
   },
   {
-    name: 'one of three is down, and replaced when its time is over',
+    name: 'one of three machines is down, and is replaced at its timeout',
     given: living('ab')
       .machine('c', 'down', down(UNHEALTHY_LIMIT_MS - 7_123))
       .members(also('c')),
     dueInMs: 7_123,
   },
   {
-    name: 'the same config is tried again',
+    name: 'a rejected config is retried',
     given: aCluster(1)
       .at(NOW)
       .machine('a', 'maintenance', {
@@ -57,7 +57,7 @@ test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>
     dueInMs: 1_000,
   },
   {
-    name: 'a machine reboots into another Talos: it is waited for closely',
+    name: 'a machine that reboots into a new Talos version is polled often',
     given: living('ab').machine('c', 'down', {
       upgrade: { kind: 'upgrade', target: '1.13.9', sentAt: ago(60_000), bootId: 'before' },
     }),

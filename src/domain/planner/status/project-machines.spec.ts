@@ -9,16 +9,16 @@ const stateOf = (...machine: Parameters<ReturnType<typeof aCluster>['machine']>)
   )[0]?.state;
 
 describe('the state of a machine', () => {
-  test('is no fault while it installs: it is silent then', () => {
+  test('shows no problem while the machine is unreachable during installation', () => {
     expect(stateOf('a', 'installing', { configAppliedAt: T0 })).toBe('Installing');
   });
 
-  test('is one when a machine that was healthy falls silent', () => {
+  test('shows a problem when a healthy machine becomes unreachable', () => {
     expect(stateOf('a', 'down', { configAppliedAt: T0, history: { healthyAt: T0 } })).toBe('Unreachable');
   });
 });
 
-test('the Kubernetes of a machine is the oldest that a part of it runs: an upgrade is seen part by part', () => {
+test('a machine shows the version of its oldest Kubernetes component', () => {
   const kubernetesVersions = { apiserver: '1.36.3', scheduler: '1.35.10', kubelet: '1.35.9' };
   const snapshot = aCluster(1).machine('a', 'ready').build();
   const machines = snapshot.machines.map((machine) => ({

@@ -43,28 +43,28 @@ const conditionOf = (given: SnapshotBuilder, type: string): string => {
   return `${found?.status} ${found?.reason}`;
 };
 
-describe('upgrades and reboots that somebody holds', () => {
+describe('paused and aborted upgrades', () => {
   test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
-    { name: 'nobody holds them', given: behind(), steps: ['UpgradeTalos b'] },
+    { name: 'without a pause or abort', given: behind(), steps: ['UpgradeTalos b'] },
     { name: 'paused', given: behind().with(hold()), steps: [] },
     {
-      name: 'paused, whatever is asked for by now',
+      name: 'a pause applies to any target version',
       given: behind().with(hold({ talosVersion: '1.13.1' })),
       steps: [],
     },
     { name: 'aborted', given: behind().with(aborted()), steps: [] },
     {
-      name: 'aborted, and another Talos was asked for since',
+      name: 'an abort ends when the Talos version changes',
       given: behind().with(aborted({ talosVersion: '1.13.1' })),
       steps: ['UpgradeTalos b'],
     },
     {
-      name: 'aborted, and another Kubernetes was asked for since',
+      name: 'an abort ends when the Kubernetes version changes',
       given: behind().with(aborted({ kubernetesVersion: '1.35.0' })),
       steps: ['UpgradeTalos b'],
     },
     {
-      name: 'the machine in flight is followed up',
+      name: 'the machine being upgraded is still tracked',
       given: aCluster(3)
         .with({ bootstrappedAt: T0, wasReady: true, ...hold() })
         .machine('a', 'ready')
@@ -73,10 +73,10 @@ describe('upgrades and reboots that somebody holds', () => {
         .seen('c', { talosVersion: OLD }),
       steps: ['EndUpgrade b'],
     },
-    { name: 'nobody holds a reboot', given: changed(), steps: ['RebootIntoConfig b'] },
-    { name: 'a reboot is held too', given: changed().with(hold()), steps: [] },
+    { name: 'a reboot without a pause', given: changed(), steps: ['RebootIntoConfig b'] },
+    { name: 'a pause also stops reboots', given: changed().with(hold()), steps: [] },
     {
-      name: 'other work goes on',
+      name: 'other work continues',
       given: behind()
         .with(hold())
         .set({ id: 'w', name: 'w', role: 'worker', replicas: 1, sourceKind: 'class' }),
@@ -114,7 +114,7 @@ describe('upgrades and reboots that somebody holds', () => {
     });
   });
 
-  test('nothing else is said to be in the way of what is held', () => {
+  test('paused work reports no other blocker', () => {
     const given = aCluster(3)
       .with({ bootstrappedAt: T0, wasReady: true, ...aborted() })
       .machine('a', 'ready')
@@ -145,19 +145,19 @@ describe('upgrades and reboots that somebody holds', () => {
   });
 });
 
-describe('a cluster that somebody paused', () => {
+describe('a paused cluster', () => {
   const pause = { pause: { by: 'token:ann', at: T0, reason: 'audit' } };
   test.each<{ name: string; given: SnapshotBuilder }>([
     { name: 'is not built', given: aCluster(3).with({ hasSecrets: false }) },
     { name: 'is not upgraded', given: behind() },
     { name: 'loses no machine', given: three().machine('d', 'gone') },
-    { name: 'is not taken apart', given: three().with({ deleteRequestedAt: T0 }) },
+    { name: 'is not deleted', given: three().with({ deleteRequestedAt: T0 }) },
     {
-      name: 'is not even forgotten when nothing of it is left',
+      name: 'keeps its record even when no machines are left',
       given: aCluster(3).with({ deleteRequestedAt: T0, hasSecrets: false }),
     },
     {
-      name: 'ends no upgrade',
+      name: 'records no upgrade outcome',
       given: aCluster(1)
         .with({ bootstrappedAt: T0, wasReady: true })
         .at(later(60 * 60_000))
@@ -180,7 +180,7 @@ describe('a cluster that somebody paused', () => {
     expect(plan.requeueAfterMs).toBeGreaterThan(0);
   });
 
-  test('has its status written all the same', () => {
+  test('still gets status updates', () => {
     expect(conditionOf(three().with(pause), 'Ready')).toBe('True ControlPlaneReady');
   });
 });
@@ -197,7 +197,7 @@ describe('during a change freeze', () => {
     expect(JSON.stringify(explain)).not.toContain('ann');
   });
 
-  test('a cluster with nothing to do is planned as ever', () => {
+  test('an idle cluster is planned as usual', () => {
     expect(planCluster(three().with(freeze).build())).toEqual(planCluster(three().build()));
   });
 });

@@ -35,7 +35,7 @@ const three = (a: number, b: number, c: number): SnapshotBuilder =>
     .machine('b', 'ready', runs(done(b)))
     .machine('c', 'ready', runs(done(c)));
 
-describe('part by part, machine by machine', () => {
+describe('component by component, machine by machine', () => {
   test.each<[string, SnapshotBuilder, string[]]>([
     ['everything is there: nothing', three(5, 5, 5), []],
     ['the API servers first', three(0, 0, 0), ['UpgradeComponent apiServer a !']],
@@ -48,12 +48,12 @@ describe('part by part, machine by machine', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  test('nodes that do not register are upgraded just so', () => {
+  test('machines without a Node are upgraded the same way', () => {
     const hidden = three(4, 5, 5).seen('a', { nodeReady: undefined }).seen('b', { nodeReady: undefined });
     expect(stepsOf(hidden.seen('c', { nodeReady: undefined }))).toEqual(['UpgradeComponent kubelet a !']);
   });
 
-  test('the images of the whole control plane come before the first restart', () => {
+  test('all control-plane images are pulled before the first restart', () => {
     const without = { kubernetes: { versions: done(0) } };
     const given = base()
       .machine('a', 'ready', without)
@@ -62,7 +62,7 @@ describe('part by part, machine by machine', () => {
     expect(stepsOf(given)).toEqual(['PullImages a', 'PullImages c']);
   });
 
-  test('images that cannot be had hold everything, say so, and are asked for again', () => {
+  test('missing images block the upgrade, are reported, and are pulled again', () => {
     const failure = { images: { version: NEW, at: T0, failure: 'not found' } };
     const given = (): SnapshotBuilder =>
       base()
@@ -76,7 +76,7 @@ describe('part by part, machine by machine', () => {
   });
 });
 
-describe('somebody still uses what the new version drops', () => {
+describe('clients still use an API that the new version removes', () => {
   const dropped = { names: ['flowschemas.flowcontrol.apiserver.k8s.io/v1beta3'], since: T0 };
   const given = (apiServer = 0): SnapshotBuilder =>
     base()
@@ -93,14 +93,14 @@ describe('somebody still uses what the new version drops', () => {
     expect(stepsOf(given().at(later(RECHECK_MS)))).toEqual(['PullImages b']);
   });
 
-  test('until somebody asks for it all the same, or it has begun', () => {
+  test('until a user retries, or the upgrade has already begun', () => {
     expect(stepsOf(given().with({ upgradeRetriedAt: later(1) }))).toEqual(['UpgradeComponent apiServer a !']);
     expect(stepsOf(given().with({ upgradeRetriedAt: later(-1) }))).toEqual([]);
     expect(stepsOf(given(1))).toEqual(['UpgradeComponent apiServer b !']);
   });
 });
 
-describe('not now', () => {
+describe('preconditions', () => {
   const spec = (values: object): { spec: typeof A_SPEC } => ({ spec: { ...A_SPEC, ...values } });
   test.each<[string, SnapshotBuilder, string]>([
     [
@@ -139,12 +139,12 @@ describe('not now', () => {
     expect(waitingOf(given)).toContain(words);
   });
 
-  test('no machine skips a minor, whatever the spec says by now', () => {
+  test('no machine skips a minor version, whatever the spec asks for', () => {
     const given = three(0, 0, 0).with(spec({ kubernetesVersion: '1.37.0' }));
     expect(stepsOf(given).filter((one) => one.startsWith('Upgrade'))).toEqual([]);
   });
 
-  test('a managed control plane never goes back, a tenant’s own within its minor', () => {
+  test('a managed control plane is never downgraded, and a tenant’s own only within its minor version', () => {
     const lower = { ...spec({ kubernetesVersion: '1.36.1' }) };
     const at = { images: { version: '1.36.1', at: T0 } };
     const given = (managed: boolean): SnapshotBuilder =>
@@ -156,7 +156,7 @@ describe('not now', () => {
   });
 });
 
-describe('a part that was sent', () => {
+describe('a component whose upgrade was sent', () => {
   const sent = { component: 'apiServer', target: NEW, sentAt: T0 } as const;
   const flight = (more: Partial<MachineKubernetes['sent']> = {}): SnapshotBuilder =>
     base()
@@ -195,7 +195,7 @@ describe('a part that was sent', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  test('a kubelet of the wanted version has come when it was restarted', () => {
+  test('a kubelet upgrade is complete once the kubelet has restarted on the target version', () => {
     const kubelet = { component: 'kubelet', target: NEW, sentAt: T0, replaces: 'then' } as const;
     const given = (since: string): SnapshotBuilder =>
       aCluster(1)
@@ -255,7 +255,7 @@ describe('the kubelets of workers', () => {
     expect(stepsOf(next)).toEqual(['UpgradeComponent kubelet g1']);
   });
 
-  test('a set whose machine is down holds itself back, not the others', () => {
+  test('a set with a machine down blocks only itself', () => {
     const given = workers(three(5, 5, 5)).machine('b1', 'down', kubelet(OLD, 'batch'));
     expect(stepsOf(given)).toEqual(['UpgradeComponent kubelet g1']);
   });

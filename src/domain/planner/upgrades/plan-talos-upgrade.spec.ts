@@ -45,34 +45,34 @@ interface Row {
 
 describe('the control plane', () => {
   test.each<Row>([
-    { name: 'runs the wanted version: nothing', given: three(), steps: [] },
-    { name: 'a follower goes first, one alone', given: three('a', 'b', 'c'), steps: ['UpgradeTalos b !'] },
-    { name: 'then the next follower', given: three('a', 'c'), steps: ['UpgradeTalos c !'] },
-    { name: 'the leader goes last', given: three('a'), steps: ['UpgradeTalos a !'] },
+    { name: 'needs nothing when it runs the target version', given: three(), steps: [] },
+    { name: 'upgrades one follower first', given: three('a', 'b', 'c'), steps: ['UpgradeTalos b !'] },
+    { name: 'then upgrades the next follower', given: three('a', 'c'), steps: ['UpgradeTalos c !'] },
+    { name: 'upgrades the leader last', given: three('a'), steps: ['UpgradeTalos a !'] },
     {
-      name: 'a Node is drained before',
+      name: 'drains a Node first',
       given: three('a', 'b').seen('b', { nodeReady: true }),
       steps: ['DrainNode b'],
     },
     {
-      name: 'and goes then, before any other',
+      name: 'upgrades a drained machine before any other',
       given: three('a', 'b', 'c')
         .seen('c', { nodeReady: true })
         .marked('c', { drain: { startedAt: T0, triedAt: T0, left: [], endedAt: T0 } }),
       steps: ['UpgradeTalos c !'],
     },
     {
-      name: 'a newer machine is never mended by an upgrade',
+      name: 'never downgrades a newer machine',
       given: three().seen('b', { talosVersion: '1.14.0' }),
       steps: [],
     },
     {
-      name: 'a machine whose version nobody knows is left alone',
+      name: 'leaves a machine with an unknown version alone',
       given: three().seen('b', { talosVersion: undefined }),
       steps: [],
     },
     {
-      name: 'not while a voter does not answer',
+      name: 'waits while a voter is unreachable',
       given: behind(
         aCluster(3)
           .with({ bootstrappedAt: T0, wasReady: true })
@@ -84,21 +84,21 @@ describe('the control plane', () => {
       steps: [],
     },
     {
-      name: 'an ill machine goes first: the new Talos may be its cure, and the others wait for it',
+      name: 'upgrades an unhealthy machine first, because the new version may fix it',
       given: three('a', 'b', 'c')
         .seen('c', { ready: false })
         .marked('c', { ...ill, requestId: undefined }),
       steps: ['UpgradeTalos c !'],
     },
     {
-      name: 'but not one that only just began to be',
+      name: 'does not upgrade a machine that only just became unhealthy',
       given: three('a', 'b', 'c')
         .seen('c', { ready: false })
         .marked('c', { history: { healthyAt: T0, unhealthySince: T0 }, requestId: undefined }),
       steps: [],
     },
     {
-      name: 'nor while the etcd of an ill one is missing',
+      name: "waits while an unhealthy machine's etcd is down",
       given: three('a', 'b', 'c')
         .seen('c', { ready: false, etcd: undefined })
         .members({ id: 'c', hostname: 'c', isLearner: false })
@@ -106,32 +106,32 @@ describe('the control plane', () => {
       steps: [],
     },
     {
-      name: 'one that Quorate can replace is remediated instead',
+      name: 'remediates a replaceable unhealthy machine instead',
       given: three('a', 'b', 'c').seen('c', { ready: false }).marked('c', ill),
       steps: ['RepairMachine c !'],
     },
     {
-      name: 'not while an API server is silent',
+      name: 'waits while an API server is unreachable',
       given: three('b').seen('c', { kubernetesReady: false }),
       steps: [],
     },
     {
-      name: 'not on a member list that is old',
+      name: 'waits for a fresh member list',
       given: three('b').at(later(60_000)),
       steps: [],
     },
     {
-      name: 'not without the boot of the machine, by which a rolled back one is told',
+      name: 'waits for the boot ID, which is needed to detect a rollback',
       given: three('b').seen('b', { bootId: undefined }),
       steps: [],
     },
     {
-      name: 'no machine skips a minor, whatever the spec says by now',
+      name: 'never skips a minor version, whatever the spec asks for',
       given: three().seen('b', { talosVersion: '1.11.6' }),
       steps: [],
     },
     {
-      name: 'of two members none',
+      name: 'upgrades neither member of a two-member etcd',
       given: behind(aCluster(2).with({ bootstrappedAt: T0 }).machine('a', 'ready').machine('b', 'ready'), [
         'a',
         'b',
@@ -150,21 +150,33 @@ describe('the control plane', () => {
     );
   test.each<Row>([
     { name: 'all run the wanted image', given: withImage('x', 'x', 'x', 'x'), steps: [] },
-    { name: 'another image is an upgrade', given: withImage('x', 'x', 'y', ''), steps: ['UpgradeTalos b !'] },
-    { name: 'the leader last here too', given: withImage('x', 'y', 'x', 'x'), steps: ['UpgradeTalos a !'] },
-    { name: 'who does not tell its image is left alone', given: withImage('x', 'x', 'x'), steps: [] },
     {
-      name: 'not before the factory can make it',
+      name: 'a different image needs an upgrade',
+      given: withImage('x', 'x', 'y', ''),
+      steps: ['UpgradeTalos b !'],
+    },
+    {
+      name: 'the leader gets its new image last',
+      given: withImage('x', 'y', 'x', 'x'),
+      steps: ['UpgradeTalos a !'],
+    },
+    {
+      name: 'a machine that does not report its image is left alone',
+      given: withImage('x', 'x', 'x'),
+      steps: [],
+    },
+    {
+      name: 'the upgrade waits for the Image Factory',
       given: withImage('x', 'x', 'y', 'x').marked('b', { awaitsImage: true }),
       steps: [],
     },
     {
-      name: 'back with its image: the next one',
+      name: 'a machine that is back with the new image is recorded as upgraded',
       given: withImage('x', 'y', 'x', 'x').marked('b', sent({ schematicId: 'x', bootId: 'before' })),
       steps: ['EndUpgrade b'],
     },
     {
-      name: 'back with its old image: rolled back, and no other goes',
+      name: 'a machine that returns with its old image halts the upgrade',
       given: withImage('x', 'y', 'y', 'x').marked(
         'b',
         sent({ schematicId: 'x', bootId: 'before', failure: 'RolledBack' }),
@@ -172,7 +184,7 @@ describe('the control plane', () => {
       steps: [],
     },
     {
-      name: 'a failed image holds no other one back',
+      name: 'a failure of one image does not block a different one',
       given: withImage('z', 'z', 'y', 'z').marked(
         'b',
         sent({ schematicId: 'x', bootId: 'before', failure: 'RolledBack' }),
@@ -183,7 +195,7 @@ describe('the control plane', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  test('the Image Factory is shown what it does not know, and asked again only after a while', () => {
+  test('unknown schematics are registered with the Image Factory, and retried after a delay', () => {
     const failure = { at: T0, message: 'it does not answer' };
     expect(stepsOf(three().unknownImage())).toEqual(['RegisterSchematic the Image Factory']);
     expect(stepsOf(three().unknownImage(failure).at(later(1_000)))).toEqual([]);
@@ -203,14 +215,14 @@ describe('the control plane', () => {
     ]);
   });
 
-  test('leadership moves off the leader before its turn', () => {
+  test('leadership is transferred before the leader is upgraded', () => {
     const [step] = planCluster(three('a').build()).steps;
     expect(step).toMatchObject({ forfeitLeadership: true, from: OLD, to: NEW, bootId: 'boot' });
     const [follower] = planCluster(three('b').build()).steps;
     expect(follower).toMatchObject({ forfeitLeadership: false });
   });
 
-  test('one machine alone holds all of etcd: it waits, with its arithmetic, until the risk is accepted', () => {
+  test('a single-member etcd is not upgraded until the user accepts the risk', () => {
     const one = behind(aCluster(1).with({ bootstrappedAt: T0 }).machine('a', 'ready'), ['a']);
     expect(stepsOf(one)).toEqual([]);
     expect(planCluster(one.build()).explain.refused).toMatchObject([
@@ -240,10 +252,14 @@ describe('a machine whose upgrade was sent', () => {
     );
 
   test.each<Row>([
-    { name: 'is away: nobody else goes', given: flight('down'), steps: [] },
-    { name: 'boots: nobody else goes', given: flight('waiting').seen('b', { bootId: 'next' }), steps: [] },
+    { name: 'blocks other machines while it is down', given: flight('down'), steps: [] },
     {
-      name: 'has not gone down yet: nothing is sent twice',
+      name: 'blocks other machines while it boots',
+      given: flight('waiting').seen('b', { bootId: 'next' }),
+      steps: [],
+    },
+    {
+      name: 'is not sent the upgrade twice before it goes down',
       given: flight('ready').seen('b', { talosVersion: OLD }),
       steps: [],
     },
@@ -253,7 +269,7 @@ describe('a machine whose upgrade was sent', () => {
       steps: ['EndUpgrade b'],
     },
     {
-      name: 'is back with what was wanted when it went; the newest is another turn',
+      name: 'completes with the version it was sent, even if the target has changed since',
       given: flight('ready', { target: '1.13.8' }).seen('b', { bootId: 'next', talosVersion: '1.13.8' }),
       steps: ['EndUpgrade b'],
     },
@@ -268,12 +284,12 @@ describe('a machine whose upgrade was sent', () => {
       steps: ['EndUpgrade b'],
     },
     {
-      name: 'never went down: the call was lost, and that is noted before it is sent again',
+      name: 'has its lost call recorded before the upgrade is sent again',
       given: flight('ready', { sentAt: later(-UPGRADE_LOST_MS) }).seen('b', { talosVersion: OLD }),
       steps: ['EndUpgrade b'],
     },
     {
-      name: 'never went down, and is not to any more: no mark stays for the day when it dies',
+      name: 'has its lost call cleared if it no longer needs the upgrade',
       given: threeReady().marked('b', sent({ target: '1.14.0', sentAt: later(-UPGRADE_LOST_MS) })),
       steps: ['EndUpgrade b'],
     },
@@ -283,29 +299,29 @@ describe('a machine whose upgrade was sent', () => {
       steps: ['EndUpgrade b'],
     },
     {
-      name: 'vanished on its way: another machine takes its place',
+      name: 'is replaced if it disappears',
       given: flight('gone').members({ id: 'b', hostname: 'b', isLearner: false }),
       steps: ['Remediate b !'],
     },
     {
-      name: 'failed: the run halts',
+      name: 'halts the upgrade if it failed',
       given: flight('ready', { failure: 'RolledBack' }).seen('b', { talosVersion: OLD }),
       steps: [],
     },
     {
-      name: 'failed for another target: the run goes on with the new one',
+      name: 'does not halt the upgrade if it failed for another target version',
       given: flight('ready', { failure: 'RolledBack', target: '1.13.8' }).seen('b', { talosVersion: OLD }),
       steps: ['UpgradeTalos b !'],
     },
     {
-      name: 'failed, and somebody asked again: the run goes on',
+      name: 'does not halt the upgrade after a retry',
       given: flight('ready', { failure: 'RolledBack' })
         .seen('b', { talosVersion: OLD })
         .with({ upgradeRetriedAt: later(1) }),
       steps: ['UpgradeTalos b !'],
     },
     {
-      name: 'came back late after all: no mark stays for the day when it dies',
+      name: 'has its failure cleared if it recovers late',
       given: flight('ready', { failure: 'UpgradeTimedOut' }).seen('b', { bootId: 'next' }),
       steps: ['EndUpgrade b', 'UpgradeTalos c !'],
     },
@@ -318,7 +334,7 @@ describe('a machine whose upgrade was sent', () => {
       steps: [],
     },
     {
-      name: 'came back late after all: the run goes on',
+      name: 'lets the upgrade continue if it recovers late',
       given: flight('ready', { failure: 'UpgradeTimedOut' }),
       steps: ['UpgradeTalos c !'],
     },
@@ -366,42 +382,46 @@ describe('workers', () => {
       steps: ['UpgradeTalos b !'],
     },
     {
-      name: 'go set by set, by name',
+      name: 'are upgraded set by set, in name order',
       given: behind(workers(2), ['g1', 'g2', 'w1']),
       steps: ['UpgradeTalos w1'],
     },
     {
-      name: 'go as many at a time as the set says',
+      name: "are upgraded within their set's parallelism",
       given: behind(workers(2), ['g1', 'g2']),
       steps: ['UpgradeTalos g1', 'UpgradeTalos g2'],
     },
-    { name: 'one at a time otherwise', given: behind(workers(1), ['g1', 'g2']), steps: ['UpgradeTalos g1'] },
     {
-      name: 'an ill one goes first, and takes nobody’s turn',
+      name: 'are upgraded one at a time by default',
+      given: behind(workers(1), ['g1', 'g2']),
+      steps: ['UpgradeTalos g1'],
+    },
+    {
+      name: 'that are unhealthy go first, without blocking another',
       given: behind(workers(1).with({ availableSince: later(-UNHEALTHY_LIMIT_MS) }), ['g1', 'g2'])
         .seen('g2', { ready: false })
         .marked('g2', { ...ill, requestId: undefined }),
       steps: ['UpgradeTalos g2'],
     },
     {
-      name: 'the next goes with the word that the one before is back',
+      name: "start in the same reconcile that records the previous one's return",
       given: behind(workers(1), ['g2']).marked('g1', sent({ bootId: 'before' })),
       steps: ['EndUpgrade g1', 'UpgradeTalos g2'],
     },
     {
-      name: 'not while it is down',
+      name: 'wait while the previous one is down',
       given: behind(workers(1), ['g2'])
         .marked('g1', sent({ bootId: 'before' }))
         .seen('g1', { ready: false }),
       steps: [],
     },
     {
-      name: 'nor when it came back with the old one',
+      name: 'halt when the previous one returns with the old version',
       given: behind(workers(1), ['g1', 'g2']).marked('g1', sent({ bootId: 'before' })),
       steps: ['EndUpgrade g1'],
     },
     {
-      name: 'do not go while others of their set are down anyway',
+      name: 'wait while others in their set are down',
       given: behind(workers(1), ['g1']).seen('g2', { ready: false }),
       steps: [],
     },
@@ -409,7 +429,7 @@ describe('workers', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  test('a locked one keeps its Talos, holds nobody back, and is said to', () => {
+  test('a locked worker keeps its version, blocks no other, and is reported', () => {
     const given = behind(
       threeReady()
         .set({ id: 'gpu', name: 'gpu', role: 'worker', replicas: 2 })

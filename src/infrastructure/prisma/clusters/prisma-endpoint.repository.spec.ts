@@ -1,7 +1,7 @@
 import type { SystemPrisma } from '../prisma-clients';
 import { PrismaEndpointRepository } from './prisma-endpoint.repository';
 
-test('a database that answers nothing is asked for no more than so many names', async () => {
+test('limits pending lookups while the database hangs', async () => {
   jest.useFakeTimers();
   let asked = 0;
   const $queryRaw = (): Promise<never> => {

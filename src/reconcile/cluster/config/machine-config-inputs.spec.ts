@@ -22,7 +22,7 @@ function inputOf(patches: readonly Partial<PatchRow>[], row: Partial<MachineRow>
   return machineConfigInput(rows, set, { ...machine, ...row }, around);
 }
 
-it('applies the patches of a tenant in the order of the template, however many they are', () => {
+it("applies a tenant's patches in template order, however many there are", () => {
   const names = Array.from({ length: 150 }, (_, index) => `patch-${index}`);
   const patches = names.map((name, index) => ({
     name,
@@ -32,7 +32,7 @@ it('applies the patches of a tenant in the order of the template, however many t
   expect(inputOf(patches).patches.map(({ name }) => name)).toEqual(names);
 });
 
-it('applies those of providers by name, in whatever order they came', () => {
+it('applies provider patches in name order', () => {
   const patch = (name: string) => ({ name, weight: 600, origin: 'provider' as const });
   expect(inputOf([patch('b'), patch('a')]).patches.map(({ name }) => name)).toEqual(['a', 'b']);
 });
@@ -41,7 +41,7 @@ it.each([
   ['the plain one before it has told', {}, PLAIN_SCHEMATIC],
   ['the plain one when no factory made its own', { history: { schematicId: '' } }, PLAIN_SCHEMATIC],
   ['the one that it came with', { history: { schematicId: 'own' } }, 'own'],
-])('a machine for which no image is asked for gets %s', (_what, row, schematicId) => {
+])('a machine without a requested image gets %s', (_what, row, schematicId) => {
   expect(inputOf([], row).schematicId).toBe(schematicId);
 });
 

@@ -11,7 +11,7 @@ test.each([
   ['a minute ago', -60_000, 1],
   ['just now', -100, 0],
   ['in an hour, as a clock says that was set back since', 3_600_000, 1],
-])('a machine that was seen %s is asked so often: %i ms, %i', async (_, ms, times) => {
+])('probe frequency of a machine that was seen %s: %i ms, %i', async (_, ms, times) => {
   const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
   const machine = { id: 'a', setId: 's', history: {}, factsAt: new Date(NOW.getTime() + ms) };
   const rows = {
@@ -25,7 +25,7 @@ test.each([
   expect(probe).toHaveBeenCalledTimes(times);
 });
 
-test('members that were asked at different moments of a change are asked once more', async () => {
+test('members that were probed at different moments of a change are probed again', async () => {
   const members = ['a', 'b'].map((id) => ({ id, hostname: id, isLearner: false }));
   const joined = { id: 'c', hostname: 'c', isLearner: true };
   const facts = (memberId: string, list: object[]): object => ({

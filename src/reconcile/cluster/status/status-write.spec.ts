@@ -30,7 +30,7 @@ function plan(more: Partial<ClusterPlan>): ClusterPlan {
   };
 }
 
-describe('a failure that is shown', () => {
+describe('a reconcile failure', () => {
   it('stays while there are steps that may fail again', () => {
     const next = step('CreateSecrets', 'demo', 'it has none', {});
     expect(statusWrite(rows([failing]), plan({ steps: [next] }), T0)).toBeUndefined();
@@ -46,7 +46,7 @@ describe('a failure that is shown', () => {
     ]);
   });
 
-  it('goes when a plan needs no step any more', () => {
+  it('is cleared when a plan has no steps', () => {
     expect(statusWrite(rows([failing]), plan({}), T0)?.conditions).toEqual([]);
   });
 });
@@ -87,12 +87,12 @@ describe('the operation of an upgrade that was aborted', () => {
     return written?.operations.map(({ state, error }) => [state, error?.code]);
   };
 
-  it('fails, and one that was begun after it does not', () => {
+  it('fails, but an operation started later does not', () => {
     expect(stateAfter(new Date(T0.getTime() - 1), true)).toEqual([['Failed', 'UPGRADE_ABORTED']]);
     expect(stateAfter(new Date(T0.getTime() + 1), true)).toEqual([['Succeeded', undefined]]);
   });
 
-  it('goes on until the machine in flight is back', () => {
+  it('continues until the machine being upgraded is back', () => {
     const inFlight: ConditionDraft[] = [
       { ...aborted, reason: 'Upgrading' },
       { ...aborted, type: 'BootstrapManifestsUpToDate' },
@@ -117,7 +117,7 @@ test('only the CA rotation operation waits for the new CAs', () => {
 test.each([
   ['True', 'Fresh', 'BackedUp'],
   ['False', 'BackupMissed', 'BackupMissed'],
-] as const)('a condition that turned to %s for the reason %s is told as %s', (status, reason, told) => {
+] as const)('a condition that changed to %s with reason %s raises the event %s', (status, reason, told) => {
   const before = { ...failing, type: 'BackedUp', status: status === 'True' ? 'False' : 'True' } as const;
   const conditions = [{ type: 'BackedUp', status, reason, message: 'why' } as const];
   const given = rows([before]);
@@ -130,7 +130,7 @@ test.each([
   ['RolledBack', 'ROLLED_BACK'],
   ['UpgradeTimedOut', 'UPGRADE_TIMED_OUT'],
   ['VersionAhead', 'VERSION_AHEAD'],
-] as const)('an operation ends where no waiting can mend what is %s', (reason, code) => {
+] as const)('an operation fails if waiting cannot fix what is %s', (reason, code) => {
   const operation = { id: 'o', kind: 'update', state: 'Running', steps: [], message: '', createdAt: T0 };
   const given = { ...rows([]), operations: [operation] } as unknown as ClusterRows;
   const condition = { type: 'TalosUpToDate', status: 'False', reason, message: '' } as const;
@@ -159,17 +159,14 @@ test.each([
   ['restore', false, 'Running'],
   ['restore', true, 'Succeeded'],
   ['upgrade-kubernetes', true, 'Failed'],
-])(
-  'after an upgrade has halted, what is asked for is not about it: %s, done: %s, %s',
-  (kind, complete, is) => {
-    const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
-    const halted = { type: 'TalosUpToDate', status: 'False', reason: 'RolledBack', message: '' } as const;
-    const before = rows([{ ...halted, lastTransitionTime: T0.toISOString() }]);
-    const given = { ...before, operations: [operation] } as unknown as ClusterRows;
-    const written = statusWrite(given, plan({ conditions: [halted], complete }), T0);
-    expect(written?.operations.map(({ state }) => state)).toEqual([is]);
-  },
-);
+])('a halted upgrade does not fail later unrelated operations: %s, done: %s, %s', (kind, complete, is) => {
+  const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
+  const halted = { type: 'TalosUpToDate', status: 'False', reason: 'RolledBack', message: '' } as const;
+  const before = rows([{ ...halted, lastTransitionTime: T0.toISOString() }]);
+  const given = { ...before, operations: [operation] } as unknown as ClusterRows;
+  const written = statusWrite(given, plan({ conditions: [halted], complete }), T0);
+  expect(written?.operations.map(({ state }) => state)).toEqual([is]);
+});
 
 test.each([
   ['update', false, 'Failed'],
@@ -177,19 +174,16 @@ test.each([
   ['restore', true, 'Succeeded'],
   ['remediate', true, 'Succeeded'],
   ['upgrade', false, 'Running'],
-])(
-  'what the template has and nobody takes is an old story to all but its changes: %s, done: %s, %s',
-  (kind, complete, is) => {
-    const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
-    for (const [type, reason] of [
-      ['ManifestsApplied', 'ManifestRefused'],
-      ['ConfigAccepted', 'ConfigRejected'],
-    ] as const) {
-      const refused = { type, status: 'False', reason, message: '' } as const;
-      const before = rows([{ ...refused, lastTransitionTime: T0.toISOString() }]);
-      const given = { ...before, operations: [operation] } as unknown as ClusterRows;
-      const written = statusWrite(given, plan({ conditions: [refused], complete }), T0);
-      expect(written?.operations.map(({ state }) => state)).toEqual([is]);
-    }
-  },
-);
+])('an earlier rejection fails only template changes: %s, done: %s, %s', (kind, complete, is) => {
+  const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
+  for (const [type, reason] of [
+    ['ManifestsApplied', 'ManifestRefused'],
+    ['ConfigAccepted', 'ConfigRejected'],
+  ] as const) {
+    const refused = { type, status: 'False', reason, message: '' } as const;
+    const before = rows([{ ...refused, lastTransitionTime: T0.toISOString() }]);
+    const given = { ...before, operations: [operation] } as unknown as ClusterRows;
+    const written = statusWrite(given, plan({ conditions: [refused], complete }), T0);
+    expect(written?.operations.map(({ state }) => state)).toEqual([is]);
+  }
+});
