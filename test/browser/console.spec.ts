@@ -1,4 +1,4 @@
-/** The console as people use it: a real browser in front of an installation that a person started. */
+/** Tests the console in a real browser, against a running embedded installation. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,12 +10,12 @@ import { failingMachinesSql } from '../support/failing-machines';
 
 jest.setTimeout(600_000);
 const TEMPLATES = readdirSync(join(__dirname, '../../templates')).map((file) => file.replace('.yaml', ''));
-/** For what machines have to boot for. */
+/** The timeout for waits that include booting machines. */
 const LONG = { timeout: 120_000 };
 
-/** Compressed, as they come over the network; what is heavy is a page of its own. */
+/** The limit on the compressed scripts of the first page. Large dependencies are loaded by the pages that need them. */
 const FIRST_SCRIPTS = 250 * 1024;
-/** What a browser says of a server that is away. */
+/** Matches the browser's error for an unreachable server. */
 const NETWORK_ERROR = /net::ERR_/;
 
 describe('the console', () => {
@@ -38,7 +38,7 @@ describe('the console', () => {
     await installation.remove();
   });
 
-  /** Signed in as somebody, by a link as `npm start` prints it. */
+  /** Opens the console with a sign-in link, like the one that `npm start` prints. */
   async function enter(token = installation.quickstart.token, expected?: RegExp): Promise<Page> {
     const { body } = await installation.api('/sign-in-links', { method: 'POST' }, token);
     const visitor = await visit(browser, (body as { url: string }).url, expected);
@@ -125,7 +125,7 @@ describe('the console', () => {
     const coming = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Download' }).first().click();
     expect((await coming).suggestedFilename()).toMatch(/^[a-z-]+-\d{8}T\d{6}Z\.db$/);
-    // With the versions of the backup, and not those of the template.
+    // The new cluster gets the backup's versions, not those of the template.
     await page.getByRole('link', { name: 'Restore to new cluster' }).first().click();
     expect(await page.getByRole('textbox', { name: 'Kubernetes' }).inputValue()).toBe('v1.35.4');
   });
@@ -201,7 +201,7 @@ describe('the console', () => {
   });
 
   test('ends it when its name is typed', async () => {
-    // A cluster that is gone answers so.
+    // A deleted cluster answers 404.
     const page = await enter(undefined, /status of 404/);
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/demo-ha/settings`);
     await page.getByRole('button', { name: 'Delete…' }).click();
@@ -234,7 +234,7 @@ describe('the console', () => {
     await page.getByRole('button', { name: 'Mine' }).waitFor();
     expect(await page.getByRole('textbox', { name: 'Name' }).inputValue()).toBe('listed');
     expect(new URL(page.url()).search).toBe('?search=listed');
-    // A view can outlive the version that it is of.
+    // A saved view can outlive the version that it filters by.
     await page.goto(`${installation.quickstart.url}/t/demo/clusters?talosVersion=1.2.3`);
     await page.getByText('No clusters match the filters').waitFor();
     expect(await page.getByRole('combobox', { name: 'Talos version' }).inputValue()).toBe('1.2.3');
@@ -373,7 +373,7 @@ describe('the console', () => {
     const read: string[] = [];
     const nameOf = (request: Request): string[] => request.url().split('/tenants/quiet/').slice(1);
     page.on('request', (request) => read.push(...nameOf(request)));
-    // Whoever leaves a page before its answers are there does not wait for them.
+    // Leaving a page cancels its pending requests.
     page.on('requestfailed', (request) =>
       nameOf(request).forEach((name) => read.splice(read.indexOf(name), 1)),
     );
@@ -432,7 +432,7 @@ describe('the console', () => {
       document.dispatchEvent(new Event('visibilitychange'));`);
     await page.clock.runFor(120_000);
     const asked = page.waitForRequest('**/api/v1/**');
-    // The server ends a session that was not used for an hour.
+    // The server ends a session that has been idle for an hour.
     await page.clock.runFor(50 * 60_000);
     await asked;
   });
@@ -736,7 +736,7 @@ describe('the console', () => {
     // The list that is left has a field for a name as well.
     await page.getByRole('heading', { name: 'New cluster' }).waitFor();
   };
-  /** A button that refuses says why in its name. */
+  /** A disabled button's accessible name includes the reason. */
   const createIn = (page: Page) => page.getByRole('button', { name: /^Create [\w-]+$/ });
 
   test('accepts the files that a template names, and shows their errors', async () => {
@@ -762,7 +762,7 @@ describe('the console', () => {
   });
 
   test('begins a cluster from each of the templates, with what it needs first', async () => {
-    // A cluster that goes has its name until it is gone.
+    // A cluster that is being deleted keeps its name until it is gone.
     const page = await enter(undefined, /status of 40[49]/);
     const create = createIn(page);
     const createClass = page.getByRole('button', { name: 'Create machine class' });

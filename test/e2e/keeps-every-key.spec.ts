@@ -1,6 +1,6 @@
 /**
- * A control plane lives through an upgrade, repeated power failures, a destroyed machine and two changes of its size on real
- * etcd, while somebody writes all the time: what was acknowledged is still there, and etcd always had its quorum.
+ * Tests a control plane on real etcd under constant writes, through an upgrade, repeated power failures, a destroyed
+ * machine and two resizes. No acknowledged write may be lost, and etcd must always have quorum.
  */
 import { quorumOf } from '../../src/domain/quorum/etcd-membership';
 import { KubeconfigClient } from '../support/kubeconfig-client';
@@ -65,7 +65,7 @@ const machines = (): Promise<MachineRow[]> =>
     [NAME],
   );
 
-/** Ready, nothing under way, so many machines, each of which reports exactly so many voters. */
+/** Waits until the cluster is Ready and idle with `count` machines, each of which reports that many voters. */
 const settled = (count: number): Promise<MachineRow[]> =>
   until(`${count} machines, and nothing to do`, 5 * READY_MS, async () => {
     const { body } = await installation.api(`/tenants/demo/clusters/${NAME}`);

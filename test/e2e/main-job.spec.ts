@@ -1,4 +1,4 @@
-/** The main job as a tenant does it: the CLI, a template, a kubeconfig, a Kubernetes client; and what a tenant must not see. */
+/** Tests a tenant's main workflow with the CLI, a template, a kubeconfig and a Kubernetes client, and what stays hidden. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
@@ -21,7 +21,7 @@ interface Kubeconfig {
 
 const pem = (base64: string): Buffer => Buffer.from(base64, 'base64');
 
-/** What any Kubernetes client does with a kubeconfig. */
+/** Calls the Kubernetes API with a kubeconfig, as any client would. */
 function ask(
   file: string,
   path: string,

@@ -1,7 +1,7 @@
 /**
- * Control planes whose machines are all destroyed, with ten thousand keys in each: of one machine, another one takes its
- * place by itself; of three, a new cluster begins from the backup. Everything that was in it is there. On real etcd, where
- * there is one.
+ * Destroys all machines of control planes that hold ten thousand keys. A one-machine control plane is rebuilt
+ * automatically; a three-machine one is restored into a new cluster. Every key must survive. Uses real etcd if
+ * installed.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -9,7 +9,7 @@ import { Installation, READY_MS, until } from './support/installation';
 import { statusOfBackup } from './support/read-backup';
 
 const KEYS = 10_000;
-/** etcd takes no more in one transaction. */
+/** Stays within etcd's limit on operations per transaction. */
 const BATCH = 100;
 const LIMIT_MS = 10 * 60_000;
 const run = promisify(execFile);
@@ -50,7 +50,7 @@ ${more}`;
 const destroy = (machine: string): Promise<unknown> =>
   installation.simulator('DELETE', `/machines/${encodeURIComponent(machine)}`);
 
-/** An etcd process of that cluster, asked directly. */
+/** Calls one of the cluster's etcd processes directly. */
 async function ask(cluster: string, path: string, body: object): Promise<unknown> {
   const { stdout } = await run('ps', ['-ww', '-axo', 'args'], { maxBuffer: 1 << 24 });
   const line = stdout
@@ -135,11 +135,11 @@ test(
       return (await installation.sql<{ message: string }>(text))[0]?.message;
     });
     expect(told).toContain('are lost');
-    // Three have seen what is in it: etcd's own tool, the platform's drill, and the etcd that it was taken of.
+    // Compare three views of the backup: etcd's own tool, the restore drill, and the etcd that it was taken from.
     const { revision, totalKey } = await statusOfBackup(installation, backup);
     expect(await drilled(backup)).toMatchObject({ drilledKeys: before.keys, drilledRevision: revision });
     expect(totalKey).toBeGreaterThanOrEqual(before.keys);
-    // A kubelet writes every few seconds that it lives.
+    // The revision may have advanced, because kubelets renew their leases every few seconds.
     expect(revision).toBeGreaterThanOrEqual(before.revision);
     expect(revision).toBeLessThanOrEqual(after.revision);
   },

@@ -1,4 +1,4 @@
-/** The way to a tenant's cluster while nothing of Quorate runs but its Kubernetes gateway: a process of its own, and kubectl. */
+/** Tests that kubectl reaches a tenant's cluster while only the Kubernetes gateway runs, as its own process. */
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -19,7 +19,7 @@ afterAll(async () => {
   await installation.remove();
 }, READY_MS);
 
-/** Where the embedded one would listen, so that kubeconfigs lead to it. */
+/** Starts a gateway on the embedded gateway's port, so that existing kubeconfigs reach it. */
 async function startGateway(): Promise<ChildProcess> {
   const { port, dir } = installation;
   const { passwords, secretsKey } = JSON.parse(readFileSync(join(dir, 'secrets.json'), 'utf8')) as {

@@ -1,4 +1,4 @@
-/** What `npm start` says when it cannot start, in one line each, and what it leaves alone. Whole processes. */
+/** Tests the one-line errors of `npm start` when it cannot start, and what it leaves untouched. Uses real processes. */
 import { spawn } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Server } from 'node:net';
@@ -25,7 +25,7 @@ function start(env: NodeJS.ProcessEnv): Promise<Ended> {
   return new Promise((resolve) => child.once('exit', (code) => resolve({ code, said })));
 }
 
-/** As Ctrl-C under npm, which passes on what the terminal has sent already. */
+/** Sends SIGINT twice, as Ctrl-C does under npm, which forwards the signal that the terminal already sent. */
 function interruptTwice(env: NodeJS.ProcessEnv, when: string): Promise<Ended> {
   const child = spawn(process.execPath, [path.join(root, 'tools/start.mjs')], {
     cwd: root,
@@ -51,7 +51,7 @@ function listen(port = 0): Promise<Server> {
   });
 }
 
-/** A process with the supervisor's name that does nothing: what a running installation looks like from outside. */
+/** Starts an idle process with the supervisor's name, which looks like a running installation. */
 async function standIn(dir: string): Promise<{ pid: number; end: () => Promise<void> }> {
   const script = path.join(dir, 'start.mjs');
   writeFileSync(script, "setInterval(() => {}, 1000); console.log('up');");
@@ -160,7 +160,7 @@ describe('a start that cannot be', () => {
     ],
     [
       'what to start',
-      // An address of documentation: no host has it.
+      // An address reserved for documentation, which no host has.
       `echo "<network><ip address='192.0.2.1' netmask='255.255.255.0'></ip></network>"`,
       'libvirt network default is inactive; run: virsh net-start default',
     ],

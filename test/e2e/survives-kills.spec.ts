@@ -1,4 +1,4 @@
-/** Whatever is killed, whenever: the cluster that was asked for is there in the end, once, and goes without a trace. */
+/** Kills processes at random moments. The requested cluster must be created exactly once, and deleted completely. */
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Installation, READY_MS, until } from './support/installation';

@@ -1,4 +1,4 @@
-/** The trail as its readers see it: lists, exports, and what shows that somebody was at it. */
+/** Tests the audit log: lists, exports and tamper detection. */
 import { DenialLog } from '../../src/modules/access/denial-log';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
@@ -106,7 +106,7 @@ describe('the audit log', () => {
         tenant,
       );
       expect((await get('audit:verify')).body.fault).toEqual({ seq: end.seq, reason: 'EndCutOff' });
-      // Whoever may write both tables cuts off the head, too: the export remembers.
+      // An attacker who can write both tables can truncate the chain's head too. Only an earlier export reveals that.
       await api.sql.query(
         `UPDATE audit_heads h SET seq = e.seq, hash = e.hash FROM audit_events e
          WHERE h.tenant_id = $1 AND e.tenant_id = $1 AND e.seq = (SELECT max(seq) FROM audit_events WHERE tenant_id = $1)`,

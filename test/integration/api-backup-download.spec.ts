@@ -1,4 +1,4 @@
-/** A backup as a file: for whom, how often, and never a damaged one. */
+/** Tests backup downloads: who may download, how often a link works, and that damaged backups are never served. */
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -37,7 +37,7 @@ interface Stored {
   readonly snapshot: Buffer;
 }
 
-/** As the worker leaves one behind: in the store, and listed. */
+/** Stores and lists a backup, as the backup worker does. */
 async function stored({ managed = false, blocks = 8 } = {}): Promise<Stored> {
   const content = randomBytes(512 * blocks);
   const snapshot = Buffer.concat([content, createHash('sha256').update(content).digest()]);

@@ -1,4 +1,4 @@
-/** Backups in the API: who sees them, what may be restored where, and why not. */
+/** Tests the backup API: who sees backups, where each may be restored, and the reasons for refusals. */
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 

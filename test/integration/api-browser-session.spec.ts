@@ -1,4 +1,4 @@
-/** Browsers that are signed in: what a session may, what ends it, and what other sites make of it. */
+/** Tests browser sessions: what they allow, what ends them, and cross-site requests. */
 import type { AddressInfo } from 'node:net';
 import { SessionCookie } from '../../src/modules/access/session-cookie';
 import { createTestApi, type Answered, type TestApi, managedTemplate } from '../support/api';
@@ -27,7 +27,7 @@ describe('a browser that is signed in', () => {
   const signIn = (body: object, headers: Headers = {}): Promise<Answered> =>
     api.send('POST', 'session', { body, headers });
   const cookieOf = ({ headers }: Answered): string => headers['set-cookie']?.split(';')[0] ?? '';
-  /** What a page of ours sends with everything. */
+  /** Signs in, and returns the headers that the console sends with every request. */
   async function browser(token: string): Promise<{ cookie: string; 'x-quorate-csrf': string }> {
     const answer = await signIn({ token });
     return { cookie: cookieOf(answer), 'x-quorate-csrf': answer.body.csrfToken as string };

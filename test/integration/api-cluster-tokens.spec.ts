@@ -1,4 +1,4 @@
-/** Tokens for single clusters, their rotation, and the way back in for a tenant that has lost its admin's. */
+/** Tests tokens limited to some clusters, token rotation, and recovery for a tenant that lost its admin token. */
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
 const template = (name: string, label = 'a'): string =>

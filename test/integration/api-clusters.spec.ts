@@ -254,7 +254,7 @@ describe('templates and clusters', () => {
         },
       ]);
       await ask('w', 'lock');
-      // A sync takes back only what a template said.
+      // A sync removes only what an earlier template set.
       await sync(managed('marked', 'labels:\n  a: b\n'));
       expect(
         (await get('clusters/marked/machines')).body.items.map((m: { marks: object[] }) => m.marks.length),
@@ -275,7 +275,7 @@ describe('templates and clusters', () => {
         'FORBIDDEN',
         'FORBIDDEN',
       ]);
-      // Whoever of the platform it was is nothing to the tenant.
+      // The tenant is not told which platform operator it was.
       expect((await ask('cp', 'keep', staff)).body.marks).toMatchObject([
         { kind: 'keep', by: 'the platform' },
       ]);

@@ -1,4 +1,4 @@
-/** What staff see of the whole installation: figures, and the lists behind them. */
+/** Tests the operators' fleet overview: its counts, and the lists behind them. */
 import { FLEET_ORDERS, FleetRepository } from '../../src/modules/fleet/fleet.repository';
 import { exposeFleet } from '../../src/modules/fleet/fleet-gauges';
 import { newId } from '../../src/platform/ids';

@@ -1,4 +1,4 @@
-/** No text that a caller sends is an error of ours: whatever stands in a path, a query or a body, the answer is below 500. */
+/** Tests that no hostile text in a path, query or body causes an HTTP 5xx. */
 import { createTestApi, type TestApi, managedTemplate } from '../support/api';
 
 interface Parameter {
@@ -169,7 +169,7 @@ describe('hostile texts', () => {
 
   test.each(IN_BODIES)('%j in a body', async (text) => {
     const found: string[] = [];
-    // A freeze would keep all others from what they do.
+    // Skip the freeze route, which would block all other operations.
     for (const { method, path, operation } of operations.filter((one) => one.path !== 'freeze')) {
       const schema = operation.requestBody?.content['application/json']?.schema;
       const properties = Object.entries(schema?.properties ?? {});

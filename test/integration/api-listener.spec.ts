@@ -184,7 +184,7 @@ describe('the API listener', () => {
       [...text.matchAll(/headers\['([\w-]+)'\]/g)].map(([, name]) => name),
     );
     expect(read).toContain('last-event-id');
-    // Browsers write sec-* and accept-* by themselves.
+    // Browsers set the sec-* and accept-* headers themselves.
     const ofCallers = read.filter((name) => name !== undefined && !/^(sec|accept)-/.test(name));
     expect(ofCallers.filter((name) => !documented.includes(name ?? ''))).toEqual([]);
   });

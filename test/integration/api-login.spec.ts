@@ -1,4 +1,4 @@
-/** Login by OpenID Connect against a certified provider, from the command line to the role that a group was given. */
+/** Tests OpenID Connect login against a certified provider, from the CLI to the role bound to a group. */
 import { createHash, randomBytes } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
 import { FakeTerminal } from '../fakes/terminal';
@@ -52,7 +52,7 @@ describe('login by OpenID Connect', () => {
     api.send('POST', `tenants/${tenant}/role-bindings`, { token, body });
   const pathOf = (url: URL): string => `${url.pathname}${url.search}`;
 
-  /** As far as the browser's way back from the issuer. */
+  /** Follows a login up to the issuer's redirect back to Quorate. */
   async function passIssuer(login: string, query: Record<string, string> = {}) {
     const verifier = randomBytes(32).toString('base64url');
     const challenge = createHash('sha256').update(verifier).digest('base64url');
@@ -187,7 +187,7 @@ describe('login by OpenID Connect', () => {
   test('taking a role back ends a login that is being made at that moment', async () => {
     const bound = await bind('acme', { issuer: 'corp', group: 'none', role: 'viewer' }, admin);
     const { code, verifier } = await logIn('carol');
-    // Of this database alone: others are on the same server.
+    // Count only this database's sessions, because other tests share the server.
     const waiting = async (count: number): Promise<boolean> =>
       ((
         await api.sql.query(`SELECT FROM pg_locks WHERE NOT granted AND pid IN (

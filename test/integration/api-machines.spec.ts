@@ -1,4 +1,4 @@
-/** A tenant finds one of its own machines among many. */
+/** Tests how a tenant searches and filters its own machines. */
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type TestApi } from '../support/api';
 

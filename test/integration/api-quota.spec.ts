@@ -30,7 +30,7 @@ describe('quotas', () => {
   });
 
   test('of 50 creates at once at one below the quota exactly one passes', async () => {
-    // Whoever waits too long for the database is told to come again, and does.
+    // Retries, as a client does when a request times out waiting for the database.
     const insist = async (name: string): Promise<Answered> => {
       const answer = await sync(name);
       return answer.status === 503 ? insist(name) : answer;

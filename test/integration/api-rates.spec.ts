@@ -1,10 +1,10 @@
-/** How fast a tenant may ask, as its clients see it. */
+/** Tests a tenant's rate limits, as its clients see them. */
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
 describe('the rate of requests', () => {
   let api: TestApi;
   beforeAll(async () => {
-    // So slow that nothing is earned back while the test runs.
+    // A rate so low that the allowance does not refill during the test.
     api = await createTestApi({ REQUESTS_PER_SECOND: '0.5' });
   });
   afterAll(() => api.close());

@@ -1,4 +1,4 @@
-/** Other numbers of machines for a living cluster, over the API: by the rules of a sync, and in step with the next one. */
+/** Tests scaling a running cluster through the API: it follows the rules of a sync, and agrees with the next sync. */
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
 const template = (size: string, gpus: number): string => `kind: Cluster

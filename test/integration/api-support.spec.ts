@@ -1,11 +1,11 @@
-/** A support session from the first refusal to its end, as its staff, its tenant and both audit trails see it. */
+/** Tests a support session from start to end, as the operator, the tenant and both audit logs see it. */
 import type { AddressInfo } from 'node:net';
 import { createTestApi, type Answered, type TestApi, managedTemplate } from '../support/api';
 import { EventStream, type ReceivedFrame } from '../support/event-stream';
 import { eventually } from '../support/reconcile-world';
 
 const REASON = 'etcd of demo answers slowly';
-/** What "at once" means for an open stream. */
+/** How soon an open stream must end after its access does. */
 const AT_ONCE_MS = 2000;
 
 describe('a support session', () => {

@@ -196,7 +196,7 @@ describe('tenancy', () => {
       201,
       expect.objectContaining({ name: 'small', provider: 'own', ...shape }),
     ]);
-    // The platform's own machines are for no class, whatever a tenant calls their provider.
+    // A tenant's machine class cannot use the platform's provider, under any name.
     for (const provider of ['missing', 'default', HIDDEN_PROVIDER]) {
       const body = { name: 'x', provider, ...shape };
       const answer = await api.send('POST', 'tenants/acme/machine-classes', { token: admin, body });

@@ -1,4 +1,4 @@
-/** Other versions for a living cluster, over the API: planned, begun as operations in turn, and refused with a reason. */
+/** Tests upgrading a running cluster through the API: plans, ordered operations, and refusals. */
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
 const TEMPLATE = `kind: Cluster

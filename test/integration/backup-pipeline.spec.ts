@@ -1,4 +1,7 @@
-/** Whatever ends in the middle of a backup: nothing broken is ever listed, and the next one is fine. And what comes after it. */
+/**
+ * Interrupts a backup at every point: no broken backup is ever listed, and the next one succeeds. Also tests later
+ * stages.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
@@ -30,7 +33,7 @@ beforeEach(() =>
 
 type Ending = 'the worker dies' | 'it fails';
 
-/** Counts everything that goes out of the worker, each chunk too; at the chosen one it ends. */
+/** Counts every call and chunk that leaves the worker, and simulates a crash at the chosen one. */
 class Fate {
   private count = 0;
   reached = false;
@@ -45,7 +48,7 @@ class Fate {
     this.death = new Promise((resolve) => (this.die = resolve));
   }
 
-  /** The system closes the files of a dead process. */
+  /** Closes the crashed worker's files, as the operating system would. */
   bury(): void {
     this.held.forEach((close) => close(new Error('dead')));
   }
@@ -61,7 +64,7 @@ class Fate {
     await this.live();
   }
 
-  /** The dead do nothing more. */
+  /** A crashed worker makes no further calls. */
   private async live(): Promise<void> {
     if (this.reached && this.ending === 'the worker dies') {
       this.die('dead');
@@ -77,7 +80,7 @@ class Fate {
     await this.meet();
   }
 
-  /** The same object, with each of its calls counted when it was answered, and each chunk that it takes or gives. */
+  /** Wraps an object, and counts each of its answered calls and each chunk that it reads or writes. */
   rule<T extends object>(target: T): T {
     return new Proxy(target, {
       get: (_, name) => {
@@ -169,7 +172,7 @@ test.each<Ending>(['the worker dies', 'it fails'])('%s at any point of a backup'
     fate.bury();
     world.pass(2 * HOUR);
   }
-  // Its start in the index, what the machine sends, what the store takes and gives back, its end in the index.
+  // The crash points cover the start record, the snapshot stream, the store's write and read, and the end record.
   expect(points).toBeGreaterThan(9);
 });
 
@@ -382,7 +385,7 @@ describe('what is stored', () => {
   });
 
   test('is not read by the frequent retention sweep', async () => {
-    // With so few rows it would be read all the same.
+    // With so few rows PostgreSQL would otherwise prefer a sequential scan.
     await world.sql.query('SET enable_seqscan = off');
     const { rows } = await world.sql.query<{ 'QUERY PLAN': string }>(
       'EXPLAIN SELECT id FROM etcd_backups WHERE retired_at <= now() ORDER BY retired_at LIMIT 100',

@@ -1,4 +1,4 @@
-/** Backups as they are lived with: taken by the worker, and what a cluster is restored from when its machine is lost. */
+/** Tests scheduled backups, and restoring a cluster from them after its machine is lost. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ClusterWorld } from '../support/cluster-world';
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => world.stop());
 
-/** One flipped bit in the store. */
+/** Flips one bit of a stored backup. */
 function spoil(clusterId: string, backup: string): void {
   const file = path.join(world.env['BACKUP_DIR'] ?? '', clusterId, backup);
   const stored = readFileSync(file);
@@ -41,7 +41,7 @@ test('a control plane of one machine outlives its machine, with everything up to
   const newer = [await world.backUp(id), await world.backUp(id)];
   newer.forEach((backup) => spoil(id, backup));
 
-  // Asked for by somebody: it is read before anything is wiped.
+  // A restore that a user requests verifies the backup before anything is wiped.
   await world.restore(id, newer[0] ?? '');
   expect(await until('its refusal', async () => (await world.events(id, 'RestoreRefused'))[0])).toMatch(
     /cannot be restored: the stored file was modified or truncated; nothing was changed$/,

@@ -1,4 +1,4 @@
-/** A cluster gets new certificate authorities while it serves, and what the old ones signed is refused from then on. */
+/** Tests CA rotation on a running cluster. Certificates from the old CAs must be rejected afterwards. */
 import { Metadata } from '@grpc/grpc-js';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
@@ -28,13 +28,13 @@ async function endpointsOf(clusterId: string): Promise<Endpoints[]> {
   return rows;
 }
 
-/** Administrators' certificates that the cluster's authorities sign now; what each endpoint says to them later. */
+/** Issues admin certificates from the cluster's current CAs, to test later whether each endpoint accepts them. */
 async function credentials(clusterId: string) {
   const bundle = await world.secrets(clusterId);
   const identities = new ClientIdentities(() => new Date());
   const [kubernetes, talos] = [await identities.kubernetesAdmin(bundle), await identities.talosAdmin(bundle)];
   return async (endpoint: Endpoints): Promise<{ talos: boolean; kubernetes?: number }> => {
-    // Whoever shows an old certificate may well know the new authorities.
+    // A client with an old certificate may still trust the new CAs.
     const { os, k8s } = (await world.secrets(clusterId)).certs;
     const connection = TalosConnection.authenticated(endpoint.talos, { ...talos, ca: os.crt });
     const answers = await new Promise<boolean>((resolve) => {

@@ -1,6 +1,6 @@
 /**
- * A cluster from its rows to Ready to nothing: the real reconciler, queue, relay and Talos client against simulated
- * machines. `.ci/run` does this on Redis too.
+ * Tests a cluster from creation to deletion with the real reconciler, queue, outbox relay and Talos client, on
+ * simulated machines. `.ci/run` repeats it on Redis.
  */
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
@@ -13,7 +13,7 @@ beforeAll(async () => {
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 
-/** Time passes by moving the marks of the looks back. */
+/** Simulates the passage of time by backdating the discovery checks. */
 async function removesStaleAffiliates(id: string): Promise<void> {
   await world.sql.query(
     `INSERT INTO discovery_affiliates SELECT cluster_key, 'left-behind', 'x', '{}', expires_at FROM discovery_affiliates LIMIT 1`,
@@ -42,7 +42,7 @@ async function removesStaleAffiliates(id: string): Promise<void> {
   await eventually('it is removed', async () => (await affiliates()) === 3);
 }
 
-/** The new process plans from the rows alone: a config that it renders otherwise would go to all machines. */
+/** A restarted process plans from the database alone. If it rendered a config differently, every machine would get it. */
 async function restartsWithoutSending(id: string): Promise<void> {
   const sent = async (): Promise<unknown[]> => {
     const text = `SELECT target, started_at FROM step_journal WHERE cluster_id = $1 AND type IN ('ApplyConfig', 'RebootIntoConfig')`;
@@ -76,7 +76,7 @@ test(
       id,
     ]);
     expect(seen.rows).toEqual(Array.from({ length: 3 }, () => ({ state: 'Running', ready: true })));
-    // The provider is the platform's: there the tenant stands in line with others.
+    // The platform's provider is shared, so each request records its tenant for fair ordering.
     const ordered = `SELECT DISTINCT r.ordered_by = c.tenant_id AS own FROM machine_requests r JOIN clusters c ON c.id = r.cluster_id`;
     expect((await world.sql.query(ordered)).rows).toEqual([{ own: true }]);
     await eventually('the operation is done, and each of its steps', async () => {

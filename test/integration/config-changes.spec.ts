@@ -1,4 +1,4 @@
-/** Configs of living machines change: one that is refused, one that needs reboots; and what operators ask of single machines. */
+/** Tests config changes on running machines, including rejections and reboots, and operator actions on single machines. */
 import { newId } from '../../src/platform/ids';
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
@@ -135,7 +135,7 @@ async function replacesOnRequest(id: string): Promise<void> {
   expect((await world.sql.query('SELECT 1 FROM machine_marks WHERE cluster_id = $1', [id])).rowCount).toBe(0);
 }
 
-/** Its provider is away for good: nobody comes to destroy the machines. */
+/** The provider is permanently offline, so no agent destroys the machines. */
 async function endsByForce(id: string): Promise<void> {
   await world.sql.query(
     `UPDATE machine_requests SET lease_expires_at = now() + interval '1 day' WHERE cluster_id = $1`,

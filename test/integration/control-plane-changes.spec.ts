@@ -1,4 +1,4 @@
-/** A living control plane changes its size, loses a machine and is made of other machines: one change of etcd at a time. */
+/** Tests resizing a running control plane, and replacing its machines, one etcd membership change at a time. */
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
 
@@ -8,7 +8,7 @@ beforeAll(async () => {
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 
-/** So many machines, each of which reports exactly them as members, and nothing left to do. */
+/** Waits until the cluster is idle with `replicas` machines, each of which reports exactly those as members. */
 async function settled(id: string, replicas: number): Promise<string[]> {
   const check = async (): Promise<string[] | false> => {
     const machines = await world.machines(id);
@@ -43,7 +43,7 @@ test(
     await settled(id, 1);
     expect(await world.disruptions(id)).toEqual(['ApplyConfig', 'ApplyConfig', 'LeaveEtcd', 'LeaveEtcd']);
     expect(await world.overlaps(id)).toBe(0);
-    // Its pods move while it still has etcd and an API server, and it is wiped only after it has left.
+    // A machine is drained while it still runs etcd and an API server, and is wiped only after it has left etcd.
     for (const name of three.filter((machine) => machine !== first)) {
       const order = ['DrainNode', 'LeaveEtcd', 'RecordLeft', 'ResetMachine', 'OpenGate'];
       await eventually(`${name} is handed over`, async () =>
@@ -111,7 +111,7 @@ test(
     };
     await Promise.all(machines.map((name) => store.delete(`/registry/nodes/${name}`)));
     expect(await missing()).toEqual(machines);
-    // A cluster at rest is looked at once in a while only.
+    // An idle cluster is reconciled only rarely.
     await world.sql.query(
       `UPDATE machines SET facts_at = facts_at - interval '1 minute' WHERE cluster_id = $1`,
       [id],

@@ -1,4 +1,4 @@
-/** What callers are told when the database cannot answer just now, in the words of the real driver. */
+/** Tests the errors that callers get when the database is unavailable, with the real driver. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Client } from 'pg';
 import { AppPrisma, SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
@@ -69,7 +69,7 @@ test('reports a database outage on reads, authentication and login', async () =>
   await Promise.all([app.$disconnect(), system.$disconnect()]);
 });
 
-/** A way to the database on which everything falls silent when that is asked for; new connections work. */
+/** A database proxy whose open connections can be made to hang. New connections still work. */
 async function quietWay(login: string) {
   const url = new URL(login);
   const { hostname: host, port } = url;

@@ -1,4 +1,4 @@
-/** Staff upgrade clusters of several tenants in stages: over REST, by the rules of each tenant, and without its word. */
+/** Tests staged fleet upgrades through the API, across tenants and within each tenant's rules. */
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-world';
@@ -30,7 +30,7 @@ async function settle(reason = 'Fine', state = 'Ready'): Promise<void> {
   );
 }
 
-/** Those that were asked for the new version, in the order of their turns. */
+/** Lists the clusters that were set to the new version, in upgrade order. */
 async function asked(): Promise<string[]> {
   const { rows } = await api.sql.query<{ name: string }>(
     `SELECT t.name || '/' || c.name AS name FROM clusters c JOIN tenants t ON t.id = c.tenant_id

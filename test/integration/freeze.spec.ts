@@ -1,4 +1,4 @@
-/** Staff freeze the installation: what tenants ask for is refused with the reason, and no step begins. */
+/** Tests a change freeze: tenants' changes are refused with its reason, and no step starts. */
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import {
   createReconcileWorld,

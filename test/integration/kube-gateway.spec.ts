@@ -1,4 +1,4 @@
-/** The gateway to the Kubernetes APIs as a process of its own: no other role runs. */
+/** Tests the Kubernetes gateway as its own process, with no other role running. */
 import { Test, type TestingModule } from '@nestjs/testing';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
@@ -71,7 +71,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** A control-plane machine whose Kubernetes API says its name. */
+/** Adds a control-plane machine whose Kubernetes API answers with its name. */
 async function add(name: string, facts: object, configAppliedAt: Date | null = new Date()): Promise<void> {
   const now = new Date();
   const ca = await CertificateAuthority.load(await CertificateAuthority.create({ kind: 'p256', now }));

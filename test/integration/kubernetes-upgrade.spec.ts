@@ -1,4 +1,7 @@
-/** Kubernetes goes a minor up, part by part: on a managed control plane of three, on nodes that nobody sees, after a new Talos. */
+/**
+ * Tests a minor Kubernetes upgrade, component by component: on three managed machines, with hidden nodes, and after
+ * Talos.
+ */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
@@ -38,7 +41,7 @@ const operations = async (id: string): Promise<Operation[]> =>
 const isOver = async (id: string): Promise<boolean> =>
   (await operations(id)).every(({ state }) => !['Pending', 'Running'].includes(state));
 
-/** What runs on each machine, as its own Talos tells. */
+/** The component versions on each machine, as its Talos API reports them. */
 const running = async (id: string): Promise<Record<string, string>[]> =>
   (
     await world.sql.query<{ versions: Record<string, string> }>(
@@ -47,7 +50,7 @@ const running = async (id: string): Promise<Record<string, string>[]> =>
     )
   ).rows.map(({ versions }) => versions);
 
-/** Parts in the order in which they were sent, as the events tell: `kube-apiserver`. */
+/** The components in upgrade order according to the events, such as `kube-apiserver`. */
 const sent = async (id: string): Promise<string[]> =>
   (
     await world.sql.query<{ part: string }>(

@@ -1,4 +1,4 @@
-/** What `db deploy` does with a database that is not what the migrations say. */
+/** Tests `db deploy` on a database that does not match the migrations. */
 import { execFile } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

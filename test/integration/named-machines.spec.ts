@@ -1,4 +1,4 @@
-/** A template may name any id: a set gets the machine only where it is the tenant's own and nobody has it. */
+/** A template may list any machine ID, but a set gets the machine only if it is the tenant's own and is free. */
 import type { ClusterRow } from '../../src/reconcile/cluster/cluster-rows';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';

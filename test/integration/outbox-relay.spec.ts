@@ -36,7 +36,7 @@ describe('outbox relay', () => {
     return client;
   }
 
-  /** A replica that wants to lead; remembers what it hinted. */
+  /** Starts a replica that competes for leadership, and records the reconciles that it queues. */
   async function replica(times: Partial<RelayTimes> = {}, hint?: (keys: readonly string[]) => Promise<void>) {
     const hints: { key: string; at: number }[] = [];
     const queue = {

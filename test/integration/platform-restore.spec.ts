@@ -1,6 +1,6 @@
 /**
- * The platform's database is lost, and restored to what it was before things changed: nothing that serves is touched, the
- * platform that was holds nothing any more, and clusters go on when an operator says so.
+ * Restores the platform's database from a backup taken before later changes. Running clusters are untouched, all old
+ * leases are invalid, and clusters resume only when an operator releases them.
  */
 import { Command } from 'commander';
 import { rmSync } from 'node:fs';
@@ -37,7 +37,7 @@ const lookedAt = (): Promise<string[]> =>
     return found.some((line) => /not been probed|does not respond/.test(line)) ? undefined : found;
   });
 
-/** Rows of every table, as somebody sees them who sees everything. */
+/** Counts the rows of every table, across all tenants. */
 async function rowsOfAll(url: string): Promise<Record<string, number>> {
   const client = new Client(url);
   await client.connect();
@@ -64,7 +64,7 @@ test('a platform that wakes up yesterday harms nothing, and goes on cluster by c
   const [id = ''] = await admin('backup');
   expect((await admin('backups')).join()).toContain(id);
 
-  // What the backup does not know: another machine has taken the place of the only one, and there is one more.
+  // After the backup, the only machine is replaced and another machine is added.
   const [lost = ''] = await world.machines(alone);
   await world.lose(alone, lost);
   await until('another machine', async () => ![undefined, lost].includes((await world.machines(alone))[0]));
@@ -81,7 +81,7 @@ test('a platform that wakes up yesterday harms nothing, and goes on cluster by c
   await world.replacePlatform(async (env) => {
     await admin('restore', id);
     const restored = await rowsOfAll(env['DATABASE_OWNER_URL'] ?? '');
-    // Counted a moment before it was taken, and passes write their journal.
+    // The rows were counted just before the backup, and reconciles keep writing their journal and events.
     expect({ ...restored, step_journal: 0, events: 0 }).toEqual({
       ...before,
       step_journal: 0,

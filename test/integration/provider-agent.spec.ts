@@ -1,4 +1,4 @@
-/** The SDK against the real gateway: what an agent of the contract does from its join token to an empty fleet. */
+/** Tests the provider SDK against the real gateway, from joining with a token to removing the last machine. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,10 +15,10 @@ import {
 import { createProviderWorld, type ProviderWorld, type TestProvider } from '../support/provider-world';
 import { eventually } from '../support/reconcile-world';
 
-/** A fleet that outlives its agents. Makes one machine per name, however often it is asked. */
+/** A provider whose machines outlive its agents. It creates one machine per name, however often it is asked. */
 class MemoryProvider implements InfraProvider {
   readonly machines = new Map<string, InventoryMachine>();
-  /** Of machines whose making never ends by itself. */
+  /** The names of machines whose creation hangs. */
   readonly stuck = new Set<string>();
   refuse: ProviderError | undefined;
 

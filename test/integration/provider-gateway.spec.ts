@@ -213,7 +213,7 @@ describe('leases', () => {
       await agent.refusal('reportProvisioned', provisioned(id, old)),
       await agent.refusal('reportFailure', failed(id, old)),
       await agent.refusal('reportDeprovisioned', held),
-      // The right token in the wrong hands is no better.
+      // A valid fencing token from another agent is refused too.
       await agent.refusal('reportProvisioned', provisioned(id, old + 1n)),
     ];
     expect(stale.map((refusal) => [refusal.status, refusal.code])).toEqual(
@@ -417,7 +417,7 @@ describe('inventories', () => {
     expect(await world.machines(provider)).toEqual([
       expect.objectContaining({ id: found.machineId, request_id: null, cluster_id: null }),
     ]);
-    // Only who holds the lease may say that it was made for the request.
+    // Only the lease holder may report a machine for the request.
     await agent.call('reportProvisioned', provisioned(id, fencingToken, found));
     expect(await world.machines(provider)).toEqual([
       expect.objectContaining({ id: found.machineId, request_id: id, cluster_id: provider.clusterId }),

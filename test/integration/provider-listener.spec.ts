@@ -1,4 +1,4 @@
-/** What the provider gateway takes and what it answers: texts and numbers of any kind, polls, versions, its own end. */
+/** Tests the provider gateway's input validation, long polls, version checks and shutdown. */
 import type { ServiceError } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
@@ -150,7 +150,7 @@ it('registers no agent that speaks another contract, and any that does not say',
 describe('polls', () => {
   it('wake within a second of a request that anyone writes', async () => {
     const delays: number[] = [];
-    // The own look of a poll comes after three seconds, so one quick answer proves the signal on a busy machine too.
+    // A long poll checks by itself only after three seconds, so one quick answer proves that the notification works.
     while (Math.min(...delays, Infinity) > 1_000 && delays.length < 3) {
       const polled = agent.offered(20);
       await agent.call('heartbeat', { softwareVersion: '1', inFlight: 0 });

@@ -1,4 +1,4 @@
-/** The provider gateway when several agents, or one that repeats itself, do the same thing at the same moment. */
+/** Tests the provider gateway under concurrent and repeated calls from agents. */
 import { status, type ServiceError } from '@grpc/grpc-js';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { newId } from '../../src/platform/ids';
@@ -64,7 +64,7 @@ it('gives a lease that ran out to one of two agents, and its old holder nothing'
       second.claim(id),
       agent.call('reportProvisioned', provisioned(id, old)),
     ]);
-    // Either order is right; both at once is not.
+    // Either call may win, but not both.
     expect([claim.status, report.status].sort()).toEqual(['fulfilled', 'rejected']);
     const row = await world.requestRow(id);
     expect(row?.['phase']).toBe(claim.status === 'fulfilled' ? 'Claimed' : 'Provisioned');

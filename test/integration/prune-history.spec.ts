@@ -17,7 +17,7 @@ afterAll(async () => {
   await world.close();
 });
 
-/** One operation and one event on each of so many days. */
+/** Adds one operation and one event for each day in the range. */
 async function live(clusterId: string, from: number, to: number, state = 'Succeeded'): Promise<void> {
   await world.sql(
     `INSERT INTO operations (id, tenant_id, cluster_id, kind, state, requested_by, created_at, finished_at)
@@ -55,7 +55,7 @@ test('the last ninety days stay, and the newest of each living cluster', async (
   }
   await live(gone, 92, 95);
   await live(justGone, 80, 99);
-  // More clusters than it sees at once: it goes on where it was.
+  // With more clusters than fit in a batch, pruning continues where it stopped.
   for (let n = 0; n < 20; n += 1) {
     await live(newId(), 100, 100);
   }

@@ -1,4 +1,4 @@
-/** The same on both backends: PostgreSQL by default, Redis with TEST_REDIS_URL. */
+/** Runs on both queue backends: PostgreSQL by default, and Redis with TEST_REDIS_URL. */
 import { once } from 'node:events';
 import { Client } from 'pg';
 import type { BullmqReconcileQueue } from '../../src/infrastructure/bullmq/bullmq-reconcile-queue';

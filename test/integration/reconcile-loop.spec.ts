@@ -38,14 +38,14 @@ describe('reconcile loop', () => {
       [id],
     );
 
-  /** A promise that a test opens when it wants. */
+  /** A promise that the test resolves. */
   function gate() {
     let open = (): void => undefined;
     const passed = new Promise<void>((resolve) => (open = resolve));
     return { passed, open };
   }
 
-  /** Starts a pass that stands in `observe` until its gate opens. */
+  /** Starts a reconcile that blocks in `observe` until the test releases it. */
   async function standing(key: string, options: { leaseMs?: number } = {}) {
     const reconciler = new FakeReconciler();
     const { passed, open } = gate();
@@ -59,7 +59,7 @@ describe('reconcile loop', () => {
     return { reconciler, lease: held, open, ended };
   }
 
-  /** The store of clusters, and the lease on a new one. */
+  /** Returns the cluster repository, and a lease on a new cluster. */
   async function storeHolding() {
     const { id, key } = await world.cluster(tenant);
     const acquired = await world.leases.acquire(key, 'me', 10_000);

@@ -17,7 +17,7 @@ describe('secrets in the database', () => {
   let prisma: SystemPrisma;
 
   const storeWith = (k: WrappingKey = key) => new PrismaSecretRepository(prisma, k);
-  /** As if in a process of its own: nothing is shared but the database. */
+  /** Creates an instance that shares nothing but the database, as another process would. */
   const secrets = () =>
     new StoredClusterSecrets({ store: storeWith(), serviceAccountKeys, now: () => new Date() });
 

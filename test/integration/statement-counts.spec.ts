@@ -1,4 +1,4 @@
-/** Round trips are what a busy installation runs out of first: what hot paths may send to the database, as a table. */
+/** Limits the SQL statements of hot paths, because database round trips are a busy installation's first bottleneck. */
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { FencedOut, type Lease } from '../../src/reconcile/runtime/lease';

@@ -1,4 +1,4 @@
-/** talosctl's side of the Talos API proxy, by a client that sends the same bytes. test/contract runs talosctl itself. */
+/** Tests the Talos API proxy with a client that sends the same bytes as talosctl. test/contract runs talosctl itself. */
 import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import { compressionAlgorithms, type ServiceError } from '@grpc/grpc-js';

@@ -1,4 +1,4 @@
-/** Talos goes up on a control plane of three: one machine away at a time, and none after one that came back with its old one. */
+/** Tests a Talos upgrade of three machines: one is down at a time, and a rollback halts the upgrade. */
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
 import { eventually } from '../support/reconcile-world';
 
@@ -8,10 +8,10 @@ beforeAll(async () => {
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 
-/** Over the change of the layout of machine configs in Talos 1.12. */
+/** These versions cross the config layout change of Talos 1.12. */
 const OLD = { talosVersion: '1.11.6', kubernetesVersion: '1.34.0' };
 const NEW = '1.12.11';
-/** Machines with the newer upgrade service, which neither drains nor looks at etcd nor reboots. */
+/** These versions have the newer upgrade service, which does not drain, check etcd or reboot by itself. */
 const SERVED = { talosVersion: '1.13.8', kubernetesVersion: '1.35.4' };
 
 const COREDNS = '/apis/apps/v1/namespaces/kube-system/deployments/coredns';
@@ -65,7 +65,7 @@ test(
       .filter(({ hostname }) => hostname.startsWith('upgraded'))
       .map(({ talosVersion }) => talosVersion);
     expect(new Set(kept)).toEqual(new Set([NEW]));
-    // CoreDNS comes with Talos, and stays as its tenant has set it.
+    // CoreDNS is upgraded with Talos, and keeps the tenant's changes.
     expect(await world.kubernetes(id, COREDNS)).toMatchObject({
       spec: {
         replicas: 5,

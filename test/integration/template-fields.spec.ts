@@ -1,4 +1,4 @@
-/** Fields of a template that something has to be done about: images, disks, manifests. */
+/** Tests template fields that need work beyond the machine config: images, disks and manifests. */
 import { newId } from '../../src/platform/ids';
 import { A_SPEC } from '../support/a-cluster';
 import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';

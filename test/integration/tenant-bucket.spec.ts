@@ -1,4 +1,4 @@
-/** Backups in a bucket of their tenant: which ones, until when, and what a sick one does to others. */
+/** Tests backups in a tenant's own bucket: which go there, for how long, and that a hung bucket delays no other tenant. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,7 @@ const server = new S3rver({
   directory: dir,
   configureBuckets: [{ name: 'acme-etcd', configs: [] }],
 });
-/** Takes connections, and never says a word; in the end it hangs up. */
+/** A server that accepts connections and never answers. */
 const held = new Set<Socket>();
 let hangsUp = false;
 const silent = createServer((socket) => {

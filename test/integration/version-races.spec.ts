@@ -1,4 +1,4 @@
-/** Two changes of the version of one managed cluster at once, many times: it never goes down, and one upgrade runs at most. */
+/** Races two version changes of one managed cluster, many times: it is never downgraded, and at most one upgrade runs. */
 import * as fc from 'fast-check';
 import { SHIPPED_RELEASES } from '../../src/domain/releases/shipped-releases';
 import { compareVersions, isPrerelease, minorsUp } from '../../src/domain/version/parse-version';
@@ -44,7 +44,7 @@ describe('version races', () => {
     );
     return rows.length;
   };
-  /** The reconciler's part: some machines have reached what was asked for, one has not. */
+  /** Simulates the reconciler: some machines have reached the target version, and one has not. */
   const machinesRun = async (versions: readonly string[]): Promise<void> => {
     await api.sql.query(
       `DELETE FROM cluster_machines USING clusters c WHERE c.id = cluster_id AND c.name = 'raced'`,
@@ -79,7 +79,7 @@ describe('version races', () => {
       expect([before, ...wanted]).toContain(after);
       expect(await unfinished()).toBe(1);
       for (const [index, { status, body }] of answers.entries()) {
-        // What was refused is told why; what was accepted is what it is now, or was overtaken by something higher.
+        // A refused change has a reason. An accepted one is in effect, or was superseded by a higher version.
         const errors = body.errors as { code: string }[] | undefined;
         expect(status === 202 || status === 422 || status === 409).toBe(true);
         if (status === 202) {

@@ -1,9 +1,9 @@
-/** Isolation beneath the code: whatever a query forgets, the database does not. */
+/** Tests row-level security: the database isolates tenants even if a query forgets to. */
 import { Client, Pool } from 'pg';
 import { newId } from '../../src/platform/ids';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 
-/** What a token for single clusters may touch: those, and what it takes to change them. */
+/** The tables that a token limited to some clusters may access: those clusters, and what changing them needs. */
 const OPEN_TO_CLUSTER_TOKENS = [
   'audit_events',
   'audit_heads',
@@ -24,7 +24,7 @@ const OPEN_TO_CLUSTER_TOKENS = [
   'outbox',
   'remediations',
 ];
-/** What hangs on clusters, and the trail that a session leaves. */
+/** The tables that a support session may access: cluster data, and its own audit trail. */
 const OPEN_TO_SUPPORT = [
   'audit_events',
   'audit_heads',
@@ -66,7 +66,7 @@ describe('row-level security', () => {
     await database.drop();
   });
 
-  /** One transaction of a pooled connection as that tenant; undefined = nobody said which. */
+  /** Runs one transaction on a pooled connection as the given tenant, or with no tenant set. */
   async function as<T>(
     tenant: string | undefined,
     work: (client: Pick<Client, 'query'>) => Promise<T>,
@@ -162,7 +162,7 @@ describe('row-level security', () => {
     },
   );
 
-  /** As a request of a support session: the role that quorate_app changes into, and the clusters that it names. */
+  /** Runs a transaction as a support session does: in its restricted database role, and limited to the given clusters. */
   const asSupport = <T>(clusters: readonly string[], work: (client: Pick<Client, 'query'>) => Promise<T>) =>
     as(acme, async (client) => {
       await client.query(`SELECT set_config('app.support_clusters', $1, true)`, [clusters.join(',')]);

@@ -1,16 +1,16 @@
-/** Two tenants that call everything alike, and thousands of calls by chance: neither ever meets the other. */
+/** Makes thousands of random calls as two tenants that use the same names. Neither may see the other's data. */
 import fc from 'fast-check';
 import { TENANT_ROLES } from '../../src/domain/access/roles';
 import { createTestApi, TENANTS, type Answered, type TestApi, type TestTenant } from '../support/api';
 
-/** More of them: ISOLATION_CALLS=10000 npm run test:isolation */
+/** For more calls: ISOLATION_CALLS=10000 npm run test:isolation */
 const CALLS = Number(process.env['ISOLATION_CALLS'] ?? 300);
 const SEED = Number(process.env['ISOLATION_SEED'] ?? 5);
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 jest.setTimeout(60_000 + CALLS * 200);
 
-/** What a tenant writes holds its mark; the names are the same. */
+/** Each tenant's data contains its own marker, because the names are the same. */
 const markOf = (tenant: TestTenant): string => `marked-by-${tenant}`;
 const template = (tenant: TestTenant): string =>
   `kind: Cluster\nname: shop\nlabels:\n  mark: ${markOf(tenant)}\nkubernetes:\n  version: v1.31.1\ntalos:\n  version: v1.8.2\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  provider: default\n  size: xs\n`;
@@ -100,7 +100,7 @@ test(`in ${CALLS} calls no tenant is told a word or an id of the other`, async (
     if (answer.status < 300) {
       succeeded.add(`${call.by} ${asked.path}`);
     }
-    // What the caller sent comes back to it in a refusal.
+    // An error may repeat an ID that the caller sent.
     (told.match(UUID) ?? [])
       .filter((one) => !call.path.includes(one))
       .forEach((one) => seen[call.by].add(one));
@@ -108,14 +108,14 @@ test(`in ${CALLS} calls no tenant is told a word or an id of the other`, async (
   for (const tenant of TENANTS) {
     const owned = await idsOf(api, other[tenant]);
     expect([...seen[tenant]].filter((id) => owned.has(id))).toEqual([]);
-    // The walk has been where there is something to see.
+    // Check that the random calls reached the routes that return data.
     expect([...succeeded]).toEqual(
       expect.arrayContaining([`${tenant} clusters/shop`, `${tenant} operations/{id}`]),
     );
   }
 });
 
-/** Of every row of the tenant, in every table. */
+/** Lists the IDs of all of a tenant's rows, in every table. */
 async function idsOf(api: TestApi, tenant: TestTenant): Promise<ReadonlySet<string>> {
   const tables = await api.sql.query<{ name: string }>(
     `SELECT table_name AS name FROM information_schema.columns a JOIN information_schema.columns b USING (table_schema, table_name)

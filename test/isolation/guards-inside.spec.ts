@@ -1,6 +1,6 @@
 /**
- * The guards behind the HTTP API and at the other two, taken away one at a time, as in guards.spec.ts; and the list of
- * all places that refuse somebody, so that a new one is not forgotten here.
+ * Disables the inner guards one at a time, as guards.spec.ts does for the HTTP guards. Also lists every place that
+ * refuses a caller, so that a new guard cannot be left untested.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,7 @@ import { TalosProxyWorld } from '../support/talos-proxy-world';
 
 const VERSION = '/machine.MachineService/Version';
 
-/** Guards that are functions: named here while they are away. */
+/** The names of the guard functions that are currently disabled. */
 const mockAway = new Set<string>();
 jest.mock('../../src/modules/clusters/admit-to-machine', () => {
   const { admitToMachine } = jest.requireActual<{ admitToMachine: (...all: unknown[]) => void }>(
@@ -47,7 +47,7 @@ jest.mock('../../src/gateways/provider/authenticate-agent', () => {
   );
   let last: ReturnType<typeof authenticateAgent>;
   return {
-    /** Away: whoever was let in last is let in again. */
+    /** While disabled, this authenticates every caller as the last accepted agent. */
     authenticateAgent: (...all: Parameters<typeof authenticateAgent>) =>
       mockAway.has('authenticateAgent') ? last : (last = actual.authenticateAgent(...all)),
   };
@@ -155,7 +155,7 @@ describe('at the provider gateway, without its guard', () => {
   });
 });
 
-/** Each file of the server that turns somebody away, and the test that fails when it does not. Add yours. */
+/** Each server file that refuses a caller, with the test that fails if it stops doing so. Add new guards here. */
 const GUARDS: Readonly<Record<string, string>> = {
   'modules/link/link-refusals.ts': 'isolation/link.spec.ts',
   'gateways/discovery/known-clusters.ts': 'isolation/discovery.spec.ts',

@@ -1,4 +1,4 @@
-/** Takes each guard away for a moment: what it holds off has to happen then, or the probe would not see it missing. */
+/** Disables each guard in turn and checks that the attack then succeeds, which proves that its test can fail. */
 import type { CallHandler, ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { Pool } from 'pg';
@@ -31,7 +31,7 @@ describe('without its guard', () => {
     return ((body.items ?? []) as { name: string }[]).map(({ name }) => name);
   };
 
-  /** Knows who asks and lets everybody do everything everywhere. */
+  /** Authenticates the caller, but authorizes everything. */
   function startListening(): void {
     const tenant = { id: api.tenantIds.globex, name: 'globex' };
     jest.spyOn(AccessGuard.prototype, 'canActivate').mockImplementation(async (context: ExecutionContext) => {

@@ -1,4 +1,4 @@
-/** Every call of the provider contract: without a certificate, with a rogue one, and as another provider's agent. */
+/** Calls every provider RPC without a certificate, with a forged one, and as another provider's agent. */
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import { agentUri } from '../../src/modules/providers/provider-ca';
@@ -45,7 +45,7 @@ describe('isolation at the provider gateway', () => {
   });
   afterAll(() => world.close());
 
-  /** A body that each call accepts, so that nothing is refused for its shape. */
+  /** A valid body for each call, so that no call is refused as malformed. */
   const body = (rpc: Rpc): never => {
     const held = { requestId, fencingToken: 1n };
     const bodies: Readonly<Record<Rpc, object>> = {
@@ -80,7 +80,7 @@ describe('isolation at the provider gateway', () => {
     await world.sql(`SELECT * FROM outbox WHERE tenant_id = $1`, [victim.tenantId]),
   ];
 
-  /** A certificate for the victim's own agent, as an authority that is not ours would write it. */
+  /** Forges a certificate for the victim's agent with a foreign CA. */
   async function forge(crt?: string): Promise<{ keyPem: string; certificatePem: string }> {
     const now = new Date();
     const [agent] = await world.sql<{ id: string }>(`SELECT id FROM provider_agents WHERE provider_id = $1`, [
@@ -118,7 +118,7 @@ describe('isolation at the provider gateway', () => {
 
   it('refuses certificates of a rogue CA of the same name', async () => {
     await refusedEverywhere(await world.connect(await forge()));
-    // With our name and key id but not our signature, not even the handshake succeeds.
+    // With our CA's name and key ID but not its signature, even the TLS handshake fails.
     await refusedEverywhere(await world.connect(await forge(await world.ca.caPem())), 'UNAVAILABLE');
   });
 

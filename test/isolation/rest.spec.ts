@@ -1,11 +1,11 @@
-/** Every route of the OpenAPI document, as nobody, with a dead token, in the wrong role and in the wrong tenant. */
+/** Calls every OpenAPI route without a token, with an invalid one, in the wrong role and in the wrong tenant. */
 import { findAccessRow } from '../../src/domain/access/access-matrix';
 import { TENANT_ROLES } from '../../src/domain/access/roles';
 import { RouteRegistry } from '../../src/platform/http/route-registry';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi, managedTemplate } from '../support/api';
 
-/** What belongs to globex, and no answer to acme may hold. */
+/** Data of tenant globex, which no response to tenant acme may contain. */
 const FOREIGN = {
   cluster: 'globex-secret-cluster',
   provider: 'globex-own-metal',
@@ -23,7 +23,7 @@ interface Operation {
   readonly parameters: readonly string[];
 }
 
-/** A body that each POST accepts, as most PUTs do an empty one, so that nothing is refused for its shape. */
+/** A valid body for each POST, so that no request is refused as malformed. Most PUTs accept an empty one. */
 const BODIES: Readonly<Record<string, object>> = {
   tenants: { name: 'made-by-the-walk' },
   tokens: { name: 'made-by-the-walk', role: 'viewer' },
@@ -51,7 +51,7 @@ const BODIES: Readonly<Record<string, object>> = {
   '{cluster}:scale': { size: 'm' },
   '{cluster}:back-up': {},
   '{backup}:download': {},
-  // Refused for its address, so that the walk calls nobody.
+  // This address is refused, so that the test makes no outgoing connection.
   'backup-bucket': {
     endpoint: 'http://127.0.0.1:1',
     region: 'us-east-1',
@@ -96,7 +96,7 @@ describe('isolation over REST', () => {
   });
   afterAll(() => api.close());
 
-  /** Fills the path; ids and names are globex's own. */
+  /** Fills in a route's path with the IDs and names of tenant globex. */
   const urlOf = ({ path }: Operation, tenant: string): string =>
     path
       .replace('{tenant}', tenant)
@@ -133,7 +133,7 @@ describe('isolation over REST', () => {
   const isWatch = ({ path }: Operation): boolean => path.endsWith('/watch');
   const nameOf = ({ method, path }: Operation): string => `${method} ${path}`;
 
-  /** The caller's own words do not count: it sent them. */
+  /** Finds foreign data in a response, ignoring text that the caller sent itself. */
   function leaks(answer: Answered, sent: string): string[] {
     const text = JSON.stringify([answer.text, answer.headers]);
     const secrets = [
@@ -422,7 +422,7 @@ async function readOperations(api: TestApi): Promise<Operation[]> {
   );
 }
 
-/** One of everything for globex; answers its ids, the operation's first. */
+/** Creates one object of each kind for tenant globex, and returns their IDs with the operation's first. */
 async function fillGlobex(api: TestApi): Promise<string[]> {
   const admin = await api.token('globex', 'admin');
   const sync = await api.send('POST', 'tenants/globex/templates:sync', {

@@ -1,4 +1,4 @@
-/** The Talos proxy: as nobody, with what is dead or forged, and as another tenant whose cluster has the same name. */
+/** Calls the Talos proxy without credentials, with invalid or forged ones, and as a tenant with a same-named cluster. */
 import { credentials } from '@grpc/grpc-js';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import { callerUri, TalosProxyCa, type TalosCallerId } from '../../src/modules/talos-access/talos-proxy-ca';
@@ -33,7 +33,7 @@ describe('isolation at the Talos proxy', () => {
     const reached = ['shop-cp-1', 'worker-1', 'worker-2', 'other-cp'] as const;
     const calls = reached.flatMap((machine) => world.machines[machine].received);
     await world.stop();
-    // Whatever was refused, no machine of acme heard of it.
+    // No refused call reached a machine of tenant acme.
     expect(calls).toEqual([]);
   });
 

@@ -1,4 +1,4 @@
-/** A real browser in front of the console. What it complains of fails the journey that it was on. */
+/** Drives the console in a real browser. Any browser error fails the test. */
 import { readFileSync } from 'node:fs';
 import { chromium, type Browser, type BrowserContext, type Page } from 'playwright-core';
 
@@ -7,18 +7,18 @@ const WAIT_MS = 20_000;
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 
 export const launch = (): Promise<Browser> =>
-  // Chromium's own sandbox wants a user namespace, which containers often do not give.
+  // Chromium's sandbox needs a user namespace, which containers often lack.
   chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
 
 export interface Visitor {
   readonly page: Page;
   readonly context: BrowserContext;
-  /** Errors of the page, of its console, and of its content security policy. */
+  /** Page errors, console errors and content security policy violations. */
   readonly complaints: string[];
   close(): Promise<void>;
 }
 
-/** Somebody with a browser of their own. */
+/** Opens the URL in a new, isolated browser context. */
 export async function visit(browser: Browser, url: string, expected = /^$/): Promise<Visitor> {
   const context = await browser.newContext({
     viewport: { width: 1280, height: 800 },
@@ -31,7 +31,7 @@ export async function visit(browser: Browser, url: string, expected = /^$/): Pro
     complaints.push(...(expected.test(text) ? [] : [text]));
   };
   page.on('pageerror', (error) => complain(error.message));
-  // Violations of the policy are errors of the console too.
+  // Content security policy violations are logged as console errors too.
   page.on('console', (message) => {
     if (message.type() === 'error' || message.type() === 'warning') {
       complain(`${message.text()} (${message.location().url})`);
@@ -47,7 +47,7 @@ interface Finding {
   readonly nodes: readonly { readonly html: string; readonly failureSummary: string }[];
 }
 
-/** What keeps people out who use a keyboard, a screen reader or large letters. */
+/** Lists the page's accessibility violations. */
 export async function barriers(page: Page): Promise<string[]> {
   await page.evaluate(axe);
   const { violations } = await page.evaluate<{ violations: Finding[] }>(
@@ -58,7 +58,7 @@ export async function barriers(page: Page): Promise<string[]> {
     .flatMap(({ id, nodes }) => nodes.map(({ html }) => `${page.url()} ${id}: ${html.slice(0, 300)}`));
 }
 
-/** What lies beside the window or its dialog, or is squeezed to nothing, and cannot be scrolled to; and a page that scrolls sideways. */
+/** Lists elements that are clipped or collapsed and cannot be scrolled to, and reports a page that scrolls sideways. */
 export async function cutOff(page: Page): Promise<string[]> {
   const found = await page.evaluate<string[]>(`
     [document.body, ...document.querySelectorAll(':is(main, [role="dialog"]) :is(a, button, nav, p, pre, th, td)')]
@@ -76,7 +76,7 @@ export async function cutOff(page: Page): Promise<string[]> {
   return found.map((html) => `${page.url()}: ${html}`);
 }
 
-/** Barriers on every page that a list of links leads to. */
+/** Lists the accessibility violations of every page that a navigation links to. */
 export async function barriersBehind(page: Page, navigation: string): Promise<string[]> {
   const links = page.getByRole('navigation', { name: navigation, exact: true }).getByRole('link');
   const found: string[] = [];

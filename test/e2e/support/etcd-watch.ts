@@ -1,4 +1,4 @@
-/** Looks at the etcd processes of an installation from outside, as they are and not as we believe: who votes, who answers. */
+/** Watches an installation's etcd processes directly, independently of Quorate: which are voters, and which answer. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
@@ -54,7 +54,7 @@ export class EtcdWatch {
     const alive = (await Promise.all(urls.map(async (url) => ((await isAlive(url)) ? url : [])))).flat();
     const lists = await Promise.all(alive.map((url) => votersOf(url)));
     const at = Date.now();
-    // While a leader is elected nobody tells the list: it is the one from before.
+    // No member reports the list during a leader election, so keep the previous one.
     this.voters = lists.find((list) => list !== undefined) ?? this.voters;
     if (this.voters.length === 0) {
       return undefined;
@@ -72,11 +72,11 @@ export class EtcdWatch {
   }
 }
 
-/** It runs and has its data. Whether there is a leader is another question, which an election leaves open for seconds. */
+/** Whether the member runs and has its data. It need not have a leader, because elections take seconds. */
 const isAlive = async (url: string): Promise<boolean> =>
   (await call(url, '/v3/kv/range', { key: 'AA==', count_only: true, serializable: true })) !== undefined;
 
-/** Client URLs of the voters, as etcd tells them. */
+/** The client URLs of the voters, as etcd reports them. */
 async function votersOf(url: string): Promise<readonly string[] | undefined> {
   const answer = (await call(url, '/v3/cluster/member/list', {})) as { members?: Member[] } | undefined;
   return answer?.members?.filter((m) => m.isLearner !== true).flatMap((m) => m.clientURLs ?? []);

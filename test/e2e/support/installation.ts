@@ -1,4 +1,4 @@
-/** One embedded installation as a person starts it: whole processes, a data directory of its own, ports of its own. */
+/** Runs one embedded installation as real processes, with its own data directory and ports. */
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { createServer } from 'node:net';
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { NO_DOWNLOADS } from '../../support/real-kubernetes';
 const root = resolve(__dirname, '../../..');
 const run = promisify(execFile);
 export const READY_MS = 240_000;
-/** Within what a hook may take, so that it is told why, and nothing is left running. */
+/** Shorter than the hook's timeout, so that a failed start reports its cause and leaves nothing running. */
 const BOOT_MS = READY_MS - 40_000;
 
 export interface CliResult {
@@ -25,14 +25,14 @@ export interface CloudMachine {
   readonly state: string;
   readonly hostname: string;
   readonly kubernetesEndpoint: string;
-  /** Talos's word for what it does. */
+  /** The machine's Talos stage. */
   readonly stage: string;
 }
 
-/** Ports that belong together, all free now, and below those that systems give to outgoing connections: they stay free. */
+/** Finds a block of free ports below the ephemeral range, so that outgoing connections do not take them. */
 export async function freeBasePort(): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt++) {
-    // Above those of simulated machines, which may be promised long before somebody listens there.
+    // Stay above the ports of simulated machines, which may be assigned long before anything listens on them.
     const base = 32_000 + Math.floor(Math.random() * 76) * 10;
     const free = await Promise.all(Array.from({ length: 7 }, (_, i) => isFree(base + i)));
     if (free.every(Boolean)) {
@@ -55,7 +55,7 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** Asks until the answer is there; the last answer is in the error. */
+/** Polls until there is a result. On timeout, the error includes the last answer. */
 export async function until<T>(
   what: string,
   ms: number,
@@ -90,7 +90,7 @@ export class Installation {
 
   static async start(env: NodeJS.ProcessEnv = {}): Promise<Installation> {
     const dir = mkdtempSync(join(tmpdir(), 'quorate-e2e-'));
-    // Under root the database runs as another user, who must be able to enter.
+    // Under root, PostgreSQL runs as another user, which needs access to the directory.
     chmodSync(dir, 0o755);
     const installation = new Installation(dir, await freeBasePort(), env);
     try {
@@ -105,7 +105,7 @@ export class Installation {
   async boot(): Promise<void> {
     const env = {
       ...process.env,
-      // Each takes seconds of a processor, and whoever kills the server throws them away.
+      // Each pregenerated key costs seconds of CPU, and is lost when a test kills the server.
       KEY_POOL_SIZE: '1',
       SIMULATOR_KUBERNETES: 'simulated',
       KUBE_GATEWAY_CLUSTER_PORTS: clusterPorts(this.port),
@@ -144,7 +144,7 @@ export class Installation {
     return (JSON.parse(readFileSync(join(this.dir, 'pids.json'), 'utf8')) as Record<string, number>)[name];
   }
 
-  /** SIGKILL; the supervisor starts it again. */
+  /** Kills a process with SIGKILL. The supervisor restarts it. */
   kill(name: string): void {
     const pid = this.pidOf(name);
     if (pid !== undefined) {
@@ -152,7 +152,7 @@ export class Installation {
     }
   }
 
-  /** Kills it as soon as there is one to kill, and waits until it was started again. */
+  /** Kills a process as soon as it exists, and waits for its restart. */
   async killAndAwaitRestart(name: string): Promise<void> {
     const before = await until(`${name} runs`, READY_MS, () => this.pidOf(name));
     process.kill(before, 'SIGKILL');
@@ -182,7 +182,7 @@ export class Installation {
     }
   }
 
-  /** The tenant API with the demo tenant's token; the parsed body of any status. */
+  /** Calls the API with the demo tenant's token, and returns the parsed body for any status. */
   async api(
     path: string,
     init: RequestInit = {},
@@ -201,7 +201,7 @@ export class Installation {
     return { status: answer.status, body: text === '' ? {} : JSON.parse(text) };
   }
 
-  /** Simulated machines of one provider's site, as its cloud counts them. */
+  /** Lists the simulated machines of one provider site, as the simulator reports them. */
   async cloudMachines(site: string): Promise<readonly CloudMachine[]> {
     const answer = await this.simulator('GET', `/machines?site=${site}`);
     return (answer as { machines: readonly CloudMachine[] }).machines;
@@ -229,7 +229,7 @@ export class Installation {
     return JSON.parse(readFileSync(join(this.dir, 'secrets.json'), 'utf8')) as Installation['secrets'];
   }
 
-  /** Across tenants. */
+  /** A database URL with access to all tenants. */
   get databaseUrl(): string {
     const password = encodeURIComponent(this.secrets.passwords.quorate_system);
     return `postgresql://quorate_system:${password}@127.0.0.1:${this.port + 5}/quorate`;
@@ -247,7 +247,7 @@ export class Installation {
     }
   }
 
-  /** Like Ctrl-C. */
+  /** Stops the installation as Ctrl-C does. */
   async stop(): Promise<number | null> {
     const child = this.supervisor;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) {

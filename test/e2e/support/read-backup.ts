@@ -1,4 +1,4 @@
-/** Backups as the platform itself reads them, for the eyes of etcd's own tools: those of managed clusters are handed to nobody. */
+/** Reads backups from the platform's store for etcd's own tools, because the API never serves a managed cluster's. */
 import { execFile } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -17,11 +17,11 @@ const run = promisify(execFile);
 
 export interface SnapshotStatus {
   readonly revision: number;
-  /** Those of earlier revisions count too, and etcd's own. */
+  /** The number of keys, including earlier revisions and etcd's internal keys. */
   readonly totalKey: number;
 }
 
-/** What `etcdutl snapshot status` says of it, or the `etcdctl` of before 3.6. */
+/** Runs `etcdutl snapshot status` on a backup, or `etcdctl` before etcd 3.6. */
 export async function statusOfBackup(
   installation: Installation,
   backup: BackupName,

@@ -6,7 +6,7 @@ import { Installation } from './installation';
 
 const root = resolve(__dirname, '../../..');
 
-/** Only ends what hangs: real control planes are slow on a loaded machine. */
+/** A timeout for hangs only, because real control planes are slow on a loaded machine. */
 export const STEP_MS = 15 * 60_000;
 
 export async function startRealInstallation(env: NodeJS.ProcessEnv = {}): Promise<Installation> {
