@@ -5,12 +5,7 @@
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
-import {
-  controlPlaneSet,
-  type ClusterSnapshot,
-  type MachineRequestView,
-  type MachineView,
-} from '../model/cluster-snapshot';
+import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membership-change';
