@@ -95,8 +95,8 @@ describe('what is remembered', () => {
   test('unknown health neither starts nor stops the timer', () => {
     const unknown: MachineFacts = { contact: 'configured' };
     const away = { unhealthySince: at(1) };
-    expect(remember({ history: {} }, unknown, 'worker', at(2))).toEqual({});
-    expect(remember({ history: away, factsAt: at(1) }, unknown, 'worker', at(2))).toEqual(away);
+    expect(remember({ history: {} }, unknown, 'worker', at(2)).unhealthySince).toBeUndefined();
+    expect(remember({ history: away, factsAt: at(1) }, unknown, 'worker', at(2))).toMatchObject(away);
   });
 
   test.each([

@@ -1,8 +1,9 @@
 /** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
 import type { MachineFacts } from './machine-facts';
 import { evaluateMachineHealth } from './evaluate-machine-health';
+import { advanceStartup, type StartupProgress } from './startup-progress';
 
-export interface MachineHistory {
+export interface MachineHistory extends StartupProgress {
   /** The last reported etcd member ID (16 hex digits), which identifies the member while the machine is unreachable. */
   readonly memberId?: string;
   /** The last reported schematic, so that the config stays stable while the machine is unreachable. */
@@ -31,11 +32,12 @@ export interface Known {
   readonly history: MachineHistory;
   readonly facts?: MachineFacts;
   readonly factsAt?: Date;
+  readonly resetSentAt?: Date;
 }
 
 /** Updates a machine's history from a probe. A failed probe only starts a timer; callers set the thresholds. */
 export function remember(
-  { history, factsAt, facts: previous }: Known,
+  { history, factsAt, facts: previous, resetSentAt }: Known,
   facts: MachineFacts,
   role: 'control-plane' | 'worker',
   at: Date,
@@ -53,7 +55,11 @@ export function remember(
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
   const returnedAt = hasReturned ? at : history.returnedAt;
+  // A wiped machine starts again from the first milestone.
+  const isWiped = resetSentAt !== undefined && facts.contact === 'maintenance';
+  const isStarting = isWiped || history.healthyAt === undefined || history.milestones !== undefined;
   return {
+    ...(isStarting && advanceStartup(isWiped ? {} : history, facts, role, at)),
     ...(isSilent(facts) && { silentSince: history.silentSince ?? at }),
     ...(history.linkOutageAt && { linkOutageAt: history.linkOutageAt }),
     ...(returnedAt && { returnedAt }),

@@ -1,7 +1,8 @@
 /** Tests the planner against failures reported for other control-plane managers. Cases with their own spec are omitted. */
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import type { EtcdMemberFact } from '../machine/machine-facts';
-import { STARTUP_LIMIT_MS, UNHEALTHY_LIMIT_MS } from './remediation/unhealthy-machines';
+import { STARTUP_LIMIT_MS } from '../machine/startup-progress';
+import { UNHEALTHY_LIMIT_MS } from './remediation/unhealthy-machines';
 import { planCluster } from './plan-cluster';
 import { STRAY_AFTER_MS, UNSTARTED_AFTER_MS } from './membership/plan-membership-repair';
 

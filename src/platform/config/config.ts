@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { STARTUP_LIMIT_MS } from '../../domain/machine/startup-progress';
 import { OidcIssuers } from './oidc-issuers';
 import { isSafeUrl } from './safe-url';
 import { LINK_SETTINGS } from './link-settings';
@@ -173,6 +174,15 @@ export const ConfigSchema = z.object({
     .default(60)
     .describe(
       'How often [control-plane metrics](../how-to/monitoring.md) are collected. Use the same value for all roles.',
+    ),
+  MACHINE_STARTUP_MINUTES: z.coerce
+    .number()
+    .int()
+    .min(5)
+    .max(1440)
+    .default(STARTUP_LIMIT_MS / 60_000)
+    .describe(
+      'How long a new machine may go without progress before it is [replaced](../how-to/remediation.md), 5 to 1440.',
     ),
   MANAGED_CONTROL_PLANES: flag.default(true).describe('Enables managed control planes.'),
   PROVIDER_ALIASES: z

@@ -49,6 +49,7 @@ const SHOWN: Shown = {
   BACKUP_BUCKET_REGION: plain,
   BACKUP_DRILLS: plain,
   MONITORING_INTERVAL_SECONDS: plain,
+  MACHINE_STARTUP_MINUTES: plain,
   MANAGED_CONTROL_PLANES: plain,
   PROVIDER_ALIASES: (pairs) => list(pairs.map((pair) => pair.join('='))),
   CONTROL_PLANE_NODES: plain,

@@ -9,21 +9,21 @@ import { QUORUM_MESSAGES, refusalOf } from './membership-change';
 import { isVoter, stayingMachines } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
 import { currentRejection, isSettling, mayTryConfig } from '../config/config-status';
-import { STARTUP_LIMIT_MS } from '../remediation/unhealthy-machines';
+import { isStartupOverdue } from '../remediation/unhealthy-machines';
 import { installStep, whyNotInstall } from '../provision/plan-install';
 
 /** Lists configured machines that are not etcd voters yet, and have not exceeded their startup timeout. */
 export function joiningMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
   const membership = observeMembership(snapshot);
   return stayingMachines(snapshot).filter((m) => {
-    const since = m.configAppliedAt?.getTime();
+    const since = m.configAppliedAt;
     const isOnItsWay = m.history.healthyAt === undefined || isSettling(snapshot, m);
     return (
       since !== undefined &&
       isOnItsWay &&
       currentRejection(m) === undefined &&
       !isVoter(membership, m.id) &&
-      snapshot.now.getTime() - since < STARTUP_LIMIT_MS
+      !isStartupOverdue(snapshot, m, since)
     );
   });
 }

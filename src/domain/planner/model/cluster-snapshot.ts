@@ -353,6 +353,8 @@ export interface WantedMachineView {
 
 export interface ClusterSnapshot {
   readonly now: Date;
+  /** How long a starting machine may go without progress; absent for the default. */
+  readonly startupLimitMs?: number;
   readonly cluster: ClusterView;
   /** The cluster's machine sets in template order, with the control plane first. */
   readonly sets: readonly MachineSetView[];

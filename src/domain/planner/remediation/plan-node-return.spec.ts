@@ -2,8 +2,9 @@ import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/supp
 import type { MachineFacts } from '../../machine/machine-facts';
 import type { MachineView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
-import { FIRST_REGISTRATION_GRACE_MS, REGISTRATION_GRACE_MS, RESTART_RETRY_MS } from './plan-node-return';
+import { REGISTRATION_GRACE_MS, RESTART_RETRY_MS } from './plan-node-return';
 
+const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
 const kubelet = { state: 'Running', healthy: true, since: 'first start' };
 const lost: Partial<MachineFacts> = { ready: false, unmetConditions: ['nodeReady'], services: { kubelet } };
 const stopped = {

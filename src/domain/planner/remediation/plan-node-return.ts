@@ -5,13 +5,14 @@
 import type { Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
+import { startupLimitOf } from './unhealthy-machines';
 
 /** Delay before a kubelet restart that did not bring back its Node is repeated. */
 export const RESTART_RETRY_MS = 60_000;
 /** How long a new kubelet may take to register its Node. It must be shorter than the machine replacement timeout. */
 export const REGISTRATION_GRACE_MS = 3 * 60_000;
-/** How long a kubelet may take to register its first Node. Must be shorter than the machine startup limit. */
-export const FIRST_REGISTRATION_GRACE_MS = 15 * 60_000;
+/** The share of the machine startup limit that a kubelet may take to register its first Node. */
+const FIRST_REGISTRATION_SHARE = 0.75;
 
 export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
   const missing = activeMachines(snapshot).filter((m) => lacksOnlyNode(m) || wasLeftStopped(m));
@@ -47,16 +48,14 @@ const wasLeftStopped = ({ facts, kubernetes }: MachineView): boolean =>
   facts.services?.['kubelet']?.state === 'Finished';
 
 /** Whether the running kubelet was seen with a Node, or has had enough time to register one. */
-function hasRegistered(
-  { now, cluster }: ClusterSnapshot,
-  { facts, history, kubernetes }: MachineView,
-): boolean {
+function hasRegistered(snapshot: ClusterSnapshot, { facts, history, kubernetes }: MachineView): boolean {
+  const { now, cluster } = snapshot;
   const { registeredKubelet, healthyAt, unhealthySince = now } = history;
   if (registeredKubelet !== undefined && registeredKubelet === facts?.services?.['kubelet']?.since) {
     return true;
   }
   const isFirst = (registeredKubelet ?? healthyAt) === undefined;
-  const graceMs = isFirst ? FIRST_REGISTRATION_GRACE_MS : REGISTRATION_GRACE_MS;
+  const graceMs = isFirst ? FIRST_REGISTRATION_SHARE * startupLimitOf(snapshot) : REGISTRATION_GRACE_MS;
   return [unhealthySince, cluster.availableSince, kubernetes.kubeletRestartedAt].every(
     (at) => at === undefined || now.getTime() - at.getTime() >= graceMs,
   );

@@ -13,7 +13,8 @@ import {
 } from '../../../../test/support/a-running-control-plane';
 import { planCluster } from '../plan-cluster';
 import { MIN_HEALTHY_MS, RETRY_PERIOD_MS } from './replacement-rules';
-import { STARTUP_LIMIT_MS, UNHEALTHY_LIMIT_MS } from './unhealthy-machines';
+import { STARTUP_LIMIT_MS } from '../../machine/startup-progress';
+import { UNHEALTHY_LIMIT_MS } from './unhealthy-machines';
 
 describe('remediation', () => {
   const dead = (ms: number): SnapshotBuilder =>

@@ -1,5 +1,6 @@
 /** Finds a cluster's unhealthy machines, the cause, and whether each has been unhealthy for longer than allowed. */
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
+import { STARTUP_LIMIT_MS } from '../../machine/startup-progress';
 import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
 import { isChangeInFlight } from '../observe/observe-config-change';
 import { isUnhealthyFromKubernetes } from '../observe/observe-kubernetes';
@@ -11,8 +12,14 @@ import { isOutOfSpace } from '../observe/observe-etcd-space';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
-/** How long a machine may take to become healthy for the first time. */
-export const STARTUP_LIMIT_MS = 20 * 60_000;
+
+export const startupLimitOf = ({ startupLimitMs = STARTUP_LIMIT_MS }: ClusterSnapshot): number =>
+  startupLimitMs;
+
+/** Whether a machine that began to start at `since` has gone without progress for longer than allowed. */
+export const isStartupOverdue = (snapshot: ClusterSnapshot, { history }: MachineView, since: Date): boolean =>
+  snapshot.now.getTime() - Math.max(since.getTime(), history.progressAt?.getTime() ?? 0) >=
+  startupLimitOf(snapshot);
 
 export interface HealthProblem {
   readonly machine: MachineView;
@@ -100,8 +107,9 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   // Workers cannot be healthy without a control plane, so their health timeout counts from when it became available.
   const served = role === 'worker' ? cluster.availableSince : restartedAt;
   const began = new Date(Math.max(...[from, served, history.linkOutageAt].map((at) => at?.getTime() ?? 0)));
-  const limit = isNew ? STARTUP_LIMIT_MS : UNHEALTHY_LIMIT_MS;
-  const overdue = now.getTime() - began.getTime() >= limit;
+  const overdue = isNew
+    ? isStartupOverdue(snapshot, machine, began)
+    : now.getTime() - began.getTime() >= UNHEALTHY_LIMIT_MS;
   return { machine, since: began, overdue, reason, message };
 }
 

@@ -27,14 +27,13 @@ const dated = (key: string, value: string | undefined): Record<string, Date> =>
   value === undefined ? {} : { [key]: new Date(value) };
 
 export function historyFrom(stored: unknown): MachineHistory {
-  const { healthyAt, unhealthySince, returnedAt, silentSince, linkOutageAt, ...texts } = stored as Record<
-    string,
-    string
-  >;
+  const { healthyAt, unhealthySince, returnedAt, silentSince, linkOutageAt, progressAt, ...texts } =
+    stored as Record<string, string>;
   return {
     ...texts,
     ...dated('silentSince', silentSince),
     ...dated('linkOutageAt', linkOutageAt),
+    ...dated('progressAt', progressAt),
     ...dated('returnedAt', returnedAt),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),

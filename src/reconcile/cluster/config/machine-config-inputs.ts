@@ -28,6 +28,8 @@ export interface ConfigSurroundings {
   readonly linkArgs?: readonly string[];
   /** The Image Factory's host[:port]; absent for the public one. */
   readonly imageFactory?: string;
+  /** How long a starting machine may go without progress; absent for the default. */
+  readonly startupLimitMs?: number;
 }
 
 export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {

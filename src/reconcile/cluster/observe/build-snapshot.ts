@@ -23,6 +23,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
   const { cluster, sets, requests } = rows;
   return {
     now,
+    ...(around.startupLimitMs !== undefined && { startupLimitMs: around.startupLimitMs }),
     cluster: {
       id: cluster.id,
       name: cluster.name,
