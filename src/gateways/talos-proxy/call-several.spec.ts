@@ -12,7 +12,8 @@ import type { AddressInfo } from 'node:net';
 import { callSeveral } from './call-several';
 import { say, startFoulMachine } from '../../../test/fakes/foul-machine';
 import { GrpcAnswer } from './grpc-answer';
-import { frameOf, statusTrailers } from './grpc-wire';
+import { frameOf, readMessages, statusTrailers } from './grpc-wire';
+import { nameStreamed } from './merge-answers';
 
 const POST = { ':method': 'POST' };
 const MIB = 1024 * 1024;
@@ -107,4 +108,50 @@ test('a machine that answers and then breaks off harms nobody but itself', async
   await isOver;
   session.destroy();
   foul.server.close();
+});
+
+/** Streams from one machine that sends `body` in one write and then stays open. */
+async function streamFrom(body: Buffer) {
+  const calls: Promise<unknown>[] = [];
+  const machine = await serve((stream) => {
+    calls.push(new Promise((resolve) => stream.once('close', resolve)));
+    stream.on('error', () => undefined).respond({ ':status': 200 });
+    stream.resume().write(body);
+  });
+  const targets = [{ name: 'a', open: () => Promise.resolve(machine.request(POST, { endStream: false })) }];
+  const answers: GrpcAnswer[] = [];
+  const proxy = await serve((stream) => {
+    const answer = new GrpcAnswer(stream);
+    answers.push(answer);
+    calls.push(callSeveral({ answer, streams: true, targets }));
+  });
+  const call = proxy.request(POST).on('error', () => undefined);
+  call.end();
+  return { call, answers, ended: () => Promise.all(calls) };
+}
+
+test('a chunk with three log lines is passed on as three messages', async () => {
+  const lines = ['first', 'second', 'third'].map((line) => Buffer.from(line));
+  const { call, ended } = await streamFrom(Buffer.concat(lines.map(frameOf)));
+  const received: Buffer[] = [];
+  for await (const message of readMessages(call as AsyncIterable<Buffer>, MIB)) {
+    if (received.push(message) === lines.length) {
+      break;
+    }
+  }
+  expect(received).toEqual(lines.map((line) => nameStreamed(line, 'a')));
+  await ended();
+});
+
+test('when the client leaves a long log, the call to the machine ends and nothing more is written', async () => {
+  const line = frameOf(Buffer.alloc(20));
+  const { call, answers, ended } = await streamFrom(Buffer.concat(Array<Buffer>(100_000).fill(line)));
+  await once(call, 'response');
+  const [answer] = answers as [GrpcAnswer];
+  const write = jest.spyOn(answer, 'write');
+  answer.over.addEventListener('abort', () => write.mockClear());
+  await once(call, 'readable');
+  call.close(constants.NGHTTP2_CANCEL);
+  await ended();
+  expect(write).not.toHaveBeenCalled();
 });

@@ -40,7 +40,9 @@ export async function callSeveral({ answer, streams, targets }: SeveralCalls): P
             room.left += frameOf(message).length;
           }
         } catch (error) {
-          await answer.write(frameOf(streamedFailure(name, failureOf(error))));
+          if (!answer.over.aborted) {
+            await answer.write(frameOf(streamedFailure(name, failureOf(error))));
+          }
         }
       }),
     );
@@ -75,7 +77,7 @@ async function readRequest({ stream }: GrpcAnswer): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-/** Yields one machine's messages. Throws GrpcFailure if the final status is not OK. */
+/** Yields one machine's messages. Throws if the final status is not OK, or once the client has left. */
 async function* call(
   answer: GrpcAnswer,
   { open, mask }: Omit<Target, 'name'>,
@@ -102,7 +104,11 @@ async function* call(
   });
   machine.end(request);
   try {
-    yield* readMessages(within(room, machine as AsyncIterable<Buffer>, mask), LONGEST_ANSWER);
+    const body = within(room, machine as AsyncIterable<Buffer>, mask);
+    for await (const message of readMessages(body, LONGEST_ANSWER)) {
+      answer.over.throwIfAborted();
+      yield message;
+    }
     const failure = await ended;
     if (failure !== undefined) {
       throw failure;

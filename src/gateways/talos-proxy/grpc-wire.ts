@@ -28,7 +28,7 @@ export async function* readMessages(body: AsyncIterable<Buffer>, limit: number):
     parts.push(part);
     length += part.length;
     while (length >= needed) {
-      const all = parts.length === 1 ? part : Buffer.concat(parts, length);
+      const all = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts, length);
       needed = PREFIX + all.readUInt32BE(1);
       if (needed - PREFIX > limit) {
         throw new GrpcFailure(status.RESOURCE_EXHAUSTED, `the message exceeds ${limit} bytes`);
