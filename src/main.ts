@@ -7,6 +7,7 @@ import { CONSOLE_DIR, serveConsole } from './platform/http/console';
 import { countRequests } from './platform/http/count-requests';
 import { Metrics } from './platform/metrics/metrics';
 import { createFastifyAdapter } from './platform/http/fastify-adapter';
+import { startWatchdog } from './platform/lifecycle/watchdog';
 import { awaitDatabase } from './app/await-database';
 
 /** Wrong configuration: sysexits' EX_CONFIG, so that a supervisor can tell it from a crash. */
@@ -16,6 +17,7 @@ async function main(): Promise<void> {
   // The supervisor of the embedded default is gone, however it ended.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
   const config = loadConfig(process.env);
+  startWatchdog();
   const metrics = new Metrics();
   metrics.collectProcess();
   await runServer({
