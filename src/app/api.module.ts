@@ -6,6 +6,7 @@ import { AccessModule } from '../modules/access/access.module';
 import { AuditModule } from '../modules/audit/audit.module';
 import { BackupsModule } from '../modules/backups/backups.module';
 import { BrowserSessionsModule } from '../modules/browser-sessions/browser-sessions.module';
+import { ChecksModule } from '../modules/checks/checks.module';
 import { ClustersModule } from '../modules/clusters/clusters.module';
 import { EventsModule } from '../modules/events/events.module';
 import { FleetModule } from '../modules/fleet/fleet.module';
@@ -58,6 +59,7 @@ import { MonitoringPortsModule } from './monitoring-ports.module';
     MonitoringPortsModule,
     MonitoringModule,
     LogsModule,
+    ChecksModule,
     UsageModule,
     StuckModule,
     FleetModule,

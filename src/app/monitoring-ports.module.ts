@@ -1,4 +1,5 @@
 import { Global, Module, type Provider } from '@nestjs/common';
+import { RestCheckApis } from '../infrastructure/kubernetes/checks/rest-check-api';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
 import { PrismaControlPlaneRepository } from '../infrastructure/prisma/monitoring/prisma-control-plane.repository';
@@ -9,6 +10,7 @@ import {
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { PrismaUsageRepository } from '../infrastructure/prisma/usage/prisma-usage.repository';
 import { TalosComponentLogs } from '../infrastructure/talos/talos-component-logs';
+import { CheckApis } from '../modules/checks/check-api';
 import { ComponentLogs } from '../modules/logs/component-logs';
 import { ControlPlaneRepository, ControlPlaneScraper } from '../modules/monitoring/control-planes';
 import { FleetMetricsRepository, MetricsRepository } from '../modules/monitoring/metrics.repository';
@@ -46,6 +48,11 @@ const providers: Provider[] = [
     provide: ComponentLogs,
     inject: [ControlPlaneCredentials],
     useFactory: (credentials: ControlPlaneCredentials) => new TalosComponentLogs(credentials),
+  },
+  {
+    provide: CheckApis,
+    inject: [ControlPlaneCredentials],
+    useFactory: (credentials: ControlPlaneCredentials) => new RestCheckApis(credentials),
   },
 ];
 

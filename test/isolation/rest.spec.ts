@@ -15,6 +15,8 @@ const FOREIGN = {
   machine: 'globex-cp-1',
 } as const;
 
+const CHECK_ID = newId();
+
 interface Operation {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly path: string;
@@ -39,6 +41,8 @@ const BODIES: Readonly<Record<string, object>> = {
   'machine-join-tokens': {},
   '{machine}:label': { labels: {} },
   kubeconfig: {},
+  checks: {},
+  '{check}:advance': {},
   token: { code: 'made-by-the-walk', verifier: 'made-by-the-walk'.repeat(3) },
   device: {},
   'device-token': { code: 'made-by-the-walk' },
@@ -103,6 +107,7 @@ describe('isolation over REST', () => {
       .replace('{cluster}', FOREIGN.cluster)
       .replace('{machine}', FOREIGN.machine)
       .replace('{operation}', foreignIds[0] ?? '')
+      .replace('{check}', CHECK_ID)
       .replace('{version}', '1.13.9')
       .replace('{session}', foreignIds[1] ?? '')
       .replace('{backup}', foreignIds.at(-1) ?? '')

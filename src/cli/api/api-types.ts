@@ -6,6 +6,7 @@ type Schemas = components['schemas'];
 export type AuditRow = Schemas['AuditRow'];
 export type AuditVerdict = Schemas['AuditVerdict'];
 export type Backup = Schemas['Backup'];
+export type ClusterCheck = Schemas['ClusterCheck'];
 export type ClusterLogs = Schemas['ClusterLogs'];
 export type ClusterMetrics = Schemas['ClusterMetrics'];
 export type FleetMetrics = Schemas['FleetMetrics'];

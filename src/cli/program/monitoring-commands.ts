@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type * as checkActions from '../commands/checks/check-actions';
 import type * as logActions from '../commands/logs/log-actions';
 import type * as metricsActions from '../commands/monitoring/metrics-actions';
 import type * as usageActions from '../commands/usage/usage-actions';
@@ -6,6 +7,7 @@ import { leaf, option, type ProgramContext } from './declare-leaf';
 
 const metrics = (): typeof metricsActions =>
   require('../commands/monitoring/metrics-actions') as typeof metricsActions;
+const checks = (): typeof checkActions => require('../commands/checks/check-actions') as typeof checkActions;
 const logs = (): typeof logActions => require('../commands/logs/log-actions') as typeof logActions;
 const usage = (): typeof usageActions => require('../commands/usage/usage-actions') as typeof usageActions;
 
@@ -33,6 +35,16 @@ export function declareMonitoringCommands(cluster: Command, { terminal }: Progra
       option('-f, --follow', 'keep printing new lines'),
     ],
     run: ([name = ''], flags: logActions.LogFlags) => logs().print(terminal, name, flags),
+  });
+  leaf(cluster, {
+    usage: 'check <name>',
+    about: 'Test DNS, Services, pod traffic, logs and exec with short-lived pods',
+    examples: ['quorate cluster check shop', 'quorate cluster check shop --timeout 10m -o json'],
+    options: [
+      option('--image <image>', 'a BusyBox image to use instead of the one on registry.k8s.io'),
+      option('--timeout <duration>', 'time limit, from 30s to 30m', '5m'),
+    ],
+    run: ([name = ''], flags: checkActions.CheckFlags) => checks().check(terminal, name, flags),
   });
 }
 

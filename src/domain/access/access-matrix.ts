@@ -100,6 +100,8 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster', verb: 'retry-upgrade', reach: handlers },
   { resource: 'cluster', verb: 'scale', reach: clusterOperators },
   { resource: 'cluster', verb: 'rotate-ca', reach: clusterOperators },
+  // A check creates pods in the cluster.
+  { resource: 'cluster', verb: 'check', reach: clusterOperators },
   { resource: 'cluster', verb: 'delete', reach: clusterOperators },
   { resource: 'cluster-machine', verb: 'list', reach: readers },
   { resource: 'cluster-machine', verb: 'lock', reach: handlers, managed: {} },

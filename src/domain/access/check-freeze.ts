@@ -12,6 +12,7 @@ const GOES_ON: ReadonlySet<string> = new Set([
   'template.preview',
   'template.status',
   'cluster.plan-upgrade',
+  'cluster.check',
   'kubeconfig.create',
   'talosconfig.create',
   'support-kubeconfig.create',

@@ -1,4 +1,4 @@
-import { request, type Agent } from 'node:https';
+import { request, type Agent, type RequestOptions } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { contextOf, type ClientIdentity } from '../talos/talos-connection';
 import { MachineAgent } from './machine-agent';
@@ -44,6 +44,15 @@ function agentOf(identity: ClientIdentity): Agent {
   return agent;
 }
 
+export const connectionTo = ({ host, port, identity }: KubernetesTarget): RequestOptions => ({
+  host,
+  port,
+  agent: agentOf(identity),
+  servername: SERVICE_NAME,
+  checkServerIdentity: (_: string, certificate: PeerCertificate) =>
+    checkServerIdentity(SERVICE_NAME, certificate),
+});
+
 const ENDED = ['ECONNRESET', 'EPIPE'];
 
 /**
@@ -55,21 +64,15 @@ export function callKubernetes(
   wanted: KubernetesCall,
   deadline: number,
 ): Promise<KubernetesAnswer> {
-  const { host, port, identity } = target;
   const { method, path, accept = 'application/json', lines, type, body: sent } = wanted;
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(Math.max(1, deadline - Date.now()));
     signal.addEventListener('abort', () => reject(new Error('the request timed out')));
     const call = request({
+      ...connectionTo(target),
       method,
-      host,
-      port,
       path,
       headers: { accept, ...(type !== undefined && { 'content-type': type }) },
-      agent: agentOf(identity),
-      servername: SERVICE_NAME,
-      checkServerIdentity: (_: string, certificate: PeerCertificate) =>
-        checkServerIdentity(SERVICE_NAME, certificate),
       signal,
     });
     call.on('error', (error: NodeJS.ErrnoException) =>

@@ -71,6 +71,7 @@ test.each([
       'retry-upgrade': 'NOTHING_TO_RETRY',
       scale: 'CLUSTER_DELETING',
       'rotate-ca': 'CLUSTER_DELETING',
+      check: 'CLUSTER_DELETING',
       kubeconfig: 'CLUSTER_DELETING',
     },
   },
@@ -81,6 +82,7 @@ test.each([
     refused: {
       'rotate-ca': 'CLUSTER_NOT_READY',
       'retry-upgrade': 'NOTHING_TO_RETRY',
+      check: 'CLUSTER_NOT_READY',
       kubeconfig: 'CLUSTER_NOT_READY',
     },
   },

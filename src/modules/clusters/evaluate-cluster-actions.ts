@@ -118,6 +118,7 @@ const ofCluster = {
   'abort-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'aborted'),
   'retry-upgrade': refuseUpgradeRetry,
   delete: () => undefined,
+  check: refuseKubeconfig,
 } as const;
 export const CLUSTER_ACTIONS = [
   ...(Object.keys(ofCluster) as (keyof typeof ofCluster)[]),

@@ -58,7 +58,7 @@ export class ControlPlaneAccess {
       throw new DomainError(
         'limited',
         'RATE_LIMITED',
-        `the cluster has ${LIVE_READS_PER_CLUSTER} open requests for metrics or logs`,
+        `the cluster has ${LIVE_READS_PER_CLUSTER} open requests for metrics, logs or checks`,
         { retryAfterMs: 1000 },
       );
     }

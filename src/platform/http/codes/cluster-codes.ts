@@ -86,6 +86,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Wait until its delete operation has succeeded, then use the name again.',
   },
+  CHECK_NOT_FOUND: {
+    status: 404,
+    title: 'Check not found',
+    help: 'It has expired, or its Job was deleted. Start another: quorate cluster check NAME.',
+  },
   COMPONENT_UNAVAILABLE: {
     status: 503,
     title: 'The control-plane component is unavailable',
