@@ -19,7 +19,7 @@ import { PortChooser } from './choose-ports';
 import { DiscoveryClients } from './discovery/discovery-clients';
 import { EngineChooser, type EtcdChoice } from './etcd/choose-engine';
 import type { EtcdEngine, RunningEtcdMember } from './etcd/etcd-engine';
-import { EMPTY_SCHEMATIC, ImageFactory } from './image-factory/image-factory';
+import { EMPTY_SCHEMATIC, identifySchematic, ImageFactory } from './image-factory/image-factory';
 import type { Fault } from './machine/faults';
 import { KeptDisks } from './machine/kept-disks';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
@@ -172,6 +172,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
       if (existing !== undefined) {
         return { created: false, machine: viewOf(existing) };
       }
+      const own = body.schematic === undefined ? undefined : identifySchematic(body.schematic);
       const record: MachineRecord = {
         ref,
         machineId: body.machineId ?? randomUUID(),
@@ -183,7 +184,10 @@ export class SimulatedDataCenter implements MachineEnvironment {
         ...(body.kernelArgs && { kernelArgs: body.kernelArgs }),
         ...(body.disks && { disks: body.disks }),
         talosVersion: body.talosVersion.replace(/^v/, ''),
-        schematicId: body.schematicId ?? EMPTY_SCHEMATIC,
+        schematicId: own?.id ?? body.schematicId ?? EMPTY_SCHEMATIC,
+        schematic: own?.text,
+        platform: body.platform,
+        secureBoot: body.secureBoot,
         ports: await this.ports.chooseForMachine(),
         createdAt: new Date().toISOString(),
         power: 'on',

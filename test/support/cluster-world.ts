@@ -59,6 +59,8 @@ async function startWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
 export class ClusterWorld {
   /** Disks for new machines. */
   disks: Parameters<SimulatedDataCenter['put']>[1]['disks'];
+  /** The boot image and firmware of new machines. */
+  hardware: Pick<Parameters<SimulatedDataCenter['put']>[1], 'platform' | 'secureBoot' | 'schematic'> = {};
   /** The provider reports every machine as absent. */
   reportsAbsent = false;
   /** The provider destroys the machines that it is asked to. */
@@ -463,6 +465,7 @@ export class ClusterWorld {
       requestId: row.id,
       talosVersion: A_SPEC.talosVersion,
       disks: this.disks,
+      ...this.hardware,
     });
     await this.sql.query(
       `INSERT INTO machines (id, tenant_id, provider_id, request_id, provider_machine_ref, addresses, talos_endpoint, kubernetes_endpoint, cluster_id, machine_set_id, hostname)

@@ -1,5 +1,6 @@
 /** Everything that is needed to render one machine's config. */
 import type { ComponentVersions } from '../kubernetes/components';
+import type { InstallerVariant } from './render/installer-image';
 import type { SecretsBundle } from './secrets/secrets-bundle';
 
 export interface WeightedPatch {
@@ -14,7 +15,7 @@ export interface WeightedPatch {
   readonly content: string;
 }
 
-export interface MachineConfigBase {
+export interface MachineConfigBase extends InstallerVariant {
   readonly clusterName: string;
   readonly role: 'control-plane' | 'worker';
   readonly hostname: string;
@@ -46,5 +47,7 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly issuer?: string;
   /** The machine already runs with its assigned hostname, so a patch that only sets `auto: off` does not rename it. */
   readonly keepsHostname?: boolean;
+  /** Kernel arguments that the installed system needs to reach SideroLink. */
+  readonly linkArgs?: readonly string[];
   readonly patches: readonly WeightedPatch[];
 }

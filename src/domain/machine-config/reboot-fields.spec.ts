@@ -2,6 +2,8 @@ import { parseConfigDocuments } from './config-document';
 import { fieldsThatReboot } from './reboot-fields';
 
 const BASE = 'machine: {type: worker, files: [], features: {rbac: true}}\ncluster: {clusterName: a}\n';
+const profile = (fields: string): string =>
+  `${BASE}---\napiVersion: v1alpha1\nkind: SecurityProfileConfig\n${fields}\n`;
 
 describe('fields that make a machine reboot', () => {
   test.each([
@@ -21,7 +23,10 @@ describe('fields that make a machine reboot', () => {
       ['machine.features.rbac', 'machine.type'],
     ],
     ['machine: {type: worker, files: [], env: {A: b}, features: {rbac: true}}', ['machine.env']],
+    [profile('workloadIsolation: true'), ['SecurityProfileConfig.workloadIsolation']],
+    [profile('workloadIsolation: false'), []],
   ])('%s', (after, fields) => {
     expect(fieldsThatReboot(parseConfigDocuments(BASE), parseConfigDocuments(after))).toEqual(fields);
+    expect(fieldsThatReboot(parseConfigDocuments(after), parseConfigDocuments(BASE))).toEqual(fields);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Finds the changed config fields that need a reboot. Only v1alpha1 fields can; other documents apply without one.
- * Source: `CanApplyImmediate` in Talos 1.13.
+ * Finds the changed config fields that need a reboot. Sources: `CanApplyImmediate` in Talos 1.13 for v1alpha1, and the
+ * services that Talos 1.14 starts only at boot for the other documents.
  */
 import { minorsUp } from '../version/parse-version';
 import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-document';
@@ -24,8 +24,17 @@ export const rebootsByItself = (talosVersion: string): boolean => (minorsUp('1.1
 
 /** Lists the changed config fields that need a reboot, as sorted paths such as `machine.files`. */
 export function fieldsThatReboot(before: readonly ConfigMap[], after: readonly ConfigMap[]): string[] {
-  return changed(before.find(isV1Alpha1), after.find(isV1Alpha1), '').sort();
+  return [
+    ...changed(before.find(isV1Alpha1), after.find(isV1Alpha1), ''),
+    ...(isolatesWorkloads(before) === isolatesWorkloads(after)
+      ? []
+      : ['SecurityProfileConfig.workloadIsolation']),
+  ].sort();
 }
+
+/** The container runtime then waits for the sandbox service, which starts only at boot. */
+const isolatesWorkloads = (documents: readonly ConfigMap[]): boolean =>
+  documents.some((d) => d['kind'] === 'SecurityProfileConfig' && d['workloadIsolation'] === true);
 
 const LIVE: Readonly<Record<string, readonly string[]>> = {
   '': LIVE_TOP,

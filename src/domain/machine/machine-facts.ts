@@ -1,6 +1,7 @@
 /** The result of probing a machine's Talos API. Stored as `machines.facts`; only probes write it. */
 import type { ComponentVersions } from '../kubernetes/components';
 import type { ObservedLink } from '../link/link-state';
+import type { Overlay } from '../schematic/schematic';
 
 export const MACHINE_STAGES = [
   'unknown',
@@ -73,6 +74,8 @@ export interface MachineFacts {
   readonly isInstalled?: boolean;
   /** The image's schematic: '' if not from an Image Factory, absent if unknown. */
   readonly schematicId?: string;
+  /** The board overlay in the image's schematic. */
+  readonly overlay?: Overlay;
   readonly bootId?: string;
   readonly hostname?: string;
   /** The name of the machine's Kubernetes Node. */

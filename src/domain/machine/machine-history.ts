@@ -1,4 +1,5 @@
 /** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
+import type { Overlay } from '../schematic/schematic';
 import type { MachineFacts } from './machine-facts';
 import { evaluateMachineHealth } from './evaluate-machine-health';
 import { advanceStartup, type StartupProgress } from './startup-progress';
@@ -8,6 +9,8 @@ export interface MachineHistory extends StartupProgress {
   readonly memberId?: string;
   /** The last reported schematic, so that the config stays stable while the machine is unreachable. */
   readonly schematicId?: string;
+  /** The board overlay of that schematic, which every new image must keep. */
+  readonly overlay?: Overlay;
   /** The last reported names. A patch may replace the hostname that Quorate assigned. */
   readonly hostname?: string;
   readonly nodeName?: string;
@@ -48,6 +51,8 @@ export function remember(
   }
   const memberId = facts.etcd?.memberId ?? history.memberId;
   const schematicId = facts.schematicId ?? history.schematicId;
+  // Early in a boot a machine lists no extensions, which does not mean that its overlay is gone.
+  const { overlay } = (facts.schematicId ?? '') === '' ? history : facts;
   const { status } = evaluateMachineHealth(facts, role);
   const healthyAt = history.healthyAt ?? (status === 'True' ? at : undefined);
   const began = status === 'False' ? at : undefined;
@@ -65,6 +70,7 @@ export function remember(
     ...(returnedAt && { returnedAt }),
     ...(memberId !== undefined && { memberId }),
     ...(schematicId !== undefined && { schematicId }),
+    ...(overlay && { overlay }),
     ...rememberNode(history, facts),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),

@@ -5,7 +5,15 @@
 import { stringify } from 'yaml';
 import { isManaged, type ClusterSpec, type MachineSetSpec, type MachineSpec } from '../cluster/cluster-spec';
 
+/** The boot loader, firmware and device trees of a single-board computer, which does not boot without them. */
+export interface Overlay {
+  readonly image: string;
+  readonly name: string;
+  readonly options?: Readonly<Record<string, unknown>> | undefined;
+}
+
 export interface Schematic {
+  readonly overlay?: Overlay | undefined;
   /** Sorted extension names, such as `siderolabs/iscsi-tools`. */
   readonly extensions: readonly string[];
   /** Kernel arguments, in command-line order. */
@@ -57,14 +65,17 @@ export function combineSchematic(
     : { extensions: [...new Set(extensions)].sort(), kernelArgs: kernelArgs ?? [] };
 }
 
-export const isPlain = ({ extensions, kernelArgs }: Schematic): boolean =>
-  extensions.length + kernelArgs.length === 0;
+export const isPlain = ({ overlay, extensions, kernelArgs }: Schematic): boolean =>
+  overlay === undefined && extensions.length + kernelArgs.length === 0;
 
 /** Prints a schematic as the Image Factory does for hashing: no empty fields, four-space indent. */
-export function printSchematic({ extensions, kernelArgs }: Schematic): string {
+export function printSchematic({ overlay, extensions, kernelArgs }: Schematic): string {
   const customization = {
     ...(kernelArgs.length > 0 && { extraKernelArgs: kernelArgs }),
     ...(extensions.length > 0 && { systemExtensions: { officialExtensions: extensions } }),
   };
-  return stringify({ customization }, { indent: 4, lineWidth: 0, singleQuote: true });
+  const style = { indent: 4, lineWidth: 0, singleQuote: true };
+  // The database does not keep the order of an overlay's keys.
+  const board = overlay === undefined ? '' : stringify({ overlay }, { ...style, sortMapEntries: true });
+  return board + stringify({ customization }, style);
 }

@@ -16,6 +16,7 @@ import {
 } from '../../generated/proto/talos/machine/machine';
 import { kubeletSpec, staticPods, staticPodSpecs } from './gather-components';
 import { listResources, parseSpec, readResource } from './read-resource';
+import { schematicFacts } from './read-running-image';
 import { collect, unary, type TalosConnection } from './talos-connection';
 
 const MachineStatus = z.object({
@@ -30,7 +31,6 @@ const MachineStatus = z.object({
 const Version = z.object({ version: z.string() });
 const Hardware = z.object({ uuid: z.string().min(1) });
 const Identity = z.object({ nodeId: z.string() });
-const Extension = z.object({ metadata: z.object({ name: z.string(), version: z.string().default('') }) });
 const Nodename = z.object({ nodename: z.string().min(1) });
 const NodeStatus = z.object({ nodeReady: z.boolean().default(false) });
 
@@ -51,7 +51,7 @@ export async function gatherMachineFacts(
   const fixed =
     known !== undefined && known.bootId === boot.bootId
       ? [Promise.resolve(known)]
-      : [talosVersion, identity, hardware, schematic].map((read) => read(connection, deadline));
+      : [talosVersion, identity, hardware, schematicFacts].map((read) => read(connection, deadline));
   const parts = await Promise.all(
     [
       machineStatus(connection, deadline),
@@ -74,7 +74,8 @@ export async function gatherMachineFacts(
 /** Caches nothing during boot, when the list of extensions can still be empty. */
 function rememberBoot(connection: TalosConnection, facts: Gathered): void {
   if (facts.stage === 'running' && FIXED_FACTS.every((name) => facts[name] !== undefined)) {
-    factsOfBoot.set(connection, Object.fromEntries(FIXED_FACTS.map((name) => [name, facts[name]])));
+    const fixed = Object.fromEntries(FIXED_FACTS.map((name) => [name, facts[name]]));
+    factsOfBoot.set(connection, { ...fixed, ...(facts.overlay && { overlay: facts.overlay }) });
   }
 }
 
@@ -174,14 +175,6 @@ async function nodeName(connection: TalosConnection, deadline: number): Promise<
     deadline,
   );
   return { nodeName: Nodename.parse(spec).nodename };
-}
-
-/** The Image Factory records the schematic ID as an extension. */
-export async function schematic(connection: TalosConnection, deadline: number): Promise<Gathered> {
-  const found = await listResources(connection, ['runtime', 'ExtensionStatuses.runtime.talos.dev'], deadline);
-  const extensions = found.map(({ yaml }) => Extension.parse(parseSpec(yaml)));
-  const own = extensions.find(({ metadata }) => metadata.name === 'schematic');
-  return { schematicId: own?.metadata.version ?? '' };
 }
 
 async function etcd({ machine }: TalosConnection, deadline: number): Promise<Gathered> {

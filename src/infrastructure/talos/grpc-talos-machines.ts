@@ -12,6 +12,7 @@ import {
   type LogSource,
   type MachineImage,
   type ResetOptions,
+  type RunningImage,
   type TalosUpgrade,
   type TalosTarget,
 } from '../../reconcile/ports/talos-machines';
@@ -25,6 +26,7 @@ import { applyConfig, readConfig } from './machine-config-calls';
 import { probeMachine } from './probe-machine';
 import { hasNewServices, pullFailure, pullImage } from './pull-image';
 import { readLog } from './read-log';
+import { readRunningImage } from './read-running-image';
 import { verifyMachine } from './verify-machine';
 import { TalosConnection, unary } from './talos-connection';
 import { closeConnections, withConnection } from './shared-connections';
@@ -55,6 +57,10 @@ export class GrpcTalosMachines extends TalosMachines {
 
   listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly MachineDisk[]> {
     return this.command(target, (connection) => listDisks(connection, this.commandDeadline()), mode);
+  }
+
+  readRunningImage(target: TalosTarget, mode: ConfigMode): Promise<RunningImage> {
+    return this.command(target, (connection) => readRunningImage(connection, this.commandDeadline()), mode);
   }
 
   applyConfig(target: TalosTarget, yaml: string, mode: ConfigMode): Promise<ConfigVerdict> {

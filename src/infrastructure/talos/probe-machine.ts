@@ -8,13 +8,13 @@ import {
   gatherMachineFacts,
   hardware,
   machineStatus,
-  schematic,
   systemDisk,
   bootId,
   maintenanceVersion,
 } from './gather-machine-facts';
 import { inspectTls } from './inspect-tls';
 import { readLog } from './read-log';
+import { schematicFacts } from './read-running-image';
 import { splitEndpoint, observeLink } from '../../platform/network/machine-dialer';
 import { TalosConnection } from './talos-connection';
 import { countKonnectivityAgents } from '../kubernetes/count-konnectivity-agents';
@@ -208,7 +208,7 @@ async function maintenanceFacts(
 ): Promise<{ readonly facts: MachineFacts; readonly isComplete: boolean }> {
   const connection = TalosConnection.unauthenticated(endpoint);
   try {
-    const parts = [machineStatus, maintenanceVersion, schematic, systemDisk, hardware].map((ask) =>
+    const parts = [machineStatus, maintenanceVersion, schematicFacts, systemDisk, hardware].map((ask) =>
       ask(connection, deadline),
     );
     const answers = await Promise.all(parts.map((part) => part.catch(() => undefined)));

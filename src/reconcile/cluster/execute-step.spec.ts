@@ -50,7 +50,10 @@ test.each([
   const tools = {
     store,
     secrets: { load: () => Promise.resolve(PLACEHOLDER_SECRETS) },
-    talos: { upgrade: async (_target: unknown, { image }: { image: string }) => void images.push(image) },
+    talos: {
+      readRunningImage: async () => ({ platform: 'metal', secureBoot: false, schematicId: 'own' }),
+      upgrade: async (_target: unknown, { image }: { image: string }) => void images.push(image),
+    },
     around: {
       gatewayPort: 1,
       clusterPorts: { first: 20_000, last: 20_099 },

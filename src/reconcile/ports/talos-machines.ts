@@ -2,6 +2,17 @@ import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-
 import type { MachineDisk } from '../../domain/disk/choose-install-disk';
 import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
+import type { Overlay } from '../../domain/schematic/schematic';
+
+export interface RunningImage {
+  readonly platform: string;
+  readonly secureBoot: boolean;
+  /** Empty if the image is not from an Image Factory. */
+  readonly schematicId: string;
+  /** The schematic as YAML. It may contain secrets. */
+  readonly schematicText?: string;
+  readonly overlay?: Overlay;
+}
 
 export interface TalosTarget {
   /** Both endpoints are `host:port`. */
@@ -78,6 +89,12 @@ export abstract class TalosMachines {
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly MachineDisk[]>;
+
+  /**
+   * Describes the image that the machine runs. `maintenance` mode needs no authentication.
+   * @throws DomainError `unavailable` when the machine does not answer.
+   */
+  abstract readRunningImage(target: TalosTarget, mode: ConfigMode): Promise<RunningImage>;
 
   /**
    * Sends a whole config. `maintenance` sends it without authentication to a machine that has none; `live` changes a

@@ -4,7 +4,7 @@ import { checkConfig } from './validate-config';
 
 /** `[registry/]installer[-secureboot]`. Factory images add a platform prefix and a schematic suffix. */
 const INSTALLER =
-  /^(?:[\w.-]+(?::\d+)?\/)?(?:[a-z0-9._-]+\/)*(?:[a-z0-9]+-)?installer(?:-secureboot)?(?:\/[0-9a-f]{64})?:v(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)(?:@sha256:[0-9a-f]{64})?$/;
+  /^(?:[\w.-]+(?::\d+)?\/)?(?:[a-z0-9._-]+\/)*(?:[a-z0-9]+-)*installer(?:-secureboot)?(?:\/[0-9a-f]{64})?:v(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)(?:@sha256:[0-9a-f]{64})?$/;
 
 /** The x.y.z version of an installer image; undefined for other images and incomplete tags. */
 export function versionOfInstaller(image: string): string | undefined {

@@ -30,6 +30,12 @@ export interface PutMachineBody {
   /** The Talos version, with an optional `v` prefix. */
   readonly talosVersion: string;
   readonly schematicId?: string;
+  /** The boot image's schematic as YAML, if another Image Factory built it. It replaces `schematicId`. */
+  readonly schematic?: string;
+  /** The boot image's platform; `metal` if absent. */
+  readonly platform?: string;
+  /** The firmware boots only signed images. */
+  readonly secureBoot?: boolean;
   /** Only the SideroLink kernel arguments have an effect. */
   readonly kernelArgs?: readonly string[];
 }

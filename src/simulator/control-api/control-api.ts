@@ -32,6 +32,9 @@ const MachineBody = z.strictObject({
   disks: z.array(Disk).optional(),
   talosVersion: z.string().regex(/^v?1\.\d+\.\d+/),
   schematicId: text.optional(),
+  schematic: z.string().optional(),
+  platform: text.optional(),
+  secureBoot: z.boolean().optional(),
   kernelArgs: z.array(z.string()).optional(),
 });
 const FaultBody = z.strictObject({

@@ -9,6 +9,13 @@ export const EMPTY_SCHEMATIC = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80
 
 const texts = z.array(z.string()).default([]);
 const Schematic = z.strictObject({
+  overlay: z
+    .strictObject({
+      image: z.string(),
+      name: z.string(),
+      options: z.record(z.string(), z.unknown()).optional(),
+    })
+    .optional(),
   customization: z
     .strictObject({
       extraKernelArgs: texts,
@@ -17,33 +24,45 @@ const Schematic = z.strictObject({
     .prefault({}),
 });
 
+/** Returns a schematic's ID and the canonical text that it is the hash of. */
+export function identifySchematic(given: string): { readonly id: string; readonly text: string } {
+  const { overlay, customization } = Schematic.parse(parse(given) ?? {});
+  const { extraKernelArgs, systemExtensions } = customization;
+  const text = stringify(
+    {
+      overlay,
+      customization: {
+        ...(extraKernelArgs.length > 0 && { extraKernelArgs }),
+        ...(systemExtensions.officialExtensions.length > 0 && { systemExtensions }),
+      },
+    },
+    { indent: 4, lineWidth: 0, singleQuote: true },
+  );
+  return { id: createHash('sha256').update(text).digest('hex'), text };
+}
+
+export const overlayOf = (text = ''): string | undefined => Schematic.parse(parse(text) ?? {}).overlay?.name;
+
+/** The text is absent from the state files of earlier releases. */
+type Stored = readonly [id: string, extensions: readonly string[], text?: string];
+
 export class ImageFactory {
-  /** Extensions by schematic ID. A new factory has none, not even the empty schematic. */
-  private readonly schematics = new Map<string, readonly string[]>();
+  /** A new factory has no schematics, not even the empty one. */
+  private readonly schematics = new Map<string, Stored>();
 
   constructor(private readonly file: string) {
     if (existsSync(file)) {
-      const kept = JSON.parse(readFileSync(file, 'utf8')) as [string, string[]][];
-      kept.forEach(([id, extensions]) => this.schematics.set(id, extensions));
+      const kept = JSON.parse(readFileSync(file, 'utf8')) as Stored[];
+      kept.forEach((stored) => this.schematics.set(stored[0], stored));
     }
   }
 
-  register(text: string): string {
-    const { customization } = Schematic.parse(parse(text) ?? {});
-    const { extraKernelArgs, systemExtensions } = customization;
-    const canonical = stringify(
-      {
-        customization: {
-          ...(extraKernelArgs.length > 0 && { extraKernelArgs }),
-          ...(systemExtensions.officialExtensions.length > 0 && { systemExtensions }),
-        },
-      },
-      { indent: 4, lineWidth: 0, singleQuote: true },
-    );
-    const id = createHash('sha256').update(canonical).digest('hex');
+  register(given: string): string {
+    const { id, text } = identifySchematic(given);
     if (!this.schematics.has(id)) {
-      this.schematics.set(id, systemExtensions.officialExtensions);
-      writeFileSync(`${this.file}.next`, JSON.stringify([...this.schematics]), { mode: 0o600 });
+      const { officialExtensions } = Schematic.parse(parse(text)).customization.systemExtensions;
+      this.schematics.set(id, [id, officialExtensions, text]);
+      writeFileSync(`${this.file}.next`, JSON.stringify([...this.schematics.values()]), { mode: 0o600 });
       renameSync(`${this.file}.next`, this.file);
     }
     return id;
@@ -51,7 +70,11 @@ export class ImageFactory {
 
   /** Returns undefined if the schematic is not registered. */
   extensionsOf(id: string): readonly string[] | undefined {
-    return this.schematics.get(id);
+    return this.schematics.get(id)?.[1];
+  }
+
+  textOf(id: string): string | undefined {
+    return this.schematics.get(id)?.[2];
   }
 
   listExtensions(): { readonly name: string; readonly description: string }[] {

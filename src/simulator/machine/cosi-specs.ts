@@ -4,6 +4,7 @@ import { discoveredVolumes, diskViews, systemDiskOf } from './disks';
 import { unmetConditions } from './machine-health';
 import { defineResource, type ResourceView, type ResourceType } from './resource-definitions';
 import type { Machine, Stage } from './machine-world';
+import { platformOf, schematicTextOf } from './running-image';
 import { systemVolumes } from './system-volumes';
 
 const STAGES: Readonly<Record<Stage, number>> = {
@@ -102,12 +103,16 @@ async function manifests({ config, kube }: Machine): Promise<ResourceView[]> {
 }
 
 /** The Image Factory records the schematic ID as the last extension. */
-async function extensionStatuses({ schematicId, world }: Machine): Promise<ResourceView[]> {
+async function extensionStatuses(machine: Machine): Promise<ResourceView[]> {
+  const { schematicId, world } = machine;
   const extensions = (world.imageFactory.extensionsOf(schematicId) ?? []).map((name) => ({
     name: name.slice(name.lastIndexOf('/') + 1),
     version: 'simulated',
   }));
-  const all = schematicId === '' ? [] : [...extensions, { name: 'schematic', version: schematicId }];
+  const all =
+    schematicId === ''
+      ? []
+      : [...extensions, { name: 'schematic', version: schematicId, extraInfo: schematicTextOf(machine) }];
   return all.map((metadata, index) => ({
     id: String(index),
     spec: { image: `${index}.${metadata.name}.sqsh`, metadata },
@@ -181,6 +186,24 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
     view: async ({ record }) => discoveredVolumes(record),
   },
   'ExtensionStatuses.runtime.talos.dev': { namespace: 'runtime', view: extensionStatuses },
+  'PlatformMetadatas.talos.dev': {
+    namespace: 'runtime',
+    columns: { Platform: '{.platform}' },
+    view: async (machine) => [
+      { id: 'platformmetadata', spec: { platform: platformOf(machine) }, proto: texts(platformOf(machine)) },
+    ],
+  },
+  'SecurityStates.talos.dev': {
+    namespace: 'runtime',
+    columns: { SecureBoot: '{.secureBoot}' },
+    view: async ({ record: { secureBoot = false } }) => [
+      {
+        id: 'securitystate',
+        spec: { secureBoot },
+        proto: new BinaryWriter().uint32(8).bool(secureBoot).finish(),
+      },
+    ],
+  },
   'Identities.cluster.talos.dev': {
     namespace: 'cluster',
     view: whenConfigured(({ record }) => [

@@ -18,6 +18,7 @@ export function installMachine(machine: Machine, config: NodeConfig): void {
       }
       record.installedSchematic = pullInstaller(world, config.installImage);
       record.installedVersion = versionOfImage(config.installImage) ?? record.talosVersion;
+      record.installedImage = config.installImage;
       record.systemDisk = disk;
     }
     world.files.writeConfig(record.ref, config.text);

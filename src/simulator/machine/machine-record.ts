@@ -27,6 +27,11 @@ export interface MachineRecord {
   /** The boot image's version, without v. */
   readonly talosVersion: string;
   readonly schematicId: string;
+  /** The boot image's schematic as YAML, if another Image Factory built it. */
+  readonly schematic?: string | undefined;
+  /** The boot image's platform; `metal` if absent. */
+  readonly platform?: string | undefined;
+  readonly secureBoot?: boolean | undefined;
   readonly kernelArgs?: readonly string[];
   /** Stands in for the LUKS headers of encrypted volumes. */
   keySlots?: readonly Readonly<Record<'volume' | 'endpoint' | 'sealed' | 'digest', string>>[];
@@ -36,8 +41,9 @@ export interface MachineRecord {
   installedVersion?: string;
   /** The installed image's schematic; '' if not from a factory. */
   installedSchematic?: string;
+  installedImage?: string | undefined;
   /** The Talos system that the next boot will start. */
-  written?: { readonly version: string; readonly schematic: string };
+  written?: { readonly version: string; readonly schematic: string; readonly image?: string };
   power: 'on' | 'off';
   /** The OS was wiped from the disk, so the machine cannot boot. */
   diskWiped: boolean;

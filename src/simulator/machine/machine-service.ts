@@ -10,6 +10,7 @@ import { etcdCalls } from './etcd-calls';
 import { reportServices } from './machine-health';
 import { readLog } from './read-log';
 import { resetMachine } from './reset-machine';
+import { platformOf } from './running-image';
 import { serverStream, unary } from './serve-call';
 import type { Machine } from './machine-world';
 import { TalosError } from './talos-error';
@@ -153,7 +154,7 @@ function versionOf(machine: Machine): {
       os: 'linux',
       arch: 'amd64',
     },
-    platform: { name: 'simulated', mode: 'metal' },
+    platform: { name: platformOf(machine), mode: 'metal' },
     features: { rbac: true },
   };
 }

@@ -20,6 +20,7 @@ import { clusterTopic, type MachineEnvironment, type Stage, type Machine } from 
 import { pause } from './notifier';
 import { obtainProxyKeys } from './node-certificates';
 import { newNodeId, stableHostname } from './node-identity';
+import { whyUnbootable } from './running-image';
 import { bootWritten } from './upgrade-machine';
 import { findBootBlocker, type BootBlocker } from './boot-blocker';
 import { installMachine } from './install-machine';
@@ -290,6 +291,10 @@ export class SimulatedMachine implements Machine {
 
   private async boot(signal: AbortSignal): Promise<void> {
     await pause(this.world.latencyMs, signal);
+    const fault = whyUnbootable(this);
+    if (fault !== undefined) {
+      throw new Error(fault);
+    }
     this.link = MachineLink.of(this);
     await this.link?.start();
     await unsealVolumes(this);

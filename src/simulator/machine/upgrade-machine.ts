@@ -30,6 +30,7 @@ export async function upgradeMachine(
       }
       machine.record.installedVersion = version;
       machine.record.installedSchematic = schematic;
+      machine.record.installedImage = image;
       machine.save();
     },
     () => machine.powerOnAgain(),
@@ -67,7 +68,7 @@ export function writeTalos(
   if (fault !== undefined) {
     return { messages: [fault], exitCode: 1 };
   }
-  machine.record.written = { version: target, schematic: pullInstaller(machine.world, image) };
+  machine.record.written = { version: target, schematic: pullInstaller(machine.world, image), image };
   machine.save();
   return { messages: ['installation complete'], exitCode: 0 };
 }
@@ -84,6 +85,7 @@ export function bootWritten(machine: Machine): void {
   } else {
     machine.record.installedVersion = written.version;
     machine.record.installedSchematic = written.schematic;
+    machine.record.installedImage = written.image;
   }
   machine.save();
 }

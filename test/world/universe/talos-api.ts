@@ -10,6 +10,7 @@ import {
   type ConfigMode,
   type ConfiguredTarget,
   type ConfigVerdict,
+  type RunningImage,
   type TalosTarget,
   type TalosUpgrade,
 } from '../../../src/reconcile/ports/talos-machines';
@@ -230,6 +231,11 @@ export class FakeTalosApi extends TalosMachines {
   async listDisks(): Promise<readonly MachineDisk[]> {
     await this.travel();
     return [aDisk('vda')];
+  }
+
+  /** The call that follows this one bears the latency and the faults. */
+  async readRunningImage(): Promise<RunningImage> {
+    return { platform: 'metal', secureBoot: false, schematicId: '' };
   }
 
   async readConfig({ talosEndpoint }: ConfiguredTarget): Promise<string> {

@@ -6,7 +6,17 @@ const NAMES_PLATFORM = 10;
 
 export const PUBLIC_IMAGE_FACTORY = 'factory.talos.dev';
 
-export interface Installer {
+/** Image names are lowercase, so this platform goes by the other name that Talos accepts for it. */
+const EQUINIX = { platform: 'equinixMetal', alias: 'packet' };
+
+/** The installer checks neither, so the wrong one leaves a machine offline or unbootable. */
+export interface InstallerVariant {
+  /** The machine's Talos platform; `metal` if absent. */
+  readonly platform?: string;
+  readonly secureBoot?: boolean;
+}
+
+export interface Installer extends InstallerVariant {
   readonly schematicId: string;
   readonly talosVersion: string;
   /** The Image Factory's host[:port]; absent for the public one. */
@@ -17,7 +27,11 @@ export function installerImage({
   schematicId,
   talosVersion,
   imageFactory = PUBLIC_IMAGE_FACTORY,
+  platform = 'metal',
+  secureBoot = false,
 }: Installer): string {
-  const repository = talosContract(talosVersion) >= NAMES_PLATFORM ? 'metal-installer' : 'installer';
+  const name = platform === EQUINIX.platform ? EQUINIX.alias : platform;
+  const prefix = talosContract(talosVersion) >= NAMES_PLATFORM ? `${name}-` : '';
+  const repository = `${prefix}installer${secureBoot ? '-secureboot' : ''}`;
   return `${imageFactory}/${repository}/${schematicId}:v${talosVersion}`;
 }

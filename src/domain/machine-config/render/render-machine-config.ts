@@ -25,7 +25,19 @@ export function installerOf(input: MachineConfigInput): string {
 
 function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
-  return settleDocuments(withEndpoint(documents, input), input);
+  return settleDocuments(withGrubArgs(withEndpoint(documents, input), input.linkArgs), input);
+}
+
+/** Without `grubUseUKICmdline`, GRUB ignores the image's kernel arguments. With it, Talos refuses `extraKernelArgs`. */
+function withGrubArgs(documents: ConfigMap[], args: readonly string[] = []): ConfigMap[] {
+  const main = documents.find(isV1Alpha1) ?? {};
+  const patched = valueAt(main, 'machine.install.extraKernelArgs');
+  const nameOf = (arg: unknown): string | undefined => String(arg).split('=')[0];
+  const taken = Array.isArray(patched) ? patched.map(nameOf) : [];
+  const extraKernelArgs = args.filter((arg) => !taken.includes(nameOf(arg)));
+  return extraKernelArgs.length === 0 || valueAt(main, 'machine.install.grubUseUKICmdline') === true
+    ? documents
+    : mergeDocuments(documents, [{ machine: { install: { extraKernelArgs } } }]);
 }
 
 export function patchedInstallDisk(input: MachineConfigInput): string | undefined {

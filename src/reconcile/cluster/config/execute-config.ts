@@ -6,6 +6,7 @@ import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
+import { registerOwnSchematic } from '../provision/prepare-installer';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { renderForMachine, type RenderedConfig } from './render-for-machine';
 import { openConfig, sealConfig } from './seal-config';
@@ -29,6 +30,9 @@ export async function applyConfig(
   const { store, talos, now } = tools;
   const machine = findMachine(rows, machineId);
   const { versions } = kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
+  if (mode === 'maintenance') {
+    await registerOwnSchematic(tools, rows, machine, mode, lease);
+  }
   const fencedAt = now();
   if (mode === 'maintenance' || !isDeepStrictEqual(versions, machine.kubernetes?.versions)) {
     await store.recordKubernetes(lease, machineId, { versions });

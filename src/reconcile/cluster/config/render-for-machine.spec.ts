@@ -1,29 +1,38 @@
 import { A_SPEC } from '../../../../test/support/a-cluster';
 import { PLACEHOLDER_SECRETS } from '../../../domain/machine-config/render/placeholder-secrets';
-import type { ConfigMode } from '../../ports/talos-machines';
+import type { ConfigMode, RunningImage } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 import { renderForMachine } from './render-for-machine';
 
-const tools = {
-  secrets: { load: async () => PLACEHOLDER_SECRETS },
-  talos: {
-    listDisks: async () =>
-      ['/dev/sda', '/dev/sdb'].map((dev_path) => ({ dev_path, size: 1e11, content: 'data', symlinks: [] })),
-  },
-  around: { gatewayPort: 443, discoveryUrl: 'https://discovery.test/' },
-} as unknown as StepTools;
+const METAL: RunningImage = { platform: 'metal', secureBoot: false, schematicId: '' };
 
-function render(content: string, mode: ConfigMode = 'maintenance', own: object = {}) {
-  const machine = { id: 'm', setId: 's', hostname: 'assigned', history: {} } as MachineRow;
+const toolsFor = (image: RunningImage): StepTools =>
+  ({
+    secrets: { load: async () => PLACEHOLDER_SECRETS },
+    talos: {
+      readRunningImage: async () => image,
+      listDisks: async () =>
+        ['/dev/sda', '/dev/sdb'].map((dev_path) => ({ dev_path, size: 1e11, content: 'data', symlinks: [] })),
+    },
+    around: { gatewayPort: 443, discoveryUrl: 'https://discovery.test/', linkUrl: 'https://link.test' },
+  }) as unknown as StepTools;
+
+function render(
+  content: string,
+  mode: ConfigMode = 'maintenance',
+  own: object = {},
+  { image = METAL, createdWithTalos = A_SPEC.talosVersion, linked = false } = {},
+) {
+  const machine = { id: 'm', setId: 's', hostname: 'assigned', history: {}, linked } as MachineRow;
   const spec = { ...A_SPEC, machines: [{ machineId: 'm', ...own }] };
   const rows = {
-    cluster: { name: 'a', endpointHost: 'a.test', createdWithTalos: spec.talosVersion, spec, schematics: {} },
+    cluster: { name: 'a', endpointHost: 'a.test', createdWithTalos, spec, schematics: {} },
     sets: [{ id: 's', name: 'workers', role: 'worker' }],
     machines: [machine],
     patches: [{ name: 'p', weight: 100, origin: 'tenant', content }],
   } as unknown as ClusterRows;
-  return renderForMachine(tools, rows, machine, mode);
+  return renderForMachine(toolsFor(image), rows, machine, mode);
 }
 
 test('a patch names the install disk unless the Machine document does, and the disk must exist', async () => {
@@ -43,3 +52,32 @@ test.each([
   const { text } = await render(`{apiVersion: v1alpha1, kind: HostnameConfig, auto: ${auto}}`, mode);
   expect(text.includes('hostname: assigned')).toBe(expected);
 });
+
+const LABEL = 'machine: {nodeLabels: {a: b}}';
+
+test('the platform and Secure Boot change the installer, but not the config hash', async () => {
+  const signed = await render(LABEL, 'live', {}, { image: { ...METAL, platform: 'aws', secureBoot: true } });
+  expect(signed.text).toContain('factory.talos.dev/aws-installer-secureboot/');
+  expect(signed.hash).toBe((await render(LABEL, 'live')).hash);
+});
+
+test('a board whose overlay no probe has seen gets no config yet', async () => {
+  const image = { ...METAL, overlay: { image: 'siderolabs/sbc-raspberrypi', name: 'rpi_generic' } };
+  await expect(render(LABEL, 'maintenance', {}, { image })).rejects.toMatchObject({ kind: 'stale' });
+});
+
+test.each([
+  ['1.11.6', true, LABEL, ['siderolink.api=https://link.test']],
+  ['1.11.6', false, LABEL, []],
+  ['1.12.0', true, LABEL, []],
+  ['1.11.6', true, 'machine: {install: {grubUseUKICmdline: true}}', []],
+  ['1.12.0', true, 'machine: {install: {grubUseUKICmdline: false}}', ['siderolink.api=https://link.test']],
+  ['1.11.6', true, 'machine: {install: {extraKernelArgs: [siderolink.api=own]}}', ['siderolink.api=own']],
+])(
+  'created with %s, linked: %s and patched with %s, GRUB gets %j',
+  async (createdWithTalos, linked, patch, args) => {
+    const { text, faults } = await render(patch, 'live', {}, { createdWithTalos, linked });
+    expect(text.match(/siderolink\.api=\S+/g) ?? []).toEqual(args);
+    expect(faults).toEqual([]);
+  },
+);

@@ -1,5 +1,6 @@
 /** Renders the config to send to a machine, from stored inputs and facts read from the machine. */
 import { chooseInstallDisk } from '../../../domain/disk/choose-install-disk';
+import { linkKernelArgs } from '../../../domain/link/join-configuration';
 import { parseConfigDocuments, valueAt } from '../../../domain/machine-config/config-document';
 import {
   installDiskPatch,
@@ -11,6 +12,7 @@ import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { inputHash, machineConfigInput, type ConfigSurroundings } from './machine-config-inputs';
+import { readInstallerVariant } from '../provision/prepare-installer';
 import { findSet, targetOf } from '../step-target';
 import { reportedHostname } from '../../../domain/machine/reported-names';
 
@@ -39,7 +41,14 @@ export async function renderForMachine(
   const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.around);
   const own = rows.cluster.spec.machines.find((m) => m.machineId === machine.id);
   const keepsHostname = mode !== 'maintenance' && reportedHostname(machine) === machine.hostname;
-  const complete = { ...input, keepsHostname, secrets: target.secrets };
+  const { linkUrl } = tools.around;
+  const complete = {
+    ...input,
+    ...(await readInstallerVariant(tools.talos, target, machine, mode)),
+    ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl) }),
+    keepsHostname,
+    secrets: target.secrets,
+  };
   const patched = patchedInstallDisk(complete);
   const disk = await chooseInstallDisk(await tools.talos.listDisks(target, mode), {
     ...(patched !== undefined && { installDisk: patched }),

@@ -1,9 +1,10 @@
 import { A_SPEC } from '../../../../test/support/a-cluster';
+import { remember, type MachineHistory } from '../../../domain/machine/machine-history';
 import type { ClusterSnapshot } from '../../../domain/planner/model/cluster-snapshot';
 import { planSchematics } from '../../../domain/planner/provision/plan-schematics';
 import { PLAIN_SCHEMATIC } from '../../../domain/schematic/schematic';
 import type { ClusterRows } from '../cluster-rows';
-import { outdatedSchematics, unregistered, withImages } from './wanted-image';
+import { outdatedSchematics, unregistered, wantedImage, withImages, type WantedImage } from './wanted-image';
 
 const FACTORY = 'factory.test';
 const KEY = `${FACTORY} ${PLAIN_SCHEMATIC}`;
@@ -34,5 +35,34 @@ describe('the plain schematic', () => {
     const snapshot = { unregistered: unregistered(rows, FACTORY), now } as unknown as ClusterSnapshot;
     expect(planSchematics(snapshot).waiting).toHaveLength(waiting);
     expect(withImages(rows, FACTORY).sets[0]).not.toHaveProperty('awaitsImage');
+  });
+});
+
+describe('the overlay of a board', () => {
+  const overlay = { image: 'siderolabs/sbc-raspberrypi', name: 'rpi_generic' };
+  const history = { schematicId: 'own', overlay };
+  const imageOf = (systemExtensions: string[] | undefined, own: MachineHistory): WantedImage => {
+    const workers = [{ ...A_SPEC.controlPlane, name: 'boards', role: 'worker', systemExtensions }];
+    const cluster = { spec: { ...A_SPEC, workers }, schematics: {} } as unknown as ClusterRows['cluster'];
+    return wantedImage(cluster, undefined, 'boards', { id: 'm', history: own });
+  };
+
+  it('asks for no other image if the template lists no extensions', () => {
+    expect(imageOf(undefined, history)).toEqual({});
+  });
+
+  it('stays in an image without extensions, whose hash is the ID at the public factory', () => {
+    const reordered = { overlay: { name: overlay.name, image: overlay.image } };
+    expect(imageOf([], history).key).toBe('ee21ef4a5ef808a9b7484cc0dda0f25075021691c8c09a276591eedb638ea1f9');
+    expect(imageOf([], reordered)).toEqual(imageOf([], history));
+  });
+
+  it.each([
+    [undefined, overlay],
+    ['', overlay],
+    ['other', undefined],
+  ])('after a probe that finds the schematic %j and no overlay, it is %j', (schematicId, expected) => {
+    const facts = { contact: 'configured', ...(schematicId !== undefined && { schematicId }) } as const;
+    expect(remember({ history }, facts, 'worker', new Date(0)).overlay).toEqual(expected);
   });
 });

@@ -43,10 +43,8 @@ export function wantedImage(
     });
     return { ...image, ...(wanted !== undefined && { preferred: wanted }) };
   }
-  if (isPlain(schematic)) {
-    return { wanted: PLAIN_SCHEMATIC };
-  }
-  return registration(schematics, factory, schematic);
+  const forBoard = { ...schematic, overlay: machine?.history.overlay };
+  return isPlain(forBoard) ? { wanted: PLAIN_SCHEMATIC } : registration(schematics, factory, forBoard);
 }
 
 const ownSchematic = ({ history: { schematicId = '' } }: Pick<MachineRow, 'history'>): string =>

@@ -1,6 +1,5 @@
 /** Upgrades Talos on one machine and records the outcome. */
-import { installerImage } from '../../../domain/machine-config/render/installer-image';
-import { installerOf } from '../../../domain/machine-config/render/render-machine-config';
+import { upgradeInstaller } from '../../../domain/machine-config/render/upgrade-installer';
 import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
 import { whyNotInterrupt } from '../../../domain/planner/disruption/disruption-safety';
 import { DomainError } from '../../../domain/shared/errors';
@@ -11,6 +10,7 @@ import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { machineConfigInput } from '../config/machine-config-inputs';
 import { probeMachines, withFacts } from '../observe/probe-machines';
+import { readInstallerVariant, registerOwnSchematic } from '../provision/prepare-installer';
 import { findMachine, findSet, targetOf } from '../step-target';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
@@ -26,6 +26,8 @@ export async function upgradeTalos(
   const { machineId, from, to, bootId, forfeitLeadership, schematicId } = step;
   const machine = findMachine(rows, machineId);
   const target = await targetOf(tools, rows, machine);
+  const variant = await readInstallerVariant(talos, target, machine, 'live');
+  await registerOwnSchematic(tools, rows, machine, 'live', lease);
   const handOver = async (): Promise<void> => {
     if (forfeitLeadership) {
       await talos.forfeitLeadership(target);
@@ -43,19 +45,26 @@ export async function upgradeTalos(
     .withEvent(normal('UpgradeStarted', `${machine.hostname}: ${what}`))
     .recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
   const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, around);
-  // If the template has a schematic, the installer comes from the Image Factory. Otherwise a patch may name any image.
-  const image =
-    schematicId === undefined
-      ? installerOf({ ...input, talosVersion: to, secrets: target.secrets })
-      : installerImage({ ...input, talosVersion: to, schematicId });
   const beforeReboot = async (): Promise<void> => {
     await requireQuorumBeforeReboot(tools, rows, machine);
     await handOver();
     // The installer has finished, so restart the timeout within which the machine must reboot.
     await store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
   };
-  const call = { observed: from, target: to, managed: rows.cluster.managed, image, beforeReboot };
-  await talos.upgrade(target, call).then(
+  const send = async (): Promise<void> => {
+    const image = upgradeInstaller(
+      { ...input, ...variant, talosVersion: to, secrets: target.secrets },
+      schematicId,
+    );
+    await talos.upgrade(target, {
+      observed: from,
+      target: to,
+      managed: rows.cluster.managed,
+      image,
+      beforeReboot,
+    });
+  };
+  await send().then(
     // Restart the reboot timeout: up to Talos 1.12, the upgrade call includes the image pull.
     () => store.recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() }),
     (error: unknown) => clearUnsentUpgrade(tools, machine, lease, error),
