@@ -9,7 +9,7 @@ import {
   securityContext,
   toFlags,
 } from './konnectivity';
-import { ADD_ROUTES, haproxyConfig, NODE_LOCAL_API } from './node-proxy';
+import { ADD_ROUTES, haproxyConfig, HAS_IPV6, NODE_LOCAL_API } from './node-proxy';
 
 export const AGENTS_MANIFEST = 'quorate:konnectivity';
 export const ENDPOINTS_MANIFEST = 'quorate:kubernetes-service';
@@ -93,6 +93,7 @@ const RUN_PROXY = `echo "$CONFIG" > /config/haproxy.cfg
 while sleep 5; do
   cmp -s /credentials/ca.crt /config/ca.crt || { cp /credentials/ca.crt /config && kill -KILL $(pidof proxy-agent); } || true
 done &
+if ${HAS_IPV6}; then export IPV6=true; fi
 exec haproxy -db -f /config/haproxy.cfg
 `;
 

@@ -5,14 +5,20 @@ import { KONNECTIVITY_PORTS as PORTS } from './konnectivity';
 /** The endpoints of the `kubernetes` Service, local to every node. Kubernetes refuses loopback and link-local ones. */
 export const NODE_LOCAL_API = { IPv4: '240.81.0.1', IPv6: 'fd71:756f:7261:7405::1' } as const;
 
-/** Adds local routes, not interface addresses, which Talos would announce to KubeSpan as node addresses. */
-export const ADD_ROUTES = `ip route replace local ${NODE_LOCAL_API.IPv4}/32 dev lo
-ip -6 route replace local ${NODE_LOCAL_API.IPv6}/128 dev lo
+/** A shell test. The file holds 1 if a sysctl turned IPv6 off, and is missing if a kernel argument did. */
+export const HAS_IPV6 = 'grep -qsx 0 /proc/sys/net/ipv6/conf/lo/disable_ipv6';
+
+/**
+ * Adds local routes, not interface addresses, which Talos would announce to KubeSpan as node addresses. BusyBox
+ * defaults to the main table, which gives no source addresses once KubeSpan has added its policy rule.
+ */
+export const ADD_ROUTES = `ip route replace local ${NODE_LOCAL_API.IPv4}/32 dev lo table local
+if ${HAS_IPV6}; then ip -6 route replace local ${NODE_LOCAL_API.IPv6}/128 dev lo table local; fi
 `;
 
 /**
  * One config serves linked and direct nodes: the first healthy server is used, and the gateway is the last resort.
- * The `hold` lines keep an address that came from the hosts file.
+ * The `hold` lines keep an address that came from the hosts file. IPv6 is served if the variable `IPV6` is set.
  * @param gateway host:port of the cluster's own gateway port.
  */
 export function haproxyConfig(gateway: string): string {
@@ -43,7 +49,9 @@ listen konnectivity
   ${lastResort}
 listen kubernetes
   bind ${NODE_LOCAL_API.IPv4}:${PORTS.apiProxy} transparent
+.if defined(IPV6)
   bind [${NODE_LOCAL_API.IPv6}]:${PORTS.apiProxy} transparent
+.endif
   server kubeprism 127.0.0.1:7445 check
   ${tunnel} backup
   ${lastResort}

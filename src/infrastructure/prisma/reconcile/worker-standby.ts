@@ -12,8 +12,8 @@ import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics'
  * after the worker dies or hangs. A release that changes machine configs or rollout state takes a new name, and adds
  * the last one to the list of older names.
  */
-export const WORKER_SESSION = 'quorate-leader-2';
-const OLDER_SESSIONS = ['quorate-leader'];
+export const WORKER_SESSION = 'quorate-leader-3';
+const OLDER_SESSIONS = ['quorate-leader', 'quorate-leader-2'];
 
 const OLDER_WORKERS = `
   SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
