@@ -51,6 +51,10 @@ export class RestKubernetesObjects extends KubernetesObjects {
     return { kept, failures };
   }
 
+  async exists(via: ConfiguredTarget, ref: ObjectRef): Promise<boolean> {
+    return (await readLive(await this.open(via), ref)) !== undefined;
+  }
+
   async runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState> {
     return runJob(await this.open(via), job, run);
   }
@@ -75,15 +79,23 @@ export class RestKubernetesObjects extends KubernetesObjects {
   }
 }
 
+async function readLive(api: ObjectApi, ref: ObjectRef): Promise<{ path: string; text: string } | undefined> {
+  const path = (await api.findPaths(ref))?.item;
+  if (path === undefined) {
+    return undefined;
+  }
+  const { status, body } = await api.call(ref, { method: 'GET', path }, [404]);
+  return status === 404 ? undefined : { path, text: body };
+}
+
 /** Renews the object, and returns the fields that it kept for other field managers. */
 async function renewInPlace(api: ObjectApi, object: KubernetesObject): Promise<readonly string[]> {
-  const path = (await api.findPaths(object))?.item;
-  const found = path && (await api.call(object, { method: 'GET', path }, [404]));
-  if (!found || found.status === 404) {
+  const live = await readLive(api, object);
+  if (live === undefined) {
     return [];
   }
-  const { body, kept, takeover } = renewed(parseJson(found.body), object);
-  const patch = { method: 'PATCH', path: `${path}?fieldManager=${RENEWING}` } as const;
+  const { body, kept, takeover } = renewed(parseJson(live.text), object);
+  const patch = { method: 'PATCH', path: `${live.path}?fieldManager=${RENEWING}` } as const;
   if (takeover !== undefined) {
     await api.call(object, { ...patch, type: 'application/merge-patch+json', body: takeover });
   }

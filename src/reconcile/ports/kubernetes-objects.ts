@@ -28,6 +28,9 @@ export abstract class KubernetesObjects {
    */
   abstract renew(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<Renewal>;
 
+  /** @throws as `apply`. */
+  abstract exists(via: ConfiguredTarget, ref: ObjectRef): Promise<boolean>;
+
   /** Creates the Job once per `run`, replacing that of another run, and returns its state. @throws as `apply`. */
   abstract runJob(via: ConfiguredTarget, job: KubernetesObject, run: string): Promise<JobState>;
 

@@ -1,6 +1,11 @@
 import { until } from '../../support/simulated-cloud';
 import { doc, objectsOf, type TestCluster } from './test-cluster';
 import { konnectivityManifests } from '../../../src/domain/konnectivity/agent-manifests';
+import { toObjects, type KubernetesObject } from '../../../src/domain/manifest/read-manifest';
+import { renewBootstrapObjects } from '../../../src/reconcile/cluster/manifests/renew-bootstrap-objects';
+import type { Renewal } from '../../../src/reconcile/ports/kubernetes-objects';
+import { createManifests } from '../../../src/simulator/control-plane/cluster-manifests';
+import { bootstrapManifests } from '../../../src/simulator/kubernetes/bootstrap-manifests';
 
 const APPS = '/apis/apps/v1/namespaces/kube-system';
 
@@ -50,6 +55,68 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
       failures: [],
     });
     expect(await cluster.get(`${services}/dns`, 'spec')).toMatchObject({ clusterIP, ports: [{ port: 54 }] });
+  });
+
+  describe('node-local DNS', () => {
+    const SERVICE = '/api/v1/namespaces/kube-system/services/kube-dns';
+    const DAEMON_SET = `${APPS}/daemonsets/coredns-local`;
+    const rendered = (talosMinor: number): KubernetesObject[] =>
+      Object.values(bootstrapManifests(talosMinor, '1.34.3'))
+        .flat()
+        .flatMap((body) => toObjects(body) ?? [])
+        .filter(({ name }) => name.includes('dns'));
+    const renew = (
+      has: boolean,
+      wants: boolean,
+      kubernetesVersion = '1.34.3',
+      minor = 13,
+    ): Promise<Renewal> =>
+      renewBootstrapObjects(cluster.objects, cluster.via, rendered(minor), { has, wants, kubernetesVersion });
+    const policy = async (): Promise<unknown[]> => [
+      await cluster.get(SERVICE, 'spec.internalTrafficPolicy'),
+      await cluster.get(SERVICE, 'spec.trafficDistribution'),
+    ];
+
+    test('a cluster whose CoreDNS was deleted gets no DaemonSet', async () => {
+      await cluster.objects.delete(cluster.via, rendered(13), []);
+      expect(await renew(false, true)).toEqual({ kept: [], failures: [] });
+      expect(await cluster.get(DAEMON_SET)).toBeUndefined();
+    });
+
+    test('it is added, follows upgrades of Talos and Kubernetes, and is removed without the Service', async () => {
+      await createManifests(
+        cluster.server.admin,
+        Object.values(bootstrapManifests(13, '1.34.3')).slice(2).flat(),
+      );
+      expect(await renew(false, true, '1.33.4')).toEqual({ kept: [], failures: [] });
+      expect(await policy()).toEqual(['Local', undefined]);
+      expect(await renew(true, true, '1.34.3', 14)).toEqual({ kept: [], failures: [] });
+      expect(await policy()).toEqual(['Cluster', 'PreferSameNode']);
+      expect(await cluster.get(DAEMON_SET, 'spec.template')).toMatchObject({
+        metadata: { labels: await cluster.get(SERVICE, 'spec.selector') },
+        spec: { containers: [{ image: 'registry.k8s.io/coredns/coredns:v1.14.0' }] },
+      });
+      expect(await renew(true, false)).toEqual({ kept: [], failures: [] });
+      expect(await policy()).toEqual(['Cluster', undefined]);
+      expect(await cluster.get(DAEMON_SET)).toBeUndefined();
+    });
+
+    test('if the DaemonSet is denied, queries are not limited to the local node', async () => {
+      await cluster.deny('coredns-local', 'daemonsets');
+      await until('the policy applies', () =>
+        cluster.apply(workload('DaemonSet kube-system/coredns-local')).then(
+          () => false,
+          (error: Error) => error.message.includes('denied'),
+        ),
+      );
+      await cluster.objects.delete(
+        cluster.via,
+        objectsOf(workload('DaemonSet kube-system/coredns-local')),
+        [],
+      );
+      expect((await renew(false, true, '1.33.4')).failures).toEqual([expect.stringContaining('denied')]);
+      expect(await policy()).toEqual(['Cluster', undefined]);
+    });
   });
 
   test('a restart waits for the new CA, rolls once, and stays inside kube-system', async () => {

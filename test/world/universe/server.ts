@@ -86,6 +86,7 @@ export class Server {
       // Templates without manifests: nobody calls the others.
       kubernetes: {
         apply: () => FOR_EVER,
+        exists: () => FOR_EVER,
         runJob: () => FOR_EVER,
         delete: () => FOR_EVER,
         renew: (via, made) => nodes.renew(via, made),

@@ -82,6 +82,17 @@ test.each<[string, SnapshotBuilder, string[], string, boolean]>([
   expect(plan.steps.some(({ disruptive }) => disruptive)).toBe(false);
 });
 
+test.each([
+  ['konnectivity and a ready worker get', true, {}, true, SYNC],
+  ['konnectivity without a ready worker does not get', true, {}, false, []],
+  ['konnectivity keeps', true, { nodeLocalDns: true }, true, []],
+  ['turning konnectivity off removes', false, { nodeLocalDns: true }, false, SYNC],
+  ['a cluster without konnectivity does not get', false, {}, true, []],
+] as const)('%s node-local DNS', (_what, konnectivity, state, nodeReady, steps) => {
+  const snapshot = given(made(state), { konnectivity }).seen('w', { nodeReady }).build();
+  expect(planCluster(snapshot).steps.map(({ type }) => type)).toEqual(steps);
+});
+
 test('the condition names fields owned by other managers, and failures', () => {
   const told = (view: Partial<ClusterView>): string | undefined =>
     planCluster(given(view).build()).conditions.find(({ type }) => type === 'BootstrapManifestsUpToDate')

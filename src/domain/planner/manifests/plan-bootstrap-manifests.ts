@@ -27,6 +27,18 @@ function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }:
   return bootstrappedAt !== undefined && !isSame;
 }
 
+/**
+ * Whether node-local DNS must follow a change of konnectivity. It waits for a ready worker, which also shows that Talos
+ * has created CoreDNS.
+ */
+function isDnsOutdated(snapshot: ClusterSnapshot): boolean {
+  const { konnectivity = false, bootstrapManifests: made } = snapshot.cluster;
+  return made?.nodeLocalDns === true
+    ? !konnectivity
+    : konnectivity &&
+        activeMachines(snapshot).some((m) => m.role === 'worker' && m.facts?.nodeReady === true);
+}
+
 /** Bootstrap manifests are not updated while the upgrade is paused or aborted. */
 export const awaitsManifests = (snapshot: ClusterSnapshot): boolean =>
   areOld(snapshot) && upgradeHoldOf(snapshot) === undefined;
@@ -35,13 +47,14 @@ export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution 
   const { now, cluster } = snapshot;
   const { failure, at = now } = cluster.bootstrapManifests ?? {};
   const isOld = areOld(snapshot);
-  if ((!isOld && failure === undefined) || upgradeHoldOf(snapshot)?.kind === 'paused') {
+  const isDue = isOld || failure !== undefined || isDnsOutdated(snapshot);
+  if (!isDue || upgradeHoldOf(snapshot)?.kind === 'paused') {
     return NOTHING;
   }
   const failedFor = failure === undefined ? 0 : at.getTime() - failure.since.getTime();
   const pause = Math.min(LATEST_AGAIN_MS, Math.max(SOONEST_AGAIN_MS, failedFor));
-  if (!isOld && now.getTime() - at.getTime() < pause) {
-    return waitingFor(WHAT, failure?.message ?? '');
+  if (!isOld && failure !== undefined && now.getTime() - at.getTime() < pause) {
+    return waitingFor(WHAT, failure.message);
   }
   // Update the bootstrap manifests without waiting for workers, which tolerate a newer kube-proxy and may stay down.
   const controlPlane = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
@@ -49,7 +62,8 @@ export function planBootstrapManifests(snapshot: ClusterSnapshot): Contribution 
   if (via === undefined || !controlPlane.every((machine) => isUpToDate(snapshot, machine))) {
     return NOTHING;
   }
-  const because = isOld ? 'the control plane is up to date' : 'some manifests failed';
+  const change = failure === undefined ? 'CoreDNS follows the konnectivity setting' : 'some manifests failed';
+  const because = isOld ? 'the control plane is up to date' : change;
   return {
     steps: [step('SyncBootstrapManifests', cluster.name, because, { viaMachineId: via.id })],
     waiting: [],

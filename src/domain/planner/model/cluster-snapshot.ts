@@ -95,6 +95,8 @@ export interface BootstrapManifests {
   readonly at: Date;
   /** Fields of the bootstrap manifests that were left unchanged, because another field manager had set them. */
   readonly kept: readonly string[];
+  /** CoreDNS was set up to run on every node. */
+  readonly nodeLocalDns?: true;
   /** The error of the first bootstrap manifest object that failed to apply. */
   readonly failure?: { readonly since: Date; readonly message: string };
 }

@@ -1,12 +1,15 @@
 /** Records the versions of Talos's bootstrap manifests at creation, and updates the manifests after upgrades. */
+import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import { firstFew } from '../../../domain/shared/first-few';
+import type { Renewal } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
 import { reasonOf } from '../../runtime/reason-of';
 import type { ClusterRows } from '../cluster-rows';
 import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
+import { renewBootstrapObjects } from './renew-bootstrap-objects';
 
 /** The most fields to record as left unchanged because another field manager set them. */
 const MOST_KEPT = 20;
@@ -39,16 +42,16 @@ export async function syncBootstrapManifests(
   const { id, spec, bootstrapManifests: before } = rows.cluster;
   const { talosVersion, kubernetesVersion } = spec;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
-  const renewal = await talos.bootstrapManifests(via).then(
-    // Skip bootstrap Secrets: their token never changes, and Kubernetes stores them in another form than Talos renders.
-    (made) =>
-      kubernetes.renew(
-        via,
-        made.filter(({ kind }) => kind !== 'Secret'),
-      ),
+  const dns = {
+    has: before?.nodeLocalDns === true,
+    wants: usesKonnectivity(rows.cluster),
+    kubernetesVersion,
+  };
+  const renewal = await talos
+    .bootstrapManifests(via)
+    .then((made) => renewBootstrapObjects(kubernetes, via, made, dns))
     // Record the error instead of throwing it, which would skip the reconcile's later steps, such as machine replacements.
-    (error: unknown) => ({ kept: [], failures: [reasonOf(error)] }),
-  );
+    .catch((error: unknown): Renewal => ({ kept: [], failures: [reasonOf(error)] }));
   const at = now();
   const [message] = renewal.failures.map(oneLine);
   const kept = renewal.kept.slice(0, MOST_KEPT).map(oneLine);
@@ -61,7 +64,8 @@ export async function syncBootstrapManifests(
         )
       : ({ type: 'Warning', reason: 'ManifestFailed', message } as const);
   const failure = message === undefined ? {} : { failure: { since: before?.failure?.since ?? at, message } };
-  await store
-    .withEvent(event)
-    .recordBootstrapManifests(lease, id, { talosVersion, kubernetesVersion, at, kept, ...failure });
+  // After a failure the DaemonSet may still exist, so the retry must remove it.
+  const nodeLocal = dns.wants || (dns.has && message !== undefined) ? { nodeLocalDns: true as const } : {};
+  const record = { talosVersion, kubernetesVersion, at, kept, ...nodeLocal, ...failure };
+  await store.withEvent(event).recordBootstrapManifests(lease, id, record);
 }

@@ -1,0 +1,38 @@
+/** Updates Talos's bootstrap objects in a cluster, and adds or removes node-local DNS. */
+import { nodeLocalDns } from '../../../domain/konnectivity/node-local-dns';
+import type { KubernetesObject } from '../../../domain/manifest/read-manifest';
+import type { KubernetesObjects, Renewal } from '../../ports/kubernetes-objects';
+import type { ConfiguredTarget } from '../../ports/talos-machines';
+import { reasonOf } from '../../runtime/reason-of';
+
+export interface NodeLocalDnsState {
+  readonly has: boolean;
+  readonly wants: boolean;
+  readonly kubernetesVersion: string;
+}
+
+/** The DaemonSet is created before the Service depends on it, and deleted only afterwards. */
+export async function renewBootstrapObjects(
+  kubernetes: KubernetesObjects,
+  via: ConfiguredTarget,
+  rendered: readonly KubernetesObject[],
+  { has, wants, kubernetesVersion }: NodeLocalDnsState,
+): Promise<Renewal> {
+  // Skip bootstrap Secrets: their token never changes, and Kubernetes stores them in another form than Talos renders.
+  const objects = rendered.filter(({ kind }) => kind !== 'Secret');
+  const dns = nodeLocalDns(objects, kubernetesVersion);
+  if (dns !== undefined && wants && (await kubernetes.exists(via, dns.source))) {
+    const failures = await kubernetes.apply(via, [dns.daemonSet], 'full').then(
+      () => [],
+      (error: unknown) => [reasonOf(error)],
+    );
+    const isServed = failures.length === 0 || (await kubernetes.exists(via, dns.daemonSet));
+    const renewal = await kubernetes.renew(via, isServed ? dns.objects : objects);
+    return { ...renewal, failures: [...failures, ...renewal.failures] };
+  }
+  const renewal = await kubernetes.renew(via, objects);
+  if (dns !== undefined && has && renewal.failures.length === 0) {
+    await kubernetes.delete(via, [dns.daemonSet], []);
+  }
+  return renewal;
+}
