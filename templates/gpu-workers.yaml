@@ -39,5 +39,8 @@ patches:
             - name: nvidia_modeset
         sysctls:
           net.core.bpf_jit_harden: '1'
-        nodeTaints: # keeps other workloads off these machines
-          nvidia.com/gpu: present:NoSchedule
+        kubelet:
+          extraConfig:
+            # Keeps other workloads off these machines. Kubernetes lets a worker set taints only when it registers.
+            registerWithTaints:
+              - { key: nvidia.com/gpu, value: present, effect: NoSchedule }

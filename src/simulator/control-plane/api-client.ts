@@ -1,9 +1,10 @@
-/** An administrator's client for one Kubernetes component on loopback. */
+/** A client for one Kubernetes component on loopback. */
 import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { NodeConfig } from '../config/node-config';
 import type { KubeObject } from '../kubernetes/kube-object';
+import type { KeyPairPem } from '../pki/certificates';
 import { issueClientCertificate } from '../pki/kubernetes-certificates';
 import { keyPairOf, trustedCas } from './render-component';
 
@@ -15,12 +16,11 @@ export class ApiClient {
     private readonly agent: https.Agent,
   ) {}
 
-  static async create(config: NodeConfig, port: number): Promise<ApiClient> {
-    const { certPem: cert, keyPem: key } = await issueClientCertificate(
-      keyPairOf(config.cluster.ca),
-      'talos:admin',
-      'system:masters',
-    );
+  /** Without `identity`, the client is Talos's own administrator, which only a control plane's config can sign. */
+  static async create(config: NodeConfig, port: number, identity?: KeyPairPem): Promise<ApiClient> {
+    const { certPem: cert, keyPem: key } =
+      identity ??
+      (await issueClientCertificate(keyPairOf(config.cluster.ca), 'talos:admin', 'system:masters'));
     return new ApiClient(port, new https.Agent({ keepAlive: true, ca: trustedCas(config), cert, key }));
   }
 

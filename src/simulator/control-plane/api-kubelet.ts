@@ -1,10 +1,17 @@
 /** A simulated kubelet that works through a real API server: Node, Lease, mirror pods, pod status and pod deletion. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { listAt, textAt, type KubeObject } from '../kubernetes/kube-object';
-import { isNodeReady, leaseObject, nodeObject, type SimulatedNode } from '../kubernetes/node-objects';
+import {
+  CONTROL_PLANE_ROLE,
+  isNodeReady,
+  leaseObject,
+  nodeObject,
+  type SimulatedNode,
+} from '../kubernetes/node-objects';
 import { mirrorPods } from '../kubernetes/pod-objects';
 import { timestamp } from '../kubernetes/registry';
 import type { ApiClient } from './api-client';
+import type { KubeletIdentity, ServingApi } from './kubelet-identity';
 import { assignAddresses, isFinished, needsStatus, podStatus } from './pod-status';
 
 const SYNC_MS = 1_000;
@@ -27,7 +34,8 @@ export class ApiKubelet {
 
   constructor(
     private node: SimulatedNode,
-    private readonly findApi: () => ApiClient | undefined,
+    private readonly identity: KubeletIdentity,
+    private readonly findApi: () => ServingApi | undefined,
     private readonly log: (text: string) => void,
   ) {
     this.loop = this.run();
@@ -46,6 +54,7 @@ export class ApiKubelet {
   async stop(): Promise<void> {
     this.stopping.abort();
     await this.loop;
+    this.identity.close();
   }
 
   private async run(): Promise<void> {
@@ -66,20 +75,32 @@ export class ApiKubelet {
   }
 
   private async sync(): Promise<void> {
-    const api = this.findApi();
-    if (api === undefined) {
+    const server = this.findApi();
+    if (server === undefined) {
       return;
     }
+    const api = await this.identity.connect(server);
     this.observed = await api.call('GET', `${NODES}/${this.node.name}`);
     // A kubelet registers only at its start: a Node that is deleted later stays deleted.
     if (!this.registered) {
-      this.observed ??= await api.call('POST', NODES, nodeObject(this.node, Date.now()));
+      this.observed ??= await api.call('POST', NODES, registration(this.node));
       this.registered = true;
     }
     if (this.observed !== undefined) {
       await this.renewLease(api, this.observed);
       await this.syncNode(api, this.observed);
       await this.syncPods(api, this.observed);
+      await this.publish(this.node.role === 'control-plane' ? server.admin : api, this.observed);
+    }
+  }
+
+  /** Talos's part. On a worker it has only the kubelet's rights, so it cannot set taints or reserved labels. */
+  private async publish(api: ApiClient, stored: KubeObject): Promise<void> {
+    const { node } = this;
+    if (this.published !== node) {
+      const wanted = nodeObject({ ...node, registeredTaints: [] }, Date.now());
+      await api.call('PATCH', `${NODES}/${node.name}`, labelsAndTaints(stored, wanted));
+      this.published = node;
     }
   }
 
@@ -98,10 +119,6 @@ export class ApiKubelet {
     const wanted = nodeObject(node, Date.now());
     const differs = (field: string): boolean =>
       textAt(stored, `status.nodeInfo.${field}`) !== textAt(wanted, `status.nodeInfo.${field}`);
-    if (this.published !== node) {
-      await api.call('PATCH', `${NODES}/${node.name}`, labelsAndTaints(stored, wanted));
-      this.published = node;
-    }
     if (!isNodeReady(stored) || ['kubeletVersion', 'osImage'].some(differs)) {
       await api.call('PATCH', `${NODES}/${node.name}/status`, { status: wanted['status'] });
     }
@@ -136,6 +153,13 @@ export class ApiKubelet {
       ...missing.map((one) => api.call('POST', '/api/v1/namespaces/kube-system/pods', ownedBy(stored, one))),
     ]);
   }
+}
+
+/** The Node as the kubelet creates it, before Talos adds the labels and taints of the machine config. */
+function registration(node: SimulatedNode): KubeObject {
+  const object = nodeObject({ ...node, labels: {}, taints: [] }, Date.now());
+  const { [CONTROL_PLANE_ROLE]: _, ...labels } = object.metadata.labels ?? {};
+  return { ...object, metadata: { ...object.metadata, labels } };
 }
 
 const mirrorHash = (pod: KubeObject): string | undefined => pod.metadata.annotations?.[MIRROR];

@@ -2,6 +2,12 @@ import { listAt, type JsonObject, type KubeObject } from './kube-object';
 import { NODE_LEASE_NAMESPACE } from './node-health';
 import { timestamp } from './registry';
 
+export interface Taint {
+  readonly key: string;
+  readonly value?: string;
+  readonly effect: string;
+}
+
 export interface SimulatedNode {
   readonly name: string;
   readonly addresses: readonly string[];
@@ -9,7 +15,9 @@ export interface SimulatedNode {
   /** Omits the control-plane taint. */
   readonly allowScheduling?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
-  readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
+  readonly taints?: readonly Taint[];
+  /** The kubelet's `registerWithTaints`. */
+  readonly registeredTaints?: readonly Taint[];
   /** The Kubernetes and Talos versions have no `v` prefix. */
   readonly kubernetesVersion: string;
   /** Static pod versions by name; the kubelet's by default. */
@@ -82,7 +90,9 @@ export function nodeObject(node: SimulatedNode, now: number): KubeObject {
   const controlPlane = node.role === 'control-plane';
   const roleTaints =
     controlPlane && node.allowScheduling !== true ? [{ key: CONTROL_PLANE_ROLE, effect: 'NoSchedule' }] : [];
-  const others = (node.taints ?? []).filter((taint) => taint.key !== CONTROL_PLANE_ROLE);
+  const others = [...(node.taints ?? []), ...(node.registeredTaints ?? [])].filter(
+    (taint) => taint.key !== CONTROL_PLANE_ROLE,
+  );
   const taints = [...roleTaints, ...others];
   return {
     apiVersion: 'v1',

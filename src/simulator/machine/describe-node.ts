@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../config/node-config';
-import { fieldAt, type KubeObject } from '../kubernetes/kube-object';
-import { isNodeReady, type SimulatedNode } from '../kubernetes/node-objects';
+import { fieldAt, listAt, textAt, type KubeObject } from '../kubernetes/kube-object';
+import { isNodeReady, type SimulatedNode, type Taint } from '../kubernetes/node-objects';
 import type { Machine } from './machine-world';
 import type { StaticPodSpec } from './static-pod-specs';
 import type { NodeState } from './machine-services';
@@ -18,6 +18,11 @@ export function describeNode(
     allowScheduling: config.allowScheduling,
     labels: config.nodeLabels,
     taints: Object.entries(config.nodeTaints).map(([key, text]) => taint(key, text)),
+    registeredTaints: listAt(config.machine, 'kubelet.extraConfig.registerWithTaints').map((one) => ({
+      key: textAt(one, 'key') ?? '',
+      value: textAt(one, 'value') ?? '',
+      effect: textAt(one, 'effect') ?? '',
+    })),
     kubernetesVersion: config.components.kubelet,
     podVersions: Object.fromEntries(pods.map((pod) => [pod.name, pod.config.components[pod.name]])),
     talosVersion: machine.talosVersion,
@@ -35,7 +40,7 @@ export const nodeStateOf = (node: KubeObject): NodeState => ({
 });
 
 /** A taint's text is `value:Effect` or `Effect`. */
-function taint(key: string, text: string): { key: string; value?: string; effect: string } {
+function taint(key: string, text: string): Taint {
   const at = text.lastIndexOf(':');
   return at < 0 ? { key, effect: text } : { key, value: text.slice(0, at), effect: text.slice(at + 1) };
 }

@@ -5,6 +5,7 @@ import { ApiClient } from '../control-plane/api-client';
 import { ApiKubelet } from '../control-plane/api-kubelet';
 import { clusterManifests, createManifests } from '../control-plane/cluster-manifests';
 import { filterExtraArgs } from '../control-plane/extra-args';
+import { KubeletIdentity, type ServingApi } from '../control-plane/kubelet-identity';
 import { renderComponent } from '../control-plane/render-component';
 import type { SimulatedNode } from '../kubernetes/node-objects';
 import { SupervisedProcess } from '../../platform/supervised-process';
@@ -25,8 +26,8 @@ interface Launch {
 
 export class RealBackend implements KubeBackend {
   readonly choice = { kind: 'real' } as const;
-  /** The API client, set while this machine's API server is up. */
-  private api: ApiClient | undefined;
+  /** Set while this machine's API server is up. */
+  private api: ServingApi | undefined;
 
   constructor(
     protected readonly machine: Machine,
@@ -60,8 +61,11 @@ export class RealBackend implements KubeBackend {
   }
 
   startKubelet(node: SimulatedNode): RunningKubelet {
+    const { world, record, config } = this.machine;
+    const file = path.join(world.files.kubernetesDir(record.ref), 'kubelet-client.json');
     return new ApiKubelet(
       node,
+      new KubeletIdentity(file, config as NodeConfig, node.name),
       () => this.apiServers()[0],
       (text) => this.machine.log(`kubelet: ${text}`),
     );
@@ -77,7 +81,7 @@ export class RealBackend implements KubeBackend {
       port: machine.record.ports.kubernetes,
       upstreamUrl: `http://127.0.0.1:${machine.record.ports.etcdClient}`,
       onHealthy: (client, running) => {
-        this.api = client;
+        this.api = { admin: client, config: request.config };
         running.addEventListener('abort', () => (this.api = undefined));
         return this.maintainManifests(client, running);
       },
@@ -107,7 +111,7 @@ export class RealBackend implements KubeBackend {
     }
     const { ports } = this.machine.world;
     const port = await ports.choose();
-    const balancer = await startApiBalancer(() => this.apiServers()[0]?.port);
+    const balancer = await startApiBalancer(() => this.apiServers()[0]?.admin.port);
     const launched = this.launch(program, request, {
       port,
       upstreamUrl: `https://127.0.0.1:${balancer.port}`,
@@ -159,7 +163,7 @@ export class RealBackend implements KubeBackend {
     };
   }
 
-  private apiServers(): ApiClient[] {
+  private apiServers(): ServingApi[] {
     return this.machine
       .controlPlanes()
       .flatMap(({ kube }) => (kube?.backend instanceof RealBackend ? (kube.backend.api ?? []) : []));
