@@ -62,7 +62,16 @@ spec:
 });
 
 test('with a worker, pods become ready, and helm --wait, a job and a drain finish', async () => {
-  const template = `${read('templates/managed-xs.yaml')}---\nkind: Workers\nmachineClass: { name: small, size: 1 }\n`;
+  const template = `${read('templates/managed-xs.yaml')}---
+kind: Workers
+machineClass: { name: small, size: 1 }
+patches:
+  - name: pool
+    inline:
+      machine:
+        nodeLabels: { pool: spot }
+        kubelet: { extraConfig: { registerWithTaints: [{ key: spot, effect: PreferNoSchedule }] } }
+`;
   await sh(
     `quorate machine-class create small --provider simulated --cpus 2 --memory-gib 4
      quorate template sync -f template --wait
@@ -79,6 +88,23 @@ test('with a worker, pods become ready, and helm --wait, a job and a drain finis
   await expect(sh('kubectl logs deployment/web')).rejects.toThrow('simulated-nodes-run-no-containers');
   await sh("kubectl drain -l '!node-role.kubernetes.io/control-plane' --ignore-daemonsets --timeout 4m");
   await prints(WEB_PHASES, 'Pending Pending');
+});
+
+test("the worker's kubelet acts as its own Node, with the template's label and taint", async () => {
+  await prints(
+    'kubectl get nodes -l pool=spot -o \'jsonpath={..taints[?(@.key=="spot")].effect}\'',
+    'PreferNoSchedule',
+  );
+  const audit = await sh('grep -rhF /kube-node-lease/ --include "audit*.log" "$QUORATE_DATA_DIR/simulator"');
+  expect(audit).toMatch(/"username":"system:node:[^"]*workers/);
+});
+
+test('during a CA rotation the API server rejects no kubelet', async () => {
+  await sh(`quorate cluster rotate-ca demo-xs --reason test --confirm demo-xs --wait --timeout 12m
+    quorate cluster kubeconfig demo-xs > kubeconfig
+    kubectl wait --for condition=Ready nodes --all`);
+  const log = readFileSync(join(installation.dir, 'logs/simulator.log'), 'utf8');
+  expect(log.match(/kubelet: .*HTTP 40[13].*/g) ?? []).toEqual([]);
 });
 
 test('no control-plane process survives SIGKILL of the installation, and the cluster comes back', async () => {

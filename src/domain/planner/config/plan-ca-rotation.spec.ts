@@ -111,3 +111,33 @@ it('configures workers after the control plane, which signs their certificates',
   }
   expect(targets(given)).toEqual(['w']);
 });
+
+describe('in the last phase', () => {
+  const outdated = (): SnapshotBuilder =>
+    ['a', 'b', 'c', 'w'].reduce(
+      (cluster, name) => cluster.marked(name, { desiredConfigHash: 'next' }),
+      rotating(0),
+    );
+  const configured = (given: SnapshotBuilder): string[] =>
+    planCluster(given.build()).steps.flatMap(({ type, target }) => (type === 'ApplyConfig' ? [target] : []));
+
+  it.each([
+    ['a worker with the old CA goes before the control plane', outdated(), ['w']],
+    ['the control plane follows the last worker', outdated().marked('w', { configHash: 'next' }), ['a']],
+    ['an unreachable worker holds nothing back', outdated().seen('w', { contact: 'unreachable' }), ['a']],
+    [
+      'a control-plane machine whose API server is down does not wait',
+      outdated().seen('b', { kubernetesReady: false }),
+      ['w', 'b'],
+    ],
+  ])('%s', (_what, given, hostnames) => {
+    expect(configured(given).sort()).toEqual(hostnames.sort());
+  });
+
+  it('the control plane names the worker that it waits for', () => {
+    expect(planCluster(outdated().build()).explain.waiting).toContainEqual({
+      on: 'a',
+      message: 'the config change is waiting for w to get a kubelet certificate from the new CA',
+    });
+  });
+});

@@ -32,11 +32,7 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
       .map((set) => planWorkers(snapshot, set, outdated)),
   ]);
   const changing = living.find((m) => m.role === 'control-plane' && isChangeInFlight(snapshot, m));
-  const controlPlane = planControlPlane(
-    snapshot,
-    outdated.filter(({ role }) => role === 'control-plane'),
-    changing,
-  );
+  const controlPlane = planControlPlane(snapshot, outdated, changing);
   return {
     steps: controlPlane.steps.filter(({ disruptive }) => disruptive),
     followUps: [
@@ -83,9 +79,10 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
 
 function planControlPlane(
   snapshot: ClusterSnapshot,
-  outdated: readonly MachineView[],
+  all: readonly MachineView[],
   changing: MachineView | undefined,
 ): Contribution {
+  const outdated = all.filter(({ role }) => role === 'control-plane');
   const [next] = candidates(snapshot, outdated)
     .filter((m) => changing === undefined || m === changing)
     .sort((a, b) => Number(isDisrupted(b)) - Number(isDisrupted(a)));
@@ -94,13 +91,39 @@ function planControlPlane(
     return joinContributions(queued);
   }
   const disruptive = !isDisrupted(next);
-  const down = disruptive ? unreadyApiServer(snapshot, next) : undefined;
+  const awaited = disruptive ? findAwaited(snapshot, all, next) : undefined;
   const first =
-    down === undefined
+    awaited === undefined
       ? { steps: [{ ...applyStep(next), disruptive }], waiting: [] }
-      : waitingFor(next.hostname, `the config change is waiting for the API server of ${down.hostname}`);
+      : waitingFor(next.hostname, `the config change is waiting for ${awaited}`);
   return joinContributions([first, ...queued]);
 }
+
+/** Names what must happen before a serving control-plane machine gets its config. */
+function findAwaited(
+  snapshot: ClusterSnapshot,
+  outdated: readonly MachineView[],
+  next: MachineView,
+): string | undefined {
+  const down = unreadyApiServer(snapshot, next);
+  if (down !== undefined) {
+    return `the API server of ${down.hostname}`;
+  }
+  if (!dropsOldCas(snapshot)) {
+    return undefined;
+  }
+  const leaving = new Set(snapshot.sets.flatMap((set) => unnamedWorkers(snapshot, set)));
+  const worker = [...outdated, ...activeMachines(snapshot).filter((m) => isChangeInFlight(snapshot, m))].find(
+    (m) => m.role === 'worker' && !leaving.has(m),
+  );
+  return worker && `${worker.hostname} to get a kubelet certificate from the new CA`;
+}
+
+/**
+ * Whether a CA rotation is in its last phase, in which workers go first. Talos renews a kubelet's certificate only when
+ * its own machine stops trusting the old CA, and an API server that has stopped would reject that certificate.
+ */
+const dropsOldCas = ({ cluster }: ClusterSnapshot): boolean => cluster.caRotation?.turnsLeft === 0;
 
 /** Whether the machine's API server is already down or restarting, so that a new config adds no disruption. */
 const isDisrupted = ({ facts, kubernetes: { sent }, configChange }: MachineView): boolean =>
@@ -132,9 +155,10 @@ function planWorkers(
   );
 }
 
-/** In a CA rotation workers wait for the control plane, which signs their certificates with the old CA until updated. */
+/** Before a CA rotation's last phase, workers wait for the control plane, which signs with the old CA until updated. */
 const awaitsNewIssuers = (snapshot: ClusterSnapshot, outdated: readonly MachineView[]): boolean =>
   snapshot.cluster.caRotation !== undefined &&
+  !dropsOldCas(snapshot) &&
   activeMachines(snapshot).some(
     (m) => m.role === 'control-plane' && (outdated.includes(m) || m.configChange !== undefined),
   );
