@@ -60,7 +60,8 @@ x-server: &server # Built once, by the migrate service.
     REQUESTS_PER_SECOND: ${REQUESTS_PER_SECOND:-100}
     MANAGED_CONTROL_PLANES: ${MANAGED_CONTROL_PLANES:-true}
     PROVIDER_ALIASES: ${PROVIDER_ALIASES:-}
-    CONTROL_PLANE_NODES: ${CONTROL_PLANE_NODES:-registered}
+    CONTROL_PLANE_NODES: ${CONTROL_PLANE_NODES:-}
+    MANAGED_CONFIG_PATCH: ${MANAGED_CONFIG_PATCH:-}
     TENANT_PROVIDERS: ${TENANT_PROVIDERS:-false}
     # The server's default, plus the simulator of the lab profile.
     TENANT_MACHINE_NETWORKS: ${TENANT_MACHINE_NETWORKS:-public,172.30.80.10/32}
@@ -122,6 +123,8 @@ services:
       OWNER_URL: postgresql://postgres:${POSTGRES_PASSWORD:?}@postgres:5432/quorate
       QUORATE_APP_PASSWORD: ${QUORATE_APP_PASSWORD:?}
       QUORATE_SYSTEM_PASSWORD: ${QUORATE_SYSTEM_PASSWORD:?}
+      # Only a new database records it.
+      INSTALLATION_PROFILE: ${INSTALLATION_PROFILE:-production}
       SEED_JSON: >-
         {"operatorToken":"${OPERATOR_TOKEN:?}","demoToken":"${DEMO_TOKEN:?}",
         "hiddenProviderJoinToken":"${HIDDEN_PROVIDER_JOIN_TOKEN:?}","demoProviderJoinToken":"${DEMO_PROVIDER_JOIN_TOKEN:?}"}

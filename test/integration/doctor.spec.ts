@@ -5,7 +5,7 @@ import path from 'node:path';
 import { awaitDatabase } from '../../src/app/await-database';
 import { loadConfig } from '../../src/platform/config/config';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
-import { createTestApi, type TestApi } from '../support/api';
+import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { until } from '../support/simulated-cloud';
 import { doctor } from '../support/doctor';
 import { freePort } from '../support/free-port';
@@ -20,6 +20,7 @@ beforeAll(async () => {
   await api.app.get(SecretRepository).putIfAbsent('one', Buffer.from('secret'));
   env = {
     BACKUP_DIR,
+    CONTROL_PLANE_NODES: 'hidden',
     SECRETS_KEY,
     DATABASE_URL: api.database.appUrl,
     DATABASE_SYSTEM_URL: api.database.systemUrl,
@@ -49,6 +50,21 @@ it.each([
   expect(report).toMatch(expected);
   expect(report).toContain('did not pass');
   expect(report).not.toContain('hunter2');
+});
+
+it('with several tenants, registered nodes are a warning that fails no check', async () => {
+  expect(await doctor({ ...env, CONTROL_PLANE_NODES: '' })).toMatch(
+    /^warn {2}nodes: There are 2 tenants.* Set CONTROL_PLANE_NODES=hidden for new clusters\.$/,
+  );
+  const token = await api.token('acme', 'operator');
+  await api.send('POST', 'tenants/acme/templates:sync', {
+    token,
+    body: { template: managedTemplate('old') },
+  });
+  expect(await doctor(env)).toMatch(
+    /^warn {2}nodes: .*machines\. 1 cluster keeps registered nodes until recreated\.$/,
+  );
+  await api.sql.query('UPDATE clusters SET hidden_nodes = true');
 });
 
 it('notices a role that bypasses tenant isolation', async () => {

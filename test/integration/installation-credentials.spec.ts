@@ -183,3 +183,17 @@ test('generate-secrets.sh replaces only example values, and keeps existing datab
   expect(changed.map(([name]) => name)).toEqual([...SECRETS, 'SIMULATOR_TOKEN']);
   expect(statSync(copy).mode & 0o777).toBe(0o600);
 });
+
+test.each([
+  ['production', 'basic', 'production'],
+  [undefined, 'production', 'basic'],
+])('seeding with the profile %s and then with %s records %s', async (first, second, recorded) => {
+  for (const INSTALLATION_PROFILE of [first, second]) {
+    await seedInstallation({ ...environment(real), INSTALLATION_PROFILE });
+  }
+  const { rows } = await api.sql.query('SELECT name, profile FROM tenants ORDER BY name');
+  expect(rows).toEqual([
+    { name: 'demo', profile: null },
+    { name: 'platform', profile: recorded },
+  ]);
+});

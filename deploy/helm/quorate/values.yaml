@@ -30,6 +30,8 @@ migration:
   setPasswords: true
   # Creates the tenant `demo`. Needs DEMO_TOKEN and DEMO_PROVIDER_JOIN_TOKEN in the Secret above.
   demoTenant: false
+  # production or basic; see docs/how-to/deploy.md. Only a new database records it.
+  profile: production
 
 serviceAccount:
   annotations: {}

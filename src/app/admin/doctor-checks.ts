@@ -13,6 +13,7 @@ import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { storeOf } from '../backup-parts';
 import { activeExampleTokens, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
+import { findRegisteredNodes } from './check-registered-nodes';
 
 export interface Check {
   readonly name: string;
@@ -20,6 +21,8 @@ export interface Check {
   readonly needs?: string;
   readonly fix: string;
   readonly run: () => Promise<unknown>;
+  /** The check only advises: text that it returns is printed as a warning. */
+  readonly warns?: true;
 }
 
 const CONNECTION_FIX = 'Check the host, password and sslmode in the URL.';
@@ -42,6 +45,13 @@ export const doctorChecks = (
   },
   { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
   { name: 'secrets', needs: 'schema', fix: CONNECTION_FIX, run: () => checkSecrets(values) },
+  {
+    name: 'nodes',
+    needs: 'schema',
+    fix: CONNECTION_FIX,
+    warns: true,
+    run: () => findRegisteredNodes(values),
+  },
   queueCheck(values),
   {
     name: 'backups',

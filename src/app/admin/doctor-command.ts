@@ -16,15 +16,15 @@ export function declareDoctor(program: Command, env: NodeJS.ProcessEnv, say: (li
 /** Runs all checks, then rejects if any failed. */
 export async function runChecks(checks: readonly Check[], say: (line: string) => void): Promise<void> {
   const passed = new Set<string>();
-  for (const { name, needs, fix, run } of checks) {
+  for (const { name, needs, fix, run, warns } of checks) {
     if (needs !== undefined && !passed.has(needs)) {
       say(`skip  ${name}: needs ${needs}`);
       continue;
     }
     try {
-      await within(CHECK_LIMIT_MS, run());
+      const result = await within(CHECK_LIMIT_MS, run());
       passed.add(name);
-      say(`ok    ${name}`);
+      say(warns === true && typeof result === 'string' ? `warn  ${name}: ${result}` : `ok    ${name}`);
     } catch (error) {
       say(
         `FAIL  ${name}: ${error instanceof ConfigError ? error.message : `${reasonOf(error)}\n      ${fix}`}`,

@@ -6,6 +6,11 @@ import { DomainError } from '../shared/errors';
 const OLDEST = 8;
 const NEWEST = 14;
 
+export const KNOWN_MINORS: readonly string[] = Array.from(
+  { length: NEWEST - OLDEST + 1 },
+  (_, index) => `1.${OLDEST + index}`,
+);
+
 /** A Talos 1.x minor version, 8 to 14. */
 export type TalosContract = number;
 

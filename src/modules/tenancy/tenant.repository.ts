@@ -1,3 +1,4 @@
+import type { InstallationProfile } from '../../domain/cluster/installation-profile';
 import type { Page, PageRequest } from '../../platform/http/paging';
 
 export interface TenantRow {
@@ -5,6 +6,8 @@ export interface TenantRow {
   readonly name: string;
   readonly displayName: string;
   readonly kind: 'tenant' | 'platform';
+  /** The installation's profile; only the platform tenant can have one. */
+  readonly profile: InstallationProfile | null;
   readonly createdAt: Date;
 }
 

@@ -58,6 +58,14 @@ describe('configuration', () => {
     const file = path.join(dir, 'key');
     writeFileSync(file, `${shown['SECRETS_KEY'] ?? ''}\n`);
     expect(loadConfig({ ...minimal, SECRETS_KEY_FILE: file }).values.SECRETS_KEY).toBe(shown['SECRETS_KEY']);
+    expect(loadConfig({ ...minimal, SECRETS_KEY: '', SECRETS_KEY_FILE: file }).sources.SECRETS_KEY).toBe(
+      'file',
+    );
     rmSync(dir, { recursive: true });
+  });
+
+  it('an invalid MANAGED_CONFIG_PATCH is refused with the setting and the line', () => {
+    const load = () => loadConfig({ ...shown, MANAGED_CONFIG_PATCH: 'machine:\n  tiem: {}' });
+    expect(load).toThrow(/MANAGED_CONFIG_PATCH: line 2: machine\.tiem.*time/);
   });
 });

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { STARTUP_LIMIT_MS } from '../../domain/machine/startup-progress';
+import { checkOperatorPatch, operatorPatch } from '../../domain/patch/operator-patch';
 import { OidcIssuers } from './oidc-issuers';
 import { isSafeUrl } from './safe-url';
 import { LINK_SETTINGS } from './link-settings';
@@ -201,11 +202,21 @@ export const ConfigSchema = z.object({
     .describe(
       'More names for `managed.provider`, as comma-separated pairs such as `SideroLabs=default`. The right side is the alias of a hidden provider.',
     ),
-  CONTROL_PLANE_NODES: z
-    .enum(['registered', 'hidden'])
-    .default('registered')
+  CONTROL_PLANE_NODES: text
+    .pipe(z.enum(['registered', 'hidden']).optional())
     .describe(
-      'With `hidden`, new managed control planes [do not register as Nodes](../how-to/hardening.md).',
+      'Whether new managed control planes are `registered` as Nodes or `hidden`. If empty, the [installation profile](../how-to/deploy.md#profiles) decides.',
+    ),
+  MANAGED_CONFIG_PATCH: text
+    .transform((v, context) => {
+      const patch = v === undefined || v.trim() === '' ? undefined : operatorPatch(v);
+      for (const message of patch === undefined ? [] : checkOperatorPatch(patch)) {
+        context.addIssue({ code: 'custom', message });
+      }
+      return patch;
+    })
+    .describe(
+      'A [Talos config patch](../how-to/deploy.md#patch-the-managed-machines) for all managed control-plane machines. Use the same value for all `worker` processes.',
     ),
   TENANT_PROVIDERS: flag
     .default(false)
@@ -286,14 +297,19 @@ export class ConfigError extends Error {}
 export function withFiles(env: NodeJS.ProcessEnv): Record<string, string | undefined> {
   const out: Record<string, string | undefined> = {};
   for (const key of CONFIG_KEYS) {
-    const file = env[`${key}_FILE`];
-    out[key] = env[key] ?? (file === undefined ? undefined : readFileSync(file, 'utf8').trim());
+    const file = env[`${key}_FILE`] ?? '';
+    out[key] = sourceOf(env, key) === 'file' ? readFileSync(file, 'utf8').trim() : env[key];
   }
   return out;
 }
 
-const sourceOf = (env: NodeJS.ProcessEnv, key: string): SettingSource =>
-  env[key] !== undefined ? 'environment' : env[`${key}_FILE`] !== undefined ? 'file' : 'default';
+/** A file wins over an empty variable, which Compose sets for every setting. */
+function sourceOf(env: NodeJS.ProcessEnv, key: string): SettingSource {
+  if (!env[key] && env[`${key}_FILE`]) {
+    return 'file';
+  }
+  return env[key] === undefined ? 'default' : 'environment';
+}
 
 export function loadConfig(env: NodeJS.ProcessEnv): Config {
   const parsed = ConfigSchema.refine(

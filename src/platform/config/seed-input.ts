@@ -1,15 +1,18 @@
 import { z } from 'zod';
+import { INSTALLATION_PROFILES, type InstallationProfile } from '../../domain/cluster/installation-profile';
 import { withFiles } from './config';
+import { text } from './setting-types';
 
 const secret = z.string().min(16);
 
 const Environment = z.object({
   DATABASE_SYSTEM_URL: z.string(),
+  INSTALLATION_PROFILE: text.pipe(z.enum(INSTALLATION_PROFILES).optional()),
   SEED_JSON: z
     .string()
-    .transform((text, context) => {
+    .transform((json, context) => {
       try {
-        return JSON.parse(text) as unknown;
+        return JSON.parse(json) as unknown;
       } catch {
         context.addIssue({ code: 'custom', message: 'is not JSON' });
         return z.NEVER;
@@ -33,10 +36,14 @@ const Environment = z.object({
 export interface SeedInput {
   readonly url: string;
   readonly secretsKey: string | undefined;
-  readonly seed: z.output<typeof Environment>['SEED_JSON'];
+  readonly seed: z.output<typeof Environment>['SEED_JSON'] & { readonly profile: InstallationProfile };
 }
 
 export function loadSeed(env: NodeJS.ProcessEnv): SeedInput {
-  const { DATABASE_SYSTEM_URL: url, SEED_JSON: seed } = Environment.parse(env);
-  return { url, seed, secretsKey: withFiles(env)['SECRETS_KEY'] };
+  const {
+    DATABASE_SYSTEM_URL: url,
+    SEED_JSON,
+    INSTALLATION_PROFILE: profile = 'basic',
+  } = Environment.parse(env);
+  return { url, seed: { ...SEED_JSON, profile }, secretsKey: withFiles(env)['SECRETS_KEY'] };
 }

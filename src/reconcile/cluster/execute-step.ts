@@ -35,6 +35,7 @@ import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
+import { withOperatorPatchHidden } from './config/hide-operator-patch';
 import { endpointUrl } from './config/machine-config-inputs';
 import { patchesHash } from './config/reverted-patches';
 import { findSet } from './step-target';
@@ -49,13 +50,14 @@ import {
 } from './etcd/execute-etcd-upkeep';
 
 export async function executeStep(
-  tools: StepTools,
+  ports: StepTools,
   step: ClusterStep,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { store, secrets, now } = tools;
   const { cluster } = rows;
+  const tools = withOperatorPatchHidden(ports, cluster);
+  const { store, secrets, now } = tools;
   switch (step.type) {
     case 'CreateSecrets':
       return createSecrets(tools, rows);

@@ -25,7 +25,11 @@ export async function pullImage(
 ): Promise<void> {
   const patch = Number(versionOfImage(image)?.split(/[.-]/)[2] ?? TOO_MANY_PATCHES);
   if (patch >= TOO_MANY_PATCHES) {
-    throw new TalosError(status.NOT_FOUND, `failed to pull image "${image}": ${image}: not found`);
+    // containerd names the last host that it asked, which can be a mirror.
+    const mirror =
+      machine.config?.machine.registries?.mirrors?.[image.split('/')[0] ?? '']?.endpoints?.at(-1);
+    const cause = mirror === undefined ? '' : `unexpected status from HEAD request to ${mirror}/v2/: `;
+    throw new TalosError(status.NOT_FOUND, `failed to pull image "${image}": ${cause}${image}: not found`);
   }
   if (versionOfInstaller(image) !== undefined) {
     pullInstaller(machine.world, image);

@@ -101,7 +101,9 @@ export function describeRelease(cluster: HostCluster): void {
   const tenants = async (): Promise<object[]> => {
     const sql = new Client(database.adminUrl);
     await sql.connect();
-    return (await sql.query<object>('SELECT name FROM tenants ORDER BY name').finally(() => sql.end())).rows;
+    return (
+      await sql.query<object>('SELECT name, profile FROM tenants ORDER BY name').finally(() => sql.end())
+    ).rows;
   };
 
   beforeAll(async () => {
@@ -120,7 +122,7 @@ export function describeRelease(cluster: HostCluster): void {
   it('installs on an empty database within Pod Security restricted', async () => {
     expect(await release('install', '--set=settings.LINK_URL=')).toEqual([]);
     expect(await cluster.get(`${DEPLOYMENTS}/quorate-link`)).toBeUndefined();
-    expect(await tenants()).toEqual([{ name: 'platform' }]);
+    expect(await tenants()).toEqual([{ name: 'platform', profile: 'production' }]);
   }, 300_000);
 
   it('upgrades, and only the link role needs privileges', async () => {

@@ -41,6 +41,8 @@ spec:
             - name: {{ . }}
               valueFrom: { secretKeyRef: { name: {{ quote $.Values.migration.existingSecret }}, key: {{ . }} } }
             {{- end }}
+            - name: INSTALLATION_PROFILE
+              value: {{ .Values.migration.profile | default "" | quote }}
             - name: SEED_JSON
               value: >-
                 {"operatorToken":"$(OPERATOR_TOKEN)",

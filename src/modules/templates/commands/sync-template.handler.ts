@@ -1,11 +1,14 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { isManaged } from '../../../domain/cluster/cluster-spec';
+import { isManaged, type ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import { managedDefaults, type ManagedDefaults } from '../../../domain/cluster/installation-profile';
 import { listMachineSets } from '../../../domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../domain/cluster/list-tenant-patches';
 import { Config } from '../../../platform/config/config';
 import type { BackupRow } from '../../backups/backup.repository';
 import type { OperationKind, OperationRow } from '../../operations/operation.repository';
 import { AuditLog } from '../../tenancy/audit-log';
+import { PLATFORM_TENANT } from '../../tenancy/commands/bootstrap-installation/bootstrap-installation.handler';
+import { TenantRepository } from '../../tenancy/tenant.repository';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';
 import { ClusterRevisionRepository } from '../cluster-revision.repository';
@@ -29,6 +32,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly revisions: ClusterRevisionRepository,
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
+    private readonly tenants: TenantRepository,
   ) {}
 
   async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
@@ -77,8 +81,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
         ? await this.clusters.create(tx, {
             ...write,
             endpointHost: newEndpointHost(this.config.values.CLUSTER_DOMAIN),
-            hiddenNodes: isManaged(spec) && this.config.values.CONTROL_PLANE_NODES === 'hidden',
-            konnectivityDefault: isManaged(spec) && this.config.values.LINK_URL !== undefined,
+            ...(await this.defaultsFor(spec)),
             ...(plan.source && { restore: beginFrom(plan.source, invocation) }),
           })
         : await this.clusters.update(tx, existing.id, {
@@ -101,6 +104,15 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       },
     });
     return operation;
+  }
+
+  private async defaultsFor(spec: ClusterSpec): Promise<ManagedDefaults> {
+    if (!isManaged(spec)) {
+      return { hiddenNodes: false, konnectivityDefault: false };
+    }
+    const { CONTROL_PLANE_NODES: controlPlaneNodes, LINK_URL } = this.config.values;
+    const profile = (await this.tenants.find(PLATFORM_TENANT))?.profile;
+    return managedDefaults({ profile, controlPlaneNodes, hasLink: LINK_URL !== undefined });
   }
 }
 

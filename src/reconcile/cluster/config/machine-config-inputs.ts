@@ -24,6 +24,8 @@ export interface ConfigSurroundings {
   readonly discoveryUrl: string;
   readonly embeddedDiscoveryUrl?: string | undefined;
   readonly linkUrl?: string | undefined;
+  /** The operator's patch for managed control planes. */
+  readonly operatorPatch?: WeightedPatch | undefined;
   /** SideroLink kernel arguments for machine images. Absent without an Image Factory. */
   readonly linkArgs?: readonly string[];
   /** The Image Factory's host[:port]; absent for the public one. */
@@ -110,7 +112,7 @@ function patchesFor(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-  { linkUrl }: ConfigSurroundings,
+  { linkUrl, operatorPatch }: ConfigSurroundings,
 ): WeightedPatch[] {
   const { cluster } = rows;
   const stored = rows.patches
@@ -132,7 +134,8 @@ function patchesFor(
       ? linkPatches(linkUrl, set.role, cluster.spec.features.diskEncryption)
       : [];
   const konnectivity = set.role === 'control-plane' && usesKonnectivity(cluster) ? [KONNECTIVITY_PATCH] : [];
-  return [...stored, ...managed, ...konnectivity, ...link].sort(
+  const operator = cluster.managed && set.role === 'control-plane' && operatorPatch ? [operatorPatch] : [];
+  return [...stored, ...operator, ...managed, ...konnectivity, ...link].sort(
     (a, b) => a.weight - b.weight || byName(a, b),
   );
 }

@@ -1,6 +1,9 @@
 import { Command } from '@nestjs/cqrs';
+import type { InstallationProfile } from '../../../../domain/cluster/installation-profile';
 
 export interface InstallationSeed {
+  /** Recorded only by the first seed. */
+  readonly profile?: InstallationProfile;
   /** The first platform admin's token, in plaintext. */
   readonly operatorToken: string;
   /** Plaintext of the demo tenant's admin token. The demo tenant is created only if both its tokens are given. */

@@ -15,6 +15,7 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
       name: PLATFORM_TENANT,
       displayName: 'Platform',
       kind: 'platform',
+      ...(seed.profile && { profile: seed.profile }),
     });
     const hidden = await this.store.ensureProvider(platform, {
       name: 'embedded',

@@ -1,9 +1,11 @@
 import type { AccessRole } from '../../../../domain/access/roles';
+import type { InstallationProfile } from '../../../../domain/cluster/installation-profile';
 
 export interface TenantSeed {
   readonly name: string;
   readonly displayName: string;
   readonly kind: 'tenant' | 'platform';
+  readonly profile?: InstallationProfile;
 }
 
 export interface TokenSeed {

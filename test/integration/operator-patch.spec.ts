@@ -1,0 +1,64 @@
+/** MANAGED_CONFIG_PATCH on a running cluster. */
+import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
+import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { eventually } from '../support/reconcile-world';
+
+const MIRROR = 'cache.platform.test';
+const PATCH = `machine: {registries: {mirrors: {registry.k8s.io: {endpoints: ["https://${MIRROR}:5000"]}}}}`;
+
+let world: ClusterWorld;
+let id: string;
+const talos = new GrpcTalosMachines({ identities: new ClientIdentities(() => new Date()) });
+const succeeds = (kind: string): Promise<unknown> =>
+  eventually(kind, async () => (await world.operation(id, kind)) === 'Succeeded', LIMIT_MS);
+
+beforeAll(async () => {
+  world = await ClusterWorld.start();
+  id = await world.create('mirrored', 's', 1);
+  await world.addWorker(id, 'spare');
+  await succeeds('create');
+}, LIMIT_MS);
+afterAll(async () => {
+  talos.close();
+  await world.stop();
+}, LIMIT_MS);
+
+test(
+  'a new patch is rolled out to the control plane, and not to workers',
+  async () => {
+    world.env = { ...world.env, MANAGED_CONFIG_PATCH: PATCH };
+    await world.restartWorker();
+    await world.operate(id, 'update');
+    await succeeds('update');
+    const secrets = await world.secrets(id);
+    const patched = world.cloud.list().map(async ({ ref, talosEndpoint, kubernetesEndpoint }) => {
+      const role = ref.includes('spare') ? 'worker' : 'control-plane';
+      const config = await talos.readConfig({ talosEndpoint, kubernetesEndpoint, role, secrets });
+      return [role, config.includes(MIRROR)];
+    });
+    expect(Object.fromEntries(await Promise.all(patched))).toEqual({ 'control-plane': true, worker: false });
+    expect(await world.disruptions(id)).toContain('ApplyConfig');
+  },
+  LIMIT_MS,
+);
+
+test(
+  'a failed image pull does not show the tenant the mirror',
+  async () => {
+    await world.sql.query('UPDATE clusters SET unprotected_upgrade = true');
+    await world.upgrade(id, { kubernetesVersion: '1.36.30' }, 'upgrade-kubernetes');
+    await eventually(
+      'the failure',
+      async () => (await world.explain(id)).includes('cannot be pulled'),
+      LIMIT_MS,
+    );
+    const { rows } = await world.sql.query(
+      'SELECT to_jsonb(e) FROM events e UNION ALL SELECT to_jsonb(o) FROM operations o',
+    );
+    const shown = (await world.explain(id)) + JSON.stringify(rows);
+    expect(shown).toContain('HEAD request to (hidden)');
+    expect(shown).not.toContain(MIRROR);
+  },
+  LIMIT_MS,
+);
