@@ -12,6 +12,7 @@ const read = (name) => fs.readFileSync(path.join(root, name), 'utf8');
 const COMMANDS = {
   abortFleetUpgrade: 'fleet upgrade abort',
   abortUpgrade: 'cluster abort-upgrade',
+  advanceClusterCheck: 'cluster check',
   backUpCluster: 'backup create',
   createBackupDownload: 'backup download',
   createJoinToken: 'provider token',
@@ -27,6 +28,7 @@ const COMMANDS = {
   createToken: 'token create',
   deleteBackupBucket: 'backup bucket remove',
   deleteCluster: 'cluster delete',
+  deleteClusterCheck: 'cluster check',
   deleteMachineClass: 'machine-class delete',
   deleteRoleBinding: 'member remove',
   deleteToken: 'token revoke',
@@ -54,6 +56,7 @@ const COMMANDS = {
   retryUpgrade: 'cluster retry-upgrade',
   resumeFleetUpgrade: 'fleet upgrade resume',
   rotateCa: 'cluster rotate-ca',
+  startClusterCheck: 'cluster check',
   startFleetUpgrade: 'fleet upgrade start',
   releaseRemediationBreakers: 'platform release-breakers',
   startUpgrade: 'cluster start-upgrade',

@@ -130,6 +130,33 @@ describe('the console', () => {
     expect(await page.getByRole('textbox', { name: 'Kubernetes' }).inputValue()).toBe('v1.35.4');
   });
 
+  test('a cluster check on simulated workers says that it cannot run, and a failed one shows its causes', async () => {
+    const page = await enter();
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/kept`);
+    await page.getByRole('img', { name: '2 running' }).waitFor(LONG);
+    await page.getByRole('button', { name: 'Check cluster', exact: true }).click();
+    await page.getByRole('button', { name: 'Run check' }).click();
+    await page.getByText('The check cannot run on simulated machines.').waitFor();
+
+    const started = {
+      id: 'c1',
+      status: 'running',
+      message: 'Starting a pod on a.',
+      workers: ['a'],
+      checks: [],
+    };
+    const checks = [{ name: 'dns', status: 'failed', message: 'No answer.', cause: '<b>CoreDNS</b>' }];
+    await page.route('**/checks', (route) => route.fulfill({ json: started }));
+    await page.route('**/checks/c1:advance', (route) =>
+      route.fulfill({ json: { ...started, status: 'failed', checks } }),
+    );
+    await page.route('**/checks/c1', (route) => route.fulfill({ status: 204 }));
+    const deleted = page.waitForRequest((request) => request.method() === 'DELETE');
+    await page.getByRole('button', { name: 'Run check' }).click();
+    await Promise.all([deleted, page.getByText('Likely cause: <b>CoreDNS</b>').waitFor()]);
+    expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
+  });
+
   test("sends backups to a tenant's own bucket, and tells nobody its key", async () => {
     const directory = mkdtempSync(join(tmpdir(), 'quorate-bucket-'));
     const configureBuckets = [{ name: 'own-etcd', configs: [] }];

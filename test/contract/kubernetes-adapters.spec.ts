@@ -1,5 +1,6 @@
 /** Every Kubernetes adapter against a real kube-apiserver. The parts share one server, which is slow to start. */
 import { describeAccess } from './kubernetes/access';
+import { describeChecks } from './kubernetes/checks';
 import { describeJobs } from './kubernetes/jobs';
 import { describeManifestErrors } from './kubernetes/manifest-errors';
 import { describeManifests } from './kubernetes/manifests';
@@ -18,6 +19,7 @@ afterAll(() => cluster.stop());
 describe('access', () => describeAccess(cluster));
 describe('nodes', () => describeNodes(cluster));
 describe('jobs', () => describeJobs(cluster));
+describe('checks', () => describeChecks(cluster));
 describe('manifests', () => describeManifests(cluster));
 describe('manifest errors', () => describeManifestErrors(cluster));
 describe('system workloads', () => describeSystemWorkloads(cluster));

@@ -28,6 +28,8 @@ export interface CheckEvidence {
 type Verdict = Omit<CheckResult, 'name'>;
 
 const KUBESPAN = 'KubeSpan needs UDP 51820 open on at least one machine of each pair.';
+/** The API server's errors repeat its long request to the kubelet. */
+const KUBELET_URL = /(?:Get|Post) "https:[^"]{1,1000}": /;
 const POLICY = `a NetworkPolicy in the namespace ${CHECK_NAMESPACE}`;
 
 const names = (workers: readonly CheckedWorker[]): string =>
@@ -81,7 +83,7 @@ function diagnoseDns({ checked, dnsNodes }: CheckEvidence): Verdict {
   }
   return fail(
     failing.some(({ worker }) => !dnsNodes.includes(worker))
-      ? `CoreDNS runs only on other nodes, which the pod may be unable to reach. ${KUBESPAN}`
+      ? `The worker has no ready CoreDNS pod of its own, and does not reach one on another node. ${KUBESPAN}`
       : `CoreDNS is ready on the same worker, so kube-proxy does not forward the kube-dns Service to it, or ${POLICY} blocks port 53.`,
   );
 }
@@ -141,7 +143,8 @@ function diagnoseStream(evidence: CheckEvidence, kind: 'logs' | 'exec'): Verdict
     return passed(`kubectl ${kind} works for pods on ${names(evidence.checked)}.`);
   }
   const result = first[kind];
-  const error = 'error' in result ? quote(result.error) : 'the expected output is missing';
+  const error =
+    'error' in result ? quote(result.error.replace(KUBELET_URL, '')) : 'the expected output is missing';
   const fail = (cause: string): Verdict =>
     failed(`kubectl ${kind} fails for pods on ${names(failing)}: ${error}`, cause);
   if (/admission webhook|ValidatingAdmissionPolicy|failed calling webhook/.test(error)) {

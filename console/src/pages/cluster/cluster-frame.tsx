@@ -9,6 +9,7 @@ import { Notice } from '../../ui/notice';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
+import { CheckButton } from './cluster-check';
 import { Kubeconfig } from './kubeconfig';
 import { ResumeButton } from './pause';
 import classes from './cluster.module.css';
@@ -45,7 +46,14 @@ export function ClusterFrame() {
       title={cluster}
       back={<Link to={`/t/${tenant}/clusters`}>Clusters</Link>}
       lead={found && <Lead found={found} />}
-      actions={context && <Kubeconfig context={context} />}
+      actions={
+        context && (
+          <>
+            <CheckButton context={context} />
+            <Kubeconfig context={context} />
+          </>
+        )
+      }
     >
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {found?.pause && context && (
