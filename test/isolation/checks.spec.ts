@@ -1,5 +1,5 @@
 /** The check routes, with two tenants that use the same cluster name. */
-import { CheckApis } from '../../src/modules/checks/check-api';
+import { type CheckApi, CheckApis } from '../../src/modules/checks/check-api';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, managedTemplate, TENANTS, type TestApi } from '../support/api';
 
@@ -35,7 +35,7 @@ async function callAll(as: string): Promise<unknown[]> {
 }
 
 test('a cluster without a Kubernetes API cannot be checked', async () => {
-  expect((await api.send('POST', CHECKS, { token, body: {} })).body.code).toBe('CLUSTER_NOT_READY');
+  expect(await callAll(token)).toEqual(CALLS.map(() => 'CLUSTER_NOT_READY'));
 });
 
 test.each([{ image: 'busybox; reboot' }, { timeoutSeconds: 1801 }])(
@@ -53,6 +53,9 @@ test("only an operator's requests go out, to the caller's own cluster, and the s
   // The cluster has no machines.
   expect(await callAll(token)).toEqual(CALLS.map(() => 'COMPONENT_UNAVAILABLE'));
   expect(open.mock.calls.map(([{ tenantId }]) => tenantId)).toEqual(CALLS.map(() => api.tenantIds.acme));
+
+  open.mockResolvedValue({ nodes: async () => [] } as unknown as CheckApi);
+  expect((await api.send('POST', CHECKS, { token, body: {} })).body.status).toBe('not-run');
   const { rows } = await api.sql.query(
     `SELECT tenant_id, object, detail ->> 'image' AS image FROM audit_events WHERE action = 'cluster.check' AND outcome = 'allowed'`,
   );

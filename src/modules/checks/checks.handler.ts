@@ -17,6 +17,8 @@ import { beginCheck, type CheckRun, continueCheck } from './run-check';
 @Injectable()
 export class CheckRuns {
   constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
     private readonly access: ControlPlaneAccess,
     private readonly apis: CheckApis,
   ) {}
@@ -27,6 +29,8 @@ export class CheckRuns {
     id: string,
     step: (run: CheckRun) => Promise<T>,
   ): Promise<T> {
+    const found = await this.work.run(caller.tenant.id, (tx) => this.clusters.find(tx, cluster));
+    refuse(refuseKubeconfig(existing(found, cluster)));
     const plane = await this.access.controlPlane(caller, cluster, undefined);
     const controlPlane = plane.machines.map(({ nodeName }) => nodeName);
     const end = this.access.beginLiveRead(plane);
@@ -42,26 +46,26 @@ export class CheckRuns {
 export class StartCheckHandler implements ICommandHandler<StartCheck> {
   constructor(
     private readonly work: TenantUnitOfWork,
-    private readonly clusters: ClusterRepository,
     private readonly audit: AuditLog,
     private readonly runs: CheckRuns,
   ) {}
 
   /** Writes the audit row first, so that no pod is created without one. */
-  async execute({ call }: StartCheck): Promise<ClusterCheck> {
+  execute({ call }: StartCheck): Promise<ClusterCheck> {
     const { cluster } = call.params;
     const id = newId();
-    await this.work.run(call.tenant.id, async (tx) => {
-      refuse(refuseKubeconfig(existing(await this.clusters.find(tx, cluster), cluster)));
-      await this.audit.append(tx, {
-        ...invocationOf(call),
-        action: 'cluster.check',
-        object: `cluster/${cluster}`,
-        outcome: 'allowed',
-        detail: { check: id, ...call.body },
-      });
+    return this.runs.step(call, cluster, id, async (run) => {
+      await this.work.run(call.tenant.id, (tx) =>
+        this.audit.append(tx, {
+          ...invocationOf(call),
+          action: 'cluster.check',
+          object: `cluster/${cluster}`,
+          outcome: 'allowed',
+          detail: { check: id, ...call.body },
+        }),
+      );
+      return { id, ...(await beginCheck(run, call.body)) };
     });
-    return { id, ...(await this.runs.step(call, cluster, id, (run) => beginCheck(run, call.body))) };
   }
 }
 
