@@ -83,7 +83,7 @@ function diagnoseDns({ checked, dnsNodes }: CheckEvidence): Verdict {
   }
   return fail(
     failing.some(({ worker }) => !dnsNodes.includes(worker))
-      ? `The worker has no ready CoreDNS pod of its own, and does not reach one on another node. ${KUBESPAN}`
+      ? `The worker has no ready CoreDNS pod of its own, and does not reach one on another node. Run kubectl -n kube-system get pods -o wide -l k8s-app=kube-dns. Between nodes, ${KUBESPAN}`
       : `CoreDNS is ready on the same worker, so kube-proxy does not forward the kube-dns Service to it, or ${POLICY} blocks port 53.`,
   );
 }
