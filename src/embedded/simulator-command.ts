@@ -11,7 +11,7 @@ const USAGE = `usage: quorate-simulator <command>
   machines list [--site SITE]
   machines add [--uuid UUID] [--site SITE] [--talos-version X.Y.Z] [--schematic ID] [--cpus N] [--count N]
   machines remove REF
-  faults set KIND [--machine REF] [--delay MS]    KIND: unreachable hang slow reject-config roll-back die none
+  faults set KIND [--machine REF] [--delay MS]    KIND: unreachable hang slow reject-config roll-back break-install die none
                                                   without --machine: every machine
   info
 The simulator is found through simulator.json in QUORATE_DATA_DIR (default .data), which \`quorate start\` writes.`;

@@ -124,7 +124,7 @@ test('a port that another program took is waited for', async () => {
 test('a machine without a config is in maintenance mode, open to everybody and good for little', async () => {
   const caller = keep(TalosCaller.insecure(await add('m-1')));
   await expect(caller.status()).resolves.toEqual({ stage: 'maintenance', ready: true, unmet: [] });
-  await expect(caller.version()).resolves.toEqual({ tag: `v${TALOS_VERSION}`, platform: 'simulated' });
+  await expect(caller.version()).resolves.toEqual({ tag: `v${TALOS_VERSION}`, platform: 'metal' });
   await expect(caller.reboot()).rejects.toMatchObject({ code: 7, details: 'not authorized' });
   await expect(caller.apply('machine: {')).rejects.toMatchObject({ code: 3 });
 });

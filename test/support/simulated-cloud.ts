@@ -169,6 +169,15 @@ export class TalosCaller {
     return Buffer.concat(parts);
   }
 
+  /** The messages of a service's log, or of the kernel log. */
+  async logMessages(id: string): Promise<string[]> {
+    const stream =
+      id === 'dmesg'
+        ? this.machine.dmesg({ follow: false, tail: false })
+        : this.machine.logs({ namespace: 'system', id, driver: 0, follow: false, tailLines: -1 });
+    return ((await stream.toArray()) as { readonly bytes: Buffer }[]).map(({ bytes }) => bytes.toString());
+  }
+
   /** Reads that many status events. */
   async events(count: number): Promise<(string | undefined)[]> {
     const call = this.machine.events({ tailEvents: -1, tailId: '', tailSeconds: 0, withActorId: '' });

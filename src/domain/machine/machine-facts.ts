@@ -72,6 +72,8 @@ export interface MachineFacts {
   readonly minTalosVersion?: string;
   /** Talos is installed on disk. Reported in maintenance mode only. */
   readonly isInstalled?: boolean;
+  /** The system disk's boot partition has no filesystem, so the machine runs from its install medium. */
+  readonly lacksBootLoader?: true;
   /** The image's schematic: '' if not from an Image Factory, absent if unknown. */
   readonly schematicId?: string;
   /** The board overlay in the image's schematic. */

@@ -15,6 +15,7 @@ import {
   type EtcdMemberAlarm,
 } from '../../generated/proto/talos/machine/machine';
 import { kubeletSpec, staticPods, staticPodSpecs } from './gather-components';
+import { inspectBootPartition } from './inspect-boot-partition';
 import { listResources, parseSpec, readResource } from './read-resource';
 import { schematicFacts } from './read-running-image';
 import { collect, unary, type TalosConnection } from './talos-connection';
@@ -38,6 +39,8 @@ type Gathered = Omit<MachineFacts, 'contact' | 'error' | 'kubernetesReady'>;
 
 /** Facts that only a reboot changes. They are cached with the boot ID, because a connection can outlive a boot. */
 const FIXED_FACTS = ['bootId', 'talosVersion', 'nodeId', 'uuid', 'schematicId'] as const;
+/** Facts of the same kind that most machines do not have. */
+const RARE_FACTS = ['overlay', 'lacksBootLoader'] as const;
 const factsOfBoot = new WeakMap<TalosConnection, Gathered>();
 
 /** Makes all calls at once. A fact whose call fails is absent. */
@@ -51,7 +54,9 @@ export async function gatherMachineFacts(
   const fixed =
     known !== undefined && known.bootId === boot.bootId
       ? [Promise.resolve(known)]
-      : [talosVersion, identity, hardware, schematicFacts].map((read) => read(connection, deadline));
+      : [talosVersion, identity, hardware, schematicFacts, inspectBootPartition].map((read) =>
+          read(connection, deadline),
+        );
   const parts = await Promise.all(
     [
       machineStatus(connection, deadline),
@@ -74,8 +79,8 @@ export async function gatherMachineFacts(
 /** Caches nothing during boot, when the list of extensions can still be empty. */
 function rememberBoot(connection: TalosConnection, facts: Gathered): void {
   if (facts.stage === 'running' && FIXED_FACTS.every((name) => facts[name] !== undefined)) {
-    const fixed = Object.fromEntries(FIXED_FACTS.map((name) => [name, facts[name]]));
-    factsOfBoot.set(connection, { ...fixed, ...(facts.overlay && { overlay: facts.overlay }) });
+    const names = [...FIXED_FACTS, ...RARE_FACTS].filter((name) => facts[name] !== undefined);
+    factsOfBoot.set(connection, Object.fromEntries(names.map((name) => [name, facts[name]])));
   }
 }
 

@@ -158,7 +158,7 @@ async function apiServerLogFacts(
   if (kubernetesReady !== false || etcd === undefined || nodeName === undefined) {
     return {};
   }
-  const source = { component: 'kube-apiserver', nodeName, containerId: undefined };
+  const source = { component: 'kube-apiserver', nodeName };
   const log = await readLog(connection, source, Date.now() + timeoutMs).catch(() => '');
   return hasFlagError(log) ? { apiServerRejectsFlags: true } : {};
 }

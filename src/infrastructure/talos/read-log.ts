@@ -1,22 +1,24 @@
+import { DomainError } from '../../domain/shared/errors';
 import { ContainerDriver, type Data } from '../../generated/proto/talos/common/common';
+import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import type { LogSource } from '../../reconcile/ports/talos-machines';
-import type { TalosConnection } from './talos-connection';
+import { unary, type TalosConnection } from './talos-connection';
 
 const TAIL_LINES = 30;
 const MAX_BYTES = 512 * 1024;
+const KUBERNETES = { namespace: 'k8s.io', driver: ContainerDriver.CRI };
 
 export async function readLog(
-  { machine }: TalosConnection,
-  { component, nodeName, containerId }: LogSource,
+  connection: TalosConnection,
+  { component, nodeName }: LogSource,
   deadline: number,
   tailLines = TAIL_LINES,
 ): Promise<string> {
-  const container = `kube-system/${component}-${nodeName}:${component}:${containerId ?? ''}`;
   const source =
     component === 'kubelet'
       ? { namespace: 'system', driver: ContainerDriver.CONTAINERD, id: component }
-      : { namespace: 'k8s.io', driver: ContainerDriver.CRI, id: container };
-  const stream = machine.logs({ ...source, follow: false, tailLines }, { deadline });
+      : { ...KUBERNETES, id: await findContainer(connection, { component, nodeName }, deadline) };
+  const stream = connection.machine.logs({ ...source, follow: false, tailLines }, { deadline });
   let parts: Uint8Array[] = [];
   let size = 0;
   const tail = (): Buffer => Buffer.concat(parts).subarray(-MAX_BYTES);
@@ -28,4 +30,25 @@ export async function readLog(
     }
   }
   return tail().toString('utf8');
+}
+
+/**
+ * Finds a component's running container, or else one that exited in its current pod. Without an ID, Talos would pick
+ * any container of that name. The ID comes from the container runtime, because pod statuses can be stale.
+ */
+async function findContainer(
+  { machine }: TalosConnection,
+  { component, nodeName }: LogSource,
+  deadline: number,
+): Promise<string> {
+  const { messages } = await unary(machine, MachineServiceService.containers, KUBERNETES, deadline);
+  const prefix = `kube-system/${component}-${nodeName}:${component}:`;
+  const own = messages.flatMap(({ containers }) => containers).filter(({ id }) => id.startsWith(prefix));
+  const current =
+    own.find(({ status }) => status === 'CONTAINER_RUNNING') ??
+    own.find(({ status }) => status === 'CONTAINER_EXITED');
+  if (current === undefined) {
+    throw new DomainError('refused', 'MACHINE_REFUSED', `${component} has not started`);
+  }
+  return current.id;
 }

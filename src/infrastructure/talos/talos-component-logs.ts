@@ -19,12 +19,7 @@ export class TalosComponentLogs extends ComponentLogs {
   ): Promise<string> {
     const connection = TalosConnection.authenticated(talosEndpoint, (await this.credentials.of(plane)).talos);
     try {
-      return await readLog(
-        connection,
-        { component, nodeName, containerId: undefined },
-        Date.now() + READ_MS,
-        lines,
-      );
+      return await readLog(connection, { component, nodeName }, Date.now() + READ_MS, lines);
     } finally {
       connection.close();
     }

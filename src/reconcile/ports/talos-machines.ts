@@ -76,7 +76,6 @@ export interface LogSource {
   /** The component: `kubelet`, or a static pod such as `kube-apiserver`. */
   readonly component: string;
   readonly nodeName: string;
-  readonly containerId: string | undefined;
 }
 
 /** The Talos API of machines. Each call ends within its own deadline. */
@@ -110,8 +109,8 @@ export abstract class TalosMachines {
   abstract readConfig(target: ConfiguredTarget): Promise<string>;
 
   /**
-   * The last lines of a Kubernetes component's log.
-   * @throws DomainError `unavailable` when the machine does not answer; `refused` when the container is gone.
+   * The last lines of the log of a Kubernetes component's current container.
+   * @throws DomainError `unavailable` when the machine does not answer; `refused` when there is no such container.
    */
   abstract readLog(target: ConfiguredTarget, source: LogSource): Promise<string>;
 

@@ -12,6 +12,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   Version: READERS,
   Hostname: READERS,
   ServiceList: READERS,
+  Containers: READERS,
   Logs: READERS,
   Dmesg: READERS,
   Memory: READERS,

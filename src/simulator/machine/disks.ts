@@ -3,8 +3,8 @@ import type { MachineDisk } from '../control-api/control-api-types';
 import type { ResourceView } from './resource-definitions';
 import type { MachineRecord } from './machine-record';
 
-const SYSTEM_PARTITIONS: MachineDisk['partitions'] = [
-  { label: 'EFI', filesystem: 'vfat' },
+const systemPartitions = ({ lacksBootLoader }: MachineRecord): NonNullable<MachineDisk['partitions']> => [
+  { label: 'EFI', filesystem: lacksBootLoader ? '' : 'vfat' },
   { label: 'META', filesystem: 'talosmeta' },
   { label: 'STATE', filesystem: 'xfs' },
   { label: 'EPHEMERAL', filesystem: 'xfs' },
@@ -47,7 +47,7 @@ export function discoveredVolumes(record: MachineRecord): ResourceView[] {
     .flatMap((disk) => {
       const { name, size } = disk;
       const content: Partial<MachineDisk> =
-        name === systemDiskOf(record) ? { partitions: SYSTEM_PARTITIONS } : disk;
+        name === systemDiskOf(record) ? { partitions: systemPartitions(record) } : disk;
       const { partitions = [], label, filesystem = partitions.length > 0 ? 'gpt' : '' } = content;
       const children = partitions.map((partition, index) => {
         const id = `${name}${/\d$/.test(name) ? 'p' : ''}${index + 1}`;

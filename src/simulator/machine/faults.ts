@@ -4,6 +4,7 @@ export const FAULT_KINDS = [
   'slow',
   'reject-config',
   'roll-back',
+  'break-install',
   'die',
   'none',
 ] as const;
@@ -12,7 +13,9 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 /**
  * unreachable: its Talos and Kubernetes APIs refuse connections, while its members still see each other;
  * hang: calls are taken and never answered; slow: every call waits delayMs first;
- * reject-config: no config is accepted; roll-back: an upgraded system does not come up, and the old one is booted again; die: power failure until `none`, which also powers a machine on again.
+ * reject-config: no config is accepted; roll-back: an upgraded system does not come up, and the old one is booted again;
+ * break-install: the installer fails after partitioning, and the machine runs its config from the boot medium;
+ * die: power failure until `none`, which also powers a machine on again.
  */
 export interface Fault {
   readonly kind: FaultKind;

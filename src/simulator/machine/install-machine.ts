@@ -16,9 +16,17 @@ export function installMachine(machine: Machine, config: NodeConfig): void {
         machine.log(`install failed: no writable disk ${config.machine.install?.disk ?? ''}`);
         return;
       }
-      record.installedSchematic = pullInstaller(world, config.installImage);
-      record.installedVersion = versionOfImage(config.installImage) ?? record.talosVersion;
-      record.installedImage = config.installImage;
+      const schematic = pullInstaller(world, config.installImage);
+      if (machine.fault.kind === 'break-install') {
+        machine.log('install failed after partitioning (injected fault)');
+        // Talos takes a disk with a META partition for an installation.
+        record.installedVersion = record.talosVersion;
+        record.lacksBootLoader = true;
+      } else {
+        record.installedSchematic = schematic;
+        record.installedVersion = versionOfImage(config.installImage) ?? record.talosVersion;
+        record.installedImage = config.installImage;
+      }
       record.systemDisk = disk;
     }
     world.files.writeConfig(record.ref, config.text);

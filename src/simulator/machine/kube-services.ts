@@ -12,7 +12,7 @@ import { clusterTopic, type MachineEnvironment, type Machine } from './machine-w
 import { pause } from './notifier';
 import { RealBackend } from './real-backend';
 import { SimulatedBackend } from './simulated-backend';
-import { StaticPodRunner, type StaticPodState } from './static-pod';
+import { StaticPodRunner, type PodContainer, type StaticPodState } from './static-pod';
 import { StaticPodSpecs, type StaticPodSpec } from './static-pod-specs';
 import { TalosError } from './talos-error';
 
@@ -28,6 +28,8 @@ export class KubeServices {
   private published: SimulatedNode | undefined;
   private readonly specs = new StaticPodSpecs();
   private readonly pods = new Map<string, StaticPodRunner>();
+  /** The last container of each component's previous pod, which is not garbage-collected yet. */
+  private readonly replaced = new Map<string, PodContainer>();
   /** Talos has no pod statuses until it first polls a started kubelet. */
   private statusesFrom = Infinity;
   private lastStatuses: StaticPodState[] = [];
@@ -107,14 +109,9 @@ export class KubeServices {
     return Date.now() - this.unauthorizedSince < world.kubeletAuthCacheMs;
   }
 
-  /** Whether the pod's latest container has this ID prefix. */
-  hasContainer(name: string, prefix: string): boolean {
-    return this.pods.get(name)?.state().containerID?.startsWith(`containerd://${prefix}`) === true;
-  }
-
-  /** Returns the last log lines of a component, such as `kube-apiserver`. */
-  logs(name: string): readonly string[] {
-    return this.pods.get(name)?.output ?? [];
+  /** The containers that the runtime still has, oldest first. */
+  containers(): PodContainer[] {
+    return [...this.replaced.values(), ...[...this.pods.values()].flatMap((pod) => pod.containers)];
   }
 
   manifests(): Manifests {
@@ -186,6 +183,10 @@ export class KubeServices {
       const old = this.pods.get(spec.name);
       await old?.stop('graceful');
       signal.throwIfAborted();
+      const last = old?.containers.at(-1);
+      if (last !== undefined) {
+        this.replaced.set(spec.name, { ...last, isOfReplacedPod: true });
+      }
       const pod = new StaticPodRunner(spec, backend, (text) => this.machine.log(text));
       this.pods.set(spec.name, pod);
       // `startApi` may have started the old pod again while it was stopping.

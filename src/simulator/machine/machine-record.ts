@@ -42,6 +42,8 @@ export interface MachineRecord {
   /** The installed image's schematic; '' if not from a factory. */
   installedSchematic?: string;
   installedImage?: string | undefined;
+  /** The installer did not format the boot partition, so the machine runs from its boot medium. */
+  lacksBootLoader?: true;
   /** The Talos system that the next boot will start. */
   written?: { readonly version: string; readonly schematic: string; readonly image?: string };
   power: 'on' | 'off';

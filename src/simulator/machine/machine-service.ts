@@ -8,7 +8,7 @@ import {
 import { applyConfiguration } from './apply-configuration';
 import { etcdCalls } from './etcd-calls';
 import { reportServices } from './machine-health';
-import { readLog } from './read-log';
+import { listContainers, readKernelLog, readLog } from './read-log';
 import { resetMachine } from './reset-machine';
 import { platformOf } from './running-image';
 import { serverStream, unary } from './serve-call';
@@ -39,10 +39,11 @@ export function machineService(server: Server, machine: Machine): void {
     read: serverStream(machine, 'Read', async ({ path }) => [
       { metadata: undefined, bytes: readFile(machine, path) },
     ]),
-    logs: serverStream(machine, 'Logs', async (request) => (await readLog(machine, request)).map(line)),
-    dmesg: serverStream(machine, 'Dmesg', async () => [
-      line('no kernel runs here: this machine is simulated'),
-    ]),
+    containers: unary(machine, 'Containers', ({ namespace }) => ({
+      messages: [{ metadata: undefined, containers: listContainers(machine, namespace) }],
+    })),
+    logs: serverStream(machine, 'Logs', (request) => readLog(machine, request)),
+    dmesg: serverStream(machine, 'Dmesg', async () => readKernelLog(machine)),
     events: serverStream(machine, 'Events', async ({ tailEvents }, _caller, gone) =>
       statusEvents(machine, tailEvents !== 0, gone),
     ),
@@ -63,11 +64,6 @@ export function machineService(server: Server, machine: Machine): void {
   };
   server.addService(MachineServiceService, implementation);
 }
-
-const line = (text: string): { metadata: undefined; bytes: Buffer } => ({
-  metadata: undefined,
-  bytes: Buffer.from(`${text}\n`),
-});
 
 /** Serves only the boot ID, the one file that Quorate reads. */
 function readFile(machine: Machine, path: string): Buffer {

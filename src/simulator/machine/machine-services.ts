@@ -1,7 +1,7 @@
 import type { RunningEtcdMember } from '../etcd/etcd-engine';
 import type { KubeBackend, Manifests } from './kube-backend';
 import type { StaticPodSpec } from './static-pod-specs';
-import type { StaticPodState } from './static-pod';
+import type { PodContainer, StaticPodState } from './static-pod';
 
 export type EtcdState = 'Waiting' | 'Preparing' | 'Running' | 'Finished' | 'Failed';
 
@@ -29,8 +29,7 @@ export interface MachineKubernetes {
   readonly kubeletSince: Date;
   readonly isApiServerReady: boolean;
   staticPods(): StaticPodState[];
-  hasContainer(name: string, prefix: string): boolean;
-  logs(name: string): readonly string[];
+  containers(): PodContainer[];
   manifests(): Manifests;
   pull(image: string): Promise<void>;
   restartKubelet(signal: AbortSignal): Promise<void>;

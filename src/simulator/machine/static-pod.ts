@@ -16,9 +16,17 @@ export interface StaticPodState {
   readonly name: string;
   readonly phase: 'Pending' | 'Running';
   readonly ready: boolean;
-  /** The container ID is absent until the first container exists. */
-  readonly containerID: string | undefined;
   readonly status: JsonObject;
+}
+
+export interface PodContainer {
+  readonly id: string;
+  readonly name: string;
+  readonly image: string;
+  /** The last lines of the container's log. */
+  readonly lines: readonly string[];
+  isRunning: boolean;
+  readonly isOfReplacedPod?: true;
 }
 
 /** Formats a log line as the container runtime writes it and Talos returns it. */
@@ -29,8 +37,8 @@ function criLine(text: string): string {
 }
 
 export class StaticPodRunner {
-  /** The last log lines of the latest container that wrote any. */
-  output: string[] = [];
+  /** The previous container, which the kubelet keeps, and the latest one. */
+  containers: readonly PodContainer[] = [];
   private readonly startTime = timestamp(Date.now());
   private life: AbortController | undefined;
   private loop: Promise<void> = Promise.resolve();
@@ -84,14 +92,15 @@ export class StaticPodRunner {
         { name, image, containerID, restartCount, ready, started, state, lastState: { terminated } },
       ],
     };
-    return { name, phase, ready, containerID, status };
+    return { name, phase, ready, status };
   }
 
   private async keepRunning(signal: AbortSignal, attempted: () => void): Promise<void> {
     for (let crashes = 0; !signal.aborted; crashes += 1) {
       const exitCode = await this.runOnce(signal, attempted);
       if (this.life?.signal === signal) {
-        this.log(`${this.spec.name} exited with code ${exitCode}: ${this.output.at(-1) ?? ''}`);
+        const lastLine = this.containers.at(-1)?.lines.at(-1) ?? '';
+        this.log(`${this.spec.name} exited with code ${exitCode}: ${lastLine}`);
       }
       await pause(Math.min(FIRST_BACKOFF_MS * 2 ** crashes, MAX_BACKOFF_MS), signal).catch(() => undefined);
     }
@@ -103,7 +112,6 @@ export class StaticPodRunner {
       if (line !== '' && lines.push(criLine(line)) > LOG_LINES) {
         lines.shift();
       }
-      this.output = lines;
     };
     const container = await this.backend
       .startContainer({ ...this.spec, output, signal })
@@ -111,8 +119,12 @@ export class StaticPodRunner {
         output(`"command failed" err=${JSON.stringify((error as Error).message)}`);
         return undefined;
       });
+    const { name, image } = this.spec;
+    const id = randomBytes(32).toString('hex');
+    const created = { id, name, image, lines, isRunning: container !== undefined };
+    this.containers = [...this.containers.slice(-1), created];
     const run = {
-      containerID: `containerd://${randomBytes(32).toString('hex')}`,
+      containerID: `containerd://${id}`,
       startedAt: timestamp(Date.now()),
     };
     this.latest = { ...run, restartCount: (this.latest?.restartCount ?? -1) + 1 };
@@ -124,6 +136,7 @@ export class StaticPodRunner {
       exitCode = await container.exited;
     }
     this.container = undefined;
+    created.isRunning = false;
     const reason = exitCode === 0 ? 'Completed' : 'Error';
     this.terminated = { ...run, exitCode, reason, finishedAt: timestamp(Date.now()) };
     return exitCode;

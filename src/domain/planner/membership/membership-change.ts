@@ -45,7 +45,8 @@ export const QUORUM_MESSAGES: Readonly<Record<QuorumRefusal, string>> = {
   MemberNotFound: 'the machine is not in the etcd member list',
   LastVoter: 'the machine is the last etcd voter',
   LearnerPending: 'another member is still joining',
-  QuorumLost: 'etcd has lost quorum; restore from a backup',
+  // One round of slow probes looks the same, so only `detectQuorumLoss` advises a restore.
+  QuorumLost: 'too few etcd members are healthy for a quorum',
   QuorumAtRisk: 'etcd would lose quorum',
   TwoMembers: 'a two-member etcd needs both members for quorum',
   VoterAway: 'etcd cannot add a member while a voter is down',

@@ -3,7 +3,7 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNotJoin } from '../../machine/evaluate-join';
 
-/** Talos reboots into maintenance mode when its installer fails, and reports nothing. */
+/** Talos reboots into maintenance mode when its installer fails before partitioning, and reports nothing. */
 export function installStep(
   { cluster }: ClusterSnapshot,
   machine: MachineView,

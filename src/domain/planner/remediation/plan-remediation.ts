@@ -56,7 +56,9 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
     .filter((a) => !a.overdue && a.machine.history.healthyAt !== undefined)
     .map((a) => ({
       on: a.machine.hostname,
-      message: `${a.message}; the machine will be replaced unless it recovers`,
+      message: isReplaceable(set, a)
+        ? `${a.message}; the machine will be replaced unless it recovers`
+        : a.message,
     }));
   // A control-plane machine that is not an etcd voter does not count as unhealthy here: it does not affect quorum.
   const counted = set.role === 'worker' ? overdue : overdue.filter((a) => hasVote(membership, a));
@@ -100,6 +102,9 @@ function answerReplacementRequest(
     ? []
     : [step('RefuseReplacement', machine.hostname, no.words, { markedId, reason, arithmetic })];
 }
+
+const isReplaceable = ({ sourceKind }: MachineSetView, { machine }: HealthProblem): boolean =>
+  sourceKind !== 'machines' && !machine.locked && machine.kept === undefined;
 
 const hasVote = (membership: Membership, { machine }: HealthProblem): boolean =>
   memberOf(membership, machine.id)?.isLearner === false;

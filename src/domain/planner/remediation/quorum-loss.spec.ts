@@ -66,3 +66,12 @@ it('counts a loss from when the member stopped answering, not from when it becam
   expect(lossIfSilentSince(later(LOST_AFTER_MS - 1))).toBeUndefined();
   expect(lossIfSilentSince(T0)).toMatchObject({ lost: 1 });
 });
+
+test.each([
+  ['a b? c?', false],
+  ['a b! c!', true],
+])('a resize of [%s] is blocked, and a restore is advised: %s', (text, expected) => {
+  const { explain, stuck } = planCluster(cluster(text).machine('d', 'maintenance').build());
+  expect(explain.refused).toContainEqual(expect.objectContaining({ target: 'd', reason: 'QuorumLost' }));
+  expect(JSON.stringify([explain, stuck]).includes('restore')).toBe(expected);
+});

@@ -1,7 +1,12 @@
 /** Finds a cluster's unhealthy machines, the cause, and whether each has been unhealthy for longer than allowed. */
 import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
 import { STARTUP_LIMIT_MS } from '../../machine/startup-progress';
-import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
+import {
+  unnamedWorkers,
+  type ClusterSnapshot,
+  type MachineSetView,
+  type MachineView,
+} from '../model/cluster-snapshot';
 import { isChangeInFlight } from '../observe/observe-config-change';
 import { isUnhealthyFromKubernetes } from '../observe/observe-kubernetes';
 import { isUpgrading } from '../observe/observe-talos-versions';
@@ -34,11 +39,13 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
   const leaving = new Set(
     snapshot.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id),
   );
+  const unnamed = new Set(unnamedWorkers(snapshot, set));
   return snapshot.machines
     .filter(
       (m) =>
         m.setId === set.id &&
         !leaving.has(m.requestId ?? '') &&
+        !unnamed.has(m) &&
         m.removal?.requestedAt === undefined &&
         !isUpgrading(m),
     )

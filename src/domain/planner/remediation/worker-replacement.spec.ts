@@ -38,3 +38,16 @@ test.each([
     replaced.map((target) => ({ type: 'Remediate', target })),
   );
 });
+
+test.each([
+  [['x'], ['the Talos API is unreachable']],
+  [[], []],
+])('a silent worker of a set that lists %j is reported with %j', (wantedMachineIds, messages) => {
+  const cluster = aCluster(1)
+    .at(NOW)
+    .with({ bootstrappedAt: T0, wasReady: true })
+    .machine('a', 'ready', { history: { healthyAt: T0, memberId: 'a' } })
+    .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'machines', replicas: 1, wantedMachineIds })
+    .machine('x', 'down', { setId: 'w', history: { healthyAt: T0, unhealthySince: NOW } });
+  expect(planRemediation(cluster.build()).waiting.map(({ message }) => message)).toEqual(messages);
+});

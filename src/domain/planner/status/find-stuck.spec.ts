@@ -32,6 +32,13 @@ describe('stuck objects', () => {
   test.each<{ name: string; given: SnapshotBuilder; stuck: string[] }>([
     { name: 'nothing', given: living('a', 'b', 'c'), stuck: [] },
     {
+      name: 'a machine that runs without a boot loader is stuck at once',
+      given: living('a', 'b').machine('c', 'ready', {
+        facts: { contact: 'configured', lacksBootLoader: true },
+      }),
+      stuck: ['Machine c BootLoaderMissing'],
+    },
+    {
       name: 'a machine that an online provider is destroying is not stuck',
       given: handedOver(PROVIDER_LIMIT_MS - 1),
       stuck: [],

@@ -1,7 +1,7 @@
 /** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
 import type { ConditionDraft } from '../../shared/condition';
 import { saidAt } from '../../shared/said-at';
-import type { ClusterSnapshot, MachineRequestView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { describeComponentFailure } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../remediation/quorum-loss';
 import { QUORUM_MESSAGES } from '../membership/membership-change';
@@ -32,6 +32,7 @@ export function findStuck(
     ...restoring(snapshot),
     ...halted(snapshot),
     ...refusing(snapshot),
+    ...halfInstalled(snapshot),
     ...reverted(snapshot),
     ...resetting(snapshot),
     ...unsparable(snapshot),
@@ -171,6 +172,22 @@ function refusing({ machines }: ClusterSnapshot): Draft[] {
           } as const,
         ];
   });
+}
+
+/** Only reports the machine: it works for now, and may hold the only copy of etcd. */
+function halfInstalled(snapshot: ClusterSnapshot): Draft[] {
+  return activeMachines(snapshot)
+    .filter(({ facts }) => facts?.lacksBootLoader === true)
+    .map(({ hostname, firstSeenAt }) => ({
+      kind: 'Machine',
+      name: hostname,
+      waitsFor: 'BootLoaderMissing',
+      since: firstSeenAt,
+      message:
+        'the Talos installer failed after partitioning, so the machine boots only from its install medium',
+      action:
+        'Keep the medium attached until you replace the machine: quorate cluster remediate-machine, or in the template. Wipe its disk before you reuse it.',
+    }));
 }
 
 function reverted({ sets, cluster: { name } }: ClusterSnapshot): Draft[] {

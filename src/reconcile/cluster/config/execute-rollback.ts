@@ -66,15 +66,9 @@ async function describeCause(
   if (component === undefined) {
     return because;
   }
-  const source = {
-    component,
-    nodeName: nodeNameOf(machine),
-    containerId: machine.facts?.containers?.[component]?.id,
-  };
   try {
     const [log, config] = await Promise.all([
-      // If the container ID is stale, read the log without it: Talos then picks a current container of the pod.
-      talos.readLog(target, source).catch(() => talos.readLog(target, { ...source, containerId: undefined })),
+      talos.readLog(target, { component, nodeName: nodeNameOf(machine) }),
       talos.readConfig(target),
     ]);
     const error = findFatalError(redactMessage(log, config));

@@ -1,0 +1,68 @@
+/** The server's Talos client reads logs and disks of a simulated machine that has a past. */
+import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
+import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
+import type { ConfiguredTarget } from '../../src/reconcile/ports/talos-machines';
+import type { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
+import { newSecrets, startDataCenter, temporaryDirectory, until } from '../support/simulated-cloud';
+import { ControlPlaneMachine, patched } from '../support/simulated-control-plane';
+
+const secrets = newSecrets();
+const talos = new GrpcTalosMachines({ identities: new ClientIdentities(() => new Date()) });
+let state: ReturnType<typeof temporaryDirectory>;
+let cloud: SimulatedDataCenter;
+let machine: ControlPlaneMachine;
+let target: ConfiguredTarget;
+
+beforeEach(async () => {
+  state = temporaryDirectory();
+  cloud = await startDataCenter(state.dir);
+  machine = await ControlPlaneMachine.add(cloud, 'cp-1', await secrets);
+  const { talosEndpoint, kubernetesEndpoint } = cloud.find('cp-1')!;
+  target = { talosEndpoint, kubernetesEndpoint, role: 'control-plane', secrets: await secrets };
+});
+afterEach(async () => {
+  talos.close();
+  machine.close();
+  await cloud.stop();
+  state.remove();
+});
+
+const BAD_FLAG = patched({ cluster: { apiServer: { extraArgs: { 'feature-gates': 'NoSuchGate=true' } } } });
+const apiServerLog = (): Promise<string> =>
+  talos.readLog(target, { component: 'kube-apiserver', nodeName: 'cp-1' });
+
+test('after a config change, the log and the probe show the new container and not the exited one', async () => {
+  await machine.install();
+  await machine.bootstrap();
+  await machine.talos.apply(machine.config(BAD_FLAG));
+  await until('a crash', async () => (await machine.container('kube-apiserver')).restartCount > 0);
+  expect(await apiServerLog()).toContain('NoSuchGate');
+  expect(await talos.probe(target)).toMatchObject({ apiServerRejectsFlags: true });
+
+  await machine.talos.apply(machine.config());
+  await machine.ready();
+  expect(await apiServerLog()).toMatch(/^[^\n]*is simulated[^\n]*\n$/);
+});
+
+test('a service log and the kernel log arrive in several messages', async () => {
+  await machine.install();
+  await machine.bootstrap();
+  expect(await machine.talos.logMessages('kubelet')).toHaveLength(3);
+  expect(await machine.talos.logMessages('dmesg')).toHaveLength(3);
+});
+
+test.each([
+  ['none', undefined],
+  ['break-install', true],
+] as const)(
+  'with the fault %s, a machine that runs its config lacks a boot loader: %s',
+  async (kind, lacks) => {
+    await cloud.setFault('cp-1', { kind });
+    await machine.install();
+    await machine.bootstrap();
+    await talos.probe(target);
+    // The second probe takes this fact from the cache of the boot.
+    const { contact, lacksBootLoader } = await talos.probe(target);
+    expect([contact, lacksBootLoader]).toEqual(['configured', lacks]);
+  },
+);
