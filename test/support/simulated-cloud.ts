@@ -8,6 +8,7 @@ import { parse } from 'yaml';
 import type { MachineConfigInput } from '../../src/domain/machine-config/machine-config-input';
 import { renderMachineConfig } from '../../src/domain/machine-config/render/render-machine-config';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
+import { ContainerDriver } from '../../src/generated/proto/talos/common/common';
 import { GetRequest, ListResponse, StateClient } from '../../src/generated/proto/talos/cosi/state';
 import {
   ApplyConfigurationRequest,
@@ -174,7 +175,13 @@ export class TalosCaller {
     const stream =
       id === 'dmesg'
         ? this.machine.dmesg({ follow: false, tail: false })
-        : this.machine.logs({ namespace: 'system', id, driver: 0, follow: false, tailLines: -1 });
+        : this.machine.logs({
+            namespace: 'system',
+            id,
+            driver: ContainerDriver.CONTAINERD,
+            follow: false,
+            tailLines: -1,
+          });
     return ((await stream.toArray()) as { readonly bytes: Buffer }[]).map(({ bytes }) => bytes.toString());
   }
 

@@ -28,7 +28,11 @@ export async function reportServices(machine: Machine): Promise<ServiceReport[]>
   if (machine.config === undefined) {
     return services;
   }
-  services.push(running('cri'), reportKubelet(machine));
+  services.push(
+    running('cri'),
+    reportKubelet(machine),
+    ...(machine.isSandboxed ? [running('sandboxd')] : []),
+  );
   if (machine.etcd !== undefined) {
     services.push(running('trustd'), await reportEtcd(machine));
   }

@@ -67,6 +67,7 @@ export interface Machine {
   readonly kube: MachineKubernetes | undefined;
   readonly link: { readonly addresses: ReadonlySet<string> } | undefined;
   readonly bootBlocker: BootBlocker | undefined;
+  readonly isSandboxed: boolean;
   readonly images: Set<string>;
   readonly leaving: boolean;
   readonly alive: AbortSignal;

@@ -42,6 +42,8 @@ export class SimulatedMachine implements Machine {
   link: MachineLink | undefined;
   /** Why the config holds the machine in the `booting` stage, if it does. */
   bootBlocker: BootBlocker | undefined;
+  /** The machine booted with workload isolation. Talos starts the sandbox service only at boot. */
+  isSandboxed = false;
   /** Pulled images. A LifecycleService upgrade needs its image here. */
   readonly images = new Set<string>();
   /** The machine is going down, and accepts no other transition. */
@@ -318,6 +320,7 @@ export class SimulatedMachine implements Machine {
 
   private async bootConfigured(config: NodeConfig, signal: AbortSignal): Promise<void> {
     const { record, world } = this;
+    this.isSandboxed = config.documents.some(({ content }) => content['workloadIsolation'] === true);
     this.kube = new KubeServices(world, this, config);
     if (config.role === 'controlplane') {
       this.etcd = new EtcdService(world, this, config, {

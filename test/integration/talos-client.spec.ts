@@ -1,4 +1,4 @@
-/** The server's Talos client reads logs and disks of a simulated machine that has a past. */
+/** The server's Talos client against a simulated machine that has a past: old containers, boots and installs. */
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
 import type { ConfiguredTarget } from '../../src/reconcile/ports/talos-machines';
@@ -66,3 +66,15 @@ test.each([
     expect([contact, lacksBootLoader]).toEqual(['configured', lacks]);
   },
 );
+
+test('workload isolation on a running Talos 1.14 needs a reboot, which starts the sandbox', async () => {
+  const versions = { talosVersion: '1.14.0', contractVersion: '1.13.9' };
+  await machine.install(versions);
+  await machine.bootstrap();
+  const profile = { apiVersion: 'v1alpha1', kind: 'SecurityProfileConfig', workloadIsolation: true };
+  const config = machine.config({ ...versions, ...patched(profile) });
+  expect(await talos.applyConfig(target, config, 'live')).toMatchObject({ outcome: 'needs-reboot' });
+  expect(await machine.talos.services()).not.toHaveProperty('sandboxd');
+  expect(await talos.applyConfig(target, config, 'reboot')).toMatchObject({ outcome: 'applied' });
+  await until('the sandbox runs', async () => (await machine.talos.services()).sandboxd === 'Running');
+});
