@@ -1,10 +1,11 @@
 /** Streams a backup to and from its store in constant memory, with hash check, compression and encryption. */
 import { pipeline } from 'node:stream/promises';
-import { constants, createGunzip, createGzip } from 'node:zlib';
+import { constants, createGzip } from 'node:zlib';
 import type { BackupStore } from '../ports/backup-store';
 import { checkSnapshot, type SeenSnapshot } from './check-snapshot';
 import { requireKubernetesData } from './require-kubernetes-data';
-import { changed, seal, unseal } from './seal-stream';
+import { seal } from './seal-stream';
+import { unpackBackup } from './unpack-backup';
 
 export interface BackupName {
   readonly clusterId: string;
@@ -81,14 +82,7 @@ export class BackupArchive {
     key: Uint8Array,
     seen: SeenSnapshot = { bytes: 0, sha256: '' },
   ): AsyncGenerator<Uint8Array> {
-    const gunzip = createGunzip({ chunkSize: PART_BYTES });
-    // A pipeline error surfaces in the stream read below.
-    pipeline(unseal(this.store.get(pathOf(name)), key, contextOf(name)), gunzip).catch(() => undefined);
-    try {
-      yield* checkSnapshot(gunzip, seen);
-    } catch (error) {
-      throw isZlibError(error) ? changed(error) : error;
-    }
+    yield* checkSnapshot(unpackBackup(this.store.get(pathOf(name)), key, contextOf(name)), seen);
   }
 
   /** Reads the whole backup and checks that it holds Kubernetes data. @returns its hash. */
@@ -105,7 +99,3 @@ export class BackupArchive {
     return this.store.delete(pathOf(name));
   }
 }
-
-/** Corrupt data may fail to decompress before its authentication tag is checked. */
-const isZlibError = (error: unknown): boolean =>
-  String((error as { readonly code?: unknown } | undefined)?.code).startsWith('Z_');

@@ -4,10 +4,10 @@
  */
 import { randomBytes } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createGzip } from 'node:zlib';
-import { DomainError } from '../../domain/shared/errors';
+import { createGzip } from 'node:zlib';
 import type { BackupStore } from '../ports/backup-store';
-import { changed, seal, unseal } from './seal-stream';
+import { changed, seal } from './seal-stream';
+import { unpackBackup } from './unpack-backup';
 
 export interface WrapKey {
   readonly id: string;
@@ -73,20 +73,18 @@ export class PlatformArchive {
    */
   async *read(id: string): AsyncGenerator<Uint8Array> {
     const source = this.store.get(`${FOLDER}/${id}`)[Symbol.asyncIterator]();
-    const { cover, rest } = await takeCover(source);
-    const wrap = this.keys.find((key) => key.id === cover.keyId) ?? this.keys[0];
-    const key = wrap.open(contextOf(id), cover.keyId, Buffer.from(cover.key, 'base64'));
-    const sealed = async function* (): AsyncGenerator<Uint8Array> {
-      yield rest;
-      yield* { [Symbol.asyncIterator]: () => source };
-    };
-    const gunzip = createGunzip();
-    // A pipeline error surfaces in the stream read below.
-    pipeline(unseal(sealed(), key, contextOf(id)), gunzip).catch(() => undefined);
     try {
-      yield* gunzip as Bytes;
-    } catch (error) {
-      throw error instanceof DomainError ? error : changed(error);
+      const { cover, rest } = await takeCover(source);
+      const wrap = this.keys.find((key) => key.id === cover.keyId) ?? this.keys[0];
+      const key = wrap.open(contextOf(id), cover.keyId, Buffer.from(cover.key, 'base64'));
+      const sealed = async function* (): AsyncGenerator<Uint8Array> {
+        yield rest;
+        yield* { [Symbol.asyncIterator]: () => source };
+      };
+      yield* unpackBackup(sealed(), key, contextOf(id));
+    } finally {
+      // Not awaited, because a stalled store closes only after its pending read.
+      source.return?.().catch(() => undefined);
     }
   }
 
