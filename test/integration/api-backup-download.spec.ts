@@ -1,7 +1,9 @@
 /** Tests backup downloads: who may download, how often a link works, and that damaged backups are never served. */
 import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
+import type { ServerResponse } from 'node:http';
+import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
@@ -21,9 +23,12 @@ const dir = mkdtempSync(path.join(tmpdir(), 'backup-download-'));
 
 let api: TestApi;
 let admin: string;
+let port: number;
 beforeAll(async () => {
   api = await createTestApi({ BACKUP_DIR: dir });
   admin = await api.token('acme', 'admin');
+  await api.app.listen(0, '127.0.0.1');
+  ({ port } = api.app.getHttpServer().address() as AddressInfo);
 });
 afterEach(() => jest.restoreAllMocks());
 afterAll(async () => {
@@ -162,11 +167,42 @@ test('a damaged backup is refused, or breaks off before its end', async () => {
   [small, large].forEach(damage);
   expect(await followed(await linkTo(small))).toBe('BACKUP_UNREADABLE');
 
-  await api.app.listen(0, '127.0.0.1');
-  const { port } = api.app.getHttpServer().address() as AddressInfo;
   const response = await fetch(`http://127.0.0.1:${port}${await linkTo(large)}`);
   expect(response.status).toBe(200);
   await expect(response.arrayBuffer()).rejects.toThrow('terminated');
+});
+
+test.each([
+  { when: 'before the first byte', isEarly: true, isPipelined: false },
+  { when: 'without reading the rest', isEarly: false, isPipelined: false },
+  { when: 'while its request waits behind a watch', isEarly: true, isPipelined: true },
+])('the stored backup is closed if the client disconnects $when', async ({ isEarly, isPipelined }) => {
+  const link = await linkTo(await stored({ blocks: 16_384 }));
+  const client = connect(port, '127.0.0.1');
+  const arrived = once(api.app.getHttpServer(), 'request') as Promise<[unknown, ServerResponse]>;
+  const store = new DirectoryBackupStore(dir);
+  const get = store.get.bind(store);
+  const isClosed = new Promise((resolve) =>
+    jest.spyOn(DirectoryBackupStore.prototype, 'get').mockImplementation(async function* (name) {
+      if (isEarly) {
+        const [, response] = await arrived;
+        client.destroy();
+        await once(response, 'close');
+      } else {
+        client.once('data', () => client.destroy());
+      }
+      try {
+        yield* get(name);
+      } finally {
+        resolve(true);
+      }
+    }),
+  );
+  const paths = isPipelined ? ['/api/v1/tenants/acme/watch', link] : [link];
+  client.write(
+    paths.map((at) => `GET ${at} HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${admin}\r\n\r\n`).join(''),
+  );
+  expect(await isClosed).toBe(true);
 });
 
 test('what is known to be broken, or out of reach, is said before there is a link', async () => {

@@ -45,6 +45,8 @@ async function tunnel(
   client: Socket,
   head: Buffer,
 ): Promise<void> {
+  // The HTTP server allows half-open sockets, so a hung machine would keep the tunnel open after its client has left.
+  client.allowHalfOpen = false;
   const target = splitEndpoint(request.url ?? '');
   if (!isAuthorized(options, request, target.host)) {
     refuse(client, 407);

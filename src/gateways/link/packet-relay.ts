@@ -69,6 +69,9 @@ export class PacketRelay {
       }
     });
     socket.once('connect', () => {
+      if (!isCurrent()) {
+        return; // The stream has just ended, and a closed socket throws when asked for its address.
+      }
       this.peers.route(peer, `${LOOPBACK}:${socket.address().port}`).catch(fail);
       stream.on('data', ({ data }: PeerPacket) => {
         if (isCurrent() && socket.getSendQueueCount() < MAX_QUEUED_PACKETS) {

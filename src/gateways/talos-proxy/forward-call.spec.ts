@@ -140,3 +140,26 @@ test.each([
   server.close();
   foul.server.close();
 });
+
+test('a slow client that leaves after the machine has sent everything frees the call to the machine', async () => {
+  const toMachine = connect(`http://127.0.0.1:${(machine.address() as AddressInfo).port}`, {
+    settings: { initialWindowSize: 1024 * 1024 },
+  });
+  const forwarded = toMachine.request(POST, { endStream: false });
+  const [server, url] = await listen((stream) => forwardCall(new GrpcAnswer(stream), forwarded));
+  const caller = connect(url);
+  const call = caller.request(POST).on('error', () => undefined);
+  call.end();
+  const [stream] = (await once(arrived, 'stream')) as [ServerHttp2Stream];
+  await once(stream.resume(), 'end');
+  stream.respond({ ':status': 200 }, { waitForTrailers: true });
+  stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+  stream.end(Buffer.alloc(900 * 1024));
+  await once(forwarded, 'trailers');
+  expect(forwarded.isPaused()).toBe(true);
+  call.close(constants.NGHTTP2_CANCEL);
+  await once(forwarded, 'close');
+  caller.destroy();
+  toMachine.destroy();
+  server.close();
+});

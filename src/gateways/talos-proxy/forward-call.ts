@@ -66,7 +66,8 @@ export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream, mask
       machine.close(NGHTTP2_CANCEL);
     } else {
       // End without cancelling: servers treat many cancelled streams as an attack and disconnect.
-      machine.end();
+      // Discard what a slow client has not read, or the stream would never close.
+      machine.end().resume();
     }
   };
   answer.over.addEventListener('abort', leave);

@@ -50,17 +50,16 @@ async function* keepLast(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
   }
 }
 
-async function* resume(
+/** Not a generator, because one that has not started would ignore `return` and leave the store's stream open. */
+function resume(
   first: IteratorResult<Uint8Array>,
   rest: AsyncGenerator<Uint8Array>,
-): AsyncGenerator<Uint8Array> {
-  try {
-    if (first.done !== true) {
-      yield first.value;
-      yield* rest;
-    }
-  } finally {
-    // Release the store even if the client left early.
-    await rest.return(undefined);
-  }
+): AsyncIterable<Uint8Array> {
+  const unread = [first];
+  return {
+    [Symbol.asyncIterator]: () => ({
+      next: async () => unread.pop() ?? rest.next(),
+      return: () => rest.return(undefined),
+    }),
+  };
 }

@@ -72,6 +72,7 @@ export async function requestComponent(
   target: ComponentTarget,
   { path, headers, body, signal, resume }: ComponentRequest,
 ): Promise<ComponentResponse> {
+  signal.throwIfAborted();
   const { servername, identity } = target;
   const secureContext = contextOf(identity);
   const sessions = tlsSessions.get(identity) ?? new Map<string, Buffer>();

@@ -2,6 +2,8 @@ import { Controller, Req, Res } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Readable } from 'node:stream';
+import { DomainError } from '../../domain/shared/errors';
+import { onResponseClosed } from '../../platform/http/client-gone';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
@@ -53,13 +55,20 @@ export class AuditController {
   }
 
   @Route(verifyAudit)
-  async verify(@Checked() call: Call<typeof verifyAudit>): Promise<ResponseOf<typeof verifyAudit>> {
+  async verify(
+    @Checked() call: Call<typeof verifyAudit>,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ResponseOf<typeof verifyAudit>> {
     const { seq, hash } = call.query;
     const anchor =
       seq === undefined || hash === undefined
         ? undefined
         : { seq: BigInt(seq), hash: new Uint8Array(Buffer.from(hash, 'hex')) };
-    return presentVerdict(await this.queries.execute(new VerifyAudit(call.tenant.id, anchor)));
+    const gone = new AbortController();
+    onResponseClosed(reply, () =>
+      gone.abort(new DomainError('invalid', 'REQUEST_MALFORMED', 'the client has disconnected')),
+    );
+    return presentVerdict(await this.queries.execute(new VerifyAudit(call.tenant.id, anchor, gone.signal)));
   }
 }
 

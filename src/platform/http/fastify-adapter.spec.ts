@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { createFastifyAdapter } from './fastify-adapter';
 
@@ -49,5 +50,25 @@ test.each([
   const headers = says === undefined ? {} : { 'x-forwarded-for': says };
   const { body } = await fastify.inject({ url: '/', remoteAddress: from, headers });
   expect(body).toBe(address);
+  await fastify.close();
+});
+
+test('a pipelined response that still waits for its turn is closed when the client disconnects', async () => {
+  const fastify = createFastifyAdapter().getInstance();
+  const responses: ServerResponse[] = [];
+  const arrived = new Promise<void>((resolve) =>
+    fastify.get('/', (_, reply) => {
+      if (responses.push(reply.hijack().raw) === 2) {
+        resolve();
+      }
+    }),
+  );
+  await fastify.listen({ port: 0, host: '127.0.0.1' });
+  const client = connect((fastify.server.address() as AddressInfo).port, '127.0.0.1');
+  client.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n'.repeat(2));
+  await arrived;
+  client.destroy();
+  await Promise.all(responses.map((response) => once(response, 'close')));
+  expect(responses.map(({ destroyed }) => destroyed)).toEqual([true, true]);
   await fastify.close();
 });

@@ -3,6 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../ids';
+import { closeAbandonedResponses } from './client-gone';
 import { compressAnswers } from './compress';
 import { fromFramework } from './framework-error';
 import { toProblem } from './problem';
@@ -55,6 +56,7 @@ export function createFastifyAdapter({
   parseBodies(adapter);
   allowLargeTemplates(adapter);
   compressAnswers(adapter.getInstance());
+  closeAbandonedResponses(adapter.getInstance());
   adapter.getInstance().addHook('onRequest', (request, reply, done) => {
     void reply
       .header('x-request-id', request.id)

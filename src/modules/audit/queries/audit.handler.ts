@@ -26,7 +26,7 @@ export class VerifyAuditHandler implements IQueryHandler<VerifyAudit> {
     private readonly trail: AuditTrail,
   ) {}
 
-  async execute({ tenantId, anchor }: VerifyAudit): Promise<AuditVerdict> {
+  async execute({ tenantId, anchor, signal }: VerifyAudit): Promise<AuditVerdict> {
     // Read the head first. Rows written meanwhile follow it, and are verified too.
     const head = await this.work.run(tenantId, (tx) => this.trail.head(tx));
     const marks = [
@@ -35,6 +35,7 @@ export class VerifyAuditHandler implements IQueryHandler<VerifyAudit> {
     ];
     let at: AuditHead = NO_ROWS;
     for (;;) {
+      signal.throwIfAborted();
       const from = at.seq;
       // One transaction per page, to keep transactions short.
       const rows = await this.work.run(tenantId, (tx) => this.trail.after(tx, from, ROWS_AT_ONCE));

@@ -28,6 +28,8 @@ export class VerifyAudit extends Query<AuditVerdict> {
   constructor(
     readonly tenantId: string,
     readonly anchor: AuditHead | undefined,
+    /** Stops the verification, which can take minutes. */
+    readonly signal: AbortSignal,
   ) {
     super();
   }

@@ -3,6 +3,7 @@ import { constants, createGzip } from 'node:zlib';
 import { Controller, Res } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import type { FastifyReply } from 'fastify';
+import { onResponseClosed } from '../../../platform/http/client-gone';
 import { acceptsGzip } from '../../../platform/http/compress';
 import { type Call, Checked, Route } from '../../../platform/http/route';
 import { ListPrometheusTargets, ScrapeCluster } from './prometheus.query';
@@ -34,7 +35,7 @@ export class PrometheusController {
   async scrape(@Checked() call: Call<typeof scrapeCluster>, @Res() reply: FastifyReply): Promise<void> {
     const ended = new AbortController();
     const limit = setTimeout(() => ended.abort(), SCRAPE_LIMIT_MS).unref();
-    reply.raw.once('close', () => {
+    onResponseClosed(reply, () => {
       clearTimeout(limit);
       ended.abort();
     });
