@@ -3,7 +3,7 @@
 export type ServerName =
   | { readonly kind: 'name'; readonly host: string }
   | { readonly kind: 'more' }
-  /** The data is not TLS, or its ClientHello has no server name. */
+  /** The data is not TLS, or its ClientHello is malformed, too large or has no server name. */
   | { readonly kind: 'none' };
 
 const HANDSHAKE_RECORD = 22;
@@ -13,10 +13,12 @@ const ALPN_EXTENSION = 16;
 const RECORD_HEADER = 5;
 /** The limit fits every real ClientHello, including those with post-quantum key shares. */
 export const MAX_HELLO_BYTES = 16 * 1024;
+/** Clients use one record or a few. Without a limit, each arriving byte could cost a walk over thousands. */
+const MAX_RECORDS = 64;
 
 class Truncated extends Error {}
 
-/** Reads big-endian numbers and length-prefixed fields. Reading past the end means the data is incomplete. */
+/** Reads big-endian numbers and length-prefixed fields. Throws Truncated when it reads past the end. */
 class Cursor {
   private at = 0;
   constructor(private readonly bytes: Buffer) {}
@@ -42,58 +44,63 @@ class Cursor {
   }
 }
 
-/** Joins the handshake bytes of the leading TLS records, since a ClientHello may span several. */
-function handshakeBytes(received: Buffer): Buffer | undefined {
+/** Joins a ClientHello from the leading TLS records, since it may span several. */
+function helloIn(all: Buffer): Cursor | 'more' | 'none' {
+  const received = all.subarray(0, MAX_HELLO_BYTES);
   const parts: Buffer[] = [];
+  let hasEnded = received.length === MAX_HELLO_BYTES || (received.length > 0 && !isTls(received));
   for (let at = 0; at + RECORD_HEADER <= received.length; ) {
-    if (received[at] !== HANDSHAKE_RECORD || received[at + 1] !== 3) {
-      return parts.length > 0 ? Buffer.concat(parts) : undefined;
+    if (received[at] !== HANDSHAKE_RECORD || received[at + 1] !== 3 || parts.length === MAX_RECORDS) {
+      hasEnded = true;
+      break;
     }
     const end = at + RECORD_HEADER + received.readUInt16BE(at + 3);
     parts.push(received.subarray(at + RECORD_HEADER, end));
     at = end;
   }
-  return Buffer.concat(parts);
+  const handshake = new Cursor(Buffer.concat(parts));
+  return (
+    unlessTruncated(() => (handshake.number(1) === CLIENT_HELLO ? handshake.field(3) : 'none')) ??
+    (hasEnded ? 'none' : 'more')
+  );
 }
 
-export const isTls = (received: Buffer): boolean => received[0] === HANDSHAKE_RECORD;
-
-export function readServerName(received: Buffer): ServerName {
-  if (received.length > 0 && !isTls(received)) {
-    return { kind: 'none' };
-  }
-  const handshake = handshakeBytes(received);
-  if (handshake === undefined) {
-    return { kind: 'none' };
-  }
+function unlessTruncated<T>(read: () => T): T | undefined {
   try {
-    const names = findExtension(new Cursor(handshake), SERVER_NAME_EXTENSION)?.field(2);
-    return names?.number(1) === 0
-      ? { kind: 'name', host: names.field(2).rest().toString('latin1').toLowerCase() }
-      : { kind: 'none' };
+    return read();
   } catch (error) {
     if (error instanceof Truncated) {
-      return received.length >= MAX_HELLO_BYTES ? { kind: 'none' } : { kind: 'more' };
+      return undefined;
     }
     throw error;
   }
 }
 
-/** The ALPN protocol that the client prefers. Undefined for a malformed or incomplete ClientHello too. */
-export function readFirstProtocol(received: Buffer): string | undefined {
-  const handshake = new Cursor(handshakeBytes(received) ?? Buffer.alloc(0));
-  try {
-    return findExtension(handshake, ALPN_EXTENSION)?.field(2).field(1).rest().toString('latin1');
-  } catch {
-    return undefined;
+export const isTls = (received: Buffer): boolean => received[0] === HANDSHAKE_RECORD;
+
+export function readServerName(received: Buffer): ServerName {
+  const hello = helloIn(received);
+  if (typeof hello === 'string') {
+    return { kind: hello };
   }
+  const host = unlessTruncated(() => {
+    const names = findExtension(hello, SERVER_NAME_EXTENSION)?.field(2);
+    return names?.number(1) === 0 ? names.field(2).rest().toString('latin1').toLowerCase() : undefined;
+  });
+  return host === undefined ? { kind: 'none' } : { kind: 'name', host };
 }
 
-function findExtension(handshake: Cursor, wanted: number): Cursor | undefined {
-  if (handshake.number(1) !== CLIENT_HELLO) {
-    return undefined;
-  }
-  const hello = handshake.field(3);
+/** The ALPN protocol that the client prefers. Undefined for a malformed or incomplete ClientHello too. */
+export function readFirstProtocol(received: Buffer): string | undefined {
+  const hello = helloIn(received);
+  return typeof hello === 'string'
+    ? undefined
+    : unlessTruncated(() =>
+        findExtension(hello, ALPN_EXTENSION)?.field(2).field(1).rest().toString('latin1'),
+      );
+}
+
+function findExtension(hello: Cursor, wanted: number): Cursor | undefined {
   hello.take(2 + 32); // skip the version and random
   hello.field(1); // skip the session ID
   hello.field(2); // skip the cipher suites

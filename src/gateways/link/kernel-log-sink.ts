@@ -16,6 +16,9 @@ export function readKernelLog(socket: Socket, onLine: (line: string) => void): v
     rest = lines.pop() ?? '';
     try {
       for (const line of lines.slice(-MAX_LINES_PER_READ)) {
+        if (line.length > MAX_LINE) {
+          throw new Error('the line is too long');
+        }
         const entry = Entry.parse(JSON.parse(line));
         onLine(`${entry['talos-time']} ${entry.msg}`);
       }

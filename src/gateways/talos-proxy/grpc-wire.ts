@@ -21,31 +21,35 @@ export function frameOf(message: Buffer): Buffer {
 
 /** Yields a body's gRPC messages. Throws RESOURCE_EXHAUSTED if one exceeds `limit`. */
 export async function* readMessages(body: AsyncIterable<Buffer>, limit: number): AsyncGenerator<Buffer> {
-  let parts: Buffer[] = [];
-  let length = 0;
-  let needed = PREFIX;
+  let buffer: Buffer = Buffer.alloc(0);
+  let [start, end] = [0, 0];
   for await (const part of body) {
-    parts.push(part);
-    length += part.length;
-    while (length >= needed) {
-      const all = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts, length);
-      needed = PREFIX + all.readUInt32BE(1);
-      if (needed - PREFIX > limit) {
+    if (start === end) {
+      [buffer, start, end] = [part, 0, part.length];
+    } else {
+      // Copy into a buffer that doubles. A list of tiny parts would take many times the memory of their bytes.
+      if (end + part.length > buffer.length) {
+        const unread = buffer.subarray(start, end);
+        [buffer, start, end] = [Buffer.concat([unread], 2 * unread.length + part.length), 0, unread.length];
+      }
+      end += part.copy(buffer, end);
+    }
+    while (end - start >= PREFIX) {
+      const length = buffer.readUInt32BE(start + 1);
+      if (length > limit) {
         throw new GrpcFailure(status.RESOURCE_EXHAUSTED, `the message exceeds ${limit} bytes`);
       }
-      if (all[0] !== 0) {
+      if (buffer[start] !== 0) {
         throw new GrpcFailure(status.INTERNAL, 'unexpected compressed message');
       }
-      const rest = all.length < needed ? all : all.subarray(needed);
-      if (rest !== all) {
-        yield all.subarray(PREFIX, needed);
-        needed = PREFIX;
+      if (end - start < PREFIX + length) {
+        break;
       }
-      parts = [rest];
-      length = rest.length;
+      start += PREFIX + length;
+      yield buffer.subarray(start - length, start);
     }
   }
-  if (length > 0) {
+  if (start < end) {
     throw new GrpcFailure(status.INTERNAL, 'the message is truncated');
   }
 }

@@ -1,3 +1,5 @@
+import fc from 'fast-check';
+import { chunkSizes, corrupt, edits, FUZZ, split } from '../../../test/support/fuzz';
 import { Data } from '../../generated/proto/talos/common/common';
 import { LinkKeys } from '../../modules/link/link-keys';
 import { frameOf } from './grpc-wire';
@@ -32,3 +34,20 @@ test.each(['join', 'request', 'identity'] as const)(
     }
   },
 );
+
+test('a corrupted response is masked the same in any chunks, and bytes only change to x', () => {
+  const masked = (body: Buffer, sizes: number[]): Buffer => {
+    const [mask, chunks] = [new LinkTokenMask(), split(body, sizes)];
+    chunks.forEach((chunk) => mask.apply(chunk));
+    return Buffer.concat(chunks);
+  };
+  fc.assert(
+    fc.property(fc.nat(270), edits, chunkSizes, (cut, changes, sizes) => {
+      const body = corrupt(response(keys.token('join', ID), cut), changes);
+      const result = masked(body, sizes);
+      expect(result.equals(masked(body, [Infinity]))).toBe(true);
+      expect(result.filter((byte, at) => byte !== body[at]).toString()).toMatch(/^x{0,44}$/);
+    }),
+    FUZZ,
+  );
+});

@@ -4,12 +4,11 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { FakeClusterCa } from '../../../test/fakes/cluster-identity';
+import { corrupt, edits, FUZZ, unicodeText } from '../../../test/support/fuzz';
 import { issueServingCertificate } from '../../simulator/pki/kubernetes-certificates';
 import { execInPod } from './exec-in-pod';
 import { parseExecStream } from './exec-stream';
 import type { KubernetesTarget } from './kubernetes-call';
-
-const SEEDED = { seed: 1, numRuns: 200 };
 
 function frame(first: number, payload: string): Buffer {
   const { length } = Buffer.from(payload);
@@ -29,7 +28,9 @@ describe('parseExecStream', () => {
   });
 
   test('a stream that is cut anywhere gives exactly its complete messages', () => {
-    const texts = fc.array(fc.string({ maxLength: 400, size: 'max' }), { maxLength: 6 });
+    const texts = fc.array(fc.oneof(unicodeText, fc.string({ maxLength: 400, size: 'max' })), {
+      maxLength: 6,
+    });
     fc.assert(
       fc.property(texts, fc.nat(), (parts, seed) => {
         const frames = parts.map((text) => message(1, text));
@@ -38,11 +39,11 @@ describe('parseExecStream', () => {
         const complete = parts.filter((_, at) => Buffer.concat(frames.slice(0, at + 1)).length <= cut);
         expect(parseExecStream(bytes.subarray(0, cut)).stdout).toBe(complete.join(''));
       }),
-      SEEDED,
+      FUZZ,
     );
   });
 
-  test('random bytes give a frame error or no more text than bytes', () => {
+  test('a corrupted stream gives a frame error or no more text than bytes', () => {
     const isHandled = (bytes: Uint8Array): boolean => {
       try {
         const { stdout, status } = parseExecStream(Buffer.from(bytes));
@@ -51,7 +52,13 @@ describe('parseExecStream', () => {
         return (error as Error).message.includes('masked or oversized');
       }
     };
-    expect(fc.check(fc.property(fc.uint8Array({ maxLength: 300 }), isHandled), SEEDED).failed).toBe(false);
+    const valid = Buffer.concat([message(1, 'short'), message(1, 'long'.repeat(40)), SUCCESS, CLOSE]);
+    fc.assert(
+      fc.property(edits, (changes) => {
+        expect(isHandled(corrupt(valid, changes))).toBe(true);
+      }),
+      FUZZ,
+    );
   });
 });
 

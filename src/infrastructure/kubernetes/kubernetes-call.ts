@@ -91,7 +91,9 @@ export function callKubernetes(
         if (length > BODY_LIMIT) {
           response.destroy(new Error('the response is too large'));
         }
-        parts.push(part);
+        if (part !== '') {
+          parts.push(part);
+        }
       });
       response.on('end', () => resolve({ status: response.statusCode ?? 0, body: parts.join('') }));
       response.on('error', reject);
@@ -101,12 +103,14 @@ export function callKubernetes(
   });
 }
 
-/** Filters the complete lines of a chunked text by prefix. */
-function linesThatBegin(start: string): (part: string) => string {
+/** Filters the complete lines of a chunked text by prefix, and drops those that reach the length limit. */
+export function linesThatBegin(start: string): (part: string) => string {
   let rest = '';
   return (part) => {
     const lines = (rest + part).split('\n');
     rest = (lines.pop() ?? '').slice(0, LINE_LIMIT);
-    return lines.flatMap((line) => (line.startsWith(start) ? [`${line}\n`] : [])).join('');
+    return lines
+      .flatMap((line) => (line.startsWith(start) && line.length < LINE_LIMIT ? [`${line}\n`] : []))
+      .join('');
   };
 }

@@ -3,24 +3,39 @@
 /** The response limit: about ten times what an API server without CRDs sends. */
 const MAX_BYTES = 32 * 2 ** 20;
 const MAX_LINE_BYTES = 64 * 1024;
+const LINE_FEED = 10;
 
 /** Yields blocks of whole lines, one character per byte. @throws Error if the text is too large or truncated. */
 export async function* wholeLines(body: AsyncIterable<Buffer>): AsyncGenerator<string> {
   let rest = '';
   let total = 0;
   for await (const chunk of body) {
-    const text = rest + chunk.toString('latin1');
-    const end = text.lastIndexOf('\n') + 1;
-    rest = text.slice(end);
     total += chunk.length;
-    if (total > MAX_BYTES || rest.length > MAX_LINE_BYTES) {
+    if (total > MAX_BYTES || hasLongLine(chunk, rest.length)) {
       throw new Error('the metrics are too large');
     }
-    yield text.slice(0, end);
+    const end = chunk.lastIndexOf(LINE_FEED) + 1;
+    if (end > 0) {
+      yield rest + chunk.toString('latin1', 0, end);
+      rest = '';
+    }
+    rest += chunk.toString('latin1', end);
   }
   if (rest !== '') {
     throw new Error('the metrics are truncated');
   }
+}
+
+/** @param carried how many bytes of the first line came before the chunk. */
+function hasLongLine(chunk: Buffer, carried: number): boolean {
+  for (let start = -carried; start + MAX_LINE_BYTES < chunk.length; ) {
+    const end = chunk.lastIndexOf(LINE_FEED, start + MAX_LINE_BYTES);
+    if (end < Math.max(start, 0)) {
+      return true;
+    }
+    start = end + 1;
+  }
+  return false;
 }
 
 /** Visits each sample of the named metrics. @throws Error if a value is not a finite, non-negative number. */

@@ -117,7 +117,7 @@ async function post(
 ): Promise<{ status: number; text: string }> {
   const response = await requestComponent(etcd, { path, body, signal: AbortSignal.timeout(timeoutMs) });
   let text = '';
-  for await (const chunk of response.body) {
+  for await (const chunk of response.body.setEncoding('utf8')) {
     text += String(chunk);
     if (text.length > MAX_RESPONSE_BYTES) {
       throw new Error('the response is too large');

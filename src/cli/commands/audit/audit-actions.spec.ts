@@ -8,14 +8,14 @@ import { FakeTerminal } from '../../../../test/fakes/terminal';
 const TENANT = '01930b6e-7c00-7000-8000-000000000001';
 
 /** An audit export as the server writes it: three rows and the final line. */
-function exportLines(): { lines: string[]; head: AuditHead } {
+function exportLines(actor = 'token:ci'): { lines: string[]; head: AuditHead } {
   let head = NO_ROWS;
   const lines = [1, 2, 3].map((n) => {
     const facts = {
       tenantId: TENANT,
       seq: BigInt(n),
       at: new Date(Date.UTC(2026, 5, n)),
-      actor: 'token:ci',
+      actor,
       action: 'token.create',
       object: `token/t${n}`,
       outcome: 'allowed',
@@ -62,6 +62,10 @@ describe('quorate audit', () => {
     expect(terminal.stdout).toBe(whole);
     expect(await offline(terminal.stdout)).toBe(0);
     expect(terminal.stderr).toContain('3 rows');
+  });
+
+  test('an export with Unicode line separators, rows longer than one read and CRLF line ends is intact', async () => {
+    expect(await offline(exportLines('é\u2028'.repeat(30_000)).lines.join('\r\n'))).toBe(0);
   });
 
   const without = (index: number): string => lines.filter((_, at) => at !== index).join('\n');

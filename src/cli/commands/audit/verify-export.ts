@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { createInterface } from 'node:readline';
 
 export interface ExportEnd {
   readonly tenantId: string;
@@ -64,12 +63,26 @@ function parse(text: string): Partial<Line & { readonly end: ExportEnd }> | unde
   }
 }
 
+/** Splits on line feeds only. From Node.js 24, readline also splits on Unicode separators, which JSON does not escape. */
+async function* linesOf(file: string): AsyncGenerator<string> {
+  let rest = '';
+  for await (const chunk of createReadStream(file, 'utf8') as AsyncIterable<string>) {
+    const [first = '', ...others] = chunk.split('\n');
+    const lines = [rest + first, ...others];
+    rest = lines.pop() ?? '';
+    yield* lines;
+  }
+  if (rest !== '') {
+    yield rest;
+  }
+}
+
 /** Verifies the hash chain of an audit export. A file that cannot be read throws, instead of failing the check. */
 export async function verifyExport(file: string): Promise<ExportVerdict> {
   let [line, seq, hash, tenantId]: [number, number, string, string | undefined] = [0, 0, GENESIS, undefined];
   let end: ExportEnd | undefined;
   const wrong = (reason: string): ExportVerdict => ({ intact: false, line, reason });
-  for await (const text of createInterface({ input: createReadStream(file), crlfDelay: Infinity })) {
+  for await (const text of linesOf(file)) {
     line += 1;
     const row = parse(text);
     if (row === undefined) {

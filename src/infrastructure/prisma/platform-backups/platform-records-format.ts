@@ -22,16 +22,27 @@ export const headLine = (head: RecordsHead): string => `${HEAD}${JSON.stringify(
 export const rowLine = (table: string, row: string): string => `${table} ${row}\n`;
 export const endLine = (rows: number): string => `${END}${rows}\n`;
 
+const unreadable = (): DomainError =>
+  new DomainError('refused', 'RECORDS_UNREADABLE', 'unsupported backup format');
+
+function parseHead(text: string): RecordsHead {
+  try {
+    return JSON.parse(text) as RecordsHead;
+  } catch {
+    throw unreadable();
+  }
+}
+
 function parseLine(line: string): RecordLine {
   if (line.startsWith(HEAD)) {
-    return { is: 'head', head: JSON.parse(line.slice(HEAD.length)) as RecordsHead };
+    return { is: 'head', head: parseHead(line.slice(HEAD.length)) };
   }
   if (line.startsWith(END)) {
     return { is: 'end', rows: Number(line.slice(END.length)) };
   }
   const [, table, row] = ROW.exec(line) ?? [];
   if (table === undefined || row === undefined) {
-    throw new DomainError('refused', 'RECORDS_UNREADABLE', 'unsupported backup format');
+    throw unreadable();
   }
   return { is: 'row', table, row };
 }
