@@ -187,7 +187,7 @@ test.each([
       if (isEarly) {
         const [, response] = await arrived;
         client.destroy();
-        await once(response, 'close');
+        await new Promise((closed) => response.once('close', closed));
       } else {
         client.once('data', () => client.destroy());
       }

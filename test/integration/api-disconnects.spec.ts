@@ -28,7 +28,7 @@ function getAndLeave(path: string): void {
   jest.spyOn(authenticator, 'authenticate').mockImplementationOnce(async (...args) => {
     const [, response] = await arrived;
     client.destroy();
-    await once(response, 'close');
+    await new Promise((resolve) => response.once('close', resolve));
     return authenticate(...args);
   });
   client.write(

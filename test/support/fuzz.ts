@@ -7,6 +7,14 @@ export const FUZZ = {
   numRuns: Number(process.env['FUZZ_RUNS'] ?? 50),
 };
 
+/** @types/jest lacks this method of `expect`. */
+interface EqualityTesters {
+  addEqualityTesters(testers: ((a: unknown, b: unknown) => boolean | undefined)[]): void;
+}
+
+// Jest compares buffers byte by byte in JavaScript, which would take most of a run's time.
+(expect as unknown as EqualityTesters).addEqualityTesters([(a, b) => (Buffer.isBuffer(a) && Buffer.isBuffer(b) ? a.equals(b) : undefined)]);
+
 export const bytes = (maxLength: number): fc.Arbitrary<Buffer> =>
   fc.uint8Array({ maxLength, size: 'max' }).map((array) => Buffer.from(array));
 

@@ -25,7 +25,7 @@ test('when the client disconnects, the connection to a hung machine is closed', 
   client.write(`CONNECT ${host}:50000 HTTP/1.1\r\nproxy-authorization: Basic ${credentials}\r\n\r\n`);
   expect(String(await once(client, 'data'))).toContain('200 OK');
   client.destroy();
-  await once(upstream, 'close');
+  await new Promise((resolve) => upstream.once('close', resolve));
   (await accepted)[0].destroy();
   machine.close();
   dialer.close();

@@ -31,7 +31,9 @@ function open(): Duplex {
     },
   });
   const call = Object.assign(stream, { metadata: new Metadata() });
-  new PacketRelay(peers, wireGuard.address().port).accept(call as Parameters<PacketRelay['accept']>[0]);
+  new PacketRelay(peers, wireGuard.address().port).accept(
+    call as unknown as Parameters<PacketRelay['accept']>[0],
+  );
   return stream;
 }
 

@@ -158,7 +158,7 @@ test('a slow client that leaves after the machine has sent everything frees the 
   await once(forwarded, 'trailers');
   expect(forwarded.isPaused()).toBe(true);
   call.close(constants.NGHTTP2_CANCEL);
-  await once(forwarded, 'close');
+  await new Promise((resolve) => forwarded.once('close', resolve));
   caller.destroy();
   toMachine.destroy();
   server.close();

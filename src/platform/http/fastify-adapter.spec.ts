@@ -68,7 +68,7 @@ test('a pipelined response that still waits for its turn is closed when the clie
   client.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n'.repeat(2));
   await arrived;
   client.destroy();
-  await Promise.all(responses.map((response) => once(response, 'close')));
+  await Promise.all(responses.map((response) => new Promise((resolve) => response.once('close', resolve))));
   expect(responses.map(({ destroyed }) => destroyed)).toEqual([true, true]);
   await fastify.close();
 });
