@@ -8,8 +8,8 @@ import { parseArgs } from 'node:util';
 const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
 
   --seed             the first seed (default: a new one, which is printed)
-  --runs             how many simulation runs (default: 2000)
-  --simulation-only  skip the kill tests and the service tests
+  --runs             how many simulation runs (default: 2000); each parser property gets five times as many inputs
+  --simulation-only  skip the parser fuzzing, the kill tests and the service tests
 
 The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.`;
 
@@ -62,6 +62,15 @@ const results = await Promise.all(
   }),
 );
 if (!simulationOnly) {
+  const fuzz = [
+    '--testTimeout=3600000',
+    '--selectProjects',
+    'unit',
+    '--findRelatedTests',
+    'test/support/fuzz.ts',
+  ];
+  const inputs = { FUZZ_SEED: String(seed), FUZZ_RUNS: String(5 * runs) };
+  results.push(await runScript(['node_modules/jest/bin/jest.js', ...fuzz], inputs));
   const jest = ['node_modules/jest/bin/jest.js', ...KILL_TESTS, '--selectProjects', 'e2e', 'contract'];
   results.push(await runScript(jest, { QUORATE_SOAK: '1', E2E_SEED: String(seed) }));
   // Timers of the in-process servers outlive these tests, and would keep jest running.

@@ -13,7 +13,9 @@ interface EqualityTesters {
 }
 
 // Jest compares buffers byte by byte in JavaScript, which would take most of a run's time.
-(expect as unknown as EqualityTesters).addEqualityTesters([(a, b) => (Buffer.isBuffer(a) && Buffer.isBuffer(b) ? a.equals(b) : undefined)]);
+(expect as unknown as EqualityTesters).addEqualityTesters([
+  (a, b) => (Buffer.isBuffer(a) && Buffer.isBuffer(b) ? a.equals(b) : undefined),
+]);
 
 export const bytes = (maxLength: number): fc.Arbitrary<Buffer> =>
   fc.uint8Array({ maxLength, size: 'max' }).map((array) => Buffer.from(array));
