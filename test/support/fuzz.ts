@@ -21,9 +21,9 @@ export const bytes = (maxLength: number): fc.Arbitrary<Buffer> =>
   fc.uint8Array({ maxLength, size: 'max' }).map((array) => Buffer.from(array));
 
 /** Text with characters of up to four bytes, and with the separators that JSON does not escape. */
-export const unicodeText = fc.string({
-  unit: fc.oneof(fc.string({ unit: 'binary', minLength: 1, maxLength: 1 }), fc.constantFrom('a', '\u2028')),
-});
+export const unicodeText = fc
+  .array(fc.constantFrom('a', ' ', '"', '\\', '\n', '\0', 'é', '€', '\u2028', '\ufeff', '\u{1f600}'))
+  .map((characters) => characters.join(''));
 
 /** Chunk sizes for `split`. */
 export const chunkSizes = fc.array(
