@@ -9,9 +9,10 @@ const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
 
   --seed             the first seed (default: a new one, which is printed)
   --runs             how many simulation runs (default: 2000); each parser property gets five times as many inputs
-  --simulation-only  skip the parser fuzzing, the kill tests and the service tests
+  --simulation-only  skip the parser fuzzing and the kill, service and network tests
 
-The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.`;
+The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.
+The network tests need root and the programs in test/network/README.md.`;
 
 const KILL_TESTS = [
   'test/e2e/survives-kills.spec.ts',
@@ -41,11 +42,12 @@ function readOptions() {
 /**
  * @param {string[]} args
  * @param {Record<string, string>} [env]
+ * @param {string} [interpreter]
  * @returns {Promise<boolean>} whether the script succeeded
  */
-function runScript(args, env = {}) {
+function runScript(args, env = {}, interpreter = process.execPath) {
   const cwd = path.resolve(import.meta.dirname, '..');
-  const child = spawn(process.execPath, args, { cwd, stdio: 'inherit', env: { ...process.env, ...env } });
+  const child = spawn(interpreter, args, { cwd, stdio: 'inherit', env: { ...process.env, ...env } });
   return new Promise((resolve) => child.once('close', (code) => resolve(code === 0)));
 }
 
@@ -76,6 +78,7 @@ if (!simulationOnly) {
   // Timers of the in-process servers outlive these tests, and would keep jest running.
   const services = ['--runInBand', '--forceExit', '--selectProjects', 'services'];
   results.push(await runScript(['node_modules/jest/bin/jest.js', ...services]));
+  results.push(await runScript(['test/network/run.sh'], { NETWORK_TEST_LONG: 'true' }, 'bash'));
 }
 if (results.includes(false)) {
   console.error(`The soak test failed. To repeat it: ${repeat}`);

@@ -1,14 +1,15 @@
 /** Machines behind NAT. The tests are the steps of one scenario; README.md says which parts are real. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { DEFAULT_CHECK_IMAGE } from '../../src/domain/checks/check-job';
 import { KONNECTIVITY_IMAGES as IMAGES } from '../../src/domain/konnectivity/konnectivity';
 import { LINK_NETWORK, LINK_PORTS, LINK_SERVER } from '../../src/domain/link/link-addresses';
 import { startCloud } from './support/cloud';
 import { Cluster } from './support/cluster';
+import { eventually, hasTimedOut } from './support/eventually';
 import { createNetwork, QUORATE, run, sh, SUPPORT, type Host } from './support/hosts';
 import { LINK_PORT, Platform } from './support/platform';
+import { describeBrokenPaths, describeWorkloadPath } from './workload-path';
 
-/** Only ends what hangs. */
-const WAIT_MS = Number(process.env['NETWORK_TEST_WAIT_SECONDS'] ?? 300) * 1000;
+const IS_LONG = process.env['NETWORK_TEST_LONG'] === 'true';
 jest.setTimeout(20 * 60_000);
 
 let platform: Platform;
@@ -16,25 +17,7 @@ const hidden = new Cluster('hidden', 0, () => platform);
 const registered = new Cluster('registered', 1, () => platform);
 const clusters = [hidden, registered];
 const hosts = clusters.flatMap(({ controlPlane, worker }) => [controlPlane, worker]);
-let hasTimedOut = false;
-
-/** Retries a check. After one timeout, later steps fail at their first attempt. */
-async function eventually(check: () => Promise<unknown>): Promise<void> {
-  const deadline = Date.now() + WAIT_MS;
-  while (!hasTimedOut) {
-    if (
-      await check().then(
-        () => true,
-        () => false,
-      )
-    ) {
-      return;
-    }
-    await sleep(1_000);
-    hasTimedOut = Date.now() > deadline;
-  }
-  await check();
-}
+const checked = IS_LONG ? clusters : [hidden];
 
 const expectConditions = (cluster: Cluster, ...types: string[]): Promise<void> =>
   eventually(() =>
@@ -64,7 +47,14 @@ const connects = async (from: Pick<Host, 'sh'>, host: string, port: number): Pro
 
 beforeAll(async () => {
   await createNetwork();
-  await run(['bash', `${SUPPORT}/images.sh`, IMAGES.server, IMAGES.agent, IMAGES.haproxy]);
+  await run([
+    'bash',
+    `${SUPPORT}/images.sh`,
+    IMAGES.server,
+    IMAGES.agent,
+    IMAGES.haproxy,
+    DEFAULT_CHECK_IMAGE,
+  ]);
   await startCloud(hosts, (ref) => (ref.includes(hidden.name) ? hidden : registered).controlPlane);
   [platform] = await Promise.all([Platform.start(), ...hosts.map((host) => host.start())]);
   await platform.startLink();
@@ -72,7 +62,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  if (hasTimedOut) {
+  if (hasTimedOut()) {
     process.stderr.write(
       await sh('tail -n 15 /run/sandbox/hosts/*/*.log /run/tmp/*/logs/*.log | cut -c1-400'),
     );
@@ -242,18 +232,16 @@ test('after SIGKILL of the link role, no machine is replaced and all return by t
   }
   expect([await inventory(), await keys()]).toEqual(before);
 });
-// It would add half to the suite's time.
-if (process.env['NETWORK_TEST_LONG'] === 'true') {
-  test('konnectivity survives a CA rotation without new agent pods', async () => {
-    const agents = (): Promise<string> => hidden.kubectl('get pods -n kube-system -o name');
-    const before = await agents();
-    await platform.cli('cluster', 'rotate-ca', hidden.name, '--reason', 'test', '--yes', '--wait');
-    await hidden.logIn();
-    await expectApiAccess(hidden);
-    expect(await agents()).toBe(before);
-  });
 
-  test('opting out removes the agents and returns the endpoints to the API server', async () => {
+describe.each(checked)('a workload with $name control-plane nodes', (cluster) =>
+  describeWorkloadPath(cluster, () => platform),
+);
+
+if (IS_LONG) {
+  describe('a workload with registered control-plane nodes', () =>
+    describeBrokenPaths(registered, () => platform));
+
+  test('opting out removes the agents and node-local DNS, and returns the endpoints to the API server', async () => {
     await registered.sync({ diskEncryption: true, konnectivity: false });
     await eventually(async () => {
       expect(await registered.kubectl('get daemonsets -A -o name')).toBe('');

@@ -12,7 +12,7 @@ shared=(node etcd kube-apiserver kube-controller-manager kube-scheduler kubelet 
 if [ "$$" -ne 1 ] || [ "${1:-}" != --inside ]; then
   [ "$(uname)" = Linux ] && [ "$(id -u)" -eq 0 ] || fail 'it needs root on Linux.'
   missing=()
-  for program in "${shared[@]}" go ip nft wg wireguard-go containerd ctr runc busybox haproxy curl openssl unshare nsenter setpriv /usr/lib/cni/bridge; do
+  for program in "${shared[@]}" coredns go ip nft wg wireguard-go containerd ctr runc busybox haproxy curl openssl unshare nsenter setpriv /usr/lib/cni/ptp; do
     command -v "$program" >/dev/null || missing+=("$program")
   done
   [ "${#missing[@]}" -eq 0 ] || fail "these programs are missing: ${missing[*]}."

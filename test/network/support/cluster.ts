@@ -1,7 +1,7 @@
-/** A managed cluster with one control-plane machine and one worker, as its tenant uses it. */
+/** A managed cluster with one control-plane machine and one or two workers, as its tenant uses it. */
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Machine } from '../../../src/cli/api/api-types';
+import type { ClusterCheck, Machine } from '../../../src/cli/api/api-types';
 import type { ConditionDraft } from '../../../src/domain/shared/condition';
 import { callSimulator } from './cloud';
 import { Host, run, sh, SUPPORT } from './hosts';
@@ -14,6 +14,10 @@ export class Cluster {
   readonly workerId = randomUUID();
   readonly controlPlane: Host;
   readonly worker: Host;
+  /** The second worker, which joins last. Its host exists only if a test needs it. */
+  readonly neighbour: Host;
+  private readonly workerIds: string[] = [this.workerId];
+  private features: object = {};
   private readonly kubeconfig: string;
 
   constructor(
@@ -21,25 +25,38 @@ export class Cluster {
     index: number,
     private readonly platform: () => Platform,
   ) {
-    this.controlPlane = new Host(`${name}-control-plane`, 2 * index);
-    this.worker = new Host(`${name}-worker`, 2 * index + 1);
+    this.controlPlane = new Host(`${name}-control-plane`, 3 * index);
+    this.worker = new Host(`${name}-worker`, 3 * index + 1);
+    this.neighbour = new Host(`${name}-neighbour`, 3 * index + 2);
     this.kubeconfig = `/run/tmp/${name}.kubeconfig`;
   }
 
-  async bootWorker(...joinFlags: string[]): Promise<void> {
+  bootWorker(...joinFlags: string[]): Promise<void> {
+    return this.boot(this.worker, this.workerId, joinFlags);
+  }
+
+  async addNeighbour(): Promise<void> {
+    const machineId = randomUUID();
+    await this.boot(this.neighbour, machineId, []);
+    this.workerIds.push(machineId);
+    await this.sync(this.features);
+  }
+
+  private async boot(host: Host, machineId: string, joinFlags: readonly string[]): Promise<void> {
     const kernelArgs = (await this.platform().cli('machine', 'join', '--print', 'kernel-args', ...joinFlags))
       .trim()
       .split(' ');
-    const body = { machineId: this.workerId, talosVersion: TALOS, cpus: 3, kernelArgs };
-    expect(await callSimulator(this.worker, 'PUT', '/machines/worker', JSON.stringify(body))).toContain(201);
+    const body = { machineId, talosVersion: TALOS, cpus: 3, kernelArgs };
+    expect(await callSimulator(host, 'PUT', '/machines/worker', JSON.stringify(body))).toContain(201);
   }
 
   async sync(features: object): Promise<void> {
+    this.features = features;
     const version = (await run(['kubelet', '--version'])).split(' ')[1];
     const documents = [
       { kind: 'Cluster', name: this.name, kubernetes: { version }, talos: { version: TALOS }, features },
       { kind: 'ControlPlane', managed: { enabled: true, size: 'xs' } },
-      { kind: 'Workers', machines: [this.workerId] },
+      { kind: 'Workers', machines: this.workerIds },
     ];
     const file = `/run/tmp/${this.name}.yaml`;
     writeFileSync(file, documents.map((document) => JSON.stringify(document)).join('\n---\n'));
@@ -60,6 +77,20 @@ export class Cluster {
     return Object.fromEntries(
       conditions.map(({ type, status, message }) => [type, status === 'True' ? status : message]),
     );
+  }
+
+  /** Runs `quorate cluster check`. */
+  async check(): Promise<ClusterCheck & { readonly exitCode: number | null }> {
+    const { code, stdout, stderr } = await this.platform().installation.cli(
+      'cluster',
+      'check',
+      this.name,
+      '-o',
+      'json',
+    );
+    return stdout === ''
+      ? Promise.reject(new Error(stderr))
+      : { ...(JSON.parse(stdout) as ClusterCheck), exitCode: code };
   }
 
   async logIn(): Promise<void> {

@@ -19,3 +19,5 @@ mount --make-rshared /
 hostname "$1"
 ip link set lo up
 echo 1 >/proc/sys/net/ipv4/ip_forward
+# KubeSpan's policy rule. Any such rule makes the kernel keep its local and main routing tables apart.
+for family in -4 -6; do ip $family rule add pref 32500 fwmark 0x40/0x60 lookup 180; done

@@ -54,7 +54,8 @@ export async function createNetwork(): Promise<void> {
     ip netns exec router sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'
     ip netns exec router nft 'table ip router {
       chain outbound { type nat hook postrouting priority srcnat; oifname wan masquerade; }
-      chain transit { type filter hook forward priority filter; policy drop; oifname wan accept; ct state established,related accept; }
+      set neighbours { type ifname . ifname; }
+      chain transit { type filter hook forward priority filter; policy drop; oifname wan accept; iifname . oifname @neighbours accept; ct state established,related accept; }
     }'`);
 }
 
@@ -62,6 +63,7 @@ export async function createNetwork(): Promise<void> {
 export class Host {
   readonly dir: string;
   readonly address: string;
+  readonly podSubnet: string;
   private enter: readonly string[] = [];
 
   constructor(
@@ -70,10 +72,11 @@ export class Host {
   ) {
     this.dir = `/run/sandbox/hosts/${name}`;
     this.address = `198.51.100.${4 * index + 2}`;
+    this.podSubnet = `10.244.${index}.0/24`;
   }
 
   async start(): Promise<void> {
-    const { name, dir, address, index } = this;
+    const { name, dir, address, index, podSubnet } = this;
     const pid = await this.createNamespaces(200_000 + 65_536 * index);
     const [lan, router] = [`lan${index}`, `198.51.100.${4 * index + 1}`];
     await this.sh(`sh ${SUPPORT}/host-root.sh ${name}`);
@@ -83,7 +86,10 @@ export class Host {
     await this.sh(
       `ip address add ${address}/30 dev eth0; ip link set eth0 up; ip route add default via ${router}`,
     );
-    const child = daemon([...this.enter, 'node', `${SUPPORT}/machine-main.cjs`, dir], `${dir}/machine.log`);
+    // Static routes stand in for flannel.
+    await sh(`ip -n router route add ${podSubnet} via ${address}`);
+    const main = ['node', `${SUPPORT}/machine-main.cjs`, dir, podSubnet];
+    const child = daemon([...this.enter, ...main], `${dir}/machine.log`);
     await until(
       `${name} has started`,
       180_000,
@@ -106,6 +112,13 @@ export class Host {
     await sh(
       `ip netns exec router nft insert rule router transit ip saddr ${this.address} ip protocol 17 drop`,
     );
+  }
+
+  /** Hosts behind one NAT reach each other. Otherwise each is behind a NAT of its own. */
+  async shareNat(other: Host, isShared = true): Promise<void> {
+    const [a, b] = [`"lan${this.index}"`, `"lan${other.index}"`];
+    const verb = isShared ? 'add' : 'delete';
+    await sh(`ip netns exec router nft '${verb} element router neighbours { ${a} . ${b}, ${b} . ${a} }'`);
   }
 
   private async createNamespaces(uid: number): Promise<number> {

@@ -1,3 +1,3 @@
-// The first process of a test host. Argument: the directory for its control socket and logs.
+// The first process of a test host. Arguments: the directory for its control socket and logs, and its pod subnet.
 require('../../support/typescript.cjs').readTypeScript();
-void require('./machine.ts').startMachine(process.argv[2]);
+void require('./machine.ts').startMachine(process.argv[2], process.argv[3]);

@@ -20,16 +20,15 @@ containerd.snapshotter = "native"
 cni.bin_dir = "/usr/lib/cni"
 `;
 
-const CNI = {
+const cniConfig = (subnet: string): object => ({
   cniVersion: '0.4.0',
   name: 'pods',
-  type: 'bridge',
-  isDefaultGateway: true,
-  ipam: { type: 'host-local', subnet: '10.244.0.0/24' },
-};
+  type: 'ptp',
+  ipam: { type: 'host-local', subnet, routes: [{ dst: '0.0.0.0/0' }] },
+});
 
-export async function startMachine(dir: string): Promise<void> {
-  writeFile('/etc/cni/net.d/pods.conf', CNI);
+export async function startMachine(dir: string, podSubnet: string): Promise<void> {
+  writeFile('/etc/cni/net.d/pods.conf', cniConfig(podSubnet));
   daemon(['containerd', '--config', writeFile('/etc/containerd.toml', CONTAINERD)], `${dir}/containerd.log`);
   await until('containerd answers', 120_000, () => sh('ctr version'));
   await sh('for image in /run/sandbox/images/*; do ctr -n k8s.io images import --no-unpack $image; done');

@@ -4,10 +4,12 @@ import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { once } from 'node:events';
 import { json } from 'node:stream/consumers';
+import { parseAllDocuments } from 'yaml';
 import { splitEndpoint } from '../../../src/platform/network/machine-dialer';
 import { SupervisedProcess } from '../../../src/platform/supervised-process';
 import type { NodeConfig } from '../../../src/simulator/config/node-config';
 import { ApiClient } from '../../../src/simulator/control-plane/api-client';
+import { keepsKubeletCertificate } from '../../../src/simulator/control-plane/kubelet-identity';
 import { trustedCas } from '../../../src/simulator/control-plane/render-component';
 import type { KubeObject } from '../../../src/simulator/kubernetes/kube-object';
 import { forwardPort } from '../../../src/simulator/link/forward-port';
@@ -15,7 +17,7 @@ import type { Manifests, RunningKubelet } from '../../../src/simulator/machine/k
 import type { Machine } from '../../../src/simulator/machine/machine-world';
 import { pause } from '../../../src/simulator/machine/notifier';
 import { RealBackend } from '../../../src/simulator/machine/real-backend';
-import { QUORATE } from './hosts';
+import { QUORATE, SUPPORT } from './hosts';
 import {
   CONTROL_PLANE,
   KUBE_PRISM,
@@ -61,7 +63,7 @@ export class NodeBackend extends RealBackend {
     return { update: async () => undefined, stop: async () => undefined, readNode: async () => this.node };
   }
 
-  /** No flannel or CoreDNS. kube-proxy runs outside a pod, with the kubelet's credentials. */
+  /** No flannel. kube-proxy runs outside a pod, with the kubelet's credentials. */
   override manifests({ cluster }: NodeConfig): Manifests {
     const [id = '', secret] = (cluster.token ?? '').split('.');
     const token = {
@@ -87,7 +89,8 @@ export class NodeBackend extends RealBackend {
       roleRef: { kind: 'ClusterRole', name: role },
       subjects: [{ kind: 'Group', name: group }],
     }));
-    return { '00-nodes': [...bindings, token] };
+    const dns = parseAllDocuments(readFileSync(`${SUPPORT}/coredns.yaml`, 'utf8'));
+    return { '00-nodes': [...bindings, token], '11-core-dns': dns.map((one) => one.toJS() as KubeObject) };
   }
 
   private async run(atBoot: NodeConfig, alive: AbortSignal): Promise<void> {
@@ -110,7 +113,7 @@ export class NodeBackend extends RealBackend {
       config = machine.config ?? config;
       if (trustedCas(config) !== before) {
         await this.stopServices();
-        rmSync(PKI, { recursive: true, force: true });
+        refreshKubeletCredentials(config, machine.hostname);
       }
       this.ensure('kubelet', () => kubeletFlags(config));
       if (existsSync(CLIENT_PEM) && existsSync(KUBECONFIG)) {
@@ -162,6 +165,15 @@ export class NodeBackend extends RealBackend {
         .call('PATCH', path, { metadata: { labels: { [CONTROL_PLANE]: '' } } })
         .finally(() => admin.close());
     }
+  }
+}
+
+/** As Talos does: a certificate stays while an accepted CA verifies it, and only the trusted CAs are updated. */
+function refreshKubeletCredentials(config: NodeConfig, hostname: string): void {
+  if (existsSync(CLIENT_PEM) && keepsKubeletCertificate(readFileSync(CLIENT_PEM, 'utf8'), config, hostname)) {
+    writeFile(KUBECONFIG, kubeconfig(config, { 'client-certificate': CLIENT_PEM, 'client-key': CLIENT_PEM }));
+  } else {
+    rmSync(PKI, { recursive: true, force: true });
   }
 }
 

@@ -80,6 +80,8 @@ export const kubeletConfig = (config: NodeConfig): object => ({
   kind: 'KubeletConfiguration',
   staticPodPath: '/etc/kubernetes/manifests',
   syncFrequency: '10s',
+  clusterDNS: ['10.96.0.10'],
+  clusterDomain: 'cluster.local',
   authentication: {
     x509: { clientCAFile: writeFile('/etc/kubernetes/ca.crt', trustedCas(config)) },
     webhook: { enabled: !config.skipNodeRegistration },

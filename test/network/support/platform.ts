@@ -23,7 +23,7 @@ export class Platform {
       LINK_URL: `grpc://${QUORATE}:${LINK_PORT}`,
       TENANT_MACHINE_NETWORKS: '203.0.113.0/24',
       CLUSTER_DOMAIN: 'clusters.test',
-      CONTROL_PLANE_NODES: 'hidden',
+      INSTALLATION_PROFILE: 'production',
       IMAGE_FACTORY_URL: `${CLOUD_URL}/image-factory/`,
       DISCOVERY_PORT: '8099',
       DISCOVERY_URL: `http://${QUORATE}:8099/`,
