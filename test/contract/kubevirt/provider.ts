@@ -87,6 +87,19 @@ function describeObjects(fixture: ProviderFixture): void {
     });
   });
 
+  it('gives a guest the configured resolver, and lets it reach that one on the DNS port', async () => {
+    const id = randomUUID();
+    await fixture.provider({ nameservers: ['10.0.0.2'] }).provision(work(id));
+    expect(await cluster.get(`${MACHINES}/talos-${id}`, 'spec.template.spec')).toMatchObject({
+      dnsPolicy: 'None',
+      dnsConfig: { nameservers: ['10.0.0.2'] },
+    });
+    expect(await cluster.get(`${POLICIES}/talos-${id}`, 'spec.egress')).toContainEqual({
+      to: [{ ipBlock: { cidr: '10.0.0.2/32' } }],
+      ports: expect.arrayContaining([{ port: 53, protocol: 'UDP' }]),
+    });
+  });
+
   it('keeps the join configuration of a linked machine in a Secret', async () => {
     const id = randomUUID();
     await expect(fixture.provider({ link: true }).provision(work(id))).rejects.toThrow('LINK_URL');

@@ -25,6 +25,22 @@ it('reads lists, and requires separate hosts by default', () => {
 });
 
 it.each([
+  [{ KUBERNETES_SERVICE_HOST: '10.96.0.1' }, ['1.1.1.1', '8.8.8.8']],
+  [{}, ['1.1.1.1', '8.8.8.8']],
+  [{ KUBERNETES_SERVICE_HOST: '172.30.0.1' }, []],
+  [{ KUBEVIRT_NAMESERVERS: 'cluster' }, []],
+  [
+    { KUBERNETES_SERVICE_HOST: '172.30.0.1', KUBEVIRT_NAMESERVERS: '10.0.0.2, fd00::53' },
+    ['10.0.0.2', 'fd00::53'],
+  ],
+])('with %j, guests get the resolvers %j', (env, nameservers) => {
+  expect(readMainOptions({ ...ENV, ...env }).provider).toMatchObject({ nameservers });
+});
+
+it.each([
+  ['KUBEVIRT_NAMESERVERS', '10.96.0.10'],
+  ['KUBEVIRT_NAMESERVERS', 'dns.example.com'],
+  ['KUBEVIRT_NAMESERVERS', '192.0.2.1,192.0.2.2,192.0.2.3,192.0.2.4'],
   ['KUBEVIRT_NAMESPACE', ''],
   ['KUBEVIRT_TRUSTED_NAMESPACE', 'machines'],
   ['KUBEVIRT_INGRESS_CIDRS', '192.0.2.0/33'],

@@ -1,4 +1,4 @@
-import { isIP } from 'node:net';
+import { BlockList, isIP } from 'node:net';
 
 export interface KubeVirtOptions {
   readonly kind: 'kubevirt';
@@ -7,6 +7,8 @@ export interface KubeVirtOptions {
   readonly trustedNamespace: string;
   readonly ingressCidrs: readonly string[];
   readonly egressCidrs: readonly string[];
+  /** The guests' resolvers. Empty means the host cluster's DNS. */
+  readonly nameservers: readonly string[];
   readonly zones: readonly string[];
   /** Empty means the default storage class. */
   readonly storageClass: string;
@@ -32,6 +34,32 @@ function isCidr(value: string): boolean {
   return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128);
 }
 
+/** A guest cluster's default Service and pod ranges. Its kube-proxy would capture queries to a resolver in them. */
+const GUEST_RANGES = new BlockList();
+GUEST_RANGES.addSubnet('10.96.0.0', 12);
+GUEST_RANGES.addSubnet('10.244.0.0', 16);
+/** The resolvers that Talos uses when the network names none. */
+const PUBLIC_RESOLVERS = '1.1.1.1,8.8.8.8';
+const HOST_DNS = 'cluster';
+/** Kubernetes's limit for a pod. */
+const MAX_NAMESERVERS = 3;
+
+const isOutsideGuests: Check = (value) =>
+  isIP(value) === 6 || (isIP(value) === 4 && !GUEST_RANGES.check(value));
+
+/** By default guests use the host cluster's DNS only if the agent sees that its Service range is not theirs. */
+function readNameservers(env: Variables): string[] {
+  const hostService = env.optional('KUBERNETES_SERVICE_HOST', '', () => true, '');
+  const value = env.optional(
+    'KUBEVIRT_NAMESERVERS',
+    isOutsideGuests(hostService) ? HOST_DNS : PUBLIC_RESOLVERS,
+    (text) =>
+      text === HOST_DNS || (split(text).length <= MAX_NAMESERVERS && split(text).every(isOutsideGuests)),
+    `${HOST_DNS}, or up to ${MAX_NAMESERVERS} IP addresses outside 10.96.0.0/12 and 10.244.0.0/16`,
+  );
+  return value === HOST_DNS ? [] : split(value);
+}
+
 export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeVirtOptions {
   const list = (key: string, is: Check, items: string): string[] =>
     split(env.optional(key, '', (value) => split(value).every(is), `comma-separated ${items}`));
@@ -48,6 +76,7 @@ export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeV
     ),
     ingressCidrs: list('KUBEVIRT_INGRESS_CIDRS', isCidr, 'CIDRs'),
     egressCidrs: list('KUBEVIRT_EGRESS_CIDRS', isCidr, 'CIDRs'),
+    nameservers: readNameservers(env),
     zones: list('KUBEVIRT_ZONES', isLabelValue, 'zone names'),
     storageClass: env.optional('KUBEVIRT_STORAGE_CLASS', '', isName, 'a StorageClass name'),
     binding: env.optional(

@@ -31,7 +31,7 @@ export function machineManifests(request: WorkRequest, options: MachineOptions):
   };
   const template = {
     metadata: { labels, annotations: { 'kubevirt.io/allow-pod-bridge-network-live-migration': 'true' } },
-    spec: { ...placement(clusterId, zone, options), ...hardware(request, options) },
+    spec: { ...placement(clusterId, zone, options), ...resolvers(options), ...hardware(request, options) },
   };
   const join: Manifest[] = options.link
     ? [
@@ -87,6 +87,10 @@ function volumes(
     volume(imageName(name), IMAGE_BYTES, { http: { url } }),
   ];
 }
+
+/** KubeVirt's DHCP server gives the guest the resolvers of its launcher pod. */
+const resolvers = ({ nameservers }: MachineOptions): object =>
+  nameservers.length === 0 ? {} : { dnsPolicy: 'None', dnsConfig: { nameservers } };
 
 function placement(clusterId: string, zone: string | undefined, options: MachineOptions): object {
   const term = {

@@ -37,6 +37,10 @@ export function networkPolicy(
     namespaceSelector,
     podSelector: MACHINE_FACING_ROLES,
   }));
+  const resolvers =
+    options.nameservers.length === 0
+      ? ['kube-system', 'openshift-dns'].map(namespace)
+      : blocks(options.nameservers.map((address) => `${address}/${address.includes(':') ? 128 : 32}`));
   return {
     podSelector: { matchLabels: { [LABELS.request]: requestId } },
     policyTypes: ['Ingress', 'Egress'],
@@ -44,7 +48,7 @@ export function networkPolicy(
     ingress: [{ _from: [cluster, ...quorate, ...blocks(options.ingressCidrs)] }],
     egress: [
       { to: [cluster, ...roles, ...PUBLIC, ...blocks(options.egressCidrs)] },
-      { to: ['kube-system', 'openshift-dns'].map(namespace), ports: DNS_PORTS },
+      { to: resolvers, ports: DNS_PORTS },
     ],
   };
 }
