@@ -55,8 +55,9 @@ beforeAll(async () => {
     IMAGES.haproxy,
     DEFAULT_CHECK_IMAGE,
   ]);
-  await startCloud(hosts, (ref) => (ref.includes(hidden.name) ? hidden : registered).controlPlane);
-  [platform] = await Promise.all([Platform.start(), ...hosts.map((host) => host.start())]);
+  const all = [...hosts, ...checked.map(({ neighbour }) => neighbour)];
+  await startCloud(all, (ref) => (ref.includes(hidden.name) ? hidden : registered).controlPlane);
+  [platform] = await Promise.all([Platform.start(), ...all.map((host) => host.start())]);
   await platform.startLink();
   await hidden.worker.blockUdp();
 });

@@ -27,7 +27,6 @@ export function describeWorkloadPath(cluster: Cluster, platform: () => Platform)
   const { worker, neighbour } = cluster;
 
   test('with two workers behind one NAT, one without IPv6 on loopback, the check passes and cleans up', async () => {
-    await neighbour.start();
     await neighbour.sh('echo 1 > /proc/sys/net/ipv6/conf/lo/disable_ipv6');
     await worker.shareNat(neighbour);
     await cluster.addNeighbour();
