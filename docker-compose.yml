@@ -65,6 +65,7 @@ x-server: &server # Built once, by the migrate service.
     TENANT_PROVIDERS: ${TENANT_PROVIDERS:-false}
     # The server's default, plus the simulator of the lab profile.
     TENANT_MACHINE_NETWORKS: ${TENANT_MACHINE_NETWORKS:-public,172.30.80.10/32}
+    PLATFORM_NETWORKS: ${PLATFORM_NETWORKS:-}
     TENANT_BUCKET_NETWORKS: ${TENANT_BUCKET_NETWORKS:-}
     ALLOW_PRERELEASES: ${ALLOW_PRERELEASES:-false}
     DISCOVERY_URL: ${DISCOVERY_URL:-https://discovery.talos.dev/}

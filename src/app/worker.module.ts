@@ -232,6 +232,7 @@ export class WorkerModule implements OnModuleInit {
         discoveryUrl: DISCOVERY_URL,
         embeddedDiscoveryUrl: this.config.values.EMBEDDED_DISCOVERY_URL,
         linkUrl: LINK_URL,
+        platformNetworks: this.config.values.PLATFORM_NETWORKS,
         operatorPatch: this.config.values.MANAGED_CONFIG_PATCH,
         startupLimitMs: this.config.values.MACHINE_STARTUP_MINUTES * 60_000,
         ...(LINK_URL !== undefined && url !== undefined && { linkArgs: linkKernelArgs(LINK_URL) }),

@@ -188,6 +188,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
         schematic: own?.text,
         platform: body.platform,
         secureBoot: body.secureBoot,
+        network: body.network,
         ports: await this.ports.chooseForMachine(),
         createdAt: new Date().toISOString(),
         power: 'on',
@@ -257,12 +258,16 @@ export class SimulatedDataCenter implements MachineEnvironment {
           machine.config.osCa.crt === config.osCa.crt,
       );
     }
-    return this.discovery
-      .affiliates(config)
-      .filter((affiliate) => affiliate.machineType === 'controlplane')
-      .flatMap(({ nodeId }) => this.withNodeId(nodeId) ?? [])
+    return this.peers(config, self)
       .filter(isPeer)
       .sort((a, b) => a.record.createdAt.localeCompare(b.record.createdAt));
+  }
+
+  peers(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {
+    return this.discovery
+      .affiliates(config)
+      .flatMap(({ nodeId }) => this.withNodeId(nodeId) ?? [])
+      .filter((machine) => machine !== self);
   }
 
   private withNodeId(nodeId: string): SimulatedMachine | undefined {

@@ -60,7 +60,10 @@ export class ClusterWorld {
   /** Disks for new machines. */
   disks: Parameters<SimulatedDataCenter['put']>[1]['disks'];
   /** The boot image and firmware of new machines. */
-  hardware: Pick<Parameters<SimulatedDataCenter['put']>[1], 'platform' | 'secureBoot' | 'schematic'> = {};
+  hardware: Pick<
+    Parameters<SimulatedDataCenter['put']>[1],
+    'platform' | 'secureBoot' | 'schematic' | 'network'
+  > = {};
   /** The provider reports every machine as absent. */
   reportsAbsent = false;
   /** The provider destroys the machines that it is asked to. */

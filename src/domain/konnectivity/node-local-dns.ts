@@ -7,14 +7,14 @@ import { isSameObject, type KubernetesObject, type ObjectRef } from '../manifest
 import { compareVersions } from '../version/parse-version';
 
 const NAMESPACE = 'kube-system';
-const DEPLOYMENT: ObjectRef = {
+export const DNS_DEPLOYMENT: ObjectRef = {
   apiVersion: 'apps/v1',
   kind: 'Deployment',
   namespace: NAMESPACE,
   name: 'coredns',
 };
 const SERVICE: ObjectRef = { apiVersion: 'v1', kind: 'Service', namespace: NAMESPACE, name: 'kube-dns' };
-const DAEMON_SET: ObjectRef = { ...DEPLOYMENT, kind: 'DaemonSet', name: 'coredns-local' };
+export const DNS_DAEMON_SET: ObjectRef = { ...DNS_DEPLOYMENT, kind: 'DaemonSet', name: 'coredns-local' };
 
 /** From this version kube-proxy can prefer the local pod, and use the others while it is not ready. */
 const PREFERS_SAME_NODE_SINCE = '1.34.0-0';
@@ -44,7 +44,7 @@ export function nodeLocalDns(
 ): NodeLocalDns | undefined {
   const find = (ref: ObjectRef): KubernetesObject | undefined =>
     objects.find((one) => isSameObject(one, ref, true));
-  const template = Deployment.safeParse(find(DEPLOYMENT)?.body).data?.spec.template;
+  const template = Deployment.safeParse(find(DNS_DEPLOYMENT)?.body).data?.spec.template;
   const service = find(SERVICE);
   const body = Service.safeParse(service?.body).data;
   if (template === undefined || body === undefined) {
@@ -56,14 +56,14 @@ export function nodeLocalDns(
       : { internalTrafficPolicy: 'Local' };
   const local = { ...SERVICE, body: { ...body, spec: { ...body.spec, ...routing } } };
   return {
-    source: DEPLOYMENT,
+    source: DNS_DEPLOYMENT,
     daemonSet: daemonSet(template),
     objects: objects.map((one) => (one === service ? local : one)),
   };
 }
 
 function daemonSet(template: z.output<typeof PodTemplate>): KubernetesObject {
-  const { apiVersion, kind, name, namespace } = DAEMON_SET;
+  const { apiVersion, kind, name, namespace } = DNS_DAEMON_SET;
   const selector = { 'quorate/node-local-dns': 'true' };
   const labels = { ...template.metadata.labels, ...selector };
   const { affinity: _, containers, ...pod } = template.spec;
@@ -74,7 +74,7 @@ function daemonSet(template: z.output<typeof PodTemplate>): KubernetesObject {
     containers: containers.map((one) => ({ ...one, resources: { ...one.resources, requests: REQUESTS } })),
   };
   return {
-    ...DAEMON_SET,
+    ...DNS_DAEMON_SET,
     body: {
       apiVersion,
       kind,

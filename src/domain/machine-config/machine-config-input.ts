@@ -49,5 +49,7 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly keepsHostname?: boolean;
   /** Kernel arguments that the installed system needs to reach SideroLink. */
   readonly linkArgs?: readonly string[];
+  /** The MTU of the machine's link, if KubeSpan must fit into it. */
+  readonly linkMtu?: number | undefined;
   readonly patches: readonly WeightedPatch[];
 }

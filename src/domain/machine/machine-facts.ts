@@ -1,6 +1,7 @@
 /** The result of probing a machine's Talos API. Stored as `machines.facts`; only probes write it. */
 import type { ComponentVersions } from '../kubernetes/components';
 import type { ObservedLink } from '../link/link-state';
+import type { MachineNetwork } from '../network/machine-network';
 import type { Overlay } from '../schematic/schematic';
 
 export const MACHINE_STAGES = [
@@ -105,6 +106,15 @@ export interface MachineFacts {
   readonly kubernetesReady?: boolean;
   /** How many workers have a connected konnectivity agent, as this machine's API server reports it. */
   readonly konnectivityAgents?: number;
+  /** CoreDNS and flannel, as this machine's API server reports them. `coreDns` is absent if the cluster has none. */
+  readonly networkAddons?: {
+    readonly hasFlannel: boolean;
+    readonly coreDns?: { readonly readyPods: number };
+  };
+  /** For operators only, if the machine is the platform's. */
+  readonly network?: MachineNetwork;
+  /** The Node names of the KubeSpan peers that are up. Only some machines are asked. */
+  readonly peersUp?: readonly string[];
   /** The API server is not ready, and its log shows that it exited on a bad flag. */
   readonly apiServerRejectsFlags?: true;
   /** The Talos API is unreachable, but the API server answers, ready or not. */

@@ -16,6 +16,7 @@ import {
 } from '../../generated/proto/talos/machine/machine';
 import { kubeletSpec, staticPods, staticPodSpecs } from './gather-components';
 import { inspectBootPartition } from './inspect-boot-partition';
+import { readNetwork } from './read-network';
 import { listResources, parseSpec, readResource } from './read-resource';
 import { schematicFacts } from './read-running-image';
 import { collect, unary, type TalosConnection } from './talos-connection';
@@ -61,6 +62,7 @@ export async function gatherMachineFacts(
     [
       machineStatus(connection, deadline),
       ...fixed,
+      networkOf(connection, boot, deadline),
       hostname(connection, deadline),
       services(connection, deadline),
       nodeStatus(connection, deadline),
@@ -73,6 +75,23 @@ export async function gatherMachineFacts(
   );
   const facts = parts.reduce((all, part) => ({ ...all, ...part, ...versionsOf(all, part) }), boot);
   rememberBoot(connection, facts);
+  return facts;
+}
+
+/** Addresses change rarely, and reading them lists all routes. */
+const NETWORK_MAX_AGE_MS = 10 * 60_000;
+const networks = new WeakMap<TalosConnection, { readonly facts: Gathered; readonly until: number }>();
+
+async function networkOf(connection: TalosConnection, boot: Gathered, deadline: number): Promise<Gathered> {
+  const known = networks.get(connection);
+  if (known !== undefined && known.facts.bootId === boot.bootId && Date.now() < known.until) {
+    return known.facts;
+  }
+  const facts = { ...boot, ...(await readNetwork(connection, deadline)) };
+  // A machine without a default route may still be waiting for DHCP.
+  if (facts.network?.mtu !== undefined) {
+    networks.set(connection, { facts, until: Date.now() + NETWORK_MAX_AGE_MS });
+  }
   return facts;
 }
 

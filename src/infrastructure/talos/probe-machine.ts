@@ -14,10 +14,12 @@ import {
 } from './gather-machine-facts';
 import { inspectTls } from './inspect-tls';
 import { readLog } from './read-log';
+import { readNetwork, readPeersUp } from './read-network';
 import { schematicFacts } from './read-running-image';
 import { splitEndpoint, observeLink } from '../../platform/network/machine-dialer';
 import { TalosConnection } from './talos-connection';
 import { countKonnectivityAgents } from '../kubernetes/count-konnectivity-agents';
+import { readNetworkAddons } from '../kubernetes/read-network-addons';
 import type { ClientIdentities } from './client-identities';
 import { withConnection } from './shared-connections';
 
@@ -139,11 +141,12 @@ async function probeAsCluster(
           return { error: messageOf(error) };
         }
       }
-      const [facts, kubernetes] = await Promise.all([
+      const [facts, kubernetes, peers] = await Promise.all([
         gatherMachineFacts(connection, target.role, boot, Date.now() + timeoutMs),
         kubernetesFacts(target, timeoutMs, identities),
+        target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
       ]);
-      const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes };
+      const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers };
       return { facts: { ...all, ...(await apiServerLogFacts(connection, all, timeoutMs)) } };
     },
   );
@@ -164,21 +167,26 @@ async function apiServerLogFacts(
 }
 
 async function kubernetesFacts(
-  { role, kubernetesEndpoint, secrets, konnectivity }: ConfiguredTarget,
+  { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers }: ConfiguredTarget,
   timeoutMs: number,
   identities: ClientIdentities,
-): Promise<Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents'>> {
+): Promise<Pick<MachineFacts, 'kubernetesReady' | 'konnectivityAgents' | 'networkAddons'>> {
   if (role !== 'control-plane') {
     return {};
   }
   const identity = await identities.kubernetesAdmin(secrets);
   const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
   const deadline = Date.now() + timeoutMs;
-  const [kubernetesReady, konnectivityAgents] = await Promise.all([
+  const [kubernetesReady, konnectivityAgents, networkAddons] = await Promise.all([
     isKubernetesReady(asked, deadline),
     konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,
+    hasWorkers === true ? readNetworkAddons(asked, deadline) : undefined,
   ]);
-  return { kubernetesReady, ...(konnectivityAgents !== undefined && { konnectivityAgents }) };
+  return {
+    kubernetesReady,
+    ...(konnectivityAgents !== undefined && { konnectivityAgents }),
+    ...(networkAddons && { networkAddons }),
+  };
 }
 
 type OutsideView = MachineFacts & { readonly isOurs: boolean };
@@ -211,9 +219,15 @@ async function maintenanceFacts(
     const parts = [machineStatus, maintenanceVersion, schematicFacts, systemDisk, hardware].map((ask) =>
       ask(connection, deadline),
     );
-    const answers = await Promise.all(parts.map((part) => part.catch(() => undefined)));
+    const [network, ...answers] = await Promise.all(
+      [readNetwork(connection, deadline, 'routed'), ...parts].map((part) => part.catch(() => undefined)),
+    );
     return {
-      facts: Object.assign({ contact: 'maintenance', stage: 'maintenance' }, ...answers) as MachineFacts,
+      facts: Object.assign(
+        { contact: 'maintenance', stage: 'maintenance' },
+        network,
+        ...answers,
+      ) as MachineFacts,
       isComplete: !answers.includes(undefined),
     };
   } finally {

@@ -224,6 +224,9 @@ export const ConfigSchema = z.object({
   TENANT_MACHINE_NETWORKS: tenantNetworks.describe(
     'Comma-separated CIDRs allowed for tenant machines. The entry `public`, or an empty list, allows any public address.',
   ),
+  PLATFORM_NETWORKS: networks.describe(
+    'Comma-separated CIDRs that managed control planes depend on. A worker with an address in them [is refused](../networking.md#kubespan).',
+  ),
   TENANT_BUCKET_NETWORKS: tenantNetworks.describe(
     'Comma-separated CIDRs allowed for tenant buckets. The entry `public`, or an empty list, allows any public address.',
   ),

@@ -25,6 +25,10 @@ export interface TalosTarget {
   readonly secrets?: SecretsBundle;
   /** Whether a probe also counts the konnectivity agents. */
   readonly konnectivity?: boolean;
+  /** Whether a probe of a control-plane machine also reads the state of CoreDNS and flannel. */
+  readonly hasWorkers?: boolean;
+  /** Whether a probe also lists the KubeSpan peers. */
+  readonly watchesPeers?: boolean;
   /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */
   readonly expectsMaintenance?: boolean;
 }

@@ -36,8 +36,20 @@ export interface PutMachineBody {
   readonly platform?: string;
   /** The firmware boots only signed images. */
   readonly secureBoot?: boolean;
+  readonly network?: ReportedNetwork;
   /** Only the SideroLink kernel arguments have an effect. */
   readonly kernelArgs?: readonly string[];
+}
+
+/** What a machine says about its network. It still listens on the simulator's address. */
+export interface ReportedNetwork {
+  /** With prefix lengths. */
+  readonly addresses?: readonly string[] | undefined;
+  readonly gateway?: string | undefined;
+  readonly resolvers?: readonly string[] | undefined;
+  readonly mtu?: number | undefined;
+  /** A name for the NAT that the machine is behind. KubeSpan is down between two different ones. */
+  readonly nat?: string | undefined;
 }
 
 /** POST /machines/{ref}/power with `{action}`. */

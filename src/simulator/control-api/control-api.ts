@@ -35,6 +35,15 @@ const MachineBody = z.strictObject({
   schematic: z.string().optional(),
   platform: text.optional(),
   secureBoot: z.boolean().optional(),
+  network: z
+    .strictObject({
+      addresses: z.array(text).optional(),
+      gateway: text.optional(),
+      resolvers: z.array(text).optional(),
+      mtu: size.optional(),
+      nat: text.optional(),
+    })
+    .optional(),
   kernelArgs: z.array(z.string()).optional(),
 });
 const FaultBody = z.strictObject({

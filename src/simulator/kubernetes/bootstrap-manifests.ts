@@ -67,7 +67,8 @@ const coreDns = (talosMinor: number): KubeObject => ({
       },
     },
   },
-  status: {},
+  // A real API server ignores this. The simulated one has no controllers, and always lists two ready pods.
+  status: { observedGeneration: 1, replicas: 2, readyReplicas: 2 },
 });
 
 /** Manifests are keyed by their Talos names. */

@@ -2,6 +2,7 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { discoveredVolumes, diskViews, systemDiskOf } from './disks';
 import { unmetConditions } from './machine-health';
+import { NETWORK_RESOURCES } from './network-resources';
 import { defineResource, type ResourceView, type ResourceType } from './resource-definitions';
 import type { Machine, Stage } from './machine-world';
 import { platformOf, schematicTextOf } from './running-image';
@@ -231,6 +232,7 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
     },
     view: members,
   },
+  ...NETWORK_RESOURCES,
   'HostnameStatuses.net.talos.dev': {
     namespace: 'network',
     view: async ({ hostname }) => [

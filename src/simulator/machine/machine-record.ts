@@ -1,7 +1,7 @@
 /** A machine's state across simulator restarts. Its config and etcd data are stored next to it. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { MachineDisk } from '../control-api/control-api-types';
+import type { MachineDisk, ReportedNetwork } from '../control-api/control-api-types';
 
 export interface MachinePorts {
   readonly talos: number;
@@ -32,6 +32,7 @@ export interface MachineRecord {
   /** The boot image's platform; `metal` if absent. */
   readonly platform?: string | undefined;
   readonly secureBoot?: boolean | undefined;
+  readonly network?: ReportedNetwork | undefined;
   readonly kernelArgs?: readonly string[];
   /** Stands in for the LUKS headers of encrypted volumes. */
   keySlots?: readonly Readonly<Record<'volume' | 'endpoint' | 'sealed' | 'digest', string>>[];

@@ -36,6 +36,8 @@ export interface MachineEnvironment {
   warn(text: string): void;
   /** Lists the other running control planes of the same cluster. */
   controlPlanes(config: NodeConfig, self: Machine): Machine[];
+  /** Lists the other machines that the discovery service names. */
+  peers(config: NodeConfig, self: Machine): Machine[];
   log(machine: string, text: string): void;
 }
 
@@ -76,6 +78,7 @@ export interface Machine {
   readonly schematicId: string;
   readonly hostname: string;
   readonly isCutOff: boolean;
+  readonly isReachableByPeers: boolean;
   controlPlanes(): Machine[];
   leave(stage: Stage, beforeDown: () => Promise<void>, afterDown: () => Promise<void> | void): void;
   reboot(): void;

@@ -3,6 +3,7 @@
  * patches append to lists and so are not idempotent.
  */
 import { DomainError } from '../../shared/errors';
+import { withKubeSpanMtu } from '../../network/kubespan-mtu';
 import { applyPatch } from '../merge/apply-patch';
 import { baseClusterSection } from './base-cluster-section';
 import { baseMachineSection } from './base-machine-section';
@@ -25,7 +26,8 @@ export function installerOf(input: MachineConfigInput): string {
 
 function renderDocuments(input: MachineConfigInput): ConfigMap[] {
   const documents = byWeight(input.patches).reduce(applyWeighted, baseDocuments(input));
-  return settleDocuments(withGrubArgs(withEndpoint(documents, input), input.linkArgs), input);
+  const settled = settleDocuments(withGrubArgs(withEndpoint(documents, input), input.linkArgs), input);
+  return withKubeSpanMtu(settled, input.linkMtu);
 }
 
 /** Without `grubUseUKICmdline`, GRUB ignores the image's kernel arguments. With it, Talos refuses `extraKernelArgs`. */

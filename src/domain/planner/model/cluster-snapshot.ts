@@ -357,6 +357,8 @@ export interface ClusterSnapshot {
   readonly now: Date;
   /** How long a starting machine may go without progress; absent for the default. */
   readonly startupLimitMs?: number;
+  /** The CIDRs in which no worker of a managed cluster may have an address. */
+  readonly platformNetworks?: readonly string[];
   readonly cluster: ClusterView;
   /** The cluster's machine sets in template order, with the control plane first. */
   readonly sets: readonly MachineSetView[];

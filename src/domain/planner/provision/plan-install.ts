@@ -1,7 +1,9 @@
 /** Gives a machine in maintenance mode its first config, and notices when the Talos installation fails. */
-import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNotJoin } from '../../machine/evaluate-join';
+import { findAddressClash } from '../../network/address-clash';
+import { platformAddresses } from '../observe/platform-addresses';
 
 /** Talos reboots into maintenance mode when its installer fails before partitioning, and reports nothing. */
 export function installStep(
@@ -23,11 +25,27 @@ export function installStep(
 }
 
 /** Explains why a machine must not be installed with this cluster's config; undefined if it may. */
-export function whyNotInstall(
-  { cluster: { spec } }: ClusterSnapshot,
-  { facts, linked }: MachineView,
-): string | undefined {
+export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  const { spec } = snapshot.cluster;
+  const { facts, linked } = machine;
   return facts?.contact === 'maintenance' && linked !== true && spec.features.diskEncryption
     ? 'disk encryption needs a machine that connects by SideroLink'
-    : whyNotJoin(facts, spec.talosVersion);
+    : (whyNotJoin(facts, spec.talosVersion) ?? checkAddresses(snapshot, machine));
+}
+
+/** A managed cluster's worker waits until its addresses can be compared with the control plane's. */
+function checkAddresses(snapshot: ClusterSnapshot, { role, facts }: MachineView): string | undefined {
+  const { managed, bootstrappedAt } = snapshot.cluster;
+  const addresses = facts?.contact === 'maintenance' ? (facts.network?.addresses ?? []) : [];
+  if (!managed || role !== 'worker' || addresses.length === 0) {
+    return undefined;
+  }
+  const platform = platformAddresses(snapshot);
+  const isKnown =
+    bootstrappedAt !== undefined ||
+    platform.controlPlane.length >= (controlPlaneSet(snapshot)?.replicas ?? 0);
+  return (
+    findAddressClash(addresses, platform) ??
+    (isKnown ? undefined : "the control plane's addresses are not known yet")
+  );
 }

@@ -25,6 +25,7 @@ import { observeRollout, talosVersionState } from '../observe/observe-talos-vers
 import { configAccepted, configUpToDate } from '../config/config-conditions';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
 import { konnectivityConditions } from './konnectivity-condition';
+import { workloadNetworkCondition } from './workload-network-condition';
 import { describeNoSpace } from '../etcd/plan-space-recovery';
 import { isOutOfSpace } from '../observe/observe-etcd-space';
 
@@ -55,6 +56,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     ...parts,
     workersCondition(snapshot),
     ...konnectivityConditions(snapshot),
+    workloadNetworkCondition(snapshot),
     configAccepted(snapshot),
     talosCondition(snapshot),
     configUpToDate(snapshot),

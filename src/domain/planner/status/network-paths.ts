@@ -3,6 +3,7 @@ import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { konnectivityConditions } from './konnectivity-condition';
+import { workloadNetworkCondition } from './workload-network-condition';
 
 /** How long a network path must fail before it is reported. Shorter failures are usually an installation or a reboot. */
 const SETTLE_MS = 3 * 60_000;
@@ -22,7 +23,9 @@ export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
   const agents = konnectivityConditions(snapshot)
     .filter(({ status }) => status === 'False')
     .map(({ message }) => ({ on: 'konnectivity', message }));
-  return { steps: [], waiting: [...waiting, ...agents] };
+  const { status, message } = workloadNetworkCondition(snapshot);
+  const workload = status === 'False' ? [{ on: 'the workload network', message }] : [];
+  return { steps: [], waiting: [...waiting, ...agents, ...workload] };
 }
 
 function brokenPath({ now, cluster }: ClusterSnapshot, machine: MachineView): string | undefined {

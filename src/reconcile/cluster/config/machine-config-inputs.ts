@@ -24,6 +24,8 @@ export interface ConfigSurroundings {
   readonly discoveryUrl: string;
   readonly embeddedDiscoveryUrl?: string | undefined;
   readonly linkUrl?: string | undefined;
+  /** The CIDRs in which no worker of a managed cluster may have an address. */
+  readonly platformNetworks?: readonly string[];
   /** The operator's patch for managed control planes. */
   readonly operatorPatch?: WeightedPatch | undefined;
   /** SideroLink kernel arguments for machine images. Absent without an Image Factory. */

@@ -8,6 +8,7 @@ import {
   renderMachineConfig,
 } from '../../../domain/machine-config/render/render-machine-config';
 import { validateMachineConfig } from '../../../domain/machine-config/validate/validate-machine-config';
+import { findAddressClash, staticAddresses } from '../../../domain/network/address-clash';
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -46,6 +47,7 @@ export async function renderForMachine(
     ...input,
     ...(await readInstallerVariant(tools.talos, target, machine, mode)),
     ...(machine.linked && linkUrl !== undefined && { linkArgs: linkKernelArgs(linkUrl) }),
+    ...(rows.cluster.managed && { linkMtu: machine.facts?.network?.mtu }),
     keepsHostname,
     secrets: target.secrets,
   };
@@ -57,7 +59,10 @@ export async function renderForMachine(
   // The install disk in a template's Machine document overrides one set by a patch.
   const patches = patched === undefined ? input.patches : [...input.patches, installDiskPatch(disk.path)];
   const text = renderMachineConfig({ ...complete, patches, installDisk: disk.path });
-  const faults = validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`);
+  const faults = [
+    ...validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`),
+    ...(input.role === 'worker' ? patchedAddressFaults(text, machine, rows, tools.around) : []),
+  ];
   const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path };
   if (hasDiskSelector(text)) {
     return { ...config, installDisk: 'the disk that machine.install.diskSelector matches' };
@@ -66,6 +71,26 @@ export async function renderForMachine(
   return disk.fault !== undefined && mode === 'maintenance'
     ? { ...config, faults: [...faults, disk.fault] }
     : config;
+}
+
+/** Checks the addresses that patches add to a managed cluster's worker. One that it already has stops no change. */
+function patchedAddressFaults(
+  text: string,
+  { facts }: MachineRow,
+  { cluster, sets, machines }: ClusterRows,
+  { platformNetworks: networks = [] }: ConfigSurroundings,
+): string[] {
+  if (!cluster.managed || !/addresses|cidr/.test(text)) {
+    return [];
+  }
+  const current = facts?.contact === 'configured' ? (facts.network?.addresses ?? []) : [];
+  const added = staticAddresses(parseConfigDocuments(text)).filter((address) => !current.includes(address));
+  const setId = sets.find(({ role }) => role === 'control-plane')?.id;
+  const controlPlane = machines.flatMap((m) =>
+    m.setId === setId && !m.gone ? (m.facts?.network ?? []) : [],
+  );
+  const clash = findAddressClash(added, { controlPlane, networks });
+  return clash === undefined ? [] : [clash];
 }
 
 /** Whether a patch sets Talos's own disk selector, which takes precedence over `install.disk`. */

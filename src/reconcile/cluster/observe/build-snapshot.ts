@@ -24,6 +24,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
   return {
     now,
     ...(around.startupLimitMs !== undefined && { startupLimitMs: around.startupLimitMs }),
+    ...(around.platformNetworks && { platformNetworks: around.platformNetworks }),
     cluster: {
       id: cluster.id,
       name: cluster.name,

@@ -16,6 +16,9 @@ import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 /** Kubernetes takes this long to mark a silent Node NotReady, so an earlier Ready status proves nothing. */
 const SILENT_MS = 60_000;
 
+/** Every machine has all others as peers, so a few workers are enough to find one that is cut off. */
+const PEER_OBSERVERS = 10;
+
 export interface ProbeTerms {
   readonly now: () => Date;
   readonly secrets: SecretsBundle | undefined;
@@ -36,6 +39,13 @@ export async function probeMachines(
   const due = rows.machines.filter(
     (m) => !isHandedOver(rows, m) && isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })),
   );
+  const workers = rows.machines.filter((m) => roleOf(m) === 'worker' && !m.gone);
+  const observers = cluster.managed
+    ? workers
+        .map(({ id }) => id)
+        .sort()
+        .slice(0, PEER_OBSERVERS)
+    : [];
   const look = (machines: readonly MachineRow[]): Promise<SeenFacts[]> =>
     Promise.all(
       machines.map(async (machine) => {
@@ -47,6 +57,8 @@ export async function probeMachines(
           role,
           ...(expectsMaintenance(machine) && { expectsMaintenance: true }),
           ...(usesKonnectivity(cluster) && { konnectivity: true }),
+          ...(workers.length > 0 && { hasWorkers: true }),
+          ...(observers.includes(machine.id) && { watchesPeers: true }),
           ...(terms.secrets && { secrets: terms.secrets }),
         });
         const facts = refuseImpostor(machine.id, found);

@@ -1,0 +1,93 @@
+/**
+ * The condition for what a tenant's pods need, as far as it shows without running one: CoreDNS and KubeSpan. It does not
+ * affect Ready, which is about the control plane.
+ */
+import type { MachineFacts } from '../../machine/machine-facts';
+import { nodeNameOf } from '../../machine/reported-names';
+import { findAddressClash } from '../../network/address-clash';
+import type { ConditionDraft } from '../../shared/condition';
+import type { ConditionReason } from '../../shared/condition-names';
+import { firstFew } from '../../shared/first-few';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { isMachineReady } from '../observe/machine-health';
+import { platformAddresses } from '../observe/platform-addresses';
+
+type Addons = NonNullable<MachineFacts['networkAddons']>;
+
+const draft = (
+  status: ConditionDraft['status'],
+  reason: ConditionReason,
+  message: string,
+): ConditionDraft => ({
+  type: 'WorkloadNetworkReady',
+  status,
+  reason,
+  message,
+});
+
+export function workloadNetworkCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const machines = activeMachines(snapshot);
+  const ready = machines.filter(isMachineReady);
+  const clash = findClash(snapshot, machines);
+  if (clash !== undefined) {
+    return draft('False', 'AddressClash', clash);
+  }
+  if (!ready.some(({ role }) => role === 'worker')) {
+    return draft('True', 'NoWorkers', 'no ready worker needs the pod network');
+  }
+  const [addons] = machines.flatMap(({ facts }) => facts?.networkAddons ?? []);
+  if (addons === undefined) {
+    return draft('Unknown', 'NoAnswer', 'no API server reports the state of CoreDNS');
+  }
+  const hint = `run "quorate cluster check ${snapshot.cluster.name}"`;
+  const dns = dnsProblem(addons);
+  if (!addons.hasFlannel) {
+    return dns === undefined
+      ? draft('True', 'OwnNetwork', `the cluster has its own CNI; to test it, ${hint}`)
+      : draft('Unknown', 'OwnNetwork', `the cluster has its own CNI, and ${dns}; ${hint}`);
+  }
+  const down = pairsWithoutPath(snapshot, ready);
+  if (down.length > 0) {
+    const message = `KubeSpan is down between ${firstFew(down)}: open UDP 51820 on one machine of each pair, and ${hint}`;
+    return draft('False', 'PeersDown', message);
+  }
+  if (dns !== undefined) {
+    return draft('False', 'DnsNotReady', `${dns}; ${hint}`);
+  }
+  const served = addons.coreDns === undefined ? 'the cluster has its own DNS' : 'CoreDNS is ready';
+  return draft(
+    'True',
+    'NetworkReady',
+    snapshot.cluster.managed ? `${served}, and no KubeSpan peer is down` : served,
+  );
+}
+
+/** A new control-plane machine can get the address of a worker that already runs. */
+function findClash(snapshot: ClusterSnapshot, machines: readonly MachineView[]): string | undefined {
+  const platform = platformAddresses(snapshot);
+  const running = machines.filter(({ role, facts }) => role === 'worker' && facts?.contact === 'configured');
+  const [first] = (snapshot.cluster.managed ? running : []).flatMap(({ hostname, facts }) => {
+    const clash = findAddressClash(facts?.network?.addresses ?? [], platform);
+    return clash === undefined ? [] : [`${hostname}: ${clash}`];
+  });
+  return first;
+}
+
+function dnsProblem({ coreDns }: Addons): string | undefined {
+  return coreDns?.readyPods === 0 ? 'no CoreDNS pod is ready' : undefined;
+}
+
+/** With konnectivity, workers need no path to the control plane. Either side's report that a peer is up counts. */
+function pairsWithoutPath({ cluster }: ClusterSnapshot, ready: readonly MachineView[]): string[] {
+  const peers = ready.filter(({ role }) => role === 'worker' || cluster.konnectivity !== true);
+  const seen = new Map(
+    peers.flatMap((m) => (m.facts?.peersUp ? [[m, new Set(m.facts.peersUp)] as const] : [])),
+  );
+  const sees = (from: MachineView, to: MachineView): boolean => seen.get(from)?.has(nodeNameOf(to)) === true;
+  const pairs = [...seen.keys()].flatMap((from) =>
+    peers
+      .filter((to) => to !== from && !sees(from, to) && !sees(to, from))
+      .map((to) => [from.hostname, to.hostname].sort().join(' and ')),
+  );
+  return [...new Set(pairs)].sort();
+}
