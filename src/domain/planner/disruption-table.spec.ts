@@ -94,7 +94,7 @@ test('this test covers every row of the table, in order', () => {
   expect(rows.filter((name) => WISHES.some(({ row }) => row === name))).toEqual(WISHES.map(({ row }) => row));
 });
 
-test.each(WISHES)('$row alone: $step', (input) => {
+test.each(WISHES)('$row as the only pending disruption plans $step', (input) => {
   expect(planOf(input)).toEqual([input.step]);
 });
 

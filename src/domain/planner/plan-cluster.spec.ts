@@ -28,7 +28,7 @@ describe('building a cluster', () => {
       steps: ['CreateRequestSet control-planes', 'CreateSecrets demo'],
     },
     {
-      name: 'exactly as many requests as the tier has machines',
+      name: 'missing machines are requested up to the size of the tier',
       given: aCluster(3).request('a'),
       steps: ['CreateRequests control-planes'],
     },
@@ -58,12 +58,12 @@ describe('building a cluster', () => {
       steps: ['CreateSecrets demo'],
     },
     {
-      name: 'a machine that has not answered gets nothing',
+      name: 'a machine that has not responded gets no config',
       given: aCluster(1).machine('a', 'new'),
       steps: [],
     },
     {
-      name: 'a machine of another cluster gets nothing',
+      name: 'a machine of another cluster gets no config',
       given: aCluster(1).machine('a', 'foreign'),
       steps: [],
     },
@@ -75,7 +75,7 @@ describe('building a cluster', () => {
       steps: [],
     },
     {
-      name: 'a machine that still waits for a config after that has failed to install',
+      name: 'a machine that stays in maintenance mode after its config has failed to install',
       given: aCluster(1).at(later(CONFIG_SETTLE_MS)).machine('a', 'wiped'),
       steps: ['RecordFailedInstall a'],
     },
@@ -249,7 +249,7 @@ describe('shrinking', () => {
       { silentMs: RESET_DEADLINE_MS - 1, steps: [] },
       { silentMs: RESET_DEADLINE_MS, steps: ['RemoveTraces w', 'ReleaseMachine w'] },
     ].map(({ silentMs, steps }) => ({
-      name: `and not waited for longer than ${silentMs} ms when it is silent`,
+      name: `a released worker that is unreachable for ${silentMs} ms is returned only at the reset deadline`,
       given: living()
         .at(later(silentMs))
         .set({ ...workers, sourceKind: 'machines' })
@@ -433,7 +433,7 @@ describe('deleting a cluster', () => {
       steps: ['ResetMachine a', 'ResetMachine b', 'RequestDeprovision a', 'RequestDeprovision b'],
     },
     {
-      name: 'workers go first',
+      name: 'workers are reset before the control plane',
       given: aCluster(1)
         .with(deleted)
         .set(workers)
@@ -594,7 +594,7 @@ describe('deleting a cluster', () => {
       steps: ['OpenGate a'],
     },
     {
-      name: 'the provider is waited for',
+      name: 'no step runs while the provider destroys the machine',
       given: aCluster(1)
         .with(deleted)
         .machine('a', 'wiped', { resetSentAt: T0 })

@@ -38,7 +38,7 @@ function failedWorker(): SnapshotBuilder {
 
 test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
   {
-    name: 'two of five are dead: the second goes before the replacement of the first has joined, which etcd refuses until then (cluster-api 10125)',
+    name: 'with two of five dead, the second is replaced before the first replacement joins (cluster-api 10125)',
     given: living(5, 'abc')
       .machine('e', 'down', ill)
       .members(also('e'))
@@ -47,26 +47,26 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['Remediate e'],
   },
   {
-    name: 'the first machine breaks before there is an etcd: it is recreated (cluster-api 7496)',
+    name: 'a first machine that fails before bootstrap is replaced (cluster-api 7496)',
     given: aCluster(1)
       .at(NOW)
       .machine('a', 'installing', { configAppliedAt: ago(STARTUP_LIMIT_MS) }),
     steps: ['Remediate a'],
   },
   {
-    name: 'there is no room for a replacement: the others are left alone (cluster-api 4124)',
+    name: 'a replacement that cannot be provisioned leaves the other machines alone (cluster-api 4124)',
     given: living(3, 'ab')
       .request('c', { phase: 'Failed', givenUp: true, neverClaimed: false })
       .remediated({ hostname: 'x', replacementRequestId: 'request-c', startedAt: ago(60_000) }),
     steps: [],
   },
   {
-    name: 'etcd has stopped on one machine, and nobody marked it (control-plane-provider-talos 262)',
+    name: 'a machine whose etcd has stopped is repaired (control-plane-provider-talos 262)',
     given: living(3, 'ab').machine('c', 'waiting', ill).members(also('c')),
     steps: ['RepairMachine c'],
   },
   {
-    name: 'the same, and its member is gone from the list (cluster-api 4365)',
+    name: 'a machine whose etcd has stopped and whose member is gone is repaired (cluster-api 4365)',
     given: living(3, 'ab').machine('c', 'waiting', ill),
     steps: ['RepairMachine c'],
   },
@@ -118,7 +118,7 @@ test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
     steps: ['RemoveMember x'],
   },
   {
-    name: 'two of five are dead when three are wanted: the dead ones go (omni 238)',
+    name: 'scaling from five to three removes a dead machine first (omni 238)',
     given: living(3, 'abc').machine('d', 'down', ill).machine('e', 'down', ill).members(also('d'), also('e')),
     steps: ['RequestDeprovision d'],
   },

@@ -23,7 +23,7 @@ const silent = (ms: number): object => ({
 });
 
 describe('a one-machine control plane', () => {
-  test('a machine of three is replaced without any backup', () => {
+  test('a lost machine of three is replaced without restoring a backup', () => {
     const given = served(3)
       .with(backedUp(30))
       .machine('a', 'ready')
@@ -38,7 +38,7 @@ describe('a one-machine control plane', () => {
   test.each([
     [30, 'UpgradeTalos a'],
     [90, undefined],
-  ])('an upgrade with a backup that is %i minutes old: %s', (minutes, expected) => {
+  ])('with a backup that is %i minutes old, the upgrade step is %s', (minutes, expected) => {
     const given = served(1)
       .with(backedUp(minutes))
       .machine('a', 'ready')

@@ -12,39 +12,47 @@ const three = (): SnapshotBuilder =>
 const unknownMember = { id: 'd', hostname: 'd', isLearner: false };
 
 test.each<[string, SnapshotBuilder, string[]]>([
-  ['its machines are as they were', three(), []],
+  ['unchanged machines match the restored records', three(), []],
   [
-    'one was replaced since',
+    'a machine replaced after the backup is reported',
     three().marked('c', { gone: true, facts: undefined }).members(unknownMember),
     ['the provider has no machine c', 'etcd member d has no known machine'],
   ],
   [
-    'one is silent',
+    'an unreachable machine is reported',
     three().seen('c', { contact: 'unreachable', etcd: undefined }),
     ['c does not respond as a machine of this cluster (unreachable)', 'c is not an etcd member'],
   ],
   [
-    'one was not looked at since',
+    'a machine not probed since the restore is reported',
     three().marked('a', { factsAt: later(-2000) }),
     ['a has not been probed since the restore'],
   ],
   [
-    'its Talos was upgraded since',
+    'a Talos upgrade after the backup is reported',
     three().seen('a', { talosVersion: '1.14.0' }),
     ['a runs Talos 1.14.0, but the template specifies 1.13.9'],
   ],
   [
-    'its Kubernetes was upgraded since',
+    'a Kubernetes upgrade after the backup is reported',
     three().seen('b', { kubernetesVersions: { kubelet: '1.37.0' } }),
     ['b runs kubelet 1.37.0, but the template specifies 1.36.3'],
   ],
   [
-    'a machine was on its way out',
+    'a machine removal in progress at backup time is reported',
     three().leaving('c'),
     ['c was being removed at backup time', 'etcd member c has no known machine'],
   ],
-  ['it was being deleted', three().with({ deleteRequestedAt: T0 }), ['being deleted at backup time']],
-  ['it was being made', aCluster(1).with({ recovery }), ['etcd was not bootstrapped at backup time']],
+  [
+    'a cluster deletion in progress at backup time is reported',
+    three().with({ deleteRequestedAt: T0 }),
+    ['being deleted at backup time'],
+  ],
+  [
+    'a cluster not bootstrapped at backup time is reported',
+    aCluster(1).with({ recovery }),
+    ['etcd was not bootstrapped at backup time'],
+  ],
 ])('%s', (_, given, differences) => {
   expect(compareWithRecords(given.build(), recovery)).toEqual(differences);
 });

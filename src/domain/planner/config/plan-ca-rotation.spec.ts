@@ -31,17 +31,17 @@ const turnsOf = (given: SnapshotBuilder): string[] =>
   );
 
 it.each([
-  ['begins when the cluster is well', rotating(), ['BeginCaRotation']],
-  ['turns', rotating(3), ['TurnAuthorities']],
-  ['turns again', rotating(1), ['TurnAuthorities']],
-  ['ends after the last turn', rotating(0), ['EndCaRotation']],
+  ['begins when the cluster is healthy', rotating(), ['BeginCaRotation']],
+  ['advances with three phases left', rotating(3), ['TurnAuthorities']],
+  ['advances with one phase left', rotating(1), ['TurnAuthorities']],
+  ['ends after the last phase', rotating(0), ['EndCaRotation']],
   ['waits for a machine with an older config', rotating(2).marked('b', { configHash: 'old' }), []],
-  ['waits for one that does not answer', rotating(2).machine('d', 'down'), []],
-  ['waits for one that leaves, which must hear us until it is wiped', rotating(2).leaving('c'), []],
-  ['waits for a worker', rotating(2).marked('w', { configHash: 'old' }), []],
+  ['waits for an unreachable machine', rotating(2).machine('d', 'down'), []],
+  ['waits for a departing machine until it is wiped', rotating(2).leaving('c'), []],
+  ['waits for a worker with an older config', rotating(2).marked('w', { configHash: 'old' }), []],
   ['does not wait for a machine that is gone', rotating(2).machine('d', 'gone'), ['TurnAuthorities']],
   ['is not done to a cluster that is being deleted', rotating(2).with({ deleteRequestedAt: T0 }), []],
-])('%s', (_what, given, steps) => {
+])('CA rotation %s', (_what, given, steps) => {
   expect(turnsOf(given)).toEqual(steps);
 });
 
@@ -55,10 +55,10 @@ describe('kube-system', () => {
   it.each([
     ['is not restarted while the old CA signs', pending(2), ['TurnAuthorities']],
     ['waits for the whole control plane', pending(1).marked('b', { configHash: 'old' }), []],
-    ['is restarted before the last turn', pending(1), ['RestartSystemWorkloads']],
+    ['is restarted before the last phase', pending(1), ['RestartSystemWorkloads']],
     ['does not wait for workers', pending(1).marked('w', { configHash: 'old' }), ['RestartSystemWorkloads']],
-    ['is not retried at once', pending(1, later(10 * MINUTE)), []],
-    ['is retried later', pending(1, T0), ['RestartSystemWorkloads']],
+    ['is not restarted again right after a failure', pending(1, later(10 * MINUTE)), []],
+    ['is restarted again 10 minutes after a failure', pending(1, T0), ['RestartSystemWorkloads']],
   ])('%s', (_what, given, steps) => {
     expect(turnsOf(given)).toEqual(steps);
   });
@@ -124,7 +124,11 @@ describe('in the last phase', () => {
   it.each([
     ['a worker with the old CA goes before the control plane', outdated(), ['w']],
     ['the control plane follows the last worker', outdated().marked('w', { configHash: 'next' }), ['a']],
-    ['an unreachable worker holds nothing back', outdated().seen('w', { contact: 'unreachable' }), ['a']],
+    [
+      'an unreachable worker does not block the control plane',
+      outdated().seen('w', { contact: 'unreachable' }),
+      ['a'],
+    ],
     [
       'a control-plane machine whose API server is down does not wait',
       outdated().seen('b', { kubernetesReady: false }),

@@ -35,25 +35,40 @@ const three = (
 
 describe('configs that need a reboot', () => {
   test.each<[string, SnapshotBuilder, string[], string]>([
-    ['none', three({}), [], 'True AllApplied'],
-    ['one machine at a time', three(asked, asked, asked), ['RebootIntoConfig b !'], 'False WaitingForReboot'],
-    ['the leader last', three({}, {}, asked), ['RebootIntoConfig a !'], 'False WaitingForReboot'],
-    ['while one is away, nobody else', three(sent, asked).seen('b', { ready: false }), [], 'False Rebooting'],
-    ['one that has not gone down yet is away as well', three(sent, asked), [], 'False Rebooting'],
+    ['no pending config reboots nothing', three({}), [], 'True AllApplied'],
     [
-      'one that is back ends, and the next one has its turn in a new look',
+      'three pending machines reboot one at a time',
+      three(asked, asked, asked),
+      ['RebootIntoConfig b !'],
+      'False WaitingForReboot',
+    ],
+    [
+      'the leader reboots once the followers are done',
+      three({}, {}, asked),
+      ['RebootIntoConfig a !'],
+      'False WaitingForReboot',
+    ],
+    [
+      'no other machine reboots while one is down',
+      three(sent, asked).seen('b', { ready: false }),
+      [],
+      'False Rebooting',
+    ],
+    ['no other machine reboots while one is about to go down', three(sent, asked), [], 'False Rebooting'],
+    [
+      'a new boot ID ends the reboot, and the next one waits for the next reconcile',
       three(sent, asked).seen('b', { bootId: 'next' }),
       ['EndUpgrade b'],
       'False Rebooting',
     ],
     [
-      'one that never went down ends as well: the call was lost',
+      'a reboot that has not started after two minutes ends as a lost call',
       three(sent, asked).at(later(2 * 60_000)),
       ['EndUpgrade b'],
       'False Rebooting',
     ],
     [
-      'not while a voter is unhealthy',
+      'no machine reboots while a voter is unhealthy',
       aCluster(3)
         .with({ bootstrappedAt: T0, wasReady: true })
         .machine('a', 'ready')
@@ -63,13 +78,13 @@ describe('configs that need a reboot', () => {
       'False WaitingForReboot',
     ],
     [
-      'not for a config that is not wanted any more',
+      'no machine reboots for a config that is no longer desired',
       three({ ...asked, desiredConfigHash: 'hash' }),
       [],
       'True AllApplied',
     ],
     [
-      'after the upgrade of the machine, whose config it is',
+      'a pending Talos upgrade runs before the reboot',
       three({ ...asked }).seen('b', { talosVersion: '1.12.11' }),
       ['UpgradeTalos b !'],
       'False WaitingForReboot',

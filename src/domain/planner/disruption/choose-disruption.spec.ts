@@ -20,7 +20,7 @@ interface Case {
 }
 
 test.each<Case>([
-  { name: 'no planner has work', rows: [row('A'), row('B')], steps: [] },
+  { name: 'idle planners produce no steps', rows: [row('A'), row('B')], steps: [] },
   {
     name: 'the higher priority goes first',
     rows: [row('A', { steps: [disrupt('a')] }), row('B', { steps: [disrupt('b')] })],

@@ -103,8 +103,8 @@ describe('routine defragmentation', () => {
   });
 
   test.each([
-    ['little is free', cluster({ sizeBytes: 90 * MIB, usedBytes: MIB })],
-    ['most is in use', cluster({ sizeBytes: 900 * MIB, usedBytes: 700 * MIB })],
+    ['little space is reclaimable', cluster({ sizeBytes: 90 * MIB, usedBytes: MIB })],
+    ['most of the database is in use', cluster({ sizeBytes: 900 * MIB, usedBytes: 700 * MIB })],
     ['it has just run', cluster(FRAGMENTED, { outcome: 'done' })],
     ['another API server is down', cluster(FRAGMENTED, {}).seen('c', { kubernetesReady: false })],
     ['the backup fails', cluster(FRAGMENTED, {}).with({ backup: { failures: 2, askedAt: ago(4 * MINUTE) } })],

@@ -15,29 +15,44 @@ const failed = (final: boolean, since = T0) => ({
 });
 
 test.each<[string, SnapshotBuilder, string[], string | undefined]>([
-  ['none', ready(), [], undefined],
-  ['a new one', ready().applies(manifest()), ['ApplyManifest'], 'Applying'],
-  ['no API yet', aCluster(1).machine('a', 'maintenance').applies(manifest()), ['ApplyConfig'], 'Applying'],
-  ['one that is there', ready().applies(manifest(applied)), [], 'AllApplied'],
-  ['one that is gone', ready().applies(manifest({ need: 'removal' })), ['RemoveManifest'], 'Applying'],
+  ['no manifests plan no step and no condition', ready(), [], undefined],
+  ['a new manifest is applied', ready().applies(manifest()), ['ApplyManifest'], 'Applying'],
   [
-    'kept in step after a while',
+    'a manifest waits for the Kubernetes API',
+    aCluster(1).machine('a', 'maintenance').applies(manifest()),
+    ['ApplyConfig'],
+    'Applying',
+  ],
+  ['an applied manifest needs no step', ready().applies(manifest(applied)), [], 'AllApplied'],
+  [
+    'a deleted manifest is removed',
+    ready().applies(manifest({ need: 'removal' })),
+    ['RemoveManifest'],
+    'Applying',
+  ],
+  [
+    'an applied manifest is reapplied after the sync interval',
     ready().at(later(MANIFEST_STEP_MS)).applies(manifest(applied)),
     ['ApplyManifest'],
     'AllApplied',
   ],
   [
-    'applied once and never again',
+    'a one-time manifest is not reapplied',
     ready()
       .at(later(MANIFEST_STEP_MS))
       .applies(manifest({ ...applied, mode: 'one-time' })),
     [],
     'AllApplied',
   ],
-  ['a failure is let rest', ready().applies(manifest(failed(false))), [], 'Waiting'],
-  ['a refusal says so', ready().applies(manifest(failed(true))), [], 'ManifestRefused'],
+  ['a transient failure is not retried at once', ready().applies(manifest(failed(false))), [], 'Waiting'],
   [
-    'and is tried again',
+    'a rejected manifest reports ManifestRefused',
+    ready().applies(manifest(failed(true))),
+    [],
+    'ManifestRefused',
+  ],
+  [
+    'a rejected manifest is retried after a delay',
     ready()
       .at(later(MANIFEST_RETRY_MS))
       .applies(manifest(failed(true))),
@@ -45,7 +60,7 @@ test.each<[string, SnapshotBuilder, string[], string | undefined]>([
     'ManifestRefused',
   ],
   [
-    'the later, the longer it fails',
+    'the retry delay grows while a manifest keeps failing',
     ready()
       .at(later(MANIFEST_LATEST_MS - 1))
       .applies(manifest(failed(true, later(-2 * MANIFEST_LATEST_MS)))),
@@ -53,7 +68,7 @@ test.each<[string, SnapshotBuilder, string[], string | undefined]>([
     'ManifestRefused',
   ],
   [
-    'a malformed one backs off beyond a minute',
+    'a malformed manifest backs off beyond a minute',
     ready()
       .at(later(MANIFEST_STEP_MS - 1))
       .applies(

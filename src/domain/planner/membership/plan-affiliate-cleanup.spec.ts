@@ -24,14 +24,26 @@ describe('discovery records of a running cluster', () => {
     );
 
   test.each<[string, SnapshotBuilder, string[]]>([
-    ['nobody has looked yet', living(), ['LookAtAffiliates']],
-    ['looked just now', living({ lookedAt: T0, stale: [] }), []],
-    ['looked ten minutes ago', living({ lookedAt: T0, stale: [] }).at(SECOND), ['LookAtAffiliates']],
-    ['seen stale once', living(look(FIRST, FIRST)), []],
-    ['seen stale twice, too soon', living(look(FIRST, later(DISCOVERY_CHECK_MS - 1))), []],
-    ['seen stale twice, ten minutes apart', living(look(FIRST, SECOND)).at(SECOND), ['DeleteAffiliates old']],
+    ['are listed if they were never checked', living(), ['LookAtAffiliates']],
+    ['are not listed right after a check', living({ lookedAt: T0, stale: [] }), []],
     [
-      'one is ripe, one is not',
+      'are listed ten minutes after the last check',
+      living({ lookedAt: T0, stale: [] }).at(SECOND),
+      ['LookAtAffiliates'],
+    ],
+    ['are kept if seen stale once', living(look(FIRST, FIRST)), []],
+    [
+      'are kept if seen stale twice within ten minutes',
+      living(look(FIRST, later(DISCOVERY_CHECK_MS - 1))),
+      [],
+    ],
+    [
+      'are deleted if seen stale twice, ten minutes apart',
+      living(look(FIRST, SECOND)).at(SECOND),
+      ['DeleteAffiliates old'],
+    ],
+    [
+      'are deleted only if they have been stale for ten minutes',
       living({
         lookedAt: SECOND,
         stale: [
@@ -42,19 +54,27 @@ describe('discovery records of a running cluster', () => {
       ['DeleteAffiliates old'],
     ],
     [
-      'no machine answers: an empty list of owners deletes nothing',
+      'are kept while no machine is reachable',
       living(look(FIRST, SECOND)).seen('a', { contact: 'unreachable' }).at(SECOND),
       [],
     ],
-    ['it never was ready', living(look(FIRST, SECOND)).with({ wasReady: false }).at(SECOND), []],
+    [
+      'are left alone if the cluster was never ready',
+      living(look(FIRST, SECOND)).with({ wasReady: false }).at(SECOND),
+      [],
+    ],
   ])('%s', (_, given, steps) => expect(stepsOf(given)).toEqual(steps));
 
   test.each<[string, DiscoveryCheck | undefined, string]>([
-    ['not looked', undefined, 'Unknown NotSeenYet'],
-    ['clean', { lookedAt: T0, stale: [] }, 'True NoneStale'],
-    ['stale', look(FIRST, FIRST), 'False StaleRecords'],
-    ['away', { lookedAt: T0, stale: [], failure: 'away' }, 'Unknown DiscoveryUnavailable'],
-  ])('as a condition: %s', (_, discovery, expected) => {
+    ['Unknown before the first check', undefined, 'Unknown NotSeenYet'],
+    ['True without stale records', { lookedAt: T0, stale: [] }, 'True NoneStale'],
+    ['False with stale records', look(FIRST, FIRST), 'False StaleRecords'],
+    [
+      'Unknown when the service is unavailable',
+      { lookedAt: T0, stale: [], failure: 'away' },
+      'Unknown DiscoveryUnavailable',
+    ],
+  ])('set DiscoveryClean to %s', (_, discovery, expected) => {
     const { conditions, state } = planCluster(living(discovery).build());
     const found = conditions.find((c) => c.type === 'DiscoveryClean');
     expect(`${found?.status} ${found?.reason}`).toBe(expected);
@@ -62,7 +82,7 @@ describe('discovery records of a running cluster', () => {
   });
 });
 
-describe('which records are stale', () => {
+describe('a discovery record', () => {
   const record = (id: string, hostname?: string): AffiliateView => ({
     id,
     nodeId: id,
@@ -76,13 +96,13 @@ describe('which records are stale', () => {
     .build();
 
   test.each<[string, AffiliateView, boolean]>([
-    ['of a machine that answers', record('id-a', 'a'), false],
-    ['of an earlier life of a machine that answers', record('id-before', 'a'), true],
-    ['of a machine that does not answer, by its name', record('id-b', 'b'), false],
-    ['of a machine that is gone', record('id-c', 'c'), true],
-    ['of a machine that nobody knows', record('id-d', 'd'), true],
-    ['that cannot be read and has the identity of a machine', record('id-a'), false],
-    ['that cannot be read', record('junk'), true],
+    ['of a reachable machine is not stale', record('id-a', 'a'), false],
+    ['with a former identity of a reachable machine is stale', record('id-before', 'a'), true],
+    ['with the name of an unreachable machine is not stale', record('id-b', 'b'), false],
+    ['of a machine that is gone is stale', record('id-c', 'c'), true],
+    ['of an unknown machine is stale', record('id-d', 'd'), true],
+    ['that is unreadable but has the identity of a machine is not stale', record('id-a'), false],
+    ['that is unreadable and has an unknown identity is stale', record('junk'), true],
   ])('%s', (_, affiliate, stale) =>
     expect(findStaleAffiliates(machines, [affiliate], [], T0)).toEqual(
       stale ? [{ affiliateId: affiliate.id, since: T0 }] : [],

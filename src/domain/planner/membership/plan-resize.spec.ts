@@ -158,7 +158,7 @@ describe('resizing', () => {
       steps: ['MarkRemoval a'],
     },
     {
-      name: 'leaves etcd',
+      name: 'a dropped machine leaves etcd once it is marked for removal',
       given: living(1, '')
         .set({ ...named, wantedMachineIds: ['b'] })
         .bare('a', 'ready', { removal: { requestedAt: ago(1000) } })
@@ -188,10 +188,14 @@ describe('resizing', () => {
 });
 
 test.each([
-  ['grows', living(3, 'a').machine('b', 'maintenance'), 'Scaling'],
-  ['shrinks', living(1, 'abc'), 'Scaling'],
-  ['has lost a machine', living(3, 'ab').machine('c', 'down', silent(UNHEALTHY_LIMIT_MS, 'c')), 'Degraded'],
-  ['is as it was asked to be', living(3), 'Ready'],
+  ['grows is Scaling', living(3, 'a').machine('b', 'maintenance'), 'Scaling'],
+  ['shrinks is Scaling', living(1, 'abc'), 'Scaling'],
+  [
+    'has lost a machine is Degraded',
+    living(3, 'ab').machine('c', 'down', silent(UNHEALTHY_LIMIT_MS, 'c')),
+    'Degraded',
+  ],
+  ['matches its spec is Ready', living(3), 'Ready'],
 ])('a control plane that %s', (_, given, state) => {
   expect(planCluster(given.build()).state).toBe(state);
 });

@@ -17,23 +17,38 @@ function worker(marks: Partial<MachineView> = {}): MachineView {
 }
 
 test.each<[string, MachineView, number, number]>([
-  ['a worker that is well and left alone', worker(), 5_000, 20_000],
-  ['one that is not well', worker({ facts: { contact: 'unreachable' } }), 500, 500],
-  ['one that nobody has looked at', { ...worker(), facts: undefined }, 500, 500],
-  ['its config is being verified', worker({ configChange: A_CONFIG_CHANGE }), 500, 500],
-  ['it is drained', worker({ drain: { startedAt: T0, triedAt: T0, left: [] } }), 500, 500],
-  ['its kubelet is replaced', worker({ kubernetes }), 500, 500],
-  ['it was told to wipe itself', worker({ resetSentAt: T0 }), 500, 500],
-  ['it reboots into another Talos', worker({ upgrade }), 50, 50],
-  ['its upgrade has failed', worker({ upgrade: { ...upgrade, failure: 'RolledBack' } }), 5_000, 20_000],
+  ['a healthy idle worker is probed rarely', worker(), 5_000, 20_000],
+  ['an unreachable worker is probed often', worker({ facts: { contact: 'unreachable' } }), 500, 500],
+  ['a worker without facts is probed often', { ...worker(), facts: undefined }, 500, 500],
+  [
+    'a worker whose config is being verified is probed often',
+    worker({ configChange: A_CONFIG_CHANGE }),
+    500,
+    500,
+  ],
+  [
+    'a draining worker is probed often',
+    worker({ drain: { startedAt: T0, triedAt: T0, left: [] } }),
+    500,
+    500,
+  ],
+  ['a worker in a kubelet upgrade is probed often', worker({ kubernetes }), 500, 500],
+  ['a worker that is being reset is probed often', worker({ resetSentAt: T0 }), 500, 500],
+  ['a worker in a Talos upgrade is probed most often', worker({ upgrade }), 50, 50],
+  [
+    'a worker whose upgrade failed is probed rarely',
+    worker({ upgrade: { ...upgrade, failure: 'RolledBack' } }),
+    5_000,
+    20_000,
+  ],
 ])('%s', (_, machine, moving, settled) => {
   const limit = (isSettled: boolean): number => limitFactsAge(machine, { role: 'worker', isSettled });
   expect([limit(false), limit(true)]).toEqual([moving, settled]);
 });
 
 test.each<[string, Partial<MachineView>, number]>([
-  ['well', {}, 20_000],
-  ['silent', { facts: { contact: 'unreachable' } }, 500],
+  ['healthy', {}, 20_000],
+  ['unreachable', { facts: { contact: 'unreachable' } }, 500],
 ])('an etcd member that is %s is probed before each step', (_, marks, settled) => {
   const [member] = aCluster(1)
     .machine('cp1', 'ready', { factsAt: SEEN, configAppliedAt: T0, ...marks })

@@ -12,7 +12,7 @@ test.each([
   { name: 'its answer was lost and etcd still waits', state: 'Preparing', resent: true },
   { name: 'the machine rebooted since', accepted: 'earlier boot', state: 'Preparing', resent: true },
   { name: 'etcd failed', accepted: 'boot', state: 'Failed', resent: true },
-])('Bootstrap is resent: $resent, when $name', ({ accepted, state, resent }) => {
+])('Bootstrap is resent ($resent) when $name', ({ accepted, state, resent }) => {
   const snapshot = aCluster(1)
     .at(later(5 * BOOTSTRAP_SETTLE_MS))
     .with({ bootstrapMachineId: 'a', bootstrapSentAt: T0, ...(accepted && { bootstrapBootId: accepted }) })

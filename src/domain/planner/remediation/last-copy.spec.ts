@@ -53,24 +53,30 @@ describe('the only control-plane machine', () => {
     ],
     ['stays stopped after a power-on', only(silent(), reported('stopped'), tried('PowerOn'))],
     [
-      'is long silent and unlisted by a provider without power operations',
+      'is long unreachable and unlisted by a provider without power operations',
       only(silent(LOST_AFTER_MS), unlisted),
     ],
-    ['is long silent and someone asks for it', only(silent(LOST_AFTER_MS), reported('running'), asked)],
+    [
+      'is long unreachable and a user requests its replacement',
+      only(silent(LOST_AFTER_MS), reported('running'), asked),
+    ],
   ])('is rebuilt when it %s', (_, given) => {
     expect(actions(given)).toEqual(['Rebuild']);
   });
 
   test.each<[string, SnapshotBuilder]>([
     ['only its Talos API hangs', only(reported('absent'), unlisted).seen('a', { kubernetesAnswers: true })],
-    ['it is silent and nobody can ask its provider', only(silent())],
-    ['it is unlisted but not silent for long', only(silent(LOST_AFTER_MS - 1), unlisted)],
+    ['it is unreachable and its provider has no power operations', only(silent())],
+    ['it is unlisted but only recently unreachable', only(silent(LOST_AFTER_MS - 1), unlisted)],
     ['it is unlisted but running', only(silent(), unlisted, reported('running'), tried('PowerCycle'))],
     ['its power state is unknown', only(silent(), unlisted, reported('unknown'), tried('PowerCycle'))],
-    ['the report is old', only(silent(), reported('stopped', EVIDENCE_MAX_AGE_MS + 1), tried('PowerOn'))],
-    ['it answered after the report', only(silent(1), reported('absent', 2), tried('PowerCycle'))],
     [
-      'its disk has much more than the backup',
+      'the power report is outdated',
+      only(silent(), reported('stopped', EVIDENCE_MAX_AGE_MS + 1), tried('PowerOn')),
+    ],
+    ['it responded after the power report', only(silent(1), reported('absent', 2), tried('PowerCycle'))],
+    [
+      'it is stopped and its backup is five hours old',
       only(silent(), reported('stopped'), tried('PowerOn')).with(backedUp(300)),
     ],
   ])('is kept, and a rebuild offered, when %s', (_, given) => {
@@ -101,12 +107,16 @@ describe('an automatic rebuild', () => {
 
   test.each<[string, SnapshotBuilder, string[]]>([
     [
-      'gives the replacement no config before the fence',
+      'applies no config until the old machine is fenced',
       only(silent(), reported('stopped')).with({ wasReady: false }),
       [],
     ],
     ['is cancelled, without a reset, when the machine answers', cluster(1, 'ready'), ['CancelRebuild']],
-    ['or runs', only(silent(), reported('running')), ['CancelRebuild']],
+    [
+      'is cancelled when the provider reports the machine as running',
+      only(silent(), reported('running')),
+      ['CancelRebuild'],
+    ],
     ['begins when the machine is destroyed', only({ destroyed: true }), ['BeginRestore']],
   ])('%s', (_, given, expected) => {
     expect(actions(rebuilding(given))).toEqual(expected);
@@ -114,29 +124,49 @@ describe('an automatic rebuild', () => {
 });
 
 test.each<[string, SnapshotBuilder, string[]]>([
-  ['starts with the kubelet', failing(3), ['RestartKubelet']],
-  ['waits for it', failing(3, tried('RestartKubelet', 1)), []],
-  ['reboots next', failing(3, tried('RestartKubelet')), ['Reboot']],
-  ['then power-cycles', failing(3, { power: {} }, tried('Reboot')), ['PowerCycle']],
-  ['and only then replaces', failing(3, { power: {} }, tried('PowerCycle')), ['Remediate']],
-  ['skips what the provider cannot do', failing(3, tried('Reboot')), ['Remediate']],
+  ['restarts the kubelet first', failing(3), ['RestartKubelet']],
+  ['waits after a kubelet restart', failing(3, tried('RestartKubelet', 1)), []],
+  ['reboots if the kubelet restart did not help', failing(3, tried('RestartKubelet')), ['Reboot']],
+  ['power-cycles if the reboot did not help', failing(3, { power: {} }, tried('Reboot')), ['PowerCycle']],
+  [
+    'replaces the machine if the power cycle did not help',
+    failing(3, { power: {} }, tried('PowerCycle')),
+    ['Remediate'],
+  ],
+  [
+    'skips the power cycle if the provider has no power operations',
+    failing(3, tried('Reboot')),
+    ['Remediate'],
+  ],
   ['starts over for a new failure', failing(3, tried('PowerCycle', RELAPSE_MS)), ['RestartKubelet']],
   [
-    'asks the provider about a silent machine',
+    'checks the power state of an unreachable machine and power-cycles it',
     cluster(3, 'down', silent(), { power: {} }),
     ['CheckPower', 'PowerCycle'],
   ],
   ['powers a stopped machine on', only(silent(), reported('stopped')), ['PowerOn']],
   ['does nothing under an open circuit breaker', failing(3, { remediationPaused: true }), []],
-  ['unless someone asks', failing(3, { remediationPaused: true }, asked), ['Remediate']],
-  ['leaves a kept machine alone', failing(3, { kept: asked.replacementAsked }), []],
+  [
+    'replaces a machine on request despite an open circuit breaker',
+    failing(3, { remediationPaused: true }, asked),
+    ['Remediate'],
+  ],
+  ['skips a machine that is excluded from replacement', failing(3, { kept: asked.replacementAsked }), []],
   [
     'takes a snapshot before it reboots the only member',
     failing(1, tried('RestartKubelet')),
     ['AskForBackup'],
   ],
-  ['and reboots it then', failing(1, tried('RestartKubelet')).with(backedUp(0)), ['Reboot']],
-  ['unless it still serves', failing(1, tried('RestartKubelet')).seen('a', { kubernetesReady: true }), []],
+  [
+    'reboots the only member once it has a fresh backup',
+    failing(1, tried('RestartKubelet')).with(backedUp(0)),
+    ['Reboot'],
+  ],
+  [
+    'does not reboot the only member while its API server is ready',
+    failing(1, tried('RestartKubelet')).seen('a', { kubernetesReady: true }),
+    [],
+  ],
 ])('repair %s', (_, given, expected) => {
   expect(actions(given)).toEqual(expected);
 });

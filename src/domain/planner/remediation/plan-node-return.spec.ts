@@ -114,7 +114,7 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
   );
 });
 
-test('reports the reason for waiting', () => {
+test('a machine without a Node is reported as waiting for it', () => {
   expect(planCluster(without('w').build()).explain.waiting).toContainEqual({
     on: 'w',
     message: 'the Node is missing',

@@ -21,15 +21,20 @@ describe('remediation', () => {
     living(3, 'ab').machine('c', 'down', silent(ms, 'c')).members(also('c'));
   test.each<Row>([
     { name: 'one missed probe changes nothing', given: dead(0), steps: [] },
-    { name: 'unhealthy for less than the limit', given: dead(UNHEALTHY_LIMIT_MS - 1), steps: [] },
-    { name: 'unhealthy for the limit', given: dead(UNHEALTHY_LIMIT_MS), steps: ['Remediate c'], refused: [] },
+    { name: 'a machine is kept before the health timeout', given: dead(UNHEALTHY_LIMIT_MS - 1), steps: [] },
     {
-      name: 'lost by its provider: at once',
+      name: 'a machine is replaced at the health timeout',
+      given: dead(UNHEALTHY_LIMIT_MS),
+      steps: ['Remediate c'],
+      refused: [],
+    },
+    {
+      name: 'a machine that its provider lost is replaced at once',
       given: living(3, 'ab').machine('c', 'gone', silent(0, 'c')).members(also('c')),
       steps: ['Remediate c'],
     },
     {
-      name: 'locked',
+      name: 'a locked machine is not replaced',
       given: living(3, 'ab')
         .machine('c', 'down', { ...silent(UNHEALTHY_LIMIT_MS, 'c'), locked: true })
         .members(also('c')),
@@ -37,7 +42,7 @@ describe('remediation', () => {
       refused: ['Remediate c Locked'],
     },
     {
-      name: 'kept',
+      name: 'a machine that is excluded from replacement is not replaced',
       given: living(3, 'ab')
         .machine('c', 'gone', { ...silent(UNHEALTHY_LIMIT_MS, 'c'), kept: word })
         .members(also('c')),
@@ -72,7 +77,7 @@ describe('remediation', () => {
       refused: ['Remediate c QuorumAtRisk'],
     },
     {
-      name: 'a request to replace the only machine',
+      name: 'a request to replace the only machine is refused without a backup',
       given: living(1, '').machine('a', 'ready', { history: healthy, replacementAsked: word }),
       steps: ['RefuseReplacement a'],
       refused: ['Remediate a BackupRequired'],

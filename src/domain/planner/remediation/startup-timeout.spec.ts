@@ -37,11 +37,14 @@ test.each<[string, MachineFacts[], string[]]>([
 test.each([
   [51, []],
   [50, ['Remediate']],
-])('with a limit of %i minutes, a machine that was silent for 50 gets the steps %j', (minutes, steps) => {
-  const snapshot: ClusterSnapshot = { ...starting([down]).build(), startupLimitMs: minutes * 60_000 };
-  expect(planCluster(snapshot).steps.map(({ type }) => type)).toEqual(steps);
-  expect(joiningMachines(snapshot)).toHaveLength(1 - steps.length);
-});
+])(
+  'with a limit of %i minutes, a machine that was unreachable for 50 gets the steps %j',
+  (minutes, steps) => {
+    const snapshot: ClusterSnapshot = { ...starting([down]).build(), startupLimitMs: minutes * 60_000 };
+    expect(planCluster(snapshot).steps.map(({ type }) => type)).toEqual(steps);
+    expect(joiningMachines(snapshot)).toHaveLength(1 - steps.length);
+  },
+);
 
 test('a machine that was healthy makes progress again only after it was wiped', () => {
   const history = { healthyAt: minutesAgo(60) };

@@ -42,7 +42,7 @@ test.each([
 test.each([
   [['x'], ['the Talos API is unreachable']],
   [[], []],
-])('a silent worker of a set that lists %j is reported with %j', (wantedMachineIds, messages) => {
+])('an unreachable worker of a set that lists %j is reported with %j', (wantedMachineIds, messages) => {
   const cluster = aCluster(1)
     .at(NOW)
     .with({ bootstrappedAt: T0, wasReady: true })

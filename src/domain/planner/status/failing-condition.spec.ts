@@ -23,7 +23,7 @@ test.each([
   'machine 0b9d6cb2-6b4f-4c1b-9d5e-0a1b2c3d4e5f',
   'token qt_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
   '-----BEGIN PRIVATE KEY-----\nMIIE\n-----END PRIVATE KEY-----',
-])('hides what a tenant may not know: %s', (text) => {
+])('redacts addresses, IDs and secrets in %s', (text) => {
   expect(messageOf(text)).not.toMatch(/10\.1|fd00|site-a|0b9d6cb2|qt_A|MIIE/);
 });
 

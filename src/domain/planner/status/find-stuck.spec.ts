@@ -30,7 +30,7 @@ const handedOver = (ms: number): SnapshotBuilder =>
 
 describe('stuck objects', () => {
   test.each<{ name: string; given: SnapshotBuilder; stuck: string[] }>([
-    { name: 'nothing', given: living('a', 'b', 'c'), stuck: [] },
+    { name: 'a healthy cluster has nothing stuck', given: living('a', 'b', 'c'), stuck: [] },
     {
       name: 'a machine that runs without a boot loader is stuck at once',
       given: living('a', 'b').machine('c', 'ready', {
@@ -59,17 +59,17 @@ describe('stuck objects', () => {
       stuck: [],
     },
     {
-      name: 'a machine requested from an offline provider',
+      name: 'a machine requested from an offline provider is stuck',
       given: aCluster(1).request('a', { providerHealth: 'NeverSeen' }),
       stuck: ['MachineRequest a WaitingForProvider'],
     },
     {
-      name: 'a machine that its provider cannot create',
+      name: 'a machine that its provider cannot create is stuck',
       given: aCluster(1).request('a', { phase: 'Failed', givenUp: true }),
       stuck: ['MachineRequest a ProvisioningFailed'],
     },
     {
-      name: 'a reset that is not confirmed',
+      name: 'an unconfirmed reset is stuck',
       given: aCluster(1)
         .with({ deleteRequestedAt: T0, teardownStartedAt: T0 })
         .at(later(RESET_LIMIT_MS))
@@ -78,7 +78,7 @@ describe('stuck objects', () => {
       stuck: ['Machine a ResetNotConfirmed'],
     },
     {
-      name: 'an upgrade that halted',
+      name: 'a halted upgrade is stuck',
       given: living('a', 'c')
         .machine('b', 'ready', {
           upgrade: { kind: 'upgrade', target: talosVersion, sentAt: T0, bootId: 'x', failure: 'RolledBack' },
@@ -87,7 +87,7 @@ describe('stuck objects', () => {
       stuck: ['Machine b RolledBack'],
     },
     {
-      name: 'a config that a machine refuses',
+      name: 'a machine that rejects its config is stuck',
       given: living('a', 'c').machine('b', 'ready', {
         desiredConfigHash: 'new',
         configRejection: { hash: 'new', message: 'no', at: T0 },
@@ -95,7 +95,7 @@ describe('stuck objects', () => {
       stuck: ['Machine b ConfigRejected'],
     },
     {
-      name: 'an unhealthy machine that is excluded from replacement',
+      name: 'an unhealthy machine that is excluded from replacement is stuck',
       given: living('a', 'b')
         .machine('c', 'down', { ...dead, kept: word })
         .members(also('c')),
@@ -107,7 +107,7 @@ describe('stuck objects', () => {
       stuck: [],
     },
     {
-      name: 'a removal that would break quorum',
+      name: 'a removal that would break quorum is stuck',
       given: living('a', 'b')
         .machine('c', 'down', { ...dead, kept: word })
         .members(also('c'))
@@ -115,12 +115,12 @@ describe('stuck objects', () => {
       stuck: ['Machine b QuorumAtRisk', 'Machine c Kept'],
     },
     {
-      name: 'a paused cluster',
+      name: 'a paused cluster is stuck',
       given: living('a', 'b', 'c').with({ pause: word }),
       stuck: ['Cluster demo Resume'],
     },
     {
-      name: 'a paused upgrade with remaining work',
+      name: 'a paused upgrade with remaining work is stuck',
       given: living('a', 'b', 'c')
         .seen('b', { talosVersion: '1.12.11' })
         .with({ upgradeHold: { kind: 'paused', ...word, talosVersion, kubernetesVersion } }),

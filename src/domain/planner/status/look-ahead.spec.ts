@@ -24,7 +24,7 @@ const also = (id: string) => ({ id, hostname: id, isLearner: false });
 
 test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>([
   {
-    name: 'a majority is permanently down, so nothing is scheduled',
+    name: 'with a majority permanently down, the next reconcile is in 60 seconds',
     given: living('a')
       .machine('b', 'down', down(LOST_AFTER_MS))
       .machine('c', 'down', down(LOST_AFTER_MS))
@@ -32,14 +32,14 @@ test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>
     dueInMs: 60_000,
   },
   {
-    name: 'one of three machines is down, and is replaced at its timeout',
+    name: 'with one of three machines down, the next reconcile is at its health timeout',
     given: living('ab')
       .machine('c', 'down', down(UNHEALTHY_LIMIT_MS - 7_123))
       .members(also('c')),
     dueInMs: 7_123,
   },
   {
-    name: 'a rejected config is retried',
+    name: 'with a rejected config, the next reconcile is at its retry',
     given: aCluster(1)
       .at(NOW)
       .machine('a', 'maintenance', {
@@ -48,7 +48,7 @@ test.each<{ name: string; given: SnapshotBuilder; dueInMs: number | undefined }>
     dueInMs: 30_000,
   },
   {
-    name: 'a machine of a deleted cluster does not come back from its reset',
+    name: 'with an unconfirmed reset, the next reconcile is at the reset deadline',
     given: aCluster(1)
       .at(NOW)
       .machine('a', 'down', { resetSentAt: ago(RESET_DEADLINE_MS - 1_000) })

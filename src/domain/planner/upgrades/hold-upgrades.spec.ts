@@ -45,14 +45,14 @@ const conditionOf = (given: SnapshotBuilder, type: string): string => {
 
 describe('paused and aborted upgrades', () => {
   test.each<{ name: string; given: SnapshotBuilder; steps: string[] }>([
-    { name: 'without a pause or abort', given: behind(), steps: ['UpgradeTalos b'] },
-    { name: 'paused', given: behind().with(hold()), steps: [] },
+    { name: 'an upgrade runs without a pause or abort', given: behind(), steps: ['UpgradeTalos b'] },
+    { name: 'a pause stops the upgrade', given: behind().with(hold()), steps: [] },
     {
       name: 'a pause applies to any target version',
       given: behind().with(hold({ talosVersion: '1.13.1' })),
       steps: [],
     },
-    { name: 'aborted', given: behind().with(aborted()), steps: [] },
+    { name: 'an abort stops the upgrade', given: behind().with(aborted()), steps: [] },
     {
       name: 'an abort ends when the Talos version changes',
       given: behind().with(aborted({ talosVersion: '1.13.1' })),
@@ -73,7 +73,7 @@ describe('paused and aborted upgrades', () => {
         .seen('c', { talosVersion: OLD }),
       steps: ['EndUpgrade b'],
     },
-    { name: 'a reboot without a pause', given: changed(), steps: ['RebootIntoConfig b'] },
+    { name: 'a reboot runs without a pause', given: changed(), steps: ['RebootIntoConfig b'] },
     { name: 'a pause also stops reboots', given: changed().with(hold()), steps: [] },
     {
       name: 'other work continues',
@@ -90,17 +90,17 @@ describe('paused and aborted upgrades', () => {
     { name: 'paused', given: behind().with(hold()), type: 'TalosUpToDate', is: 'False Paused' },
     { name: 'aborted', given: behind().with(aborted()), type: 'TalosUpToDate', is: 'False Aborted' },
     {
-      name: 'nothing to hold',
+      name: 'an abort with no pending upgrade',
       given: three().with(aborted()),
       type: 'TalosUpToDate',
       is: 'True AllAtVersion',
     },
-    { name: 'a held reboot', given: changed().with(hold()), type: 'ConfigUpToDate', is: 'False Paused' },
+    { name: 'a paused reboot', given: changed().with(hold()), type: 'ConfigUpToDate', is: 'False Paused' },
   ])('$name is $is', ({ given, type, is }) => {
     expect(conditionOf(given, type)).toBe(is);
   });
 
-  test('the explanation says who, when and why', () => {
+  test('a pause is explained with its author, time and reason', () => {
     const { explain } = planCluster(behind().with(hold()).build());
     expect(explain.refused).toContainEqual({
       action: 'UpgradeTalos',
@@ -129,12 +129,12 @@ describe('paused and aborted upgrades', () => {
   test.each([
     { name: 'was aborted', given: behind().with(aborted()), complete: true },
     { name: 'is paused', given: behind().with(hold()), complete: true },
-    { name: 'nobody holds', given: behind(), complete: false },
-  ])('what $name leaves the rest complete: $complete', ({ given, complete }) => {
+    { name: 'is running', given: behind(), complete: false },
+  ])('if the upgrade $name, the plan is complete: $complete', ({ given, complete }) => {
     expect(planCluster(given.build()).complete).toBe(complete);
   });
 
-  test('a locked worker alone leaves nothing to pause', () => {
+  test('a pause with only a locked worker outdated reports Locked, not Paused', () => {
     const given = three()
       .with(hold())
       .set({ id: 'w', name: 'w', role: 'worker', replicas: 1 })
@@ -187,7 +187,7 @@ describe('a paused cluster', () => {
 
 describe('during a change freeze', () => {
   const freeze = { freeze: { by: 'token:ann', at: T0, reason: 'the storage is moved' } };
-  test('starts nothing, and shows the reason without a name', () => {
+  test('starts no upgrade, and shows the reason but not the operator', () => {
     const { steps, explain } = planCluster(behind().with(freeze).build());
     expect(steps).toEqual([]);
     expect(explain.summary).toContain('the storage is moved');

@@ -37,13 +37,25 @@ const three = (a: number, b: number, c: number): SnapshotBuilder =>
 
 describe('component by component, machine by machine', () => {
   test.each<[string, SnapshotBuilder, string[]]>([
-    ['everything is there: nothing', three(5, 5, 5), []],
-    ['the API servers first', three(0, 0, 0), ['UpgradeComponent apiServer a !']],
-    ['then those of the other machines', three(1, 1, 0), ['UpgradeComponent apiServer c !']],
-    ['then the controller managers', three(1, 1, 1), ['UpgradeComponent controllerManager a !']],
-    ['then the schedulers', three(2, 3, 2), ['UpgradeComponent scheduler a !']],
-    ['kube-proxy when the control plane has it', three(3, 3, 3), ['UpgradeKubeProxy a']],
-    ['and at last the kubelets', three(4, 5, 4), ['UpgradeComponent kubelet a !']],
+    ['nothing is upgraded when all components are current', three(5, 5, 5), []],
+    ['an API server is upgraded first', three(0, 0, 0), ['UpgradeComponent apiServer a !']],
+    [
+      'the remaining API server is upgraded before other components',
+      three(1, 1, 0),
+      ['UpgradeComponent apiServer c !'],
+    ],
+    [
+      'controller managers are upgraded after the API servers',
+      three(1, 1, 1),
+      ['UpgradeComponent controllerManager a !'],
+    ],
+    [
+      'schedulers are upgraded after the controller managers',
+      three(2, 3, 2),
+      ['UpgradeComponent scheduler a !'],
+    ],
+    ['kube-proxy is upgraded after the schedulers', three(3, 3, 3), ['UpgradeKubeProxy a']],
+    ['kubelets are upgraded last', three(4, 5, 4), ['UpgradeComponent kubelet a !']],
   ])('%s', (_, given, steps) => {
     expect(stepsOf(given)).toEqual(steps);
   });
@@ -93,7 +105,7 @@ describe('clients still use an API that the new version removes', () => {
     expect(stepsOf(given().at(later(RECHECK_MS)))).toEqual(['PullImages b']);
   });
 
-  test('until a user retries, or the upgrade has already begun', () => {
+  test('the upgrade proceeds after a retry, or if it has already begun', () => {
     expect(stepsOf(given().with({ upgradeRetriedAt: later(1) }))).toEqual(['UpgradeComponent apiServer a !']);
     expect(stepsOf(given().with({ upgradeRetriedAt: later(-1) }))).toEqual([]);
     expect(stepsOf(given(1))).toEqual(['UpgradeComponent apiServer b !']);
@@ -104,7 +116,7 @@ describe('preconditions', () => {
   const spec = (values: object): { spec: typeof A_SPEC } => ({ spec: { ...A_SPEC, ...values } });
   test.each<[string, SnapshotBuilder, string]>([
     [
-      'while a voter does not answer',
+      'an unreachable voter blocks the upgrade',
       base()
         .machine('a', 'ready', runs(done(0)))
         .machine('b', 'ready', runs(done(0)))
@@ -112,17 +124,17 @@ describe('preconditions', () => {
       'a: kube-apiserver 1.36.3 is blocked: 2 of 2 etcd members are healthy, 3 desired',
     ],
     [
-      'while an API server is silent',
+      'an unavailable API server blocks the upgrade',
       three(0, 0, 0).seen('c', { kubernetesReady: false }),
       'a: kube-apiserver 1.36.3 is blocked: c is not ready',
     ],
     [
-      'while a machine is to get another Talos: that comes first',
+      'a pending Talos upgrade blocks the upgrade',
       three(0, 0, 0).with(spec({ talosVersion: '1.14.0' })),
       'demo: the upgrade to Kubernetes 1.36.3 is blocked: needs Talos 1.14.0 first',
     ],
     [
-      'with a config that waits for its reboot',
+      'a locked machine with a pending reboot is skipped',
       base()
         .machine('a', 'ready', {
           ...runs(done(0)),
@@ -166,28 +178,28 @@ describe('a component whose upgrade was sent', () => {
   const seen = (apiServer: string) => ({ kubernetesVersions: { apiServer } });
 
   test.each<[string, SnapshotBuilder, string[]]>([
-    ['restarts: nobody else goes', flight().seen('a', seen(OLD)), []],
-    ['runs and is ready: the next one', flight().seen('a', seen(NEW)), ['EndComponent a']],
+    ['blocks other upgrades while it restarts', flight().seen('a', seen(OLD)), []],
+    ['completes when it is ready on the new version', flight().seen('a', seen(NEW)), ['EndComponent a']],
     [
-      'runs, and its pod is not ready yet',
+      'is waited for while its pod is not ready',
       flight().seen('a', { ...seen(NEW), staticPods: { 'kube-apiserver': false } }),
       [],
     ],
     [
-      'is not ready in time',
+      'ends at the timeout if it is not ready',
       flight({ sentAt: later(-COMPONENT_LIMIT_MS) }).seen('a', seen(OLD)),
       ['EndComponent a'],
     ],
-    ['failed: the run halts', flight({ failure: 'ComponentTimedOut' }).seen('a', seen(OLD)), []],
+    ['halts the upgrade if it failed', flight({ failure: 'ComponentTimedOut' }).seen('a', seen(OLD)), []],
     [
-      'failed, and somebody asked again: the same one first',
+      'is upgraded first after a failure and a retry',
       flight({ failure: 'ComponentTimedOut' })
         .seen('a', { ...seen(OLD), kubernetesReady: false, ready: false })
         .with({ upgradeRetriedAt: later(1) }),
       ['UpgradeComponent apiServer a !'],
     ],
     [
-      'came up late after all',
+      'lets the upgrade continue if it recovers late',
       flight({ failure: 'ComponentTimedOut' }).seen('a', seen(NEW)),
       ['EndComponent a', 'UpgradeComponent apiServer b !'],
     ],
@@ -230,7 +242,7 @@ describe('a component whose upgrade was sent', () => {
     [flight().seen('a', seen(OLD)), 'False Upgrading', 'Upgrading'],
     [flight({ failure: 'ComponentTimedOut' }).seen('a', seen(OLD)), 'False ComponentTimedOut', 'Ready'],
     [three(5, 5, 5), 'True AllAtVersion', 'Ready'],
-  ])('conditions and state %#', (given, condition, state) => {
+  ])('KubernetesUpToDate and the cluster state reflect the upgrade (case %#)', (given, condition, state) => {
     expect(conditionOf(given)).toBe(condition);
     expect(planCluster(given.build()).state).toBe(state);
   });
@@ -248,7 +260,7 @@ describe('the kubelets of workers', () => {
       .machine('g1', 'ready', kubelet(OLD, 'gpu'))
       .machine('g2', 'ready', kubelet(OLD, 'gpu'));
 
-  test('come last, set by set, as many at a time as the set allows', () => {
+  test('are upgraded last, set by set, within the parallelism of the set', () => {
     const given = workers(three(5, 5, 5)).machine('b1', 'ready', kubelet(OLD, 'batch'));
     expect(stepsOf(given)).toEqual(['UpgradeComponent kubelet b1']);
     const next = workers(three(5, 5, 5)).machine('b1', 'ready', kubelet(NEW, 'batch'));
@@ -260,7 +272,7 @@ describe('the kubelets of workers', () => {
     expect(stepsOf(given)).toEqual(['UpgradeComponent kubelet g1']);
   });
 
-  test('none is newer than an API server, that of a locked machine included', () => {
+  test('wait for an older API server, even that of a locked machine', () => {
     const control = base()
       .machine('a', 'ready', { ...runs(done(0)), locked: true })
       .machine('b', 'ready', runs(done(5)))

@@ -149,7 +149,11 @@ describe('the control plane', () => {
       three(),
     );
   test.each<Row>([
-    { name: 'all run the wanted image', given: withImage('x', 'x', 'x', 'x'), steps: [] },
+    {
+      name: 'machines with the desired image need no upgrade',
+      given: withImage('x', 'x', 'x', 'x'),
+      steps: [],
+    },
     {
       name: 'a different image needs an upgrade',
       given: withImage('x', 'x', 'y', ''),
@@ -264,7 +268,7 @@ describe('a machine whose upgrade was sent', () => {
       steps: [],
     },
     {
-      name: 'is back with the new version',
+      name: 'completes when it is back with the new version',
       given: flight('ready').seen('b', { bootId: 'next' }),
       steps: ['EndUpgrade b'],
     },
@@ -274,12 +278,12 @@ describe('a machine whose upgrade was sent', () => {
       steps: ['EndUpgrade b'],
     },
     {
-      name: 'is back, but its API server does not serve yet',
+      name: 'is waited for until its API server is ready',
       given: flight('ready').seen('b', { bootId: 'next', kubernetesReady: false }),
       steps: [],
     },
     {
-      name: 'came back with the old version: rolled back',
+      name: 'ends its upgrade if it returns with the old version',
       given: flight('ready').seen('b', { bootId: 'next', talosVersion: OLD }),
       steps: ['EndUpgrade b'],
     },
@@ -294,7 +298,7 @@ describe('a machine whose upgrade was sent', () => {
       steps: ['EndUpgrade b'],
     },
     {
-      name: 'is not back in time',
+      name: 'ends its upgrade if it is not back in time',
       given: flight('down', { sentAt: later(-UPGRADE_LIMIT_MS) }),
       steps: ['EndUpgrade b'],
     },
@@ -326,7 +330,7 @@ describe('a machine whose upgrade was sent', () => {
       steps: ['EndUpgrade b', 'UpgradeTalos c !'],
     },
     {
-      name: 'came back late, and does not serve yet',
+      name: 'blocks other machines if it returns late without a ready API server',
       given: flight('ready', { failure: 'UpgradeTimedOut', sentAt: later(-UPGRADE_LIMIT_MS) }).seen('b', {
         bootId: 'next',
         kubernetesReady: false,
@@ -346,7 +350,7 @@ describe('a machine whose upgrade was sent', () => {
     [{ bootId: 'next' }, null],
     [{ bootId: 'next', talosVersion: OLD }, 'RolledBack'],
     [{}, null, UPGRADE_LOST_MS],
-  ])('seen as %j it ends as %s', (facts, failure, sentForMs = 0) => {
+  ])('with the facts %j, ends with the failure %s', (facts, failure, sentForMs = 0) => {
     const given = flight('ready', { sentAt: later(-sentForMs) }).seen('b', facts);
     expect(planCluster(given.build()).steps).toMatchObject([{ failure }]);
   });
@@ -360,7 +364,7 @@ describe('a machine whose upgrade was sent', () => {
     ],
     [three(), 'True AllAtVersion', 'Ready'],
     [three().seen('b', { talosVersion: '1.14.0' }), 'False VersionAhead', 'Ready'],
-  ])('conditions and state %#', (given, condition, state) => {
+  ])('is reflected in TalosUpToDate and the cluster state (case %#)', (given, condition, state) => {
     expect(conditionOf(given)).toBe(condition);
     expect(planCluster(given.build()).state).toBe(state);
   });
