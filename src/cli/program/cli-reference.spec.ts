@@ -10,17 +10,22 @@ const FILE = path.resolve(__dirname, '../../../docs/reference/cli.md');
 const terminal = new FakeTerminal();
 afterAll(() => terminal.remove());
 
-function leaves(command: Command, names: readonly string[] = []): string[][] {
-  const children = command.commands.filter((child) => child.name() !== 'help');
-  return children.length === 0
-    ? [[...names]]
-    : children.flatMap((child) => leaves(child, [...names, child.name()]));
+async function helpOf(names: readonly string[]): Promise<string> {
+  const exitCode = await terminal.run(...names, '--help');
+  expect({ names, exitCode, stderr: terminal.stderr }).toEqual({ names, exitCode: 0, stderr: '' });
+  return `\`\`\`text\n${terminal.stdout.trimEnd()}\n\`\`\`\n`;
 }
 
-async function helpOf(names: readonly string[]): Promise<string> {
-  terminal.stdout = '';
-  await terminal.run(...names, '--help');
-  return `\`\`\`text\n${terminal.stdout.trimEnd()}\n\`\`\`\n`;
+async function sectionsBelow(parent: Command, parentNames: readonly string[] = []): Promise<string[]> {
+  const sections: string[] = [];
+  for (const command of parent.commands.filter((child) => child.name() !== 'help')) {
+    const names = [...parentNames, command.name()];
+    // tools/console-actions.mjs reads each "## quorate" heading as a runnable command.
+    const heading = command.commands.length > 0 ? '## Command group: quorate' : '## quorate';
+    sections.push(`${heading} ${names.join(' ')}`, (await helpOf(names)).trimEnd());
+    sections.push(...(await sectionsBelow(command, names)));
+  }
+  return sections;
 }
 
 async function reference(): Promise<string> {
@@ -29,14 +34,12 @@ async function reference(): Promise<string> {
     '<!-- Written by src/cli/program/cli-reference.spec.ts from the help texts: do not edit. -->',
     'How to call it, and which server it talks to, is in [the guide](../how-to/command-line.md).',
     (await helpOf([])).trimEnd(),
+    ...(await sectionsBelow(buildProgram({ terminal, version: '1.2.3' }))),
   ];
-  for (const names of leaves(buildProgram({ terminal, version: '1.2.3' }))) {
-    sections.push(`## quorate ${names.join(' ')}`, (await helpOf(names)).trimEnd());
-  }
   return `${sections.join('\n\n')}\n`;
 }
 
-test('docs/reference/cli.md says what --help says', async () => {
+test('docs/reference/cli.md matches the help of every command and command group', async () => {
   const text = await reference();
   if (process.env['QUORATE_WRITE_REFERENCE'] !== undefined) {
     writeFileSync(FILE, text);

@@ -12,23 +12,14 @@ function paths(command: Command, path: readonly string[] = []): string[][] {
   return [[...path], ...children.flatMap((child) => paths(child, [...path, child.name()]))];
 }
 
-test.each(paths(program).map((path) => [path.join(' '), path] as const))(
-  'help of: quorate %s',
-  async (_, path) => {
-    expect(await terminal.run(...path, '--help')).toBe(0);
-    expect(terminal.stderr).toBe('');
-    expect(terminal.stdout).toMatchSnapshot();
-  },
-);
-
-test('every command that does something has an example', async () => {
+test('the help of the program and of every leaf command starts with examples', async () => {
   for (const path of paths(program).filter((p) => p.length === 0 || !isGroup(p))) {
     await terminal.run(...path, '--help');
     expect([path, terminal.stdout.startsWith('Examples:\n  ')]).toEqual([path, true]);
   }
 });
 
-test('what a duration is when it is left out is one that may be written', () => {
+test('the default of every duration flag is a valid duration', () => {
   const defaults = paths(program).flatMap((path) =>
     (find(path)?.options ?? []).flatMap(({ flags, defaultValue }) =>
       flags.endsWith('<duration>') && defaultValue !== undefined ? [[...path, flags, defaultValue]] : [],
