@@ -15,7 +15,7 @@ const { SIMULATOR_URL: _url, SIMULATOR_TOKEN: _token, ...withoutSimulator } = en
 const onLibvirt = { ...withoutSimulator, AGENT_PROVIDER: 'libvirt' };
 
 describe(readMainOptions.name, () => {
-  it('has defaults for what may be absent', () => {
+  it('uses defaults for unset optional settings', () => {
     expect(readMainOptions(env)).toMatchObject({
       provider: { kind: 'simulated' },
       maxInFlight: 10,
@@ -30,7 +30,7 @@ describe(readMainOptions.name, () => {
     });
   });
 
-  it('asks for what the chosen provider needs, and for no more', () => {
+  it('reports the missing settings of the chosen provider', () => {
     expect(() => readMainOptions(withoutSimulator)).toThrow(
       ['SIMULATOR_URL is not set', 'SIMULATOR_TOKEN is not set'].join('\n  '),
     );

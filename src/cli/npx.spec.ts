@@ -7,7 +7,7 @@ const ROOT = path.resolve(__dirname, '../..');
 const cache = mkdtempSync(path.join(tmpdir(), 'quorate-npx-'));
 afterAll(() => rmSync(cache, { recursive: true, force: true }));
 
-test('npx runs the command of this folder, builds nothing and asks no registry', () => {
+test('npx runs the local CLI without a build or a registry request', () => {
   const { stdout, stderr } = spawnSync(
     'npx',
     ['--loglevel=silly', '--foreground-scripts', 'quorate', '--version'],

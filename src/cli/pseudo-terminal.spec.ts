@@ -67,7 +67,7 @@ const widest = (text: string): number =>
       .map((line) => line.length),
   );
 
-test('Ctrl-C leaves the operation running, says how to go on, and leaves the terminal as it was', async () => {
+test('Ctrl-C leaves the operation running, prints how to resume, and preserves the terminal state', async () => {
   const { text, exitCode } = await interrupt('cluster delete shop --yes --wait', /\u001b\[2A/);
   expect(exitCode).toBe(130);
   expect(text).toMatch(
@@ -85,7 +85,7 @@ test('with NO_COLOR progress has no colors', async () => {
   expect(text).not.toMatch(/\u001b\[\d*m/);
 });
 
-test('a terminal that cannot move its cursor gets lines', async () => {
+test('TERM=dumb gets no escape sequences', async () => {
   const { text } = await interrupt('operation watch op-1', /Machines destroyed running/, { TERM: 'dumb' });
   expect(text).not.toContain('\u001b');
 });
@@ -94,13 +94,16 @@ test.each([
   { answer: 'the name', typed: 'shop\r', deletions: 1, said: /: shop\s+delete shop: Running/ },
   { answer: 'another name', typed: 'shot\r', deletions: 0, said: /: shot\s+Error: nothing was changed/ },
   { answer: 'Ctrl-D', typed: '\u0004', deletions: 0, said: /: \s+Error: nothing was changed/ },
-])('a question before a deletion hears $answer', async ({ typed, deletions, said }) => {
-  const { text } = await press(typed, 'cluster delete shop', /to continue: $/);
-  expect(text).toMatch(said);
-  expect(server.asked.filter(({ method }) => method === 'DELETE')).toHaveLength(deletions);
-});
+])(
+  'the delete prompt deletes only on the cluster name (input: $answer)',
+  async ({ typed, deletions, said }) => {
+    const { text } = await press(typed, 'cluster delete shop', /to continue: $/);
+    expect(text).toMatch(said);
+    expect(server.asked.filter(({ method }) => method === 'DELETE')).toHaveLength(deletions);
+  },
+);
 
-test('Ctrl-C ends a list that is watched', async () => {
+test('Ctrl-C ends list --watch with 130 and no error', async () => {
   const { text, exitCode } = await interrupt('cluster list --watch', /No clusters/);
   expect(exitCode).toBe(130);
   expect(text).not.toContain('Error');

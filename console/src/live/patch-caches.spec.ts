@@ -18,7 +18,7 @@ describe('cached queries after a watch event', () => {
     expect(putObject(data, 'a', now)).toEqual(wanted);
   });
 
-  test('is the same value when the object is not in it', () => {
+  test('a cache without the object is returned unchanged', () => {
     for (const data of [undefined, other, { items: [other] }, { pages: [{ items: [other] }] }]) {
       expect(putObject(data, 'a', now)).toBe(data);
     }

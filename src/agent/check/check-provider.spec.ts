@@ -93,7 +93,7 @@ async function check(site: string, flaw?: Flaw): Promise<Verdict[]> {
 
 const broken = (verdicts: readonly Verdict[]) => verdicts.filter(({ is }) => is === 'broken');
 
-it('finds every promise kept by an agent that keeps them', async () => {
+it('a conforming agent passes every check and leaves no machine', async () => {
   const verdicts = await check('sound');
   expect(verdicts.filter(({ is }) => is !== 'kept')).toEqual([]);
   expect(verdicts.map(({ promise }) => promise)).toEqual(PROMISE_NAMES);
@@ -112,11 +112,11 @@ describe('an agent that', () => {
     expect(found.get('lists once')!.filter(({ is }) => is === 'skipped')).toHaveLength(4);
   });
 
-  it.each(BREAKS)('%s breaks only: %s', (flaw, promise) => {
+  it.each(BREAKS)('has the flaw %s fails only the check: %s', (flaw, promise) => {
     expect(broken(found.get(flaw)!)).toEqual([{ promise, is: 'broken', seen: expect.any(String) }]);
   });
 });
 
-it('has a flawed agent for every promise', () => {
+it('is flawed exists for each check, so every check can fail', () => {
   expect(new Set(BREAKS.map(([, promise]) => promise))).toEqual(new Set(PROMISE_NAMES));
 });

@@ -111,7 +111,7 @@ afterEach(async () => {
 });
 
 describe('registration', () => {
-  it('keeps key and certificate where only its user reads them, and needs no second registration', async () => {
+  it('stores its identity with mode 0600 and reuses it after a restart', async () => {
     const agent = startAgent();
     await until(() => service.heartbeats.length > 0 && service.inventories.length > 0);
     await agent.stop();
@@ -125,7 +125,7 @@ describe('registration', () => {
     expect(service.registrations).toBe(1);
   });
 
-  it('says that the join token is refused, and does not hammer', async () => {
+  it('logs a rejected join token and backs off', async () => {
     startAgent({ joinToken: 'wrong-secret' });
     await until(() => lines.some((line) => line.includes('rejected the registration')));
     await pause(1_500, AbortSignal.timeout(900));
@@ -133,7 +133,7 @@ describe('registration', () => {
     expect(lines.join('')).not.toContain('wrong-secret');
   });
 
-  it('registers again when the server knows its certificate no more', async () => {
+  it('registers again when the server no longer knows its certificate', async () => {
     startAgent();
     await until(() => service.heartbeats.length > 0);
     service.forgetCertificates();
@@ -159,7 +159,7 @@ describe('registration', () => {
     expect(service.registrations).toBe(1);
   });
 
-  it('renews its certificate before it ends', async () => {
+  it('renews its certificate before it expires', async () => {
     service.certificateTtlMs = 4_000;
     startAgent();
     await until(() => service.renewals >= 2);
@@ -196,7 +196,7 @@ describe('work', () => {
     expect(provider.works[0]!.request.machineRef).toBe('its-ref');
   });
 
-  it('works on no more requests at once than it may', async () => {
+  it('runs at most maxInFlight requests at once', async () => {
     provider.during = async () => pause(150, new AbortController().signal);
     startAgent({ maxInFlight: 2 });
     for (const id of ['a', 'b', 'c', 'd', 'e']) {
@@ -208,7 +208,7 @@ describe('work', () => {
 
   it.each([
     [
-      'a failure of the provider',
+      'a provider error with its code and message',
       new ProviderError('QUOTA_EXCEEDED', 'no more cores', { retryable: false, retryAfterSeconds: 7 }),
       {
         code: FailureCode.FAILURE_CODE_QUOTA_EXCEEDED,
@@ -218,7 +218,7 @@ describe('work', () => {
       },
     ],
     [
-      'an unforeseen error without its words',
+      'an unexpected error as internal, without its message',
       new Error('password=hunter2'),
       {
         code: FailureCode.FAILURE_CODE_INTERNAL,
@@ -236,7 +236,7 @@ describe('work', () => {
     expect(service.failures[0]).toMatchObject(report);
   });
 
-  it('gives a machine back to the others when its infrastructure never answers', async () => {
+  it('aborts hung provisioning and reports a retryable failure', async () => {
     provider.during = () => new Promise<void>(() => undefined);
     startAgent({ workLimitMs: 200 });
     service.ask('a');
@@ -245,7 +245,7 @@ describe('work', () => {
     expect(provider.works[0]!.signal.aborted).toBe(true);
   });
 
-  it('lists the machines again when their infrastructure never answered', async () => {
+  it('retries a machine listing that times out', async () => {
     const { list } = provider;
     provider.list = () => {
       provider.list = list;
@@ -255,7 +255,7 @@ describe('work', () => {
     await until(() => service.inventories.length > 0);
   });
 
-  it('does not hammer a server that offers what it then refuses', async () => {
+  it('backs off when the server refuses its claims', async () => {
     service.refusesClaims = true;
     service.ask('a');
     startAgent();
@@ -301,7 +301,7 @@ describe('leases', () => {
     expect(service.failures).toEqual([]);
   });
 
-  it('stops by its own clock when an outage outlasts the lease', async () => {
+  it('aborts the work when an outage outlasts the lease', async () => {
     service.leaseSeconds = 2;
     provider.during = async ({ signal }) => never(signal);
     startAgent();
@@ -328,7 +328,7 @@ describe('leases', () => {
 });
 
 describe('a server outage', () => {
-  it('is waited for without noise, from before the registration on', async () => {
+  it('before registration is logged once, and work starts when it ends', async () => {
     service.goAway();
     startAgent();
     await pause(2_500, AbortSignal.timeout(5_000));
@@ -341,7 +341,7 @@ describe('a server outage', () => {
 });
 
 describe('stopping', () => {
-  it('takes no new work and ends what is in flight by its report', async () => {
+  it('takes no new work, and finishes and reports work in flight', async () => {
     let finish = (): void => undefined;
     provider.during = () => new Promise<void>((resolve) => (finish = resolve));
     const agent = startAgent();
@@ -355,7 +355,7 @@ describe('stopping', () => {
     expect(provider.works).toHaveLength(1);
   });
 
-  it('does not wait for ever, not even for a provider that is deaf', async () => {
+  it('aborts a hung provider after the drain timeout', async () => {
     provider.during = () => new Promise<void>(() => undefined);
     const agent = startAgent({ drainMs: 200 });
     service.ask('a');
@@ -395,13 +395,16 @@ describe('power', () => {
     ['unknown', false],
     ['stopped', true],
     ['absent', true],
-  ] as const)('conditionally deprovisions a machine that is %s: %s', async (state, isDestroyed) => {
-    startWith(async () => state);
-    service.ask('r1', Action.ACTION_DEPROVISION, terms);
-    await until(() => service.outcomeOf('r1') !== undefined);
-    expect(provider.works).toMatchObject(isDestroyed ? [{ request: terms }] : []);
-    expect(service.failures).toMatchObject(isDestroyed ? [] : [{ retryable: true }]);
-  });
+  ] as const)(
+    'a conditional deprovision of a machine that is %s destroys it: %s',
+    async (state, isDestroyed) => {
+      startWith(async () => state);
+      service.ask('r1', Action.ACTION_DEPROVISION, terms);
+      await until(() => service.outcomeOf('r1') !== undefined);
+      expect(provider.works).toMatchObject(isDestroyed ? [{ request: terms }] : []);
+      expect(service.failures).toMatchObject(isDestroyed ? [] : [{ retryable: true }]);
+    },
+  );
 
   it('checks the condition against a new listing when the provider has no power control', async () => {
     provider.machines.set('vm', { machineRef: 'vm', machineId: 'id', addresses: [] });

@@ -46,7 +46,7 @@ function fetchInto(name: string, signal = new AbortController().signal): Promise
   });
 }
 
-it('tries until the server answers with a certificate, and says each reason once', async () => {
+it('retries until the server returns a certificate, and logs each reason once', async () => {
   answers = [
     (request) => request.socket.destroy(),
     (_, response) => response.writeHead(503).end(),
@@ -63,13 +63,13 @@ it('tries until the server answers with a certificate, and says each reason once
   ]);
 });
 
-it('asks nobody once it trusts somebody', async () => {
+it('does not download the CA again once it is stored', async () => {
   await fetchInto('ca.pem');
   await fetchInto('ca.pem');
   expect(asked).toBe(1);
 });
 
-it('ends with the agent', async () => {
+it('stops retrying when the agent stops', async () => {
   const stopping = new AbortController();
   answers = [() => stopping.abort()];
   await fetchInto('ca.pem', stopping.signal);

@@ -12,7 +12,7 @@ test.each([
   { domains: 'ab', peers: 'xxb', ordinal: 0, chosen: 'a' },
   { domains: 'a', peers: 'aa', ordinal: 2, chosen: 'a' },
   { domains: '', peers: '', ordinal: 0, chosen: undefined },
-])('of [$domains] with machines in [$peers], number $ordinal is made in $chosen', (row) => {
+])('with the domains [$domains] and peers in [$peers], machine $ordinal is placed in $chosen', (row) => {
   const request = { peerFailureDomains: row.peers.split(''), ordinal: row.ordinal };
   expect(leastUsedDomain(row.domains.split(''), request)).toBe(row.chosen);
 });

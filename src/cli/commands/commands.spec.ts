@@ -112,7 +112,7 @@ describe('cluster', () => {
     expect(server.asked.at(-1)?.path).toContain('template?generation=3');
   });
 
-  test('an empty list is empty on stdout and a hint on stderr', async () => {
+  test('an empty list prints nothing on stdout and a suggestion on stderr', async () => {
     server.on('GET tenants/acme/clusters', { body: { items: [], nextPageToken: '' } });
     expect(await terminal.run('cluster', 'list')).toBe(0);
     expect([terminal.stdout, terminal.stderr]).toEqual(['', expect.stringContaining('template sync')]);
@@ -182,10 +182,15 @@ Operation op-1: create Running, 0s ago
   });
 
   test.each([
-    ['without a confirmation off a terminal', [], 2, 'rerun the command with --confirm shop'],
-    ['with another name', ['--confirm', 'web'], 2, 'does not match the cluster name shop'],
-    ['with the name', ['--confirm', 'shop'], 0, 'operation watch op-1'],
-    ['with --yes', ['--yes'], 0, 'operation watch op-1'],
+    ['without confirmation or a terminal exits with 2', [], 2, 'rerun the command with --confirm shop'],
+    [
+      '--confirm with another name exits with 2',
+      ['--confirm', 'web'],
+      2,
+      'does not match the cluster name shop',
+    ],
+    ['--confirm with the cluster name sends the request', ['--confirm', 'shop'], 0, 'operation watch op-1'],
+    ['--yes sends the request', ['--yes'], 0, 'operation watch op-1'],
   ])('delete %s', async (_, flags, code, told) => {
     server
       .on('GET tenants/acme/clusters/shop', { body: CLUSTER })
@@ -196,8 +201,8 @@ Operation op-1: create Running, 0s ago
   });
 
   test.each([
-    ['at once', [], {}],
-    ['with time to learn of them', ['--grace', '1h'], { graceSeconds: 3600 }],
+    ['without --grace sends no grace period', [], {}],
+    ['--grace 1h sends the grace period in seconds', ['--grace', '1h'], { graceSeconds: 3600 }],
   ])('rotate-ca %s', async (_, flags, grace) => {
     server
       .on('GET tenants/acme/clusters/shop', { body: CLUSTER })
@@ -750,7 +755,7 @@ describe('exit codes', () => {
     [429, 6],
     [500, 1],
     [503, 9],
-  ])('HTTP %p is %p', async (status, code) => {
+  ])('HTTP %p exits with %p', async (status, code) => {
     server.on('GET tenants/acme/clusters', { status, body: problem(status, 'SOME_CODE', 'Some title') });
     expect(await terminal.run('cluster', 'list')).toBe(code);
     expect(terminal.stderr).toBe('Error: Some title [SOME_CODE]\nrequest req-1\n');
@@ -788,7 +793,7 @@ describe('exit codes', () => {
         code: 9,
         refusal: { code: 'UNREACHABLE' },
       },
-    ])('$name', async ({ args, code, refusal }) => {
+    ])('for $name', async ({ args, code, refusal }) => {
       server.on('POST tenants/acme/templates:validate', {
         status: 422,
         body: problem(422, 'TEMPLATE_INVALID', 'The template is not valid', {
@@ -897,7 +902,7 @@ describe('other commands', () => {
     [['support', 'allow'], 'PUT tenants/acme/support-consent', {}],
     [['support', 'disallow'], 'DELETE tenants/acme/support-consent', undefined],
     [['machine-class', 'delete', 'big'], 'DELETE tenants/acme/machine-classes/big', undefined],
-  ])('%p', async (args, route, body) => {
+  ])('%p sends the expected request and prints no secret on stderr', async (args, route, body) => {
     server.on(route, {
       status: body === undefined ? 204 : 201,
       body: body && {
@@ -924,7 +929,7 @@ describe('other commands', () => {
     ['operation list', 'operations'],
     ['events', 'events'],
     ['support list', 'support-sessions'],
-  ])('%s', async (line, route) => {
+  ])('%s prints an empty list as YAML', async (line, route) => {
     server.on(`GET tenants/acme/${route}`, { body: { items: [], nextPageToken: '' } });
     expect(await terminal.run(...line.split(' '))).toBe(0);
     await terminal.run(...line.split(' '), '-o', 'yaml');
@@ -968,7 +973,7 @@ describe('other commands', () => {
     expect(terminal.stdout).toContain('support   in shop until 2027-01-01T00:00:00Z: etcd is slow\n');
   });
 
-  test('options', async () => {
+  test('options lists the sizes, and the Talos versions with their Kubernetes ranges', async () => {
     const sizes = [
       { name: 'xs', machines: 1, cpus: 1, memoryBytes: 2 * 1024 ** 3, diskBytes: 10 * 1024 ** 3 },
     ];

@@ -43,7 +43,7 @@ test.each([
   { name: 'a command', words: ['clu'], are: ['cluster'] },
   { name: 'a command of a group', words: ['cluster', 'ku'], are: ['kubeconfig'] },
   { name: 'a flag', words: ['cluster', 'delete', 'shop', '--con'], are: ['--confirm', '--context'] },
-  { name: 'one of few words', words: ['completion', 'z'], are: ['zsh'] },
+  { name: 'an argument with fixed choices', words: ['completion', 'z'], are: ['zsh'] },
   { name: 'a format', words: ['cluster', 'list', '-o', 'j'], are: ['json'] },
   { name: 'a file', words: ['template', 'sync', '-f', 'x'], are: [':files'] },
   { name: 'a cluster', words: ['cluster', 'get', ''], are: ['shop', 'blog'] },
@@ -61,10 +61,10 @@ test.each([
   { name: 'a release', words: ['release', 'withdraw', '1.13'], are: ['1.13.9'] },
   { name: 'a tenant', words: ['whoami', '--tenant', ''], are: ['acme', 'other'] },
   { name: 'nothing for a new name', words: ['token', 'create', ''], are: [] },
-  { name: 'nothing that the server does not answer', words: ['backup', 'download', ''], are: [] },
+  { name: 'nothing when the server request fails', words: ['backup', 'download', ''], are: [] },
 ])('$name is completed: $words', async ({ words, are }) => expect(await offered(...words)).toEqual(are));
 
-test('without a server there are no names, and nothing is said', async () => {
+test('with an unreachable server, completion prints nothing and exits with 0', async () => {
   const offline = new FakeTerminal();
   Object.assign(offline.env, {
     QUORATE_ENDPOINT: 'http://127.0.0.1:9',
@@ -76,7 +76,7 @@ test('without a server there are no names, and nothing is said', async () => {
   offline.remove();
 });
 
-test('bash asks with the words so far, and offers what comes back', () => {
+test('the bash script passes the typed words to the CLI and offers its output', () => {
   const stub = path.join(terminal.cwd, "it's quorate");
   writeFileSync(stub, '#!/bin/sh\nprintf "%s\\tabout\\n" "$@"\n', { mode: 0o755 });
   const script = `${completionScript('bash', stub)}

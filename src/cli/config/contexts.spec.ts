@@ -39,7 +39,7 @@ function writeQuickstart(folder: string): void {
   writeFileSync(path.join(folder, 'quickstart.json'), JSON.stringify(quickstart));
 }
 
-test('login checks the token, finds its tenant, and keeps both where nobody else reads', async () => {
+test('login checks the token, finds its tenant, and saves both with mode 0600', async () => {
   await logIn();
   expect(statSync(configPath(terminal)).mode & 0o777).toBe(0o600);
   expect(await terminal.run('whoami')).toBe(0);
@@ -49,7 +49,7 @@ test('login checks the token, finds its tenant, and keeps both where nobody else
   expect(lastAsked()).toMatchObject({ path: 'tenants/acme', token: 's3cret' });
 });
 
-test('a token that is refused is not kept', async () => {
+test('a rejected token is not saved', async () => {
   server.on('GET tenants', { status: 401, body: { title: 'The token is not valid' } });
   terminal.stdin = 'wrong';
   expect(await terminal.run('login', server.url, '--token-stdin')).toBe(3);
@@ -57,12 +57,12 @@ test('a token that is refused is not kept', async () => {
   expect(terminal.stdout).toBe('');
 });
 
-test('login without a token in sight is wrong usage', async () => {
+test('login without a token or with an invalid URL is a usage error', async () => {
   expect(await terminal.run('login', server.url)).toBe(2);
   expect(await terminal.run('login', 'not a url', '--token-stdin')).toBe(2);
 });
 
-test('contexts are listed without their tokens, chosen and forgotten', async () => {
+test('contexts can be listed without their tokens, selected and deleted', async () => {
   await logIn();
   await logIn('--context', 'second');
   await terminal.run('context', 'get-contexts');
@@ -76,7 +76,7 @@ test('contexts are listed without their tokens, chosen and forgotten', async () 
   expect(await terminal.run('context', 'delete-context', 'second')).toBe(0);
 });
 
-test('a login to another server with a tenant of that name leaves the first one as it is', async () => {
+test('a login to another server with the same tenant name creates a second context', async () => {
   await logIn();
   const first = server;
   server = await FakeApiServer.start();
@@ -88,7 +88,7 @@ test('a login to another server with a tenant of that name leaves the first one 
   expect(terminal.stdout).toBe('context/acme\ncontext/acme@127.0.0.1\n');
 });
 
-test('logout forgets the current context, or the one that is named', async () => {
+test('logout removes the current or the named context', async () => {
   await logIn('--context', 'second');
   await logIn();
   expect(await terminal.run('logout')).toBe(0);
@@ -98,7 +98,7 @@ test('logout forgets the current context, or the one that is named', async () =>
   expect(terminal.stdout).toBe('');
 });
 
-test('flags beat the environment, which beats the context', async () => {
+test('flags override the environment, which overrides the context', async () => {
   await logIn();
   terminal.env['QUORATE_TENANT'] = 'other';
   await terminal.run('whoami');
@@ -142,7 +142,7 @@ describe('quickstart.json', () => {
     expect(terminal.stderr.match(/(?<=local installation at \S+ with its )\w+/g) ?? []).toEqual(reported);
   });
 
-  test('gives the operator token for tenants other than the demo', async () => {
+  test('supplies the operator token for tenants other than the demo', async () => {
     writeQuickstart(path.join(terminal.cwd, '.data'));
     await terminal.run('whoami', '--tenant', 'platform');
     expect(lastAsked()).toMatchObject({ path: 'tenants/platform', token: 'op-token' });
@@ -158,7 +158,7 @@ describe('quickstart.json', () => {
     expect(lastAsked()).toMatchObject({ path: `tenants/demo/${asked}`, token });
   });
 
-  test('loses against a context', async () => {
+  test('is ignored when a context exists', async () => {
     writeQuickstart(path.join(terminal.cwd, '.data'));
     await logIn();
     await terminal.run('whoami');
@@ -177,12 +177,12 @@ describe('quickstart.json', () => {
 
 test.each([
   {
-    name: 'a link that signs in',
+    name: 'a sign-in link',
     reply: { status: 201, body: { url: 'http://q/#sign-in=x', expiresAt: 'soon' } },
     printed: 'http://q/#sign-in=x\n',
   },
   {
-    name: 'the address, where there are no such links',
+    name: 'the server URL when sign-in links are disabled',
     reply: { status: 409, body: { title: 'none', code: 'SIGN_IN_LINKS_DISABLED' } },
     printed: undefined,
   },

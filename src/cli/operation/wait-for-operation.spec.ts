@@ -48,7 +48,7 @@ afterEach(async () => {
   await server.stop();
 });
 
-test('off a terminal each change is one line, and the result is on stdout', async () => {
+test('without a terminal, each change is one line on stderr and the result is on stdout', async () => {
   replies(running, running, running, succeeded);
   expect(await terminal.run('operation', 'watch', 'op-1')).toBe(0);
   expect(terminal.stderr).toBe(
@@ -72,9 +72,9 @@ test('redraws progress on a terminal, without color under NO_COLOR', async () =>
 });
 
 test.each([
-  { name: 'on a screen with both', stdoutIsTty: true, stdout: '' },
-  { name: 'into a pipe', stdoutIsTty: false, stdout: 'create shop: Succeeded (operation op-1)\n' },
-])('the end is said once: $name', async ({ stdoutIsTty, stdout }) => {
+  { name: 'when stdout is a terminal', stdoutIsTty: true, stdout: '' },
+  { name: 'when stdout is a pipe', stdoutIsTty: false, stdout: 'create shop: Succeeded (operation op-1)\n' },
+])('the result is printed once $name', async ({ stdoutIsTty, stdout }) => {
   server.on('GET tenants/acme/clusters/shop', { body: {} });
   server.on('DELETE tenants/acme/clusters/shop', running);
   Object.assign(terminal, { stderrIsTty: true, stdoutIsTty });
@@ -96,14 +96,14 @@ test('prints requested data on a terminal too', async () => {
   expect(JSON.parse(terminal.stdout)).toMatchObject({ state: 'Succeeded' });
 });
 
-test('a server that is restarted meanwhile is waited for, and said so once', async () => {
+test('a server restart is retried and reported once', async () => {
   const unavailable = { status: 503, body: problem(503, 'UNAVAILABLE', 'The service is not available') };
   replies(running, { hangUp: true }, { hangUp: true }, unavailable, succeeded);
   expect(await terminal.run('operation', 'watch', 'op-1')).toBe(0);
   expect(terminal.stderr.match(/cannot be reached; retrying/g)).toHaveLength(1);
 });
 
-test('a failed operation is 8, with its error and a next step', async () => {
+test('a failed operation exits with 8 and prints its error and a next step', async () => {
   replies(running, {
     body: fakeOperation({ state: 'Failed', error: { code: 'NO_CAPACITY', message: 'the provider is full' } }),
   });
@@ -113,12 +113,12 @@ test('a failed operation is 8, with its error and a next step', async () => {
   );
 });
 
-test('a superseded operation is 8, too: what was asked for did not happen', async () => {
+test('a superseded operation exits with 8', async () => {
   replies({ body: fakeOperation({ state: 'Superseded' }) });
   expect(await terminal.run('operation', 'watch', 'op-1')).toBe(8);
 });
 
-test('out of time is 7, and says how to go on', async () => {
+test('a timeout exits with 7 and prints how to resume watching', async () => {
   replies(running);
   expect(await terminal.run('operation', 'watch', 'op-1', '--timeout', '10s')).toBe(7);
   expect(terminal.stderr).toContain(
@@ -140,7 +140,7 @@ test('Ctrl-C detaches with 130 and cancels nothing', async () => {
   expect(server.asked.every((asked) => asked.method === 'GET')).toBe(true);
 });
 
-test('an operation that is gone is 4', async () => {
+test('a missing operation exits with 4', async () => {
   replies(running, { status: 404, body: problem(404, 'OPERATION_NOT_FOUND', 'There is no such operation') });
   expect(await terminal.run('operation', 'watch', 'op-1')).toBe(4);
 });

@@ -18,9 +18,11 @@ test.each([
   ['https://x/y', undefined],
   ['a\\b', undefined],
   ['.', undefined],
-])('%p -> %p', (written, path) => expect(insidePath(written)).toBe(path));
+])('the path %p resolves inside the template folder to %p', (written, path) =>
+  expect(insidePath(written)).toBe(path),
+);
 
-test('files are named by patches, manifests and health checks, and nowhere else', () => {
+test('only patches, manifests and health checks reference files', () => {
   const text = `
 kind: Cluster
 name: shop
@@ -44,23 +46,23 @@ other: {file: nor-that.yaml}
 });
 
 test.each([
-  ['a key without the word', 'kind: Workers\nname: w\n', 0, []],
-  ['the word', 'patches: [{file: a.yaml}]\n', 1, ['a.yaml']],
-  ['the word in escapes', 'patches: [{"\\x66ile": a.yaml}]\n', 1, ['a.yaml']],
-])('a text is parsed for the files it may name: %s', (_, text, times, files) => {
+  ['skipped without the word "file"', 'kind: Workers\nname: w\n', 0, []],
+  ['parsed with the word "file"', 'patches: [{file: a.yaml}]\n', 1, ['a.yaml']],
+  ['parsed with the word "file" in escapes', 'patches: [{"\\x66ile": a.yaml}]\n', 1, ['a.yaml']],
+])('a template is parsed only if it may reference files: %s', (_, text, times, files) => {
   jest.mocked(parseAllDocuments).mockClear();
   expect(referencedFiles(text)).toEqual(files);
   expect(parseAllDocuments).toHaveBeenCalledTimes(times);
 });
 
-test('what the server refuses for its size is not parsed here', () => {
+test('a template over the size limit of the server is not parsed', () => {
   const text = `file: [${'a,'.repeat(500_000)}]`;
   jest.mocked(parseAllDocuments).mockClear();
   expect(referencedFiles(text)).toEqual([]);
   expect(parseAllDocuments).not.toHaveBeenCalled();
 });
 
-test('aliases are followed; what is no YAML names nothing', () => {
+test('aliases are followed, and invalid YAML references no files', () => {
   expect(referencedFiles('x: &p [{file: a.yaml}]\npatches: *p\n')).toEqual(['a.yaml']);
   expect(referencedFiles('a: [b')).toEqual([]);
   expect(referencedFiles('\tx: 1')).toEqual([]);

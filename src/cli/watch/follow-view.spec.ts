@@ -40,7 +40,7 @@ afterEach(async () => {
 
 const [a, b, broken] = [provider('a', 'Healthy'), provider('b', 'Healthy'), provider('b', 'Offline')];
 
-test('into a pipe go all rows, then those that change; to have grown older is no change', async () => {
+test('--watch into a pipe prints all rows, then only rows that changed other than in age', async () => {
   lists([a, b], [a, b], [a, broken], [a]);
   expect(await terminal.run('provider', 'list', '--watch')).toBe(3);
   expect(terminal.stdout.replace(/ +\d+[smh]/g, '')).toBe(
@@ -52,13 +52,13 @@ test('into a pipe go all rows, then those that change; to have grown older is no
 test.each([
   ['json', [a, b, broken, { ...broken, deleted: true }].map((one) => `${JSON.stringify(one)}\n`)],
   ['name', ['provider/a\n', 'provider/b\n', 'provider/b\n']],
-])('-o %s is one line for each of them', async (format, lines) => {
+])('--watch -o %s prints one line per object or change', async (format, lines) => {
   lists([a, b], [a, broken], [a]);
   await terminal.run('provider', 'list', '--watch', '-o', format);
   expect(terminal.stdout).toBe(lines.join(''));
 });
 
-test('a history goes on at its end', async () => {
+test('events --watch prints each event once, oldest first', async () => {
   const event = (id: string): object => ({ id, type: 'Normal', reason: id, cluster: null, count: 1 });
   const pages = [['two', 'one'], ['three', 'two'], []];
   server.on('GET tenants/acme/events', () => ({ body: { items: (pages.shift() ?? []).map(event) } }));
@@ -69,7 +69,7 @@ test('a history goes on at its end', async () => {
   expect(terminal.stdout).toBe('event/one\nevent/two\nevent/three\n');
 });
 
-test('on a screen the table is drawn over itself, no wider and no higher than the screen', async () => {
+test('on a terminal, the table is redrawn in place and cropped to the screen', async () => {
   lists([a, b], [a, broken], [a, b, provider('c', 'Healthy'), provider('d', 'Healthy')]);
   Object.assign(terminal, { stdoutIsTty: true, columns: 20, rows: 5 });
   await terminal.run('provider', 'list', '--watch');
@@ -79,7 +79,7 @@ test('on a screen the table is drawn over itself, no wider and no higher than th
   expect(later.at(-1)).toMatch(/b      Healthy   \d.…\n… 2 more lines\n$/);
 });
 
-test('a server that goes away is waited for, and said so once; one that is not there is refused', async () => {
+test('an outage during a watch is retried and reported once; one at the start exits with 9', async () => {
   lists([a], 'away', 'away', [broken]);
   expect(await terminal.run('provider', 'list', '--watch', '-o', 'name')).toBe(3);
   expect(terminal.stdout).toBe('provider/a\nprovider/b\n');

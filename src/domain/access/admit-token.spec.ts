@@ -12,25 +12,28 @@ test.each([
   { ...base, maker: 'platform', role: 'platform-admin', forClusters: true, is: 'TOKEN_ROLE_INVALID' },
   { ...base, role: 'operator', forClusters: true, is: undefined },
   { ...base, role: 'admin', forClusters: true, is: 'TOKEN_ROLE_INVALID' },
-] as const)('$maker makes $role, for clusters: $forClusters → $is', ({ is, ...input }) => {
-  const admit = (): void => admitTokenRole(input);
-  if (is === undefined) {
-    expect(admit).not.toThrow();
-  } else {
-    expect(admit).toThrow(expect.objectContaining({ code: is }));
-  }
-});
+] as const)(
+  '$maker creating a $role token (cluster-scoped: $forClusters) gives the error $is',
+  ({ is, ...input }) => {
+    const admit = (): void => admitTokenRole(input);
+    if (is === undefined) {
+      expect(admit).not.toThrow();
+    } else {
+      expect(admit).toThrow(expect.objectContaining({ code: is }));
+    }
+  },
+);
 
 test.each([
-  { name: 'a tenant makes what it likes', input: base, hasAdmin: true, begins: undefined },
+  { name: 'a token that a tenant creates is valid at once', input: base, hasAdmin: true, begins: undefined },
   {
-    name: 'the platform makes the first admin',
+    name: 'the first admin token that the platform creates is valid at once',
     input: { ...base, maker: 'visitor', role: 'admin' },
     hasAdmin: false,
     begins: undefined,
   },
   {
-    name: 'another admin works after the tenant could object',
+    name: 'a recovery admin token is valid only after a delay',
     input: { ...base, maker: 'visitor', role: 'admin', recovery: 'lost' },
     hasAdmin: true,
     begins: later,
@@ -43,9 +46,12 @@ test.each([
   { role: 'admin', hasAdmin: true, recovery: undefined },
   { role: 'operator', hasAdmin: false, recovery: undefined },
   { role: 'viewer', hasAdmin: true, recovery: 'lost' },
-] as const)('the platform makes no $role where there is an admin: $hasAdmin', ({ hasAdmin, ...one }) => {
-  const input = { ...base, ...one, maker: 'visitor' } as const;
-  expect(() => admitTokenMaker(input, { hasAdmin, now })).toThrow(
-    expect.objectContaining({ code: 'TENANT_HAS_ADMIN' }),
-  );
-});
+] as const)(
+  "the platform cannot create a tenant's $role token (tenant has an admin: $hasAdmin)",
+  ({ hasAdmin, ...one }) => {
+    const input = { ...base, ...one, maker: 'visitor' } as const;
+    expect(() => admitTokenMaker(input, { hasAdmin, now })).toThrow(
+      expect.objectContaining({ code: 'TENANT_HAS_ADMIN' }),
+    );
+  },
+);

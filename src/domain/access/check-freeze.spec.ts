@@ -10,6 +10,9 @@ test.each([
   { role: 'admin', access: { resource: 'token', verb: 'delete' }, isHeld: false },
   { role: 'admin', access: { resource: 'support-session', verb: 'end' }, isHeld: false },
   { role: 'platform-admin', access: { resource: 'cluster-machine', verb: 'force-end' }, isHeld: false },
-] as const)('$role, $access.resource $access.verb: held $isHeld', ({ role, access, isHeld }) => {
-  expect(isHeldByFreeze(role, access)).toBe(isHeld);
-});
+] as const)(
+  'a freeze blocks $role from $access.resource $access.verb: $isHeld',
+  ({ role, access, isHeld }) => {
+    expect(isHeldByFreeze(role, access)).toBe(isHeld);
+  },
+);

@@ -29,7 +29,7 @@ test.each([
   { issuer: 'third', groups: ['devs', 'leads'], is: undefined },
   { issuer: 'corp', groups: ['DEVS', 'dev', 'corp:devs'], is: undefined },
   { issuer: 'corp', groups: [], is: undefined },
-])('$groups of $issuer: $is of the tenant', ({ is, issuer, groups }) => {
+])('the groups $groups of issuer $issuer get the tenant role $is', ({ is, issuer, groups }) => {
   expect(grantOf(issuer, groups)).toEqual(is && [is, 'all']);
 });
 
@@ -45,7 +45,7 @@ test.each([
   { groups: ['devs', 'shop'], cluster: 'shop', is: ['operator', ['shop']] },
   { groups: ['leads'], cluster: 'shop', is: undefined },
   { groups: ['gone'], is: undefined },
-])('$groups, asked for $cluster: $is', ({ groups, cluster, is }) => {
+])('the groups $groups with the requested cluster $cluster get the grant $is', ({ groups, cluster, is }) => {
   expect(grantOf('corp', groups, cluster)).toEqual(is);
 });
 
@@ -53,7 +53,7 @@ test.each([
   { groups: ['web', 'shop', 'blog'], rests: ['blog', 'shop'] },
   { groups: ['web', 'shop'], rests: ['shop', 'web'] },
   { groups: ['devs', 'oncall', 'shop'], rests: ['oncall'] },
-])('a login of $groups ends with $rests', ({ groups, rests }) => {
+])('the grant of the groups $groups depends on the bindings of $rests', ({ groups, rests }) => {
   const grant = chooseGrant(bindingsOf(bindings, { issuer: 'corp', groups }));
   expect(grant?.restsOn.map(({ group }) => group).sort()).toEqual(rests);
 });

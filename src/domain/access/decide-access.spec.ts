@@ -5,14 +5,14 @@ import { ROLES, isPlatformRole } from './roles';
 const rows: readonly AccessRow[] = ACCESS_MATRIX;
 
 describe('decideAccess', () => {
-  test('names each resource and verb once', () => {
+  test('the access table lists each resource and verb once', () => {
     const names = rows.map((row) => `${row.resource}:${row.verb}`);
     expect(new Set(names).size).toBe(names.length);
   });
 
   test.each(
     rows.flatMap((row) => ROLES.map((role) => ({ row, role, name: `${role} ${row.verb} ${row.resource}` }))),
-  )('$name', ({ row, role }) => {
+  )('$name follows the access table in its own and in other tenants', ({ row, role }) => {
     const access = { resource: row.resource, verb: row.verb } as AccessKey;
     const reach = row.reach[role] ?? row.managed?.[role];
     expect(decideAccess({ role, ownTenant: true, access })).toBe(
@@ -29,22 +29,19 @@ describe('decideAccess', () => {
     { role: 'platform-admin', ownTenant: false, managed: true, is: 'allowed' },
     { role: 'platform-admin', ownTenant: false, managed: false, is: 'forbidden' },
     { role: 'platform-support', ownTenant: false, managed: true, is: 'forbidden' },
-  ] as const)(
-    'the platform replaces its own machines and the tenant its own: $role, managed $managed, $is',
-    ({ is, ...question }) => {
-      const access = { resource: 'cluster-machine', verb: 'remediate' } as const;
-      expect(decideAccess({ ...question, access })).toBe(is);
-    },
-  );
+  ] as const)('remediation by $role of a machine with managed=$managed is $is', ({ is, ...question }) => {
+    const access = { resource: 'cluster-machine', verb: 'remediate' } as const;
+    expect(decideAccess({ ...question, access })).toBe(is);
+  });
 
-  test('no role of a tenant reaches beyond its tenant', () => {
+  test('no tenant role has access outside its tenant', () => {
     const beyond = rows
       .flatMap((row) => [...Object.entries(row.reach), ...Object.entries(row.managed ?? {})])
       .filter(([role, reach]) => reach === 'any' && !role.startsWith('platform-'));
     expect(beyond).toEqual([]);
   });
 
-  test('the platform does nothing inside the clusters of a tenant without a support session', () => {
+  test('platform roles have no access to clusters, templates, kubeconfigs or operations', () => {
     const inside = rows.filter((row) =>
       ['cluster', 'template', 'kubeconfig', 'operation'].includes(row.resource),
     );

@@ -32,7 +32,7 @@ describe('explainRefusal', () => {
 
   test.each([
     {
-      name: 'staff inside a tenant',
+      name: 'a platform operator inside a tenant',
       refusal: { role: 'platform-admin', ownTenant: false, access: { resource: 'cluster', verb: 'list' } },
       help: 'Use a token of tenant acme with the role viewer, operator or admin: pass --tenant acme or set QUORATE_TENANT, and put the token in QUORATE_TOKEN (over HTTP, in Authorization: Bearer).',
     },
@@ -56,11 +56,11 @@ describe('explainRefusal', () => {
       help: 'Support sessions cannot do this; ask the tenant.',
     },
     {
-      name: "what is the platform's alone",
+      name: 'a tenant admin who tries a platform action',
       refusal: { role: 'admin', ownTenant: true, access: { resource: 'tenant', verb: 'create' } },
       help: 'Use a platform token with the role platform-admin.',
     },
-  ] as const)('tells $name what it takes', ({ refusal, help }) => {
+  ] as const)('tells $name how to get access', ({ refusal, help }) => {
     expect(explainRefusal({ ...refusal, tenantName: 'acme' }).help).toBe(help);
   });
 });

@@ -17,7 +17,7 @@ test.each([
   { intervalMs: HOUR, spread: 0.5, failures: 3, minutes: 4 },
   { intervalMs: HOUR, spread: 0.5, failures: 40, minutes: 15 },
   { intervalMs: 0, spread: 0.5, failures: 0, minutes: undefined },
-])('the next one comes in $minutes minutes after $failures failures', ({ minutes, ...turn }) => {
+])('the next backup is due in $minutes minutes after $failures failures', ({ minutes, ...turn }) => {
   const next = nextBackupAt({ now, ...turn });
   expect(next && (next.getTime() - now.getTime()) / MINUTE).toEqual(minutes);
 });
@@ -29,7 +29,7 @@ test.each([
   { age: 131, intervalMs: HOUR, standing: 'Due' },
   { age: 133, intervalMs: HOUR, standing: 'Missed' },
   { age: 9999, intervalMs: 0, standing: 'Off' },
-])('a backup of $age minutes is $standing', ({ age, intervalMs, standing }) => {
+])('a backup that is $age minutes old is $standing', ({ age, intervalMs, standing }) => {
   const asked = { now, intervalMs, newestAt: ago(age * MINUTE), since: ago(99 * HOUR) };
   expect(evaluateBackupAge(asked)).toBe(standing);
   expect(coversLoss(asked)).toBe(standing === 'Fresh');
@@ -38,7 +38,7 @@ test.each([
 test.each([
   [10, 'Due'],
   [133, 'Missed'],
-])('a cluster of %i minutes without any backup: %s', (minutes, standing) => {
+])('a cluster that is %i minutes old and has no backup is %s', (minutes, standing) => {
   const asked = { now, intervalMs: HOUR, since: ago(minutes * MINUTE) };
   expect(evaluateBackupAge(asked)).toBe(standing);
   expect(coversLoss(asked)).toBe(false);
@@ -66,23 +66,23 @@ describe('retention', () => {
     expect(keeps(taken(0, 0.2, 0.4, 2, 13, 20, 61, 100, 230), retention)).toEqual(kept);
   });
 
-  test('the newest verified one outlives every number', () => {
+  test('keeps the newest verified backup beyond the limit', () => {
     const backups = taken(0, 1, 2, 3).map((b) => ({ ...b, verified: b.id >= '2' }));
     expect(keeps(backups, { last: 1 })).toEqual(['0', '2']);
   });
 
-  test('so does the newest that was restored to try it', () => {
+  test('keeps the newest test-restored backup beyond the limit', () => {
     const backups = taken(0, 1, 2, 3).map((b) => ({ ...b, proven: b.id >= '2' }));
     expect(keeps(backups, { last: 1 })).toEqual(['0', '2']);
   });
 
-  test('a broken one takes the place of no other: it may be whole again, and is kept beside', () => {
+  test('keeps an unverified backup without counting it towards the limit', () => {
     const backups = taken(0, 13, 14, 20).map((b) => ({ ...b, verified: b.id !== '13' }));
     expect(keeps(backups, { daily: 2 })).toEqual(['0', '13', '14']);
   });
 });
 
-test('clusters that hang take the share of their tenant, and no more', () => {
+test('a tenant with many due backups gets only its share of the slots', () => {
   const due = Array.from({ length: 200 }, (_, i) => ({
     clusterId: String(i),
     tenantId: i < 100 ? 'sick' : `t${i}`,
@@ -110,12 +110,15 @@ test.each([
     { backup, target: { clusterId: 'b' }, foreignNamed: true, refused },
     { backup, target: {}, refused: undefined },
   ]),
-])('restoring $backup to $target: $refused', ({ backup, target, foreignNamed = false, refused }) => {
-  const base = { clusterId: 'a', talosVersion: '1.13.9', kubernetesVersion: '1.36.3' };
-  const question = {
-    backup: { ...base, verified: true, ...backup },
-    target: { ...base, ...target },
-    foreignNamed,
-  };
-  expect(refuseRestore(question)?.reason).toBe(refused);
-});
+])(
+  'restoring the backup $backup to $target gives the refusal $refused',
+  ({ backup, target, foreignNamed = false, refused }) => {
+    const base = { clusterId: 'a', talosVersion: '1.13.9', kubernetesVersion: '1.36.3' };
+    const question = {
+      backup: { ...base, verified: true, ...backup },
+      target: { ...base, ...target },
+      foreignNamed,
+    };
+    expect(refuseRestore(question)?.reason).toBe(refused);
+  },
+);

@@ -46,7 +46,7 @@ function spec(overrides: Partial<ClusterSpec> = {}): ClusterSpec {
 }
 
 describe('listMachineSets', () => {
-  test('wants as many machines as the tier, the list or the class says', () => {
+  test('takes the replica count from the tier, the machine list or the class size', () => {
     const sets = listMachineSets(
       spec({
         workers: [
@@ -64,7 +64,7 @@ describe('listMachineSets', () => {
 });
 
 describe('listTenantPatches', () => {
-  test('weighs by scope, in the order of the template', () => {
+  test('assigns weights by scope, then in template order', () => {
     const patches = listTenantPatches(
       spec({
         patches: [
@@ -146,7 +146,7 @@ describe('refuseImmutableChange', () => {
       codes: ['CONTROL_PLANE_EMPTY'],
     },
     { name: 'source of an empty set', before: spec(), after: byClass, occupiedSets: [], codes: [] },
-  ])('$name: $codes', ({ before, after, occupiedSets, codes }) => {
+  ])('$name gives the violations $codes', ({ before, after, occupiedSets, codes }) => {
     expect(refuseImmutableChange({ before, after, occupiedSets }).map((v) => v.code)).toEqual(codes);
   });
 });
@@ -157,7 +157,7 @@ describe('diffClusterSpec', () => {
     expect(diffClusterSpec(spec(), { ...rest, name })).toEqual([]);
   });
 
-  test('names what changes, and never the content of a patch', () => {
+  test('lists changed paths without patch contents', () => {
     const before = spec({ patches: [{ name: 'p', content: 'secret-one' }] });
     const after = spec({
       kubernetesVersion: '1.31.2',
@@ -173,7 +173,7 @@ describe('diffClusterSpec', () => {
     expect(JSON.stringify(changes)).not.toContain('secret-');
   });
 
-  test('sees that patches change places', () => {
+  test('reports reordered patches', () => {
     const [a, b] = [
       { name: 'a', content: '1' },
       { name: 'b', content: '2' },
@@ -191,11 +191,11 @@ describe('refuseUnavailableChange', () => {
   test.each([
     ['nothing', {}, []],
     ['workers', { workers: [] }, []],
-    ['Talos upwards', { talosVersion: '1.8.4' }, []],
-    ['Talos downwards', { talosVersion: '1.8.1' }, ['Cluster.talos.version DOWNGRADE_UNAVAILABLE']],
+    ['Talos to a newer version', { talosVersion: '1.8.4' }, []],
+    ['Talos to an older version', { talosVersion: '1.8.1' }, ['Cluster.talos.version DOWNGRADE_UNAVAILABLE']],
     ['Kubernetes', { kubernetesVersion: '1.31.2' }, []],
     ['the tier', sized({ kind: 'managed', provider: 'default', size: 'l' }), []],
-  ])('a change of %s: %j', (_what, change, expected) => {
+  ])('a change of %s gives the violations %j', (_what, change, expected) => {
     const terms = { before: spec(), after: spec(change), allowUnprotected: false };
     expect(refuseUnavailableChange(terms).map((v) => `${v.path} ${v.code}`)).toEqual(expected);
   });
@@ -204,29 +204,37 @@ describe('refuseUnavailableChange', () => {
     ['xs', false, 'BACKUP_REQUIRED'],
     ['xs', true, ''],
     ['m', false, ''],
-  ])('Talos upwards of size %s, risk accepted %s: %s', (size, allowUnprotected, code) => {
-    const before = spec(sized({ kind: 'managed', provider: 'default', size }));
-    const after = { ...before, talosVersion: '1.8.4' };
-    const found = refuseUnavailableChange({ before, after, allowUnprotected });
-    expect(found.map((v) => v.code).join()).toBe(code);
-  });
+  ])(
+    'a Talos upgrade at size %s with allowUnprotected=%s gives the violation "%s"',
+    (size, allowUnprotected, code) => {
+      const before = spec(sized({ kind: 'managed', provider: 'default', size }));
+      const after = { ...before, talosVersion: '1.8.4' };
+      const found = refuseUnavailableChange({ before, after, allowUnprotected });
+      expect(found.map((v) => v.code).join()).toBe(code);
+    },
+  );
 });
 
 describe('checkUnavailableFields', () => {
   const { features } = spec();
   const cps = set(CONTROL_PLANE_SET, 'control-plane', managed);
   test.each([
-    ['nothing special', {}, [], []],
+    ['accepts a plain spec', {}, [], []],
     [
-      'disk encryption',
+      'refuses disk encryption',
       { features: { ...features, diskEncryption: true } },
       ['Cluster.features.diskEncryption'],
       [],
     ],
-    ['a restore', { controlPlane: { ...cps, bootstrapSpec: { clusterUUID: 'u', snapshot: 's' } } }, [], []],
-    ['extensions, which are judged elsewhere', { systemExtensions: ['siderolabs/x'] }, [], []],
     [
-      'the workload proxy',
+      'accepts a restore',
+      { controlPlane: { ...cps, bootstrapSpec: { clusterUUID: 'u', snapshot: 's' } } },
+      [],
+      [],
+    ],
+    ['accepts system extensions', { systemExtensions: ['siderolabs/x'] }, [], []],
+    [
+      'warns about the workload proxy',
       { features: { ...features, enableWorkloadProxy: true } },
       [],
       ['Cluster.features.enableWorkloadProxy'],

@@ -10,11 +10,11 @@ test.each([
   [['__proto__', 'cp'], 'proto---cp-3497dfb07b44'],
   [['_'], 'm-3497dfb07b44'],
   [['a'.repeat(63), 'workers'], `${'a'.repeat(48)}-3497dfb07b44`],
-])('%j', (names, hostname) => {
+])('the names %j give a normalized hostname', (names, hostname) => {
   expect(machineHostname(names, ID)).toBe(hostname);
 });
 
-test('every name that a cluster or a set may have gives a DNS label, and no two ids the same', () => {
+test('any valid cluster and set name gives a DNS label that ends with the ID suffix', () => {
   const name = fc.stringMatching(/^[A-Za-z0-9_-]{1,63}$/);
   fc.assert(
     fc.property(fc.array(name, { minLength: 1, maxLength: 2 }), fc.uuid(), (names, id) => {
@@ -34,6 +34,6 @@ test.each([
   'virtual-kubelet',
   '3497dfb07b44',
   'other-3497dfb07b44',
-])('%s is no machine of the cluster shop', (hostname) => {
+])('%s is not a machine hostname of the cluster shop', (hostname) => {
   expect(isMachineHostname('shop', hostname)).toBe(false);
 });

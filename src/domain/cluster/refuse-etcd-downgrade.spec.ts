@@ -15,16 +15,21 @@ const withPatches = (...contents: readonly string[]): ClusterSpec => ({
 });
 
 test.each<[string, readonly string[], readonly string[], string | undefined]>([
-  ['nothing is said of etcd', [], ['machine: {sysctls: {a: "1"}}'], undefined],
-  ['its own minor', [], [pin('v3.6.4')], undefined],
-  ['a newer one', [], [pin('v3.7.1')], undefined],
-  ['an older one', [], [pin('v3.5.16')], 'ControlPlane.patches[0]'],
-  ['an older one, taken back in the next patch', [], [pin('v3.5.16'), pin('v3.6.9')], undefined],
-  ['a newer one goes', [pin('v3.7.1')], [], 'Cluster.talos.version'],
-  ['an older one stays', [pin('v3.5.16')], [pin('v3.5.16')], undefined],
-  ['a tag that is no version', [], [pin('stable')], undefined],
+  ['accepts a patch that does not pin etcd', [], ['machine: {sysctls: {a: "1"}}'], undefined],
+  ['accepts an etcd image of the same minor version', [], [pin('v3.6.4')], undefined],
+  ['accepts a newer etcd image', [], [pin('v3.7.1')], undefined],
+  ['refuses an older etcd image', [], [pin('v3.5.16')], 'ControlPlane.patches[0]'],
   [
-    'an older one among other fields',
+    'accepts an older etcd image that a later patch overrides',
+    [],
+    [pin('v3.5.16'), pin('v3.6.9')],
+    undefined,
+  ],
+  ['refuses removing the pin of a newer etcd image', [pin('v3.7.1')], [], 'Cluster.talos.version'],
+  ['accepts an older etcd image that was already pinned', [pin('v3.5.16')], [pin('v3.5.16')], undefined],
+  ['accepts an etcd tag that is not a version', [], [pin('stable')], undefined],
+  [
+    'refuses an older etcd image in a patch with other fields',
     [],
     ['machine: {env: {a: b}}', `${pin('v3.5.16')}\nmachine: {env: {$patch: delete}}`],
     'ControlPlane.patches[1]',
@@ -34,7 +39,7 @@ test.each<[string, readonly string[], readonly string[], string | undefined]>([
   expect(found.map((violation) => violation.path)).toEqual(path === undefined ? [] : [path]);
 });
 
-test('one machine of the control plane is enough', () => {
+test('refuses an older etcd image in the patch of one control-plane machine', () => {
   const named: ClusterSpec = {
     ...A_SPEC,
     controlPlane: { ...A_SPEC.controlPlane, source: { kind: 'machines', machineIds: ['a', 'b', 'c'] } },

@@ -21,25 +21,35 @@ const sizes = ({ controlPlane, workers: sets }: ClusterSpec): unknown[] =>
   );
 
 test.each<[string, ClusterSpec, ScaleRequest, unknown[] | string]>([
-  ['another size of a managed control plane', managed, { size: 'xl' }, ['xl', 2, 2]],
-  ['more workers', managed, { machines: { gpu: 5 } }, ['m', 5, 2]],
-  ['no workers', managed, { machines: { gpu: 0 } }, ['m', 0, 2]],
-  ['both at once', managed, { size: 'l', machines: { gpu: 1 } }, ['l', 1, 2]],
-  ['more machines of a class in the control plane', own, { machines: { 'control-planes': 3 } }, [3, 2, 2]],
-  ['a set that is not there', managed, { machines: { cpu: 1 } }, 'SET_UNKNOWN'],
-  ['named machines', managed, { machines: { metal: 3 } }, 'MACHINES_NAMED'],
-  ['a number for a managed control plane', managed, { machines: { 'control-planes': 5 } }, 'SIZE_WANTED'],
-  ['a size for machines of a class', own, { size: 'm' }, 'COUNT_WANTED'],
+  ['changes the size of a managed control plane', managed, { size: 'xl' }, ['xl', 2, 2]],
+  ['scales workers up', managed, { machines: { gpu: 5 } }, ['m', 5, 2]],
+  ['scales workers to zero', managed, { machines: { gpu: 0 } }, ['m', 0, 2]],
+  [
+    'changes the size and the worker count together',
+    managed,
+    { size: 'l', machines: { gpu: 1 } },
+    ['l', 1, 2],
+  ],
+  ['scales a control plane with a machine class', own, { machines: { 'control-planes': 3 } }, [3, 2, 2]],
+  ['refuses an unknown set', managed, { machines: { cpu: 1 } }, 'SET_UNKNOWN'],
+  ['refuses a count for a set of named machines', managed, { machines: { metal: 3 } }, 'MACHINES_NAMED'],
+  [
+    'refuses a count for a managed control plane',
+    managed,
+    { machines: { 'control-planes': 5 } },
+    'SIZE_WANTED',
+  ],
+  ['refuses a size for a control plane with a machine class', own, { size: 'm' }, 'COUNT_WANTED'],
 ])('%s', (_, before, input, expected) => {
   const { spec, violations } = resizeSpec(before, input);
   expect(violations.map(({ code }) => code).join() || sizes(spec)).toEqual(expected);
 });
 
-test('what stays as it is stays the same value, so that a sync finds nothing to do', () => {
+test('requesting the current size and count leaves the spec unchanged', () => {
   expect(resizeSpec(managed, { size: 'm', machines: { gpu: 2 } }).spec).toEqual(managed);
 });
 
-test('a refusal offers what would be accepted', () => {
+test('a refusal lists the valid sizes or sets', () => {
   const remedies = (input: ScaleRequest): string[] =>
     resizeSpec(managed, input).violations.map(({ remedy }) => remedy);
   expect(remedies({ machines: { 'control-planes': 3 } })).toEqual(['Choose a size: m (3), l (3).']);

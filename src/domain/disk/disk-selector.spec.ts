@@ -35,6 +35,6 @@ test.each([
   ['', 'expecting'],
   ['[1, 2].all(a, [1, 2].exists(b, a == b))', 'more than one loop'],
   [`disk.serial == "${'x'.repeat(1000)}"`, 'more than 1000 characters'],
-])('%s is no selector', async (expression, why) => {
+])('the selector %s is rejected with a reason', async (expression, why) => {
   expect(await findSelectorFault(expression)).toContain(why);
 });

@@ -64,41 +64,41 @@ const run = (members: readonly FleetMember[], over: Partial<FleetUpgradeView> = 
   ...over,
 });
 
-describe('who begins', () => {
+describe('choosing the next clusters', () => {
   test.each<{ name: string; given: FleetUpgradeView; begin: string[] }>([
-    { name: 'one cluster is the test of all others', given: run(waiting(8)), begin: ['w0'] },
+    { name: 'starts with one canary cluster', given: run(waiting(8)), begin: ['w0'] },
     {
-      name: 'nobody else while it is upgraded',
+      name: 'starts no other while the canary upgrades',
       given: run([member('a', 'Upgrading', { cluster: lacking('Upgrading') }), ...waiting(7)]),
       begin: [],
     },
     {
-      name: 'nor until it has stayed well for a while',
+      name: "starts no other during the canary's soak time",
       given: run([done('a', HOUR - 1), ...waiting(7)]),
       begin: [],
     },
     {
-      name: 'then half of them, so many at once',
+      name: 'starts the second stage up to the concurrency limit',
       given: run([done('a'), ...waiting(7)]),
       begin: ['w0', 'w1', 'w2'],
     },
     {
-      name: 'no more than the stage has',
+      name: 'starts no more clusters than the stage contains',
       given: run([done('a'), done('b'), ...waiting(6)], { atOnce: 9 }),
       begin: ['w0', 'w1'],
     },
     {
-      name: 'and the rest when these have stayed well too',
+      name: 'starts the rest after the soak time of the second stage',
       given: run([done('a'), done('b'), done('c'), done('d'), ...waiting(4)], { atOnce: 9 }),
       begin: ['w0', 'w1', 'w2', 'w3'],
     },
     {
-      name: 'a skipped one was the test of nothing',
+      name: 'starts a new canary if the first was skipped',
       given: run([member('a', 'Skipped', { endedAt: ago(HOUR) }), ...waiting(3)]),
       begin: ['w0'],
     },
     {
-      name: 'whoever is held, or not ready, lets others go first',
+      name: 'passes over clusters that are paused or not ready',
       given: run([
         member('a', 'Waiting', { cluster: { ...old, held: 'paused by ann' } }),
         member('b', 'Waiting', { cluster: { ...old, state: 'Scaling' } }),
@@ -107,7 +107,7 @@ describe('who begins', () => {
       begin: ['w0'],
     },
     ...(['Paused', 'Halted', 'Aborted'] as const).map((state) => ({
-      name: `nobody while it is ${state}`,
+      name: `starts none while the fleet upgrade is ${state}`,
       given: run(waiting(2), { state }),
       begin: [],
     })),
@@ -116,30 +116,50 @@ describe('who begins', () => {
   });
 });
 
-describe('how a cluster comes out', () => {
+describe('the state of a cluster', () => {
   test.each<{ name: string; before: MemberState; cluster?: MemberCluster; after: MemberState }>([
-    { name: 'it has what was asked for', before: 'Upgrading', cluster: asked, after: 'Done' },
+    { name: 'it runs the target version', before: 'Upgrading', cluster: asked, after: 'Done' },
     {
-      name: 'nobody has looked at it since it was asked',
+      name: 'it was not reconciled since the request',
       before: 'Upgrading',
       cluster: { ...asked, isObserved: false },
       after: 'Upgrading',
     },
-    { name: 'it is on its way', before: 'Upgrading', cluster: lacking('Upgrading'), after: 'Upgrading' },
-    { name: 'a machine went back', before: 'Upgrading', cluster: lacking('RolledBack'), after: 'Failed' },
-    { name: 'its tenant called it off', before: 'Upgrading', cluster: lacking('Aborted'), after: 'Skipped' },
+    {
+      name: 'its upgrade is in progress',
+      before: 'Upgrading',
+      cluster: lacking('Upgrading'),
+      after: 'Upgrading',
+    },
+    { name: 'a machine rolled back', before: 'Upgrading', cluster: lacking('RolledBack'), after: 'Failed' },
+    {
+      name: 'its tenant aborted the upgrade',
+      before: 'Upgrading',
+      cluster: lacking('Aborted'),
+      after: 'Skipped',
+    },
     { name: 'its tenant wants another version', before: 'Upgrading', cluster: old, after: 'Skipped' },
     {
-      name: 'a reboot is no illness',
+      name: 'it is degraded for less than the limit',
       before: 'Done',
       cluster: degraded(DEGRADED_LIMIT_MS - 1),
       after: 'Done',
     },
-    { name: 'it is ill since', before: 'Done', cluster: degraded(DEGRADED_LIMIT_MS), after: 'Failed' },
-    { name: 'it was asked, and the process died', before: 'Waiting', cluster: asked, after: 'Done' },
+    {
+      name: 'it stays degraded up to the limit',
+      before: 'Done',
+      cluster: degraded(DEGRADED_LIMIT_MS),
+      after: 'Failed',
+    },
+    {
+      name: 'it was upgraded before the request was recorded',
+      before: 'Waiting',
+      cluster: asked,
+      after: 'Done',
+    },
     { name: 'the cluster was deleted', before: 'Waiting', after: 'Skipped' },
-    { name: 'it was deleted later', before: 'Done', after: 'Done' },
-  ])('$name: $before, then $after', ({ before, cluster, after }) => {
+    { name: 'it was deleted after its upgrade', before: 'Done', after: 'Done' },
+  ])('$name: $before becomes $after', ({ before, cluster, after }) => {
     const { cluster: _, ...gone } = member('a', before);
     const given = run([cluster === undefined ? gone : { ...gone, cluster }, ...waiting(1)]);
     const { changes } = planFleetUpgrade(given, NOW);
@@ -171,7 +191,7 @@ describe('how a cluster comes out', () => {
   });
 });
 
-describe('how the run comes out', () => {
+describe('the state of the fleet upgrade', () => {
   const failed = member('f', 'Failed', { message: 'it went back', endedAt: ago(HOUR) });
   test.each<{
     name: string;
@@ -181,17 +201,17 @@ describe('how the run comes out', () => {
     says: string;
   }>([
     {
-      name: 'a failure halts it, and is named',
+      name: 'is Halted by a failed cluster, which the message names',
       given: run([failed, ...waiting(3)]),
       ...{ state: 'Halted', isOver: false, says: '0 of 4 clusters upgraded; acme/f: it went back' },
     },
     {
-      name: 'and stays so until somebody lets it go on',
+      name: 'stays Halted until it is resumed',
       given: run([failed, ...waiting(3)], { state: 'Halted' }),
       ...{ state: 'Halted', isOver: false, says: '0 of 4 clusters upgraded; acme/f: it went back' },
     },
     {
-      name: 'of several the newest is, also when it had been well at first',
+      name: 'names the newest failure, including a cluster that degraded after its upgrade',
       given: run(
         [member('a', 'Done', { cluster: degraded(DEGRADED_LIMIT_MS), endedAt: ago(2 * HOUR) }), failed],
         {
@@ -205,17 +225,17 @@ describe('how the run comes out', () => {
       },
     },
     {
-      name: 'also the last one',
+      name: 'is Halted by a failure even when no cluster is left',
       given: run([failed, done('a')]),
       ...{ state: 'Halted', isOver: false, says: '1 of 2 clusters upgraded; acme/f: it went back' },
     },
     {
-      name: 'one that was forgiven does not',
+      name: 'keeps running after an acknowledged failure',
       given: run([failed, ...waiting(3)], { forgiven: 1 }),
       ...{ state: 'Running', isOver: false, says: 'stage 2 of 3: 0 of 4 clusters upgraded' },
     },
     {
-      name: 'it says when the next ones begin',
+      name: 'reports when the next stage starts',
       given: run([done('a', 0), ...waiting(3)]),
       ...{
         state: 'Running',
@@ -224,7 +244,7 @@ describe('how the run comes out', () => {
       },
     },
     {
-      name: 'it is over with its last cluster',
+      name: 'is Succeeded when the last cluster is done',
       given: run([done('a'), done('b', 0)]),
       ...{ state: 'Succeeded', isOver: true, says: '2 of 2 clusters upgraded' },
     },
@@ -239,6 +259,6 @@ test.each([
   [{ talosVersion: '1.15.0' }, false],
   [{ talosVersion: '1.13.5' }, false],
   [{ talosVersion: '1.13.6', kubernetesVersion: '1.36.2' }, false],
-])('%j is for a cluster with 1.13.5 and 1.36.3: %s', (versions, expected) => {
+])('the target %j applies to a cluster with 1.13.5 and 1.36.3: %s', (versions, expected) => {
   expect(isBehind(versions, { talosVersion: '1.13.5', kubernetesVersion: '1.36.3' })).toBe(expected);
 });

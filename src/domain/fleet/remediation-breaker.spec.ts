@@ -24,21 +24,29 @@ const group = (
 });
 
 test.each<[string, MachineGroup[], string[]]>([
-  ['three of ten machines', [group(3, 10)], ['installation', 'metal']],
-  ['three of eleven', [group(3, 11)], []],
-  ['too few clusters', [group(MIN_FAILING_CLUSTERS - 1, 2)], []],
-  ['five machines of one cluster', [group(5, 5, {}, { clusterId: 'one' })], []],
   [
-    'one failure domain',
+    'three of ten machines opens the installation and provider breakers',
+    [group(3, 10)],
+    ['installation', 'metal'],
+  ],
+  ['three of eleven machines opens no breaker', [group(3, 11)], []],
+  ['too few clusters opens no breaker', [group(MIN_FAILING_CLUSTERS - 1, 2)], []],
+  ['five machines of one cluster opens no breaker', [group(5, 5, {}, { clusterId: 'one' })], []],
+  [
+    "one failure domain opens only that domain's breaker",
     [group(4, 4, { failureDomain: 'a' }), group(0, 40, { failureDomain: 'b' })],
     ['metal/a'],
   ],
   [
-    "a tenant's provider",
+    "a tenant's provider opens only that provider's breaker",
     [group(9, 9, { providerId: 'own', ofPlatform: false }, { isReachable: true }), group(0, 3)],
     ['own'],
   ],
-  ['managed machines that are unhealthy but reachable', [group(9, 9, {}, { isReachable: true })], []],
+  [
+    'managed machines that are still reachable opens no breaker',
+    [group(9, 9, {}, { isReachable: true })],
+    [],
+  ],
 ])('a failure of %s', (_, groups, ids) => {
   expect(nextBreakers(groups, [], T0).map(({ id }) => id)).toEqual(ids);
 });

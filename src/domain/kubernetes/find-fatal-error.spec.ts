@@ -7,7 +7,7 @@ test.each([
     'listen tcp (address): "in use"',
   ],
   ['E0101 reflector.go:1] watch failed\n', undefined],
-])('%j', (log, expected) => {
+])('extracts the fatal error, if any, from the log %j', (log, expected) => {
   expect(findFatalError(log)).toBe(expected);
 });
 

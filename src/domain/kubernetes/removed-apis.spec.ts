@@ -17,7 +17,7 @@ test.each([
   ['1.32.0', ['flowschemas.flowcontrol.apiserver.k8s.io/v1beta3']],
   ['1.36.3', ['flowschemas.flowcontrol.apiserver.k8s.io/v1beta3']],
   ['1.40.0', ['endpoints/v1', 'flowschemas.flowcontrol.apiserver.k8s.io/v1beta3']],
-])('Kubernetes %s does not have %j any more', (target, names) => {
+])('an upgrade to Kubernetes %s reports the removed APIs %j', (target, names) => {
   expect(findRemovedApis(METRICS, target)).toEqual(names);
 });
 

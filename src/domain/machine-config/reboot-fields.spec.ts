@@ -25,7 +25,7 @@ describe('fields that make a machine reboot', () => {
     ['machine: {type: worker, files: [], env: {A: b}, features: {rbac: true}}', ['machine.env']],
     [profile('workloadIsolation: true'), ['SecurityProfileConfig.workloadIsolation']],
     [profile('workloadIsolation: false'), []],
-  ])('%s', (after, fields) => {
+  ])('are listed for a change to or from %s', (after, fields) => {
     expect(fieldsThatReboot(parseConfigDocuments(BASE), parseConfigDocuments(after))).toEqual(fields);
     expect(fieldsThatReboot(parseConfigDocuments(after), parseConfigDocuments(BASE))).toEqual(fields);
   });

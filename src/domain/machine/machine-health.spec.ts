@@ -7,80 +7,88 @@ const healthy: MachineFacts = { contact: 'configured', stage: 'running', ready: 
 const kubelet = { kubelet: { state: 'Running', healthy: false } };
 
 test.each<{ name: string; facts: MachineFacts; says: string }>([
-  { name: 'all is well', facts: healthy, says: 'True Healthy' },
-  { name: 'nobody answers', facts: { contact: 'unreachable' }, says: 'False NoAnswer' },
-  { name: 'it was wiped', facts: { contact: 'maintenance' }, says: 'False NotConfigured' },
-  { name: 'it does not say', facts: { contact: 'configured' }, says: 'Unknown StageUnknown' },
-  { name: 'it boots', facts: { ...healthy, stage: 'booting' }, says: 'False NotRunning' },
-  { name: 'a service is down', facts: { ...healthy, services: kubelet }, says: 'False ServicesUnhealthy' },
+  { name: 'healthy when all checks pass', facts: healthy, says: 'True Healthy' },
+  { name: 'unhealthy when it is unreachable', facts: { contact: 'unreachable' }, says: 'False NoAnswer' },
+  { name: 'unhealthy in maintenance mode', facts: { contact: 'maintenance' }, says: 'False NotConfigured' },
   {
-    name: 'it runs and is no member',
+    name: 'of unknown health when it reports no stage',
+    facts: { contact: 'configured' },
+    says: 'Unknown StageUnknown',
+  },
+  { name: 'unhealthy while it boots', facts: { ...healthy, stage: 'booting' }, says: 'False NotRunning' },
+  {
+    name: 'unhealthy when a service is down',
+    facts: { ...healthy, services: kubelet },
+    says: 'False ServicesUnhealthy',
+  },
+  {
+    name: 'unhealthy when it is not an etcd member',
     facts: { contact: 'configured', stage: 'running', ready: true },
     says: 'False NotEtcdMember',
   },
   {
-    name: 'its member raises an alarm',
+    name: 'unhealthy when its etcd member has an alarm',
     facts: { ...healthy, etcd: { ...etcd, alarms: ['NOSPACE'] } },
     says: 'False MemberUnhealthy',
   },
   {
-    name: 'its member is a learner',
+    name: 'unhealthy when its etcd member is a learner',
     facts: { ...healthy, etcd: { ...etcd, isLearner: true } },
     says: 'False Learner',
   },
   {
-    name: 'Kubernetes says that its Node is not ready',
+    name: 'unhealthy when its Node is NotReady',
     facts: { ...healthy, nodeReady: false },
     says: 'False NodeNotReady',
   },
   {
-    name: 'a part of the Kubernetes control plane is down',
+    name: 'unhealthy when a static pod is not ready',
     facts: { ...healthy, staticPods: { 'kube-apiserver': true, 'kube-scheduler': false } },
     says: 'False StaticPodsNotReady',
   },
   {
-    name: 'its Node does not register, and Talos is ready without',
+    name: 'healthy without a Node when Talos is ready',
     facts: { ...healthy, staticPods: { 'kube-apiserver': true } },
     says: 'True Healthy',
   },
   {
-    name: 'it does not say whether it is ready',
+    name: 'of unknown health when it reports no readiness',
     facts: { contact: 'configured', stage: 'running', etcd },
     says: 'Unknown NotTold',
   },
-  { name: 'Talos itself is not ready', facts: { ...healthy, ready: false }, says: 'False NotReady' },
-])('a control-plane machine: $name', ({ facts, says }) => {
+  { name: 'unhealthy when Talos is not ready', facts: { ...healthy, ready: false }, says: 'False NotReady' },
+])('a control-plane machine is $name', ({ facts, says }) => {
   const { status, reason } = evaluateMachineHealth(facts, 'control-plane');
   expect(`${status} ${reason}`).toBe(says);
 });
 
 test.each<{ name: string; facts?: MachineFacts; says: string }>([
-  { name: 'nobody has looked at', says: '???????' },
+  { name: 'was never probed', says: '???????' },
   // A service that cannot be probed is not known to be unhealthy.
-  { name: 'is silent', facts: { contact: 'unreachable' }, says: 'F??????' },
+  { name: 'is unreachable', facts: { contact: 'unreachable' }, says: 'F??????' },
   {
-    name: 'is silent, and Kubernetes hears its kubelet',
+    name: 'is unreachable with a Ready Node',
     facts: { contact: 'unreachable', nodeReady: true },
     says: 'F????T?',
   },
   { name: 'boots', facts: { ...healthy, stage: 'booting', ready: false }, says: 'TF?T??F' },
   { name: 'has a service down', facts: { ...healthy, ready: false, services: kubelet }, says: 'TTFT??F' },
   { name: 'is healthy', facts: healthy, says: 'TTTTTTT' },
-])('the conditions of a machine that $name', ({ facts, says }) => {
+])('a machine that $name has the expected condition statuses', ({ facts, says }) => {
   const conditions = evaluateMachineConditions(facts, 'control-plane');
   expect(conditions.map((c) => c.status.charAt(0).replace('U', '?')).join('')).toBe(says);
 });
 
-test('a worker needs no member', () => {
+test('a worker is healthy without an etcd member', () => {
   const facts: MachineFacts = { contact: 'configured', stage: 'running', ready: true };
   expect(evaluateMachineHealth(facts, 'worker').status).toBe('True');
 });
 
-describe('what is remembered', () => {
+describe('health history', () => {
   const at = (minute: number): Date => new Date(Date.UTC(2026, 0, 1) + minute * 60_000);
   const down: MachineFacts = { contact: 'unreachable' };
 
-  test('remembers its member and when it became unreachable', () => {
+  test('records the etcd member ID and when the machine became unreachable', () => {
     const seen = remember({ history: {} }, healthy, 'control-plane', at(0));
     const away = remember({ history: seen, factsAt: at(0) }, down, 'control-plane', at(1));
     const still = remember({ history: away, factsAt: at(1) }, down, 'control-plane', at(2));
@@ -100,10 +108,10 @@ describe('what is remembered', () => {
   });
 
   test.each([
-    ['it was looked at each minute', 5, 6, 1],
-    ['nobody looked for an hour', 5, 65, 59.5],
-    ['the clock was put back', 5, 0, 0],
-  ])('the start of the outage, when %s', (_, lookedAt, now, since) => {
+    ['is kept with probes every minute', 5, 6, 1],
+    ['moves forward after an hour without probes', 5, 65, 59.5],
+    ['is clamped when the clock is set back', 5, 0, 0],
+  ])('the start of an outage %s', (_, lookedAt, now, since) => {
     const known = { history: { unhealthySince: at(1) }, factsAt: at(lookedAt) };
     expect(remember(known, down, 'worker', at(now)).unhealthySince).toEqual(at(since));
   });

@@ -4,12 +4,12 @@ import { refuseImpostor } from './refuse-impostor';
 const ID = '00112233-4455-6677-8899-aabbccddeeff';
 
 test.each([
-  ['itself', ID, 'configured'],
-  ['itself, in capitals', ID.toUpperCase(), 'configured'],
-  ['itself, by the older byte order', '33221100-5544-7766-8899-aabbccddeeff', 'configured'],
-  ['one that does not tell', undefined, 'configured'],
-  ['another machine', '99999999-4455-6677-8899-aabbccddeeff', 'unreachable'],
-])('at its address answers %s', (_, uuid, contact) => {
+  ['its own UUID is accepted', ID, 'configured'],
+  ['its own UUID in upper case is accepted', ID.toUpperCase(), 'configured'],
+  ['its own UUID in the legacy byte order is accepted', '33221100-5544-7766-8899-aabbccddeeff', 'configured'],
+  ['no UUID is accepted', undefined, 'configured'],
+  ['another UUID counts as unreachable', '99999999-4455-6677-8899-aabbccddeeff', 'unreachable'],
+])('a machine that reports %s', (_, uuid, contact) => {
   const facts: MachineFacts = { contact: 'configured', ready: true, ...(uuid !== undefined && { uuid }) };
   expect(refuseImpostor(ID, facts).contact).toBe(contact);
 });

@@ -23,18 +23,32 @@ const live = (spec: object, ...managedFields: object[]): object => ({
 });
 
 test.each<[string, object, object, object, object, string[]]>([
-  ['nobody else has touched it', { replicas: 2 }, { replicas: 1 }, { '.': {} }, { replicas: 2 }, []],
   [
-    'somebody has scaled it',
+    'applies a field that no other manager owns',
+    { replicas: 2 },
+    { replicas: 1 },
+    { '.': {} },
+    { replicas: 2 },
+    [],
+  ],
+  [
+    'omits and reports replicas that another manager changed',
     { replicas: 2, paused: false },
     { replicas: 5 },
     { 'f:replicas': {} },
     { paused: false },
     ['spec.replicas (kubectl)'],
   ],
-  ['what is as Talos makes it is not told', { replicas: 2 }, { replicas: 2 }, { 'f:replicas': {} }, {}, []],
   [
-    'a part of an item, which keeps its key',
+    'does not report a field of another manager that has the desired value',
+    { replicas: 2 },
+    { replicas: 2 },
+    { 'f:replicas': {} },
+    {},
+    [],
+  ],
+  [
+    "omits a list item's field that another manager owns, but keeps the item's key",
     containers({ name: 'coredns', image: 'new', args: ['a'] }, { name: 'other' }),
     containers({ name: 'mine' }, { name: 'coredns', image: 'old', args: ['b'] }),
     inContainers({ '.': {}, 'f:name': {}, 'f:args': {} }),
@@ -42,7 +56,7 @@ test.each<[string, object, object, object, object, string[]]>([
     ['spec.template.spec.containers[coredns].args (kubectl)'],
   ],
   [
-    'ports are of TCP where they do not say it',
+    'matches a port without a protocol as TCP',
     containers({ name: 'coredns', ports: [{ containerPort: 53, name: 'dns' }] }),
     containers({ name: 'coredns', ports: [{ containerPort: 53, protocol: 'TCP', name: 'mine' }] }),
     inContainers({ 'f:ports': { [PORT]: { 'f:name': {}, 'f:protocol': {} } } }),
@@ -50,7 +64,7 @@ test.each<[string, object, object, object, object, string[]]>([
     ['spec.template.spec.containers[coredns].ports[53,TCP].name (kubectl)'],
   ],
   [
-    'a field that Talos does not make',
+    'ignores a field of another manager that Talos does not set',
     { replicas: 2 },
     { paused: true },
     { 'f:paused': {} },
@@ -58,7 +72,7 @@ test.each<[string, object, object, object, object, string[]]>([
     [],
   ],
   [
-    'members of a set are not told apart',
+    'applies a set whole even if another manager added an element',
     { list: ['a'] },
     { list: ['a', 'b'] },
     { 'f:list': { 'v:"b"': {} } },
@@ -79,7 +93,7 @@ test('reports each manager of overlapping fields', () => {
   });
 });
 
-test('what Talos and its command line have set is taken over, and so ends when Talos no longer makes it', () => {
+test('takes over the managed fields of talos and talosctl once', () => {
   const theirs = owns('kubectl', { 'f:replicas': {} });
   const before = [
     owns('talos', inContainers({ '.': {}, 'f:image': {} })),
@@ -95,7 +109,7 @@ test('what Talos and its command line have set is taken over, and so ends when T
   expect(renewObject(live({ replicas: 3 }, theirs, ours), objectOf({})).takeover).toBeUndefined();
 });
 
-test('an answer that is no object changes nothing in what is applied', () => {
+test('a response that is not an object leaves the applied body unchanged', () => {
   expect(renewObject('<html>', objectOf({ replicas: 2 }))).toEqual({
     body: objectOf({ replicas: 2 }).body,
     kept: [],

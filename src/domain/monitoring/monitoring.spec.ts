@@ -79,7 +79,7 @@ test('downsampling averages around gaps, keeps peaks and sums events', () => {
   expect([second, grid.times.length]).toEqual([undefined, 360]);
 });
 
-test('advises the next tier that has more of what is short, for sustained load only', () => {
+test('recommends the next tier with more of the scarce resource, for sustained load only', () => {
   const minutes = (length: number, values: MetricValues): Sample[] =>
     Array.from({ length }, () => sample(values));
   const busy = minutes(40, { memoryRatio: 0.9 });

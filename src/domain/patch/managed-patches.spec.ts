@@ -15,7 +15,7 @@ test.each([
   });
 });
 
-test('metrics are opened on control planes only: workers have no section for them', () => {
+test('the metrics patch applies to control planes only', () => {
   const names = (role: 'control-plane' | 'worker'): string[] =>
     managedPatches({ role, contractVersion: '1.13.9' }).map(({ name }) => name);
   expect(names('control-plane')).toEqual(['managed-kubespan', 'managed-metrics']);

@@ -133,7 +133,7 @@ const reservedParts = (documents: readonly ConfigMap[], policy: FieldPolicy): un
   });
 
 test.each(TARGETS.map((target) => [JSON.stringify(target), target] as const))(
-  'what %s may write leaves the reserved fields alone',
+  'an accepted patch for %s never changes a reserved field',
   (_, target) => {
     const policy = reservedFor(target);
     const role = target.role === 'worker' ? 'worker' : 'control-plane';
@@ -167,7 +167,7 @@ const forms = fc.constantFrom<unknown>('a', '', null, [], {}, ['a'], { a: 'b' },
 ]);
 
 test.each(TARGETS.map((target) => [JSON.stringify(target), target] as const))(
-  'what reaches a field that %s may not write is refused',
+  'a patch for %s that touches a reserved field is refused',
   (_, target) => {
     const reserved = leavesOf(reservedFor(target), 'reserved');
     fc.assert(
@@ -183,7 +183,7 @@ test.each(TARGETS.map((target) => [JSON.stringify(target), target] as const))(
 );
 
 test.each(TARGETS.map((target) => [JSON.stringify(target), target] as const))(
-  'a JSON pointer at, above or below a field that %s may not write is refused',
+  'for %s, a JSON pointer at, above or below a reserved field is refused',
   (_, target) => {
     const reserved = leavesOf(reservedFor(target), 'reserved').filter((path) => !isKind(path));
     const op = fc.constantFrom('add', 'replace', 'remove', 'test', 'move', 'copy', 'from');

@@ -102,7 +102,7 @@ describe('a hosted control plane', () => {
     [kind('PCIDriverRebindConfig', 'name: a'), 'PCIDriverRebindConfig'],
     [kind('OOMConfig'), 'OOMConfig'],
     [kind('KubeTalosAPIAccessConfig', 'allowedRoles: [os:reader]'), 'KubeTalosAPIAccessConfig'],
-  ])('keeps %s', (text, field) => {
+  ])('refuses %s', (text, field) => {
     expect(check(text, HOSTED)).toMatchObject([{ code: 'PATCH_RESERVED_FIELD', path: `p: ${field}` }]);
   });
 
@@ -113,7 +113,7 @@ describe('a hosted control plane', () => {
     'authentication-config authentication-token-webhook-config-file oidc-ca-file proxy-client-cert-file',
     'requestheader-client-ca-file anonymous-auth token-auth-file admission-control-config-file profiling',
     'enable-admission-plugins disable-admission-plugins external-hostname cloud-config tracing-config-file',
-  ])('keeps the flags %s of the API server', (flags) => {
+  ])('refuses the API server flags %s', (flags) => {
     for (const flag of flags.split(' ')) {
       expect(faults(`cluster: {apiServer: {extraArgs: {${flag}: a}}}`, HOSTED)).toEqual([
         `1:35 RESERVED_FIELD cluster.apiServer.extraArgs.${flag}`,
@@ -140,11 +140,11 @@ describe('a hosted control plane', () => {
     kind('KubeNodeConfig', 'labels: {a: b}'),
     kind('KubeInlineManifestConfig', 'name: a\nmanifest: b'),
     kind('WatchdogTimerConfig', 'device: /dev/watchdog0\ntimeout: 5m'),
-  ])('takes %s', (text) => {
+  ])('accepts %s', (text) => {
     expect(check(text, HOSTED)).toEqual([]);
   });
 
-  test('keeps what a later Talos may bring', () => {
+  test('refuses unknown document kinds and fields', () => {
     expect(faults(kind('TeleportConfig', 'enabled: true'), HOSTED)).toEqual([
       '1:1 RESERVED_FIELD TeleportConfig',
     ]);
@@ -153,7 +153,7 @@ describe('a hosted control plane', () => {
     ]);
   });
 
-  test('says why, and where a patch of the whole cluster can go instead', () => {
+  test('explains a refusal and suggests where to move a cluster patch', () => {
     expect(check('machine: {files: [{path: /a}]}', EVERYWHERE)).toMatchObject([
       {
         reason: 'This field is reserved in a managed cluster: it would run code on platform machines.',
@@ -170,22 +170,22 @@ describe('a hosted control plane', () => {
   });
 });
 
-describe('touching', () => {
+describe('touching a reserved field', () => {
   test.each([
     ['a value', 'machine: {token: a}', '1:11 RESERVED_FIELD machine.token'],
     ['an empty value', 'machine: {token: ""}', '1:11 RESERVED_FIELD machine.token'],
     ['null', 'machine: {token: null}', '1:11 RESERVED_FIELD machine.token'],
     ['an empty list', 'machine: {acceptedCAs: []}', '1:11 RESERVED_FIELD machine.acceptedCAs'],
     ['an empty mapping', 'cluster: {serviceAccount: {}}', '1:11 RESERVED_FIELD cluster.serviceAccount'],
-    ['its deletion', 'machine: {ca: {$patch: delete}}', '1:11 RESERVED_FIELD machine.ca'],
-    ['the deletion of a part', 'machine: {ca: {key: {$patch: delete}}}', '1:11 RESERVED_FIELD machine.ca'],
+    ['a deletion of the field', 'machine: {ca: {$patch: delete}}', '1:11 RESERVED_FIELD machine.ca'],
+    ['a deletion of a child', 'machine: {ca: {key: {$patch: delete}}}', '1:11 RESERVED_FIELD machine.ca'],
     [
-      'a deletion above it',
+      'a deletion of its parent',
       'cluster: {controlPlane: {$patch: delete}}',
       '1:26 RESERVED_FIELD cluster.controlPlane',
     ],
-    ['a deletion far above it', 'cluster: {$patch: delete}', '1:11 RESERVED_FIELD cluster'],
-    ['the deletion of everything', '$patch: delete', '1:1 RESERVED_FIELD the whole config'],
+    ['a deletion of a distant ancestor', 'cluster: {$patch: delete}', '1:11 RESERVED_FIELD cluster'],
+    ['a deletion of the whole config', '$patch: delete', '1:1 RESERVED_FIELD the whole config'],
     ['a scalar above it', 'cluster: a', '1:1 RESERVED_FIELD cluster'],
     ['a list above it', 'cluster: [{token: a}]', '1:12 RESERVED_FIELD cluster.token'],
     ['an alias', 'machine: {certSANs: &a [x], acceptedCAs: *a}', '1:29 RESERVED_FIELD machine.acceptedCAs'],
@@ -203,7 +203,7 @@ describe('touching', () => {
       '1:1 RESERVED_FIELD UnattendedInstallConfig',
     ],
     [
-      'a deletion that takes a part along',
+      'a deletion of a partly reserved document',
       kind('KubeServiceAccountConfig', '$patch: delete'),
       '3:1 RESERVED_FIELD KubeServiceAccountConfig',
     ],
@@ -217,11 +217,11 @@ describe('touching', () => {
       kind('KubeTalosAPIAccessConfig', 'allowedRoles: os:admin'),
       '3:1 RESERVED_FIELD KubeTalosAPIAccessConfig.allowedRoles',
     ],
-  ])('%s counts', (_, text, expected) => {
+  ])('with %s is refused', (_, text, expected) => {
     expect(faults(text, OWN)).toContain(expected);
   });
 
-  test('an alias means what it meant where it was written', () => {
+  test('an alias resolves to the anchor defined before it, not to a later one', () => {
     const text =
       'machine:\n  sysctls: &b {a: x}\n  nodeLabels: &t {c: *b}\n  nodeTaints: &b {z: y}\n  nodeAnnotations: *t\n';
     const [document] = readYaml({ text, file: 'p' }, new Report());
@@ -240,7 +240,7 @@ describe('touching', () => {
     [kind('KubeSpanConfig', '$patch: delete'), 'KubeSpanConfig'],
     [kind('KubeSpanEndpointsConfig'), 'KubeSpanEndpointsConfig'],
     [kind('SideroLinkConfig', 'apiUrl: a'), 'SideroLinkConfig'],
-  ])('a managed worker keeps %s', (text, field) => {
+  ])('a managed worker refuses %s', (text, field) => {
     expect(check(text, WORKER)).toMatchObject([{ path: `p: ${field}` }]);
     expect(check(text, OWN).map(({ path }) => path)).toEqual([]);
   });
@@ -302,11 +302,11 @@ describe('JSON6902', () => {
     '{op: add, path: /cluster/apiServer/extraArgs/feature-gates, value: A=true}',
     '{op: replace, path: /machine/kubelet/disableManifestsDirectory, value: true}',
     '{op: add, path: /cluster/inlineManifests/-, value: {name: a, contents: b}}',
-  ])('%s is fine', (operation) => {
+  ])('%s is accepted', (operation) => {
     expect(json(operation)).toEqual([]);
   });
 
-  test('judges the values that an operation brings', () => {
+  test('validates the value of an operation', () => {
     const roles =
       '{op: add, path: /machine/features/kubernetesTalosAPIAccess/allowedRoles, value: [os:admin]}';
     expect(json(roles, OWN)).toEqual([
@@ -322,7 +322,7 @@ describe('JSON6902', () => {
   });
 
   test.each(['1.12.0', '1.13.9', '1.14.0'])(
-    'is none for the configs of several documents of Talos %s',
+    'is refused for the multi-document configs of Talos %s',
     (version) => {
       expect(check('[{op: add, path: /machine/certSANs/-, value: b}]', OWN, version)).toMatchObject([
         {
@@ -333,7 +333,7 @@ describe('JSON6902', () => {
     },
   );
 
-  test('stands alone in its patch', () => {
+  test('is refused in a patch with other documents', () => {
     expect(faults('[{op: remove, path: /machine/env}]\n---\nmachine: {}', OWN, '1.11.6')).toEqual([
       '1:1 JSON6902 ',
     ]);

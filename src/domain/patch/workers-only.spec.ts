@@ -25,7 +25,7 @@ describe('a patch of a whole managed cluster', () => {
     ['machine: {registries: {$patch: delete}}', ['machine.registries']],
     ['machine: {$patch: delete}', undefined],
     ['- op: remove\n  path: /machine/registries', undefined],
-  ])('%s', (text, expected) => {
+  ])('is limited to workers only if all of its reserved fields suit workers: %s', (text, expected) => {
     const report = new Report();
     const found = fieldsOnlyForWorkers(readYaml({ text, file: 'p' }, report));
     expect(report.violations).toEqual([]);

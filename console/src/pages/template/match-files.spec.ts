@@ -2,22 +2,28 @@ import { matchFiles } from './match-files';
 
 test.each([
   [
-    'by name, wherever the folder is',
+    'files are matched by name, whatever their folder',
     ['patches/a.yaml', 'b.yaml'],
     ['b.yaml', 'a.yaml'],
     { 'b.yaml': 'b.yaml', 'patches/a.yaml': 'a.yaml' },
     [],
   ],
   [
-    'one for one, whatever it is called',
+    'a single file matches a single reference, whatever its name',
     ['patches/a.yaml'],
     ['kubelet.yaml'],
     { 'patches/a.yaml': 'kubelet.yaml' },
     [],
   ],
-  ['not what the template does not name', ['a.yaml', 'b.yaml'], ['c.yaml'], {}, ['c.yaml']],
-  ['not where two folders have one of that name', ['x/a.yaml', 'y/a.yaml'], ['a.yaml'], {}, ['a.yaml']],
-])('takes files %s', (_, wanted, chosen, found, others) => {
+  [
+    'a file that the template does not reference stays unmatched',
+    ['a.yaml', 'b.yaml'],
+    ['c.yaml'],
+    {},
+    ['c.yaml'],
+  ],
+  ['a name that two references share stays unmatched', ['x/a.yaml', 'y/a.yaml'], ['a.yaml'], {}, ['a.yaml']],
+])('when files are chosen, %s', (_, wanted, chosen, found, others) => {
   const files = chosen.map((name) => ({ name }));
   const taken = matchFiles(wanted, files);
   expect(Object.fromEntries(taken.found.map(([path, { name }]) => [path, name]))).toEqual(found);

@@ -28,18 +28,18 @@ describe('template text', () => {
     expect(readField(TEXT, place)).toBe(value);
   });
 
-  test('changes a value and nothing else', () => {
+  test('writing a field preserves the rest of the text and its comments', () => {
     const changed = writeField(TEXT, { kind: 'Workers', path: ['machineClass', 'size'] }, 5);
     expect(changed).toBe(TEXT.replace('size: 2 #', 'size: 5 #'));
     expect(writeField(TEXT, { kind: 'Cluster', path: ['name'] }, 'a: b')).toContain('name: "a: b" # ours');
   });
 
-  test('adds what is not there yet', () => {
+  test('adds a missing field or Workers document', () => {
     expect(readField(writeField(TEXT, size, 'm'), size)).toBe('m');
     expect(workersIn(addWorkers(TEXT, 'pool', 'small'))).toEqual([0, 1]);
   });
 
-  test('leaves a text alone that is no YAML yet', () => {
+  test('leaves invalid YAML unchanged', () => {
     expect(writeField('kind: [', size, 'm')).toBe('kind: [');
     expect(readField('', size)).toBeUndefined();
   });

@@ -11,20 +11,20 @@ const fields = {
 
 describe(domainXml.name, () => {
   it.each([
-    ['the id of the request as its own', `<uuid>${fields.id}</uuid>`],
+    ['the request ID as its UUID', `<uuid>${fields.id}</uuid>`],
     ['its memory in bytes', `<memory unit='b'>4294967296</memory>`],
     ['its CPUs', '<vcpu>2</vcpu>'],
-    ['a MAC address that follows from the id', `<mac address='52:8a:0c:3a:1f:01'/>`],
+    ['a MAC address derived from the ID', `<mac address='52:8a:0c:3a:1f:01'/>`],
   ])('gives the machine %s', (_what, line) => {
     expect(domainXml(fields)).toContain(line);
   });
 
-  it('boots from the disk, and from the image while that is empty', () => {
+  it('boots from the disk first, then from the CD-ROM', () => {
     const boots = [...domainXml(fields).matchAll(/<boot dev='(.*)'\/>/g)].map(([, device]) => device);
     expect(boots).toEqual(['hd', 'cdrom']);
   });
 
-  it('takes no text for XML', () => {
+  it('escapes XML characters in values', () => {
     const xml = domainXml({ ...fields, diskFile: `/a'/><hostdev/>&` });
     expect(xml).toContain(`<source file='/a&#39;/&#62;&#60;hostdev/&#62;&#38;'/>`);
   });

@@ -86,7 +86,7 @@ it('creates a machine, reports its reference early, and keeps its address', asyn
   expect(await agent().list(new AbortController().signal)).toEqual([expected]);
 });
 
-describe('an agent that dies', () => {
+describe('an agent that crashes', () => {
   let creation: number;
   let removal: number;
 
@@ -103,7 +103,7 @@ describe('an agent that dies', () => {
     virsh.diesAfter = Infinity;
   }
 
-  it('after any command of a creation leaves what the next one makes into one machine', async () => {
+  it('at any point of provisioning leaves exactly one machine after a retry', async () => {
     for (let commands = 1; commands <= creation; commands += 1) {
       await dieAfter(commands, () => agent().provision(workOf()));
       await agent().provision(workOf({ attempt: 2 }));
@@ -112,7 +112,7 @@ describe('an agent that dies', () => {
     }
   });
 
-  it('after any command of a creation leaves what can be removed without a trace', async () => {
+  it('at any point of provisioning leaves nothing after deprovisioning', async () => {
     for (let commands = 1; commands <= creation; commands += 1) {
       await dieAfter(commands, () => agent().provision(workOf()));
       await agent().deprovision(workOf());
@@ -120,7 +120,7 @@ describe('an agent that dies', () => {
     }
   });
 
-  it('after any command of a removal leaves what the next one removes', async () => {
+  it('at any point of deprovisioning leaves nothing after a retry', async () => {
     for (let commands = 1; commands <= removal; commands += 1) {
       await agent().provision(workOf());
       await dieAfter(commands, () => agent().deprovision(workOf()));
@@ -130,7 +130,7 @@ describe('an agent that dies', () => {
   });
 });
 
-it('starts the machine of an earlier attempt that is off, and leaves what is on its disk', async () => {
+it('a retry starts the stopped machine of an earlier attempt and keeps its disk', async () => {
   await agent().provision(workOf());
   const disk = path.join(dir, `quorate-${ID}.raw`);
   writeFileSync(disk, 'etcd');
@@ -140,7 +140,7 @@ it('starts the machine of an earlier attempt that is off, and leaves what is on 
   expect(statSync(disk).size).toBe(4);
 });
 
-describe('room', () => {
+describe('host capacity', () => {
   it.each([
     ['more memory than is left', { memoryBytes: 4 * GIB }, 'CAPACITY_DEPLETED', true],
     ['more disk than is left', { memoryBytes: GIB, diskBytes: 2 ** 60 }, 'CAPACITY_DEPLETED', true],
@@ -153,7 +153,7 @@ describe('room', () => {
     expect(left()).toEqual(ONE_MACHINE);
   });
 
-  it('is given out once when two machines are asked for at the same moment', async () => {
+  it('admits only one of two concurrent requests when only one fits', async () => {
     const one = agent();
     const made = await Promise.allSettled([
       one.provision(workOf()),
@@ -164,12 +164,12 @@ describe('room', () => {
 });
 
 describe('several sites on one host', () => {
-  it('see their own machines, also where one name begins with the other', async () => {
+  it('list only their own machines, even if one site name is a prefix of another', async () => {
     await agent({ site: 'lab-2' }).provision(workOf({ id: OTHER_ID }));
     expect(await agent().list(new AbortController().signal)).toEqual([]);
   });
 
-  it('do not take or remove what has the name and was made for another request', async () => {
+  it('neither adopt nor remove a machine with the same name from another request', async () => {
     await agent().provision(workOf({ id: OTHER_ID }));
     await expect(agent().provision(workOf())).rejects.toMatchObject({
       code: 'INVALID_CONFIG',
@@ -183,19 +183,19 @@ describe('several sites on one host', () => {
 describe('a machine of another host', () => {
   const elsewhere = workOf({ machineRef: 'rack-2.quick-fox' });
 
-  it('is not said to be gone', async () => {
+  it('fails deprovisioning with a retryable error', async () => {
     await expect(agent().deprovision(elsewhere)).rejects.toMatchObject({
       retryable: true,
       message: expect.stringContaining('rack-2.quick-fox'),
     });
   });
 
-  it('is not made a second time', async () => {
+  it('is not provisioned again on this host', async () => {
     await expect(agent().provision(elsewhere)).rejects.toMatchObject({ retryable: true });
     expect(left()).toEqual(NOTHING);
   });
 
-  it('is one that this agent made before its site had another name', async () => {
+  it('is removed if this host created it under a former site name', async () => {
     await agent({ site: 'rack-2' }).provision(workOf());
     await agent().deprovision(elsewhere);
     expect(left()).toEqual(NOTHING);
@@ -210,14 +210,14 @@ it('explains how to inspect a machine that does not boot', async () => {
   });
 });
 
-it('names the setting of a directory that is not there', async () => {
+it('a missing image directory fails with an error that names LIBVIRT_IMAGES_DIR', async () => {
   await expect(agent({ directory: path.join(dir, 'none') }).provision(workOf())).rejects.toMatchObject({
     code: 'DEPENDENCY',
     message: expect.stringContaining('LIBVIRT_IMAGES_DIR'),
   });
 });
 
-it('makes nothing more once its lease is lost', async () => {
+it('creates nothing after its lease is lost', async () => {
   const lost = AbortSignal.abort(new Error('lost'));
   await expect(agent().provision(workOf({}, lost))).rejects.toThrow('lost');
   expect(left()).toEqual(NOTHING);
@@ -249,7 +249,7 @@ describe('an existing machine', () => {
     expect([virsh.commands.at(-1), left()]).toEqual(['start', ONE_MACHINE]);
   });
 
-  it('is powered on, also twice', async () => {
+  it('is powered on idempotently', async () => {
     set({ state: 'shut off' });
     await agent().powerControl.on(target, signal);
     await agent().powerControl.on(target, signal);

@@ -28,7 +28,7 @@ afterEach(() => {
   rmSync(dir, { recursive: true });
 });
 
-it('fetches an image once, also when several machines ask at the same moment', async () => {
+it('downloads an image once for concurrent and later requests', async () => {
   const files = await Promise.all([images.take('abc', '1.13.9'), images.take('abc', '1.13.9')]);
   const later = await images.take('abc', '1.13.9');
   expect(new Set([...files, later])).toEqual(new Set([path.join(dir, 'talos-1.13.9-abc.iso')]));
@@ -39,13 +39,13 @@ it('fetches an image once, also when several machines ask at the same moment', a
 it.each<[string, RequestListener, string]>([
   ['is refused', (_request, response) => response.writeHead(404).end(), 'returned HTTP 404'],
   [
-    'ends half-way',
+    'is truncated',
     (_request, response) => {
       response.writeHead(200, { 'content-length': 1_000 }).write('half an ISO', () => response.destroy());
     },
     'cannot download',
   ],
-])('leaves no image that %s, and tries again', async (_what, fails, words) => {
+])('a download that %s leaves no file and can be retried', async (_what, fails, words) => {
   const works = answer;
   answer = fails;
   await expect(images.take('abc', '1.13.9')).rejects.toMatchObject({
@@ -58,7 +58,7 @@ it.each<[string, RequestListener, string]>([
   expect(readdirSync(dir)).toEqual(['talos-1.13.9-abc.iso']);
 });
 
-it('writes nowhere else, whatever it is asked for', async () => {
+it('escapes path separators in a schematic ID', async () => {
   await images.take('../../abc', '1.13.9');
   expect(readdirSync(dir)).toEqual(['talos-1.13.9-..%2F..%2Fabc.iso']);
 });

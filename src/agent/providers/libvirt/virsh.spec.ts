@@ -17,7 +17,7 @@ function run(script: string, signal = new AbortController().signal): Promise<str
   return new VirshCommand('qemu:///system', dir).run(['start', 'fox'], signal);
 }
 
-it('hands on what virsh prints, always in one language', async () => {
+it('runs virsh with LC_ALL=C and returns its output', async () => {
   expect(await run('echo "$LC_ALL: $*"')).toBe('C: --connect qemu:///system start fox\n');
 });
 
@@ -29,7 +29,7 @@ it('reports the error message of virsh', async () => {
   });
 });
 
-it('says what to install', async () => {
+it('a missing virsh fails with installation advice', async () => {
   const missing = new VirshCommand('qemu:///system', dir).run(['list'], new AbortController().signal);
   await expect(missing).rejects.toMatchObject({
     code: 'INVALID_CONFIG',
@@ -37,6 +37,6 @@ it('says what to install', async () => {
   });
 });
 
-it('runs nothing for a lease that is lost', async () => {
+it('runs no command after the lease is lost', async () => {
   await expect(run('echo started', AbortSignal.abort(new Error('lost')))).rejects.toThrow('lost');
 });

@@ -84,14 +84,14 @@ it('lists the machines of its site, with the requests that they were made for', 
   expect(machines).toMatchObject([{ machineRef: 'quick-fox', requestId: 'request-1' }]);
 });
 
-it('removes a machine, also one that never was', async () => {
+it('deprovisioning removes the machine and is idempotent', async () => {
   await provider.provision(workOf());
   await provider.deprovision(workOf());
   await provider.deprovision(workOf());
   expect(cloud.list()).toEqual([]);
 });
 
-it('makes nothing more once its lease is lost', async () => {
+it('creates nothing after its lease is lost', async () => {
   const lost = AbortSignal.abort(new Error('lost'));
   await expect(provider.provision(workOf({}, lost))).rejects.toThrow('lost');
   expect(cloud.list()).toEqual([]);

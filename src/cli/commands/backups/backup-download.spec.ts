@@ -40,8 +40,12 @@ test('writes an owner-only file, and does not send the token to the download lin
 });
 
 test.each([
-  ['something else comes', { body: 'all that etcd HOLDS' }, 1],
-  ['the link is used up', { status: 404, body: { code: 'BACKUP_DOWNLOAD_OVER', title: 'used up' } }, 4],
+  ['the content differs from the backup', { body: 'all that etcd HOLDS' }, 1],
+  [
+    'the link has already been used',
+    { status: 404, body: { code: 'BACKUP_DOWNLOAD_OVER', title: 'used up' } },
+    4,
+  ],
 ])('leaves no file when %s', async (_, reply, exitCode) => {
   server.on('GET backup-downloads/qd_code', reply);
   expect(await download('--file', 'shop.db')).toBe(exitCode);

@@ -50,7 +50,7 @@ async function fetchedAgain(): Promise<string> {
     : `exit code ${code}`;
 }
 
-test('a certificate is used for half of its life, then the next one is fetched', async () => {
+test('a certificate is cached for half of its lifetime, then fetched again', async () => {
   expect(await fetched()).toBe('first');
   expect(terminal.stderr).toBe('');
   issue('second');

@@ -28,32 +28,68 @@ const machine = (over: Record<string, unknown>): unknown => [
 ];
 
 it.each([
-  ['add a member', '[{op: add, path: /machine/env, value: {A: "1"}}]', { env: { A: '1' } }],
-  ['add over a member', '[{op: add, path: /machine/certSANs, value: [c]}]', { certSANs: ['c'] }],
-  ['append', '[{op: add, path: /machine/certSANs/-, value: c}]', { certSANs: ['a', 'b', 'c'] }],
-  ['insert', '[{op: add, path: /machine/certSANs/0, value: c}]', { certSANs: ['c', 'a', 'b'] }],
-  ['insert at the end', '[{op: add, path: /machine/certSANs/2, value: c}]', { certSANs: ['a', 'b', 'c'] }],
-  ['remove from a list', '[{op: remove, path: /machine/certSANs/0}]', { certSANs: ['b'] }],
-  ['a slash in a key', '[{op: remove, path: /machine/nodeLabels/x~1y}]', { nodeLabels: { 't~': '2' } }],
-  ['a tilde in a key', '[{op: remove, path: /machine/nodeLabels/t~0}]', { nodeLabels: { 'x/y': '1' } }],
-  ['below a list', '[{op: replace, path: /machine/files/0/path, value: /b}]', { files: [{ path: '/b' }] }],
-  ['move', '[{op: move, from: /machine/certSANs/0, path: /machine/certSANs/1}]', { certSANs: ['b', 'a'] }],
+  ['add creates a member', '[{op: add, path: /machine/env, value: {A: "1"}}]', { env: { A: '1' } }],
   [
-    'copy',
+    'add overwrites an existing member',
+    '[{op: add, path: /machine/certSANs, value: [c]}]',
+    { certSANs: ['c'] },
+  ],
+  [
+    'add at "-" appends to a list',
+    '[{op: add, path: /machine/certSANs/-, value: c}]',
+    { certSANs: ['a', 'b', 'c'] },
+  ],
+  [
+    'add at an index inserts into a list',
+    '[{op: add, path: /machine/certSANs/0, value: c}]',
+    { certSANs: ['c', 'a', 'b'] },
+  ],
+  [
+    'add at the list length appends',
+    '[{op: add, path: /machine/certSANs/2, value: c}]',
+    { certSANs: ['a', 'b', 'c'] },
+  ],
+  ['remove deletes a list element', '[{op: remove, path: /machine/certSANs/0}]', { certSANs: ['b'] }],
+  [
+    '~1 in a path matches a slash in a key',
+    '[{op: remove, path: /machine/nodeLabels/x~1y}]',
+    { nodeLabels: { 't~': '2' } },
+  ],
+  [
+    '~0 in a path matches a tilde in a key',
+    '[{op: remove, path: /machine/nodeLabels/t~0}]',
+    { nodeLabels: { 'x/y': '1' } },
+  ],
+  [
+    'replace reaches a field inside a list element',
+    '[{op: replace, path: /machine/files/0/path, value: /b}]',
+    { files: [{ path: '/b' }] },
+  ],
+  [
+    'move reorders a list',
+    '[{op: move, from: /machine/certSANs/0, path: /machine/certSANs/1}]',
+    { certSANs: ['b', 'a'] },
+  ],
+  [
+    'copy duplicates a mapping',
     '[{op: copy, from: /machine/nodeLabels, path: /machine/nodeAnnotations}]',
     { nodeAnnotations: { 'x/y': '1', 't~': '2' } },
   ],
   [
-    'test, then go on',
+    'a passing test lets later operations run',
     '[{op: test, path: /machine/certSANs, value: [a, b]}, {op: remove, path: /machine/certSANs}]',
     { certSANs: undefined },
   ],
   [
-    'JSON',
+    'a patch in JSON syntax is applied',
     ' [{"op": "add", "path": "/machine/time", "value": {"disabled": true}}]',
     { time: { disabled: true } },
   ],
-  ['a number as it is spelt', '[{op: add, path: /machine/files/0/permissions, value: 0o644}]', undefined],
+  [
+    'an octal number keeps its notation',
+    '[{op: add, path: /machine/files/0/permissions, value: 0o644}]',
+    undefined,
+  ],
 ])('%s', (_, patch, over) => {
   if (over === undefined) {
     expect(printConfigDocuments(applyPatch(parseConfigDocuments(CONFIG), patch))).toContain('0o644');

@@ -18,7 +18,7 @@ function messageOf(action: () => unknown): string {
 describe('applyPatch', () => {
   it.each([
     [
-      'a scalar wins',
+      'a scalar in the patch replaces the old value',
       'machine: {type: worker}',
       'machine: {type: controlplane}',
       'machine: {type: controlplane}',
@@ -31,13 +31,13 @@ describe('applyPatch', () => {
       'machine: {network: {kubespan: {mtu: 1420}}}',
     ],
     [
-      'false is a value',
+      'false overrides true',
       'machine: {install: {wipe: true}}',
       'machine: {install: {wipe: false}}',
       'machine: {install: {wipe: false}}',
     ],
     [
-      'a 0 is a value where Talos reads a text, and none where it reads a number',
+      '0 overrides a string field but not a number field',
       'machine: {sysctls: {a: 1}, env: {A: 1}, kubelet: {extraConfig: {maxPods: 5}}, network: {interfaces: [{interface: eth0, mtu: 9000}]}}',
       'machine: {sysctls: {a: 0}, env: {A: 0.0}, kubelet: {extraConfig: {maxPods: 0}}, network: {interfaces: [{interface: eth0, mtu: 0}]}}',
       'machine: {sysctls: {a: 0}, env: {A: 0.0}, kubelet: {extraConfig: {maxPods: 5}}, network: {interfaces: [{interface: eth0, mtu: 9000}]}}',
@@ -61,7 +61,7 @@ describe('applyPatch', () => {
       'machine: {sysctls: {a: "1", b: "2"}}',
     ],
     [
-      'lists append without looking for doubles',
+      'lists are appended without deduplication',
       'machine: {certSANs: [a, b]}',
       'machine: {certSANs: [b]}',
       'machine: {certSANs: [a, b, b]}',
@@ -127,7 +127,7 @@ describe('applyPatch', () => {
       'apiVersion: v1alpha1\nkind: NetworkRuleConfig\nname: a\ningress: [{subnet: 11.0.0.0/8}]',
     ],
     [
-      'an interface of another name is another one, whatever its selector',
+      'an interface with another name is appended even if its selector matches',
       'machine: {network: {interfaces: [{deviceSelector: {driver: virtio}, mtu: 9000}]}}',
       'machine: {network: {interfaces: [{interface: eth0, deviceSelector: {driver: virtio}}]}}',
       'machine: {network: {interfaces: [{deviceSelector: {driver: virtio}, mtu: 9000}, {interface: eth0, deviceSelector: {driver: virtio}}]}}',
@@ -139,7 +139,7 @@ describe('applyPatch', () => {
       'apiVersion: v1alpha1\nkind: ImageVerificationConfig\nrules: [{image: a, deny: true}, {image: b}, {image: c}]',
     ],
     [
-      'subnets and policies of the later documents are replaced',
+      'KubeNetworkConfig subnets and KubeAuditPolicyConfig policies are replaced',
       'apiVersion: v1alpha1\nkind: KubeNetworkConfig\npodSubnets: [10.0.0.0/8]\n---\napiVersion: v1alpha1\nkind: KubeAuditPolicyConfig\nconfiguration: {rules: [a], b: c}',
       'apiVersion: v1alpha1\nkind: KubeNetworkConfig\npodSubnets: [11.0.0.0/8]\n---\napiVersion: v1alpha1\nkind: KubeAuditPolicyConfig\nconfiguration: {rules: []}',
       'apiVersion: v1alpha1\nkind: KubeNetworkConfig\npodSubnets: [11.0.0.0/8]\n---\napiVersion: v1alpha1\nkind: KubeAuditPolicyConfig\nconfiguration: {rules: []}',
@@ -151,7 +151,7 @@ describe('applyPatch', () => {
       'machine: {files: [{path: /a}]}',
     ],
     [
-      'a field that Talos knows and that is empty is deleted already',
+      'deleting a known field that is unset changes nothing',
       'machine: {sysctls: {a: "1"}}',
       'machine: {env: {$patch: delete}}',
       'machine: {sysctls: {a: "1"}}',
@@ -187,7 +187,7 @@ describe('applyPatch', () => {
       'machine: {}',
     ],
     [
-      'aliases and merge keys are what they stand for',
+      'aliases and merge keys are expanded',
       'machine: {}',
       'machine: {nodeLabels: &a {x: "1"}, nodeAnnotations: *a, sysctls: {<<: *a, y: "2"}}',
       'machine: {nodeLabels: {x: "1"}, nodeAnnotations: {x: "1"}, sysctls: {x: "1", y: "2"}}',
@@ -205,7 +205,7 @@ describe('applyPatch', () => {
       'machine: {type: worker}',
     ],
     [
-      'a key named like the prototype stays a key',
+      '__proto__ is an ordinary key',
       'machine: {}',
       'machine: {sysctls: {__proto__: {a: "1"}}}',
       'machine: {sysctls: {__proto__: {a: "1"}}}',

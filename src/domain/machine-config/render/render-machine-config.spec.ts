@@ -74,7 +74,7 @@ describe('the layout by Talos contract', () => {
         uki: true,
       },
     ],
-  ])('Talos %s', (talosVersion, expected) => {
+  ])('matches the expected fields and documents for Talos %s', (talosVersion, expected) => {
     const documents = render({ talosVersion });
     const v1alpha1 = base(documents);
     const hostname = { apiVersion: 'v1alpha1', kind: 'HostnameConfig', hostname: 'orders-cp-1' };
@@ -161,7 +161,7 @@ describe('a control plane', () => {
         registries: { kubernetes: { disabled: true }, service: { endpoint: 'http://127.0.0.1:3000/' } },
       },
     ],
-  ])('%s', (path, expected) => {
+  ])('has the expected %s', (path, expected) => {
     expect(valueAt(v1alpha1, path)).toEqual(expected);
   });
 

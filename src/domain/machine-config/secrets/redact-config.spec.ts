@@ -91,7 +91,7 @@ test.each([
   'cluster: {inlineManifests: [{name: a, contents: "kind: Namespace\\nmetadata: {name: a}\\n"}]}\n',
   kind('KmsgLogConfig', 'name: a\nurl: tcp://host:5044/\n'),
   '',
-])('%s stays as it is', (text) => {
+])('%s is not redacted', (text) => {
   expect(redactConfig(text)).toBe(text);
 });
 

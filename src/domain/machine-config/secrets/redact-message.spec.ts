@@ -28,6 +28,6 @@ test.each([
     'unknown keys found during decoding: machine > pasword',
   ],
   ['kubelet nodeIP subnet is not valid: "not-a-cidr"', 'kubelet nodeIP subnet is not valid: "not-a-cidr"'],
-])('%j', (message, expected) => {
+])('the message %j keeps no secret config value', (message, expected) => {
   expect(redactMessage(message, CONFIG)).toBe(expected.replace('#', REDACTED));
 });

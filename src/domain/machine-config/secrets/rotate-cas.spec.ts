@@ -16,10 +16,10 @@ for (let turn = 0; turn < ROTATION_PHASES; turn += 1) {
 const { os: old } = fixtureSecrets.certs;
 
 it.each([
-  ['as it was made', 0, old.crt, old.crt],
-  ['the new one is trusted besides the old', 1, old.crt, `${old.crt}new os`],
-  ['the new one issues', 2, 'new os', `new os${old.crt}`],
-  ['the old one is trusted no more', 3, 'new os', 'new os'],
+  ['before a rotation, only the old CA issues and is trusted', 0, old.crt, old.crt],
+  ['in phase 1, the old CA issues and both are trusted', 1, old.crt, `${old.crt}new os`],
+  ['in phase 2, the new CA issues and both are trusted', 2, 'new os', `new os${old.crt}`],
+  ['in phase 3, only the new CA issues and is trusted', 3, 'new os', 'new os'],
 ])('%s', (_what, turn, issuer, trusted) => {
   const bundle = turns[turn] ?? fixtureSecrets;
   expect(bundle.certs.os.crt).toBe(issuer);

@@ -52,17 +52,17 @@ test.each([
   ],
   ['apiVersion: v1alpha1\nkind: SysctlConfig\nparams: {a: b}', []],
   ['apiVersion: v1alpha1\nkind: TeleportConfig', []],
-])('%s', (patch, expected) => {
+])('reports exactly the invalid values and conflicts in %s', (patch, expected) => {
   expect(verdict(patch)).toEqual(expected);
 });
 
-test('a CNI without a name, which only control planes read', () => {
+test('a CNI without a name is refused on control planes only', () => {
   const flannel = 'cluster: {network: {cni: {flannel: {extraArgs: [a]}}}}';
   expect(verdict(flannel)).toEqual(['cluster.network.cni.name VALUE_INVALID']);
   expect(verdict(flannel, 'worker')).toEqual([]);
 });
 
-test('fields that only control planes may have', () => {
+test('a VIP and Talos API access are refused on workers only', () => {
   const vip = 'machine: {network: {interfaces: [{interface: a, vip: {ip: 192.0.2.1}}]}}';
   const access = 'machine: {features: {kubernetesTalosAPIAccess: {enabled: true}}}';
   expect([verdict(vip), verdict(access)]).toEqual([[], []]);

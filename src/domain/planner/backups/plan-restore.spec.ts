@@ -99,7 +99,7 @@ describe('a restore', () => {
       .at(NOW)
       .with({ spec: hourly, wasReady: true, restore: { ...restore, begunAt: ago(9) } });
 
-  test('begins before everything else', () => {
+  test('plans BeginRestore even when machines are gone or down', () => {
     asked.machine('a', 'ready').machine('b', 'gone').machine('c', 'down');
     expect(steps(asked).at(-1)).toBe('BeginRestore demo');
   });
