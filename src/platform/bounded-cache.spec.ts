@@ -13,7 +13,7 @@ describe('BoundedCache', () => {
     return { cache, clock, evicted };
   };
 
-  it('drops the one not used for longest', () => {
+  it('evicts the least recently used entry', () => {
     const { cache, evicted } = make(2);
     cache.set('a', 'A');
     cache.set('b', 'B');
@@ -23,7 +23,7 @@ describe('BoundedCache', () => {
     expect(evicted).toEqual(['B']);
   });
 
-  it('drops what is too old, however often it was used', () => {
+  it('expires an entry at its maximum age, even if it was just read', () => {
     const { cache, clock, evicted } = make(2);
     cache.set('a', 'A');
     clock.now = 99;

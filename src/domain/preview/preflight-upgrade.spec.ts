@@ -27,11 +27,11 @@ const openChecks = (given: Parameters<typeof preflightUpgrade>[0]): string[] =>
     .filter(({ status }) => status !== 'passed')
     .map(({ name, status, message }) => `${name} ${status}: ${message}`);
 
-test('a whole cluster passes', () => {
+test('a healthy cluster passes every preflight check', () => {
   expect(openChecks({ conditions: WELL.map((type) => holds(type)), machines: [], holds: [] })).toEqual([]);
 });
 
-test('what is missing is named, and whether it waits for it', () => {
+test('each failed check is listed as blocking or as a warning', () => {
   const conditions = [holds('EtcdHealthy', 'False'), ...WELL.slice(1, 4).map((type) => holds(type))];
   const by = { by: 'ann', at: new Date(0), reason: 'sale' };
   expect(openChecks({ conditions, machines: [machine('w1', 'gpu', false)], holds: [by] })).toEqual([
@@ -42,7 +42,7 @@ test('what is missing is named, and whether it waits for it', () => {
   ]);
 });
 
-test('the control plane goes first, then the sets by name', () => {
+test('the upgrade order is the control plane, then worker sets by name', () => {
   const given = [
     machine('w', 'gpu'),
     machine('b', 'control-planes'),

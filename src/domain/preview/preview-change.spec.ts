@@ -29,17 +29,17 @@ const summary = (groups: readonly ConfigGroup[]): string[] =>
     [machineSet, own, machines, effect, ...reboot].filter((part) => part !== undefined).join(' '),
   );
 
-describe('what a change does to the configs', () => {
+describe('the config preview', () => {
   const plain = spec(OWN + workers());
   test.each([
-    ['nothing', plain, ['control-planes 1 none', 'workers 2 none']],
+    ['an unchanged spec affects no machine', plain, ['control-planes 1 none', 'workers 2 none']],
     [
-      'a sysctl of all machines',
+      'a cluster-wide sysctl applies live to all machines',
       spec(patches('{machine: {sysctls: {a: "1"}}}') + OWN + workers()),
       ['control-planes 1 live', 'workers 2 live'],
     ],
     [
-      'a file of the workers',
+      'a file patch for workers reboots the workers',
       spec(
         OWN +
           workers(
@@ -49,14 +49,22 @@ describe('what a change does to the configs', () => {
       ['control-planes 1 none', 'workers 2 reboot machine.files'],
     ],
     [
-      'a label of one worker',
+      'a label on one worker applies live to that worker only',
       spec(OWN + workers() + machine(B, '{machine: {nodeLabels: {a: b}}}')),
       ['control-planes 1 none', 'workers 1 none', `workers ${B} 1 live`],
     ],
-    ['one worker less', spec(OWN + workers('', B)), ['control-planes 1 none', 'workers 1 none']],
-    ['no workers', spec(OWN), ['control-planes 1 none', 'workers 0 remove']],
     [
-      'a second set',
+      'removing one worker leaves the other configs unchanged',
+      spec(OWN + workers('', B)),
+      ['control-planes 1 none', 'workers 1 none'],
+    ],
+    [
+      'removing the Workers document removes the set',
+      spec(OWN),
+      ['control-planes 1 none', 'workers 0 remove'],
+    ],
+    [
+      'a new set is installed',
       spec(`${OWN}${workers('', B)}---\nkind: Workers\nname: more\nmachines: [${C}]\n`),
       ['control-planes 1 none', 'workers 1 none', 'more 1 install'],
     ],
@@ -68,7 +76,7 @@ describe('what a change does to the configs', () => {
     expect(summary(preview(undefined, plain))).toEqual(['control-planes 1 install', 'workers 2 install']);
   });
 
-  test('the difference names what changed and nothing else', () => {
+  test('the diff contains only the changed lines', () => {
     const [group] = preview(
       plain,
       spec(patches('{machine: {sysctls: {vm.swappiness: "10"}}}') + OWN + workers()),
@@ -77,7 +85,7 @@ describe('what a change does to the configs', () => {
     expect(changed).toEqual(['+  sysctls:', '+    vm.swappiness: "10"']);
   });
 
-  test('a secret that changed is said to have, and shown on neither side', () => {
+  test('a changed secret is reported without either value', () => {
     const auth = (password: string): ClusterSpec =>
       spec(
         OWN +
@@ -87,7 +95,7 @@ describe('what a change does to the configs', () => {
     expect(group).toMatchObject({ effect: 'live', diff: '(a redacted value changed)\n' });
   });
 
-  test('nothing of the platform shows in a managed cluster', () => {
+  test('the diff of a managed cluster hides platform patches', () => {
     const managed = (label: string): ClusterSpec =>
       spec(
         patches(`{machine: {nodeLabels: {team: ${label}}}}`) +
@@ -107,20 +115,24 @@ describe('the consequences of a change', () => {
   const plain = spec(OWN + workers());
 
   test.each([
-    ['none', plain, []],
+    ['an unchanged spec has none', plain, []],
     [
       'a removed machine is named',
       spec(OWN + workers('', B)),
       [`! 1 machine of set workers wiped and released: ${C}`],
     ],
-    ['a removed set loses all', spec(OWN), [`! 2 machines of set workers wiped and released: ${B}, ${C}`]],
     [
-      'a config change says what it costs',
+      'a removed set lists all of its machines as wiped',
+      spec(OWN),
+      [`! 2 machines of set workers wiped and released: ${B}, ${C}`],
+    ],
+    [
+      'a config change names the field that needs a reboot',
       spec(OWN + workers(patches('{machine: {env: {a: b}}}'))),
       ["2 machines of set workers: reboot for machine.env, as the set's updateStrategy allows"],
     ],
     [
-      'an upgrade says its order, before the configs that follow it',
+      'an upgrade and its order are listed before the config changes',
       { ...plain, talosVersion: '1.14.0' },
       [
         'Talos 1.13.9 to 1.14.0: each machine reboots once; the control plane first, one machine at a time, the etcd leader last, then workers',
@@ -132,7 +144,7 @@ describe('the consequences of a change', () => {
     expect(say(plain, after)).toEqual(expected);
   });
 
-  test('a class that shrinks gives machines back, one that grows gets more', () => {
+  test('resizing a class-based set lists the machines that are released or added', () => {
     const sized = (size: number): ClusterSpec =>
       spec(
         `---\nkind: ControlPlane\nmachineClass: {name: a, size: 1}\n---\nkind: Workers\nmachineClass: {name: a, size: ${size}}\n`,
@@ -164,7 +176,7 @@ describe('the consequences of a change', () => {
         '1 machine of set control-planes replaced by machines of size s',
       ],
     ],
-  ])('a managed control plane from %s to %s', (from, to, expected) => {
+  ])('resizing a managed control plane from %s to %s lists the machine changes', (from, to, expected) => {
     const sized = (size: string): ClusterSpec =>
       spec(`---\nkind: ControlPlane\nmanaged: {enabled: true, size: ${size}}\n`);
     const said = say(sized(from), sized(to)).map((what) => what.replace(/, one at a time.*/, ''));

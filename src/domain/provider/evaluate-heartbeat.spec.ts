@@ -10,6 +10,6 @@ test.each([
   { last: ago(31), health: 'Degraded' },
   { last: ago(120), health: 'Degraded' },
   { last: ago(121), health: 'Offline' },
-])('$last is $health', ({ last, health }) => {
+])('a provider with the last heartbeat $last is $health', ({ last, health }) => {
   expect(evaluateHeartbeat(last, now)).toBe(health);
 });

@@ -9,7 +9,7 @@ import { nextPhase, REPORTS } from './request-phases';
 const now = new Date('2027-01-01T12:00:00Z');
 const at = (seconds: number): Date => new Date(now.getTime() + seconds * 1000);
 
-describe('what an agent may do with a request', () => {
+describe('choosing the action for a request', () => {
   const nothing = {
     leaseExpiresAt: null,
     nextAttemptAt: null,
@@ -45,11 +45,11 @@ describe('what an agent may do with a request', () => {
     ['Deprovisioning', { ...gated, nextAttemptAt: at(60) }, undefined],
     ['Deprovisioning', { ...gated, nextAttemptAt: at(0) }, 'deprovision'],
     ['Deprovisioned', gated, undefined],
-  ])('%s with %j: %s', (phase, more, action) => {
+  ])('phase %s with %j offers the action %s', (phase, more, action) => {
     expect(chooseAction({ ...nothing, phase, ...more }, now)).toBe(action);
   });
 
-  test('whatever may be claimed has a phase to go to', () => {
+  test('every claimable request has a next phase', () => {
     const views = REQUEST_PHASES.flatMap((phase) => [
       { ...nothing, phase },
       { ...nothing, ...gated, phase },
@@ -62,7 +62,7 @@ describe('what an agent may do with a request', () => {
   });
 });
 
-describe('whether a report counts', () => {
+describe("evaluating an agent's report", () => {
   const holder = { agentId: 'a', fencingToken: 7n };
   test.each([
     ['progress', 'Claimed', 'a', 7n, { is: 'counts', phase: 'Provisioning' }],
@@ -79,11 +79,14 @@ describe('whether a report counts', () => {
     ['deprovisioned', 'Deprovisioned', null, 7n, { is: 'repeated' }],
     ['deprovisioned', 'Provisioning', 'a', 7n, { is: 'misplaced' }],
     ['progress', 'Provisioned', null, 7n, { is: 'stale' }],
-  ] as const)('%s in %s, lease of %s with token %s', (report, phase, leaseHolder, fencingToken, verdict) => {
-    expect(evaluateReport({ phase, leaseHolder, fencingToken }, holder, report)).toEqual(verdict);
-  });
+  ] as const)(
+    'a %s report in phase %s is checked against lease holder %s and fencing token %s',
+    (report, phase, leaseHolder, fencingToken, verdict) => {
+      expect(evaluateReport({ phase, leaseHolder, fencingToken }, holder, report)).toEqual(verdict);
+    },
+  );
 
-  test('no report leads out of the end', () => {
+  test('no report changes the phase Deprovisioned', () => {
     expect(
       REPORTS.map((report) => nextPhase('Deprovisioned', 'deprovision', report)).every(
         (phase) => phase === undefined,
@@ -93,19 +96,23 @@ describe('whether a report counts', () => {
 });
 
 test.each([
-  ['the first failure', { attempt: 1 }, 5_000],
-  ['the second', { attempt: 2 }, 10_000],
-  ['the hundredth', { attempt: 100 }, 600_000],
-  ['the provider asks for more', { attempt: 1, retryAfterSeconds: 90 }, 90_000],
-  ['the provider asks for less', { attempt: 3, retryAfterSeconds: 1 }, 20_000],
-  ['the provider asks for a year', { attempt: 1, retryAfterSeconds: 31_536_000 }, 3_600_000],
-  ['it cannot work', { attempt: 1, retryable: false }, undefined],
-  ['a machine cannot be destroyed', { attempt: 1, retryable: false, action: 'deprovision' }, 600_000],
-] as const)('retry when %s', (_when, failure, delay) => {
+  ['the first failure is retried after 5 seconds', { attempt: 1 }, 5_000],
+  ['the second failure is retried after 10 seconds', { attempt: 2 }, 10_000],
+  ['the hundredth failure is retried after 10 minutes', { attempt: 100 }, 600_000],
+  ['a longer retry-after from the provider is honored', { attempt: 1, retryAfterSeconds: 90 }, 90_000],
+  ['a shorter retry-after from the provider is ignored', { attempt: 3, retryAfterSeconds: 1 }, 20_000],
+  ['a retry-after of a year is capped at an hour', { attempt: 1, retryAfterSeconds: 31_536_000 }, 3_600_000],
+  ['a non-retryable provisioning failure is not retried', { attempt: 1, retryable: false }, undefined],
+  [
+    'a non-retryable deprovisioning failure is retried after 10 minutes',
+    { attempt: 1, retryable: false, action: 'deprovision' },
+    600_000,
+  ],
+] as const)('%s', (_when, failure, delay) => {
   expect(planRetry({ action: 'provision', retryable: true, retryAfterSeconds: 0, ...failure })).toBe(delay);
 });
 
-describe('whether a request may have a machine', () => {
+describe("a request's claim on a machine", () => {
   const machine = { ref: 'vm-1', machineId: 'm1' };
   const row: KnownMachine = {
     machineId: 'm1',
@@ -115,33 +122,53 @@ describe('whether a request may have a machine', () => {
     clusterId: null,
   };
   test.each<[string, KnownMachine[], boolean, ReturnType<typeof checkMachineClaim>]>([
-    ['nobody knows it', [], false, undefined],
-    ['the inventory saw it first', [row], false, undefined],
-    ['it was reported before', [{ ...row, requestId: 'r', clusterId: 'c' }], false, undefined],
+    ['is accepted for an unknown machine', [], false, undefined],
+    ['is accepted for a machine known only from the inventory', [row], false, undefined],
     [
-      'another request has it',
+      'is accepted when the same request reported it before',
+      [{ ...row, requestId: 'r', clusterId: 'c' }],
+      false,
+      undefined,
+    ],
+    [
+      'is refused when another request has the machine',
       [{ ...row, requestId: 'other', clusterId: 'c' }],
       false,
       'MACHINE_OF_OTHER_REQUEST',
     ],
-    ['another request carries its reference', [], true, 'MACHINE_OF_OTHER_REQUEST'],
-    ['another provider has it', [{ ...row, providerId: 'q', ref: 'x' }], false, 'MACHINE_OF_OTHER_PROVIDER'],
-    ['it is a named machine of a cluster', [{ ...row, clusterId: 'c' }], false, 'MACHINE_IN_USE'],
-    ['it was made in the place of one that nobody had', [{ ...row, machineId: 'm2' }], false, undefined],
+    ['is refused when another request has its reference', [], true, 'MACHINE_OF_OTHER_REQUEST'],
     [
-      'in the place of one that this request had',
+      'is refused when another provider has the machine',
+      [{ ...row, providerId: 'q', ref: 'x' }],
+      false,
+      'MACHINE_OF_OTHER_PROVIDER',
+    ],
+    [
+      'is refused when a cluster lists the machine by ID',
+      [{ ...row, clusterId: 'c' }],
+      false,
+      'MACHINE_IN_USE',
+    ],
+    [
+      'is accepted with a new ID at the reference of an unused machine',
+      [{ ...row, machineId: 'm2' }],
+      false,
+      undefined,
+    ],
+    [
+      "is refused with a new ID at the reference of the same request's machine",
       [{ ...row, machineId: 'm2', requestId: 'r', clusterId: 'c' }],
       false,
       'MACHINE_IDENTITY_CHANGED',
     ],
     [
-      'in the place of one that a cluster has',
+      "is refused with a new ID at the reference of a cluster's machine",
       [{ ...row, machineId: 'm2', clusterId: 'c' }],
       false,
       'MACHINE_IDENTITY_CHANGED',
     ],
     [
-      'in the place of one that nobody had, with the id of a third',
+      "is refused with a third machine's ID at the reference of an unused machine",
       [
         { ...row, machineId: 'm2' },
         { ...row, ref: 'vm-2' },
@@ -149,7 +176,12 @@ describe('whether a request may have a machine', () => {
       false,
       'MACHINE_IDENTITY_CHANGED',
     ],
-    ['the id had another reference', [{ ...row, ref: 'vm-2' }], false, 'MACHINE_IDENTITY_CHANGED'],
+    [
+      'is refused when the ID is known under another reference',
+      [{ ...row, ref: 'vm-2' }],
+      false,
+      'MACHINE_IDENTITY_CHANGED',
+    ],
   ])('%s', (_when, known, otherRequestWithRef, refusal) => {
     expect(checkMachineClaim({ requestId: 'r', providerId: 'p', machine, known, otherRequestWithRef })).toBe(
       refusal,
@@ -157,14 +189,14 @@ describe('whether a request may have a machine', () => {
   });
 });
 
-describe('patches of providers', () => {
+describe('provider patches', () => {
   const codes = (content: string, managed: boolean): string[] =>
     checkProviderPatches([{ name: 'lb', content }], { role: 'worker', managed }).map((v) => v.code);
 
-  test('may set what the machine needs', () => {
+  test('may set nameservers', () => {
     expect(codes('machine:\n  network:\n    nameservers: [10.0.0.2]\n', true)).toEqual([]);
   });
-  test('may not touch the cluster', () => {
+  test('may not set the cluster token or discovery', () => {
     expect(codes('cluster:\n  token: abc.def\n', false)).toHaveLength(1);
     expect(codes('cluster:\n  discovery:\n    enabled: false\n', true)).toHaveLength(1);
   });

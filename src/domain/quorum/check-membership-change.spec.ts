@@ -40,7 +40,7 @@ test.each([
   ['a b~ c~', false],
   ['a (b)', true],
   ['(a)', false],
-])('a cluster of [%s] quorate: %s', (text, expected) => {
+])('the members [%s] have quorum: %s', (text, expected) => {
   expect(isQuorate(members(text))).toBe(expected);
 });
 
@@ -73,7 +73,7 @@ test.each([
   expect(said(mayDisrupt(list(given), disrupt, { ...calm, singleMemberCovered: false }))).toBe(expected);
 });
 
-test('a covered single member may be disrupted', () => {
+test('a single member may be disrupted if its loss is covered', () => {
   expect(said(mayDisrupt(list('a'), 'a', { ...calm, singleMemberCovered: true }))).toBe('allowed');
 });
 
@@ -88,7 +88,7 @@ test.each([
   expect(said(mayAdd(given, calm))).toBe(expected);
 });
 
-test('what is unknown, stale or in flight is refused, whatever is asked', () => {
+test('a change is refused while membership is unknown, stale or already changing', () => {
   const disagreeing: Membership = { known: false, reason: 'members-disagree' };
   expect(said(mayRemove(disagreeing, 'a', calm))).toBe('MembershipUnknown');
   expect(said(mayDisrupt(list('a b c', [], 10_000), 'a', { ...calm, singleMemberCovered: true }))).toBe(
@@ -98,7 +98,7 @@ test('what is unknown, stale or in flight is refused, whatever is asked', () => 
   expect(said(mayAdd(list('a b c'), { now, changeInFlight: true }))).toBe('ChangeInFlight');
 });
 
-test('a refusal shows its arithmetic', () => {
+test('a refusal includes the member counts before and after the change', () => {
   expect(mayRemove(list('a b c!'), 'a', calm)).toEqual({
     allowed: false,
     reason: 'QuorumAtRisk',

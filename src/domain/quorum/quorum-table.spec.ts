@@ -92,7 +92,7 @@ const listOf = (members: readonly EtcdMember[]): Membership => ({
 const said = (verdict: Verdict): string => (verdict.allowed ? 'yes' : verdict.reason);
 
 describe.each(Object.entries(AWAY))('voters that %s', (_, how) => {
-  test.each(ROWS)('$away of $voters', (row) => {
+  test.each(ROWS)('$away of $voters: remove, disrupt and add give the verdicts in the table', (row) => {
     const members = membersOf(row, how);
     const list = listOf(members);
     const up = members.find((m) => m.id.startsWith('up'))?.id;
@@ -107,7 +107,7 @@ describe.each(Object.entries(AWAY))('voters that %s', (_, how) => {
     expect(isQuorate(members)).toBe(row.verdicts[3] !== 'QuorumLost');
   });
 
-  test.each(ROWS)('$away of $voters, and a learner', (row) => {
+  test.each(ROWS)('$away of $voters: a learner blocks adding members and removing voters', (row) => {
     const members = [...membersOf(row, how), member('learner', { isLearner: true })];
     const list = listOf(members);
     const voters = members.filter((m) => !m.isLearner);

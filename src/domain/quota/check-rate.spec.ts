@@ -20,16 +20,13 @@ function burst(
 test.each([
   { routeClass: 'read', first: 100, afterSecond: 10, afterLong: 100 },
   { routeClass: 'write', first: 20, afterSecond: 2, afterLong: 20 },
-] as const)(
-  '$routeClass: ten seconds’ worth at once, then the rate, never more than the bucket holds',
-  (row) => {
-    const [first, emptied] = burst(500, row.routeClass, 0);
-    expect(first).toBe(row.first);
-    const [afterSecond, again] = burst(500, row.routeClass, 1_000, emptied);
-    expect(afterSecond).toBe(row.afterSecond);
-    expect(burst(500, row.routeClass, 3_600_000, again)[0]).toBe(row.afterLong);
-  },
-);
+] as const)('$routeClass requests get a ten-second burst that refills at the rate, up to its size', (row) => {
+  const [first, emptied] = burst(500, row.routeClass, 0);
+  expect(first).toBe(row.first);
+  const [afterSecond, again] = burst(500, row.routeClass, 1_000, emptied);
+  expect(afterSecond).toBe(row.afterSecond);
+  expect(burst(500, row.routeClass, 3_600_000, again)[0]).toBe(row.afterLong);
+});
 
 test('admits a caller after the stated wait, and not sooner', () => {
   const [, bucket] = burst(500, 'write', 0);

@@ -10,6 +10,6 @@ test.each([
   ['2001:db8::1', '2001:db8:0:1::1', 'others'],
   ['::1', '2001:db8::1', 'others'],
   [undefined, '192.0.2.1', 'others'],
-])('%s and %s are %s', (a, b, are) => {
+])('the addresses %s and %s are grouped by IPv4 address or IPv6 /64 (%s)', (a, b, are) => {
   expect(sourceOf(a) === sourceOf(b) ? 'one' : 'others').toBe(are);
 });

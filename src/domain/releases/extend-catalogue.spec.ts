@@ -15,11 +15,11 @@ test.each([
   ['v1.14', []],
   ['v1.14.1+vendor', []],
   ['latest', []],
-])('%s is news: %j', (named, news) => {
+])('the discovered tag %s adds the releases %j', (named, news) => {
   expect(selectNews(SHIPPED_RELEASES, [named, named])).toEqual(news);
 });
 
-test('a new patch of a known minor is offered with the Kubernetes of its minor, a new minor is not', () => {
+test('a discovered patch inherits the Kubernetes range of its minor, and a new minor is refused', () => {
   const catalogue = extendCatalogue(SHIPPED_RELEASES, {
     discovered: ['v1.15.0', 'v1.13.10'],
     withdrawals: [],
@@ -40,7 +40,7 @@ test('a new patch of a known minor is offered with the Kubernetes of its minor, 
   ]);
 });
 
-test('an operator withdraws; what is shipped as withdrawn keeps its reason', () => {
+test("an operator's withdrawal applies, but does not override a shipped one", () => {
   const withdrawals = [
     { version: '1.14.0', reason: 'it eats disks', use: '1.13.9' },
     { version: '1.13.1', reason: 'of ours', use: '1.13.9' },

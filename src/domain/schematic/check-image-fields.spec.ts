@@ -13,25 +13,25 @@ function spec(cluster: string, controlPlane = OWN): ClusterSpec {
 }
 
 test.each<[string, ClusterSpec, readonly string[] | 'none' | 'unknown', string[], string[]]>([
-  ['nothing asked for', spec(''), 'none', [], []],
-  ['none asked for', spec('systemExtensions: []'), 'none', [], []],
-  ['one that there is', spec('systemExtensions: [siderolabs/zfs]'), KNOWN, [], []],
+  ['accepts a template without image fields', spec(''), 'none', [], []],
+  ['accepts an empty extension list without an Image Factory', spec('systemExtensions: []'), 'none', [], []],
+  ['accepts a known extension', spec('systemExtensions: [siderolabs/zfs]'), KNOWN, [], []],
   [
-    'one that there is not',
+    'refuses a misspelled extension and suggests the name',
     spec('systemExtensions: [siderolabs/zfs, siderolabs/iscsi-tool]'),
     KNOWN,
     ['Cluster.systemExtensions[1] EXTENSION_UNKNOWN Did you mean siderolabs/iscsi-tools?'],
     [],
   ],
   [
-    'one without its owner',
+    'refuses an extension without its vendor prefix and suggests the name',
     spec('systemExtensions: [zfs]'),
     KNOWN,
     ['Cluster.systemExtensions[0] EXTENSION_UNKNOWN Did you mean siderolabs/zfs?'],
     [],
   ],
   [
-    'no factory to make the image',
+    'refuses extensions without an Image Factory',
     spec('', `${MANAGED}\n---\nkind: Workers\n${OWN}\nsystemExtensions: [siderolabs/zfs]`),
     'none',
     [
@@ -40,14 +40,14 @@ test.each<[string, ClusterSpec, readonly string[] | 'none' | 'unknown', string[]
     [],
   ],
   [
-    'a factory that does not answer',
+    'warns when the Image Factory is unavailable',
     spec('systemExtensions: [siderolabs/anything]'),
     'unknown',
     [],
     ['Cluster.systemExtensions EXTENSIONS_UNCHECKED'],
   ],
   [
-    'for all machines of a managed cluster',
+    'warns that the extensions of a managed cluster apply to workers only',
     spec('systemExtensions: [siderolabs/zfs]', MANAGED),
     KNOWN,
     [],

@@ -5,11 +5,11 @@ import { PLAIN_SCHEMATIC, printSchematic, wantedSchematic, type Schematic } from
 
 const MACHINE = '11111111-1111-1111-1111-111111111111';
 
-describe('an image is named by the hash of its canonical text', () => {
+describe('the schematic ID is the SHA-256 of the canonical text', () => {
   test.each<[string, Partial<Schematic>, string]>([
-    ['nothing in it', {}, PLAIN_SCHEMATIC],
+    ['for an empty schematic', {}, PLAIN_SCHEMATIC],
     [
-      'one extension',
+      'for one extension',
       { extensions: ['siderolabs/qemu-guest-agent'] },
       'ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515',
     ],
@@ -19,7 +19,7 @@ describe('an image is named by the hash of its canonical text', () => {
   });
 });
 
-describe('which image a machine is to run', () => {
+describe('the desired schematic', () => {
   const spec = (cluster: string, controlPlane: string, workers: string, machine = ''): ClusterSpec => {
     const text = [
       `kind: Cluster\nname: a\nkubernetes: {version: v1.36.3}\ntalos: {version: v1.13.9}\n${cluster}`,
@@ -35,23 +35,43 @@ describe('which image a machine is to run', () => {
   const managed = 'managed: {enabled: true}';
 
   test.each<[string, ClusterSpec, string | undefined, string | undefined]>([
-    ['nobody says anything', spec('', own, ''), undefined, undefined],
-    ['the cluster does', spec('systemExtensions: [x/a]', own, ''), 'x/a|', 'x/a|'],
-    ['the set replaces it', spec('systemExtensions: [x/a]', own, 'systemExtensions: [x/b]'), 'x/a|', 'x/b|'],
-    ['the set wants none', spec('systemExtensions: [x/a]', own, 'systemExtensions: []'), 'x/a|', '|'],
+    ['is undefined when the template sets no image fields', spec('', own, ''), undefined, undefined],
     [
-      'the machine replaces both',
+      "uses the cluster's extensions on all machines",
+      spec('systemExtensions: [x/a]', own, ''),
+      'x/a|',
+      'x/a|',
+    ],
+    [
+      "prefers a set's extensions to the cluster's",
+      spec('systemExtensions: [x/a]', own, 'systemExtensions: [x/b]'),
+      'x/a|',
+      'x/b|',
+    ],
+    [
+      'has no extensions when the set lists none',
+      spec('systemExtensions: [x/a]', own, 'systemExtensions: []'),
+      'x/a|',
+      '|',
+    ],
+    [
+      "prefers a machine's extensions, sorted and deduplicated",
       spec('systemExtensions: [x/a]', own, 'systemExtensions: [x/b]', 'systemExtensions: [x/d, x/c, x/d]'),
       'x/a|',
       'x/c x/d|',
     ],
     [
-      'arguments are decided apart from extensions',
+      'inherits kernel arguments and extensions independently',
       spec('systemExtensions: [x/a]', own, 'kernelArgs: [b=2, a=1]'),
       'x/a|',
       'x/a|b=2 a=1',
     ],
-    ['the platform has its own images', spec('systemExtensions: [x/a]', managed, ''), undefined, 'x/a|'],
+    [
+      'is undefined for a managed control plane',
+      spec('systemExtensions: [x/a]', managed, ''),
+      undefined,
+      'x/a|',
+    ],
   ])('%s', (_what, given, controlPlane, worker) => {
     const shown = (schematic: Schematic | undefined): string | undefined =>
       schematic && `${schematic.extensions.join(' ')}|${schematic.kernelArgs.join(' ')}`;

@@ -7,7 +7,7 @@ test.each([
   '/api/v1/namespaces/a/pods/b/log',
   '/apis/apps/v1/namespaces/a/deployments',
   '/apis/rbac.authorization.k8s.io/v1/clusterroles/system:node',
-])('reads %s, and only reads', (path) => {
+])('allows GET and refuses DELETE on %s', (path) => {
   expect(checkKubernetesRead('GET', path)).toBe('resource');
   expect(() => checkKubernetesRead('DELETE', path)).toThrow('read-only');
 });

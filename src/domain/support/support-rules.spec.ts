@@ -15,7 +15,7 @@ describe('opening a support session', () => {
     { cluster: 'own', consent: { until: earlier }, is: 'SUPPORT_NOT_ALLOWED' },
     { cluster: 'own', consent: { until: now }, is: 'SUPPORT_NOT_ALLOWED' },
     { cluster: 'none', consent: { until: null }, is: 'SUPPORT_NOT_ALLOWED' },
-  ])('cluster $cluster, consent $consent: $is', ({ cluster, consent, is }) => {
+  ])('for the cluster $cluster with consent $consent gives $is', ({ cluster, consent, is }) => {
     const found = cluster === 'none' ? undefined : { id: 'c1', managed: cluster === 'managed' };
     const open = (): unknown => admitSupport([{ name: 'demo', found }], consent, now);
     if (is === 'open') {
@@ -25,7 +25,7 @@ describe('opening a support session', () => {
     }
   });
 
-  test('one closed cluster among open ones refuses the session, in the words for one that does not exist', () => {
+  test('is refused if one cluster lacks consent, with the same message as for a missing cluster', () => {
     const refusal = (found: { id: string; managed: boolean } | undefined): unknown => {
       try {
         return admitSupport(
@@ -45,11 +45,16 @@ describe('opening a support session', () => {
   });
 });
 
-describe('elevating it', () => {
+describe('elevating a support session', () => {
   const session = { clusters: [{ id: 'c1', name: 'demo' }], expiresAt: later, endedAt: null };
   test.each([
-    { name: 'a cluster that it names', session, clusters: ['demo'], is: ['c1'] },
-    { name: 'another cluster', session, clusters: ['demo', 'other'], is: 'SUPPORT_OUT_OF_SCOPE' },
+    { name: 'on a cluster in its scope', session, clusters: ['demo'], is: ['c1'] },
+    {
+      name: 'on a cluster outside its scope',
+      session,
+      clusters: ['demo', 'other'],
+      is: 'SUPPORT_OUT_OF_SCOPE',
+    },
     {
       name: 'after it expired',
       session: { ...session, expiresAt: now },
@@ -62,7 +67,7 @@ describe('elevating it', () => {
       clusters: ['demo'],
       is: 'SUPPORT_SESSION_CLOSED',
     },
-  ])('$name: $is', ({ session: of, clusters, is }) => {
+  ])('$name gives $is', ({ session: of, clusters, is }) => {
     const elevate = (): unknown => admitElevation(of, clusters, now);
     if (typeof is === 'string') {
       expect(elevate).toThrow(expect.objectContaining({ code: is }));
@@ -72,7 +77,7 @@ describe('elevating it', () => {
   });
 });
 
-describe('inside it', () => {
+describe('a support session', () => {
   const grant: SupportGrant = {
     sessionId: 's',
     staff: 'alice',
@@ -90,11 +95,11 @@ describe('inside it', () => {
     { cluster: 'read', is: 'support-viewer' },
     { cluster: 'foreign', is: 'support-viewer' },
     { cluster: undefined, is: 'support-viewer' },
-  ])('on cluster $cluster operators are $is', ({ cluster, is }) => {
+  ])('has on the cluster $cluster the role $is', ({ cluster, is }) => {
     expect(supportRoleOn(grant, { name: cluster })).toBe(is);
   });
 
-  test('reads reach what is named, writes what is elevated', () => {
+  test('reads all clusters in its scope and writes only to elevated ones', () => {
     expect(supportReach(grant, { reading: true })).toEqual({ clusterIds: ['c1', 'c2'], readOnly: true });
     expect(supportReach(grant, { reading: false })).toEqual({ clusterIds: ['c2'], readOnly: false });
   });
@@ -103,7 +108,7 @@ describe('inside it', () => {
   const may = (role: 'support-viewer' | 'support-operator'): string[] =>
     rows.filter((row) => row.reach[role] !== undefined).map(({ resource, verb }) => `${resource}:${verb}`);
 
-  test('it creates only its own read-only credentials, and has no secrets, templates or tokens', () => {
+  test('creates only its own read-only credentials, and cannot access secrets, templates or tokens', () => {
     const never = /^(kubeconfig|template|token|join-token|provider|support-|audit|quota)|:(delete|create)/;
     expect(may('support-operator').length).toBeGreaterThan(10);
     expect([...may('support-viewer'), ...may('support-operator')].filter((one) => never.test(one))).toEqual([
@@ -113,13 +118,13 @@ describe('inside it', () => {
     ]);
   });
 
-  test('to read is all that there is before it is elevated', () => {
+  test('is read-only until it is elevated', () => {
     const reads = /:(list|get|explain|list-upgrades|get-upgrade|watch)$/;
     expect(may('support-viewer').filter((one) => !reads.test(one))).toEqual(['support-talosconfig:create']);
     expect(may('support-operator')).toEqual(expect.arrayContaining(may('support-viewer')));
   });
 
-  test("machines of the platform are handled by its staff as themselves, not in the tenant's name", () => {
+  test('has only read access to managed machines, even when elevated', () => {
     const managed = rows.filter((row) => row.managed !== undefined);
     expect(managed.length).toBeGreaterThan(3);
     expect(managed.filter((row) => row.managed?.['support-operator'] !== undefined)).toMatchObject([

@@ -54,29 +54,29 @@ function judge({ method = 'Version', ...asked }: Asked): string {
   }
 }
 
-describe('a machine of a managed control plane is closed', () => {
+describe('a call is refused', () => {
   test.each<[string, Asked]>([
-    ['by hostname', { node: ['shop-cp-1'] }],
-    ['by hostname in capitals', { node: ['SHOP-CP-1'] }],
-    ['by id', { node: ['id-cp'] }],
-    ['by address', { node: ['10.0.0.1'] }],
-    ['by IPv6 address', { node: ['[fd00::1]'] }],
-    ['with the name of its cluster', { node: ['shop/shop-cp-1'] }],
-    ['in a list of one', { nodes: ['shop-cp-1'] }],
-    ['among others', { nodes: ['worker-1', 'shop-cp-1', 'worker-2'] }],
-    ['in a list that is one value', { nodes: ['worker-1,10.0.0.1'] }],
-    ['in a list, beside a node that is open', { node: ['worker-1'], nodes: ['id-cp'] }],
-    ['for methods that nobody knows', { method: '/new.Service/Call', node: ['shop-cp-1'] }],
-    ['for methods that are closed anyway', { method: 'Reset', node: ['shop-cp-1'] }],
+    ['to a managed machine by hostname', { node: ['shop-cp-1'] }],
+    ['to a managed machine by upper-case hostname', { node: ['SHOP-CP-1'] }],
+    ['to a managed machine by ID', { node: ['id-cp'] }],
+    ['to a managed machine by address', { node: ['10.0.0.1'] }],
+    ['to a managed machine by IPv6 address', { node: ['[fd00::1]'] }],
+    ['to a managed machine as cluster/hostname', { node: ['shop/shop-cp-1'] }],
+    ['to a managed machine in a list of one', { nodes: ['shop-cp-1'] }],
+    ['to a managed machine listed among workers', { nodes: ['worker-1', 'shop-cp-1', 'worker-2'] }],
+    ['to a managed machine in a comma-separated list', { nodes: ['worker-1,10.0.0.1'] }],
+    ['to a managed machine in nodes when node names a worker', { node: ['worker-1'], nodes: ['id-cp'] }],
+    ['to a managed machine for an unknown method', { method: '/new.Service/Call', node: ['shop-cp-1'] }],
+    ['to a managed machine for a blocked method', { method: 'Reset', node: ['shop-cp-1'] }],
   ])('%s', (_, asked) => {
     expect(judge(asked)).toBe('MANAGED_RESOURCE');
   });
 
-  test('a call without a target has no default endpoint', () => {
+  test('without a target, because there is no default endpoint', () => {
     expect(judge({})).toBe('NODE_MISSING');
   });
 
-  test('to platform operators', () => {
+  test("from a platform operator to a tenant's worker", () => {
     expect(judge({ role: 'platform-admin', node: ['worker-1'] })).toBe('FORBIDDEN');
   });
 });
@@ -89,36 +89,39 @@ describe('a tenant’s own machine is reached', () => {
     ['by IPv6 address', { node: ['[FD00::11]'] }, 'worker-1 as os:operator'],
     ['with the name of its cluster', { node: ['shop/worker-1'] }, 'worker-1 as os:operator'],
     ['in a list', { nodes: ['worker-1', 'worker-2'] }, 'worker-1,worker-2 as os:operator merged'],
-    ['once, named twice', { nodes: ['worker-1', 'worker-1'] }, 'worker-1 as os:operator merged'],
+    ['once when it is listed twice', { nodes: ['worker-1', 'worker-1'] }, 'worker-1 as os:operator merged'],
     ['in a stream', { method: 'Logs', nodes: ['worker-1'] }, 'worker-1 as os:operator in a stream'],
     ['for unknown methods', { method: '/new.Service/Call', node: ['worker-1'] }, 'worker-1 as os:operator'],
-    ['as the endpoint', { cluster: OWN }, 'own-cp-1 as os:operator'],
+    ['by default when the call has no target', { cluster: OWN }, 'own-cp-1 as os:operator'],
   ])('%s', (_, asked, reached) => {
     expect(judge(asked)).toBe(reached);
   });
 });
 
 test.each<[string, Asked, string]>([
-  ['a machine that is not there', { node: ['nowhere'] }, 'CLUSTER_MACHINE_NOT_FOUND'],
+  ['an unknown machine', { node: ['nowhere'] }, 'CLUSTER_MACHINE_NOT_FOUND'],
   ['a machine of another cluster', { node: ['own/own-worker'] }, 'CLUSTER_MACHINE_NOT_FOUND'],
   ['an address that two machines claim', { node: ['10.0.1.2'] }, 'NODE_AMBIGUOUS'],
   ['a machine in maintenance mode', { node: ['worker-new'] }, 'NODE_NOT_CONFIGURED'],
-  ['two values where there is one', { node: ['worker-1', 'worker-2'] }, 'ONE_NODE_ONLY'],
+  ['two values in the node header', { node: ['worker-1', 'worker-2'] }, 'ONE_NODE_ONLY'],
   [
-    'several for what Talos merges not',
+    'the nodes header on a method that Talos cannot merge',
     { method: '/cosi.resource.State/Get', nodes: ['worker-1'] },
     'ONE_NODE_ONLY',
   ],
-  ['more than a call may name', { nodes: Array.from({ length: 101 }, (_, n) => `w${n}`) }, 'TOO_MANY_NODES'],
-])('refused: %s', (_, asked, code) => {
+  ['more than 100 targets', { nodes: Array.from({ length: 101 }, (_, n) => `w${n}`) }, 'TOO_MANY_NODES'],
+])('refuses a call with %s', (_, asked, code) => {
   expect(judge(asked)).toBe(code);
 });
 
 test.each([
-  ['the token with which machines join', 'Read Copy Kubeconfig GenerateClientConfiguration'],
-  ['the config, the version and the end of a machine', 'ApplyConfiguration Upgrade Rollback Reset Bootstrap'],
-  ['etcd’s members', 'EtcdLeaveCluster EtcdRemoveMemberByID EtcdForfeitLeadership EtcdRecover'],
-])('no tenant gets at %s, on any machine', (_, methods) => {
+  ['expose credentials', 'Read Copy Kubeconfig GenerateClientConfiguration'],
+  ['configure, upgrade, reset or bootstrap a machine', 'ApplyConfiguration Upgrade Rollback Reset Bootstrap'],
+  [
+    'change etcd membership or data',
+    'EtcdLeaveCluster EtcdRemoveMemberByID EtcdForfeitLeadership EtcdRecover',
+  ],
+])('a tenant admin cannot call methods that %s', (_, methods) => {
   const codes = methods.split(' ').map((method) => judge({ role: 'admin', method, node: ['worker-1'] }));
   expect(new Set(codes)).toEqual(new Set(['TALOS_METHOD_CLOSED']));
 });
@@ -127,11 +130,11 @@ test.each([
   'machine.MachineService/Reset',
   '//machine.MachineService/Reset',
   '/machine.MachineService/Reset/',
-])('nor by writing the path of a method as %s', (method) =>
+])('a blocked method is also refused when its path is written as %s', (method) =>
   expect(judge({ role: 'admin', method, node: ['worker-1'] })).toBe('TALOS_METHOD_CLOSED'),
 );
 
-test('the role at the machine is no more than the role in the tenant, and never os:admin', () => {
+test('tenant roles map to os:reader or os:operator, never os:admin', () => {
   const roles = ROLES.map((role: AccessRole) => [role, judge({ role, node: ['worker-1'] })]);
   expect(Object.fromEntries(roles)).toEqual({
     viewer: 'worker-1 as os:reader',

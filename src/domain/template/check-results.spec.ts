@@ -24,23 +24,20 @@ const MANIFEST = '{cluster: {inlineManifests: [{name: a, contents: b}]}}';
 
 test.each([
   ['a template without patches', HEAD() + MANAGED + WORKERS],
+  ['compatible patches', HEAD() + patches('{machine: {nodeLabels: {a: b}}}') + MANAGED + patches(MANIFEST)],
   [
-    'patches that go together',
-    HEAD() + patches('{machine: {nodeLabels: {a: b}}}') + MANAGED + patches(MANIFEST),
-  ],
-  [
-    'a deletion of what an earlier patch brought',
+    'a deletion of a field that an earlier patch added',
     HEAD() + OWN + patches('{machine: {env: {a: b}}}', '{machine: {env: {$patch: delete}}}'),
   ],
   [
-    'what a later patch mends',
+    'an invalid value that a later patch fixes',
     HEAD() +
       OWN +
       patches('{cluster: {network: {cni: {name: mine}}}}', '{cluster: {network: {cni: {name: none}}}}'),
   ],
   ['a host name in the main document', HEAD() + OWN + patches('{machine: {network: {hostname: a}}}')],
-  ['a Talos that nobody knows', HEAD('1.99.0') + OWN],
-])('takes %s', (_, text) => {
+  ['an unknown Talos version', HEAD('1.99.0') + OWN],
+])('accepts %s', (_, text) => {
   expect(judged(text)).toEqual([]);
 });
 
@@ -51,7 +48,7 @@ test.each([
     't:14:37 CONFIG_VALUE_INVALID ControlPlane.patches[1]: cluster.inlineManifests.0.name',
   ],
   [
-    'a deletion of what is not there',
+    'a deletion of a missing key',
     HEAD() + WORKERS + OWN + patches('{machine: {sysctls: {a: {$patch: delete}}}}'),
     't:13:5 PATCH_DELETE_REFUSED ControlPlane.patches[0]',
   ],
@@ -78,11 +75,11 @@ test.each([
     HEAD('1.11.6') + OWN + patches('[{op: remove, path: /machine/env}]'),
     't:9:5 JSON_PATCH_REFUSED ControlPlane.patches[0]',
   ],
-])('refuses %s, at the patch that brought it', (_, text, expected) => {
+])('refuses %s and points to the responsible patch', (_, text, expected) => {
   expect(judged(text)).toEqual([expected]);
 });
 
-test('names the file, and each fault once however many machines it reaches', () => {
+test('reports an error once, with its file, however many machines it affects', () => {
   const files = {
     'a.yaml':
       'machine:\n  logging:\n    destinations:\n      - endpoint: tcp://a:1/\n        format: syslog\n',
@@ -93,7 +90,7 @@ test('names the file, and each fault once however many machines it reaches', () 
   ]);
 });
 
-test('judges a machine with the patches of its set and of its own', () => {
+test("validates a machine's config with its own patches applied", () => {
   const id = '5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f01';
   const machine = `---\nkind: Machine\nname: ${id}\n${patches('{machine: {features: {}}}')}`;
   const bad = `---\nkind: Machine\nname: ${id}\n${patches('{machine: {logging: {destinations: [{endpoint: a}]}}}')}`;
@@ -105,7 +102,7 @@ test('judges a machine with the patches of its set and of its own', () => {
   ]);
 });
 
-test('keeps to the layout that a cluster was created with', () => {
+test('validates against the config layout that the cluster was created with', () => {
   const text = HEAD('1.13.9') + OWN + patches('{apiVersion: v1alpha1, kind: HostnameConfig, hostname: a}');
   expect(judged(text)).toEqual([]);
   expect(judged(text, {}, '1.11.6')).toEqual([
@@ -117,7 +114,7 @@ test.each([
   ['1.11.6', undefined],
   ['1.12.0', 'JSON_PATCH_UNSUPPORTED'],
 ])(
-  'a cluster made with Talos %s decides whether a JSON6902 patch fits its layout',
+  'the layout of a cluster created with Talos %s decides whether JSON6902 is allowed',
   (contractVersion, code) => {
     const patch = patches('- {op: add, path: /machine/sysctls, value: {a: b}}');
     const { spec, violations, locate } = parseTemplate({ text: HEAD() + OWN + patch, mayExist: true });

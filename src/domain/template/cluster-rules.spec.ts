@@ -46,7 +46,7 @@ test.each([
   [network('podSubnets: ["fd00::/56"], serviceSubnets: ["fd00:0:0:1::/112"]'), 'CONFIG_BREAKS_CLUSTER'],
   [network('podSubnets: ["fd00::/56"], serviceSubnets: ["fd00:0:0:100::/112"]'), ''],
   ['machine: {install: {disk: /dev/nvme0n1}}', ''],
-])('a new cluster with %s: %s', (patch, expected) => {
+])('a new cluster with the patch %s reports "%s"', (patch, expected) => {
   expect(codes({ patch })).toBe(expected);
 });
 
@@ -55,28 +55,43 @@ test.each([
   ['apiVersion: v1alpha1, kind: KubeSpanConfig, enabled: true', ''],
   ['machine: {network: {kubespan: {enabled: false}}}', 'PATCH_RESERVED_FIELD'],
   ['machine: {network: {kubespan: {enabled: true, mtu: 1300}}}', 'PATCH_RESERVED_FIELD'],
-])('a managed cluster with %s: %s', (patch, expected) => {
+])('a managed cluster with the patch %s reports "%s"', (patch, expected) => {
   expect(codes({ patch, managed: true })).toBe(expected);
 });
 
 test.each<[string, Draft, Draft, string]>([
   [
-    'an upgrade past a pinned image',
+    'an upgrade past a pinned image is refused',
     { patch: PINNED },
     { patch: PINNED, kubernetes: '1.35.2' },
     'IMAGE_VERSION_MISMATCH',
   ],
   [
-    'scaling with a stored error',
+    'scaling with a stored error only warns',
     { patch: file('/etc/a') },
     { patch: file('/etc/a'), workers: 2 },
     'warn CONFIG_BREAKS_CLUSTER',
   ],
-  ['a second machine with the hostname', { patch: NAMED }, { patch: NAMED, workers: 1 }, 'HOSTNAME_SHARED'],
-  ['a rename', {}, { patch: NAMED }, 'warn HOSTNAME_CHANGED'],
-  ['another DNS domain', {}, { patch: network('dnsDomain: a.test') }, 'NETWORK_IMMUTABLE'],
-  ['removing a subnet patch', { patch: network('podSubnets: [10.1.0.0/16]') }, {}, 'NETWORK_IMMUTABLE'],
-  ['adding IPv6', {}, { patch: network('podSubnets: [10.244.0.0/16, "fd00::/56"]') }, ''],
+  [
+    'a second machine with the same hostname is refused',
+    { patch: NAMED },
+    { patch: NAMED, workers: 1 },
+    'HOSTNAME_SHARED',
+  ],
+  ['a hostname change warns', {}, { patch: NAMED }, 'warn HOSTNAME_CHANGED'],
+  ['a DNS domain change is refused', {}, { patch: network('dnsDomain: a.test') }, 'NETWORK_IMMUTABLE'],
+  [
+    'removing a subnet patch is refused',
+    { patch: network('podSubnets: [10.1.0.0/16]') },
+    {},
+    'NETWORK_IMMUTABLE',
+  ],
+  [
+    'adding an IPv6 subnet is accepted',
+    {},
+    { patch: network('podSubnets: [10.244.0.0/16, "fd00::/56"]') },
+    '',
+  ],
 ])('%s', (_name, before, after, expected) => {
   expect(codes(after, before)).toBe(expected);
 });

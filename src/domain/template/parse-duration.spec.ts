@@ -12,6 +12,6 @@ test.each([
   expect(parseDuration(text)).toBe(seconds);
 });
 
-test.each(['', '1', 'h', '1d', '1h ', '-1h', '1,5h', 'hourly'])('"%s" is no duration', (text) => {
+test.each(['', '1', 'h', '1d', '1h ', '-1h', '1,5h', 'hourly'])('"%s" is not a duration', (text) => {
   expect(parseDuration(text)).toBeUndefined();
 });

@@ -15,7 +15,7 @@ const said = (result: ParsedTemplate): string[] =>
 const codes = (result: ParsedTemplate): string[] => result.violations.map(({ code }) => code);
 
 describe('a managed control plane', () => {
-  test('needs nothing but enabled', () => {
+  test('gets defaults when only enabled is set', () => {
     expect(parse(CLUSTER + MANAGED)).toMatchObject({
       violations: [],
       warnings: [],
@@ -40,7 +40,7 @@ describe('a managed control plane', () => {
     ['systemExtensions', 'systemExtensions: []'],
     ['kernelArgs', 'kernelArgs: [a]'],
     ['upgradeStrategy', 'upgradeStrategy: {rolling: {maxParallelism: 1}}'],
-  ])('excludes %s', (field, line) => {
+  ])('refuses the field %s', (field, line) => {
     expect(parse(`${CLUSTER}${MANAGED}${line}\n`).violations).toMatchObject([
       { code: 'MANAGED_EXCLUDES', path: `ControlPlane.${field}`, line: 8 },
     ]);
@@ -64,7 +64,7 @@ describe('a managed control plane', () => {
     expect(violations[0]).toMatchObject({ code, remedy });
   });
 
-  test('is still understood in its older spelling, with the exact replacement', () => {
+  test('accepts the deprecated spelling and warns with its replacement', () => {
     const { spec, warnings } = parse(`${CLUSTER}features: {managedControlPlanes: {enabled: true}}\n`);
     expect(spec?.controlPlane.source).toEqual({ kind: 'managed', provider: 'default', size: 'xs' });
     expect(warnings).toMatchObject([{ code: 'DEPRECATED_SPELLING', line: 5 }]);
@@ -130,11 +130,11 @@ describe('patches', () => {
       OWN,
     ],
     ['[{machine: {env: {$patch: delete}}}, {machine: {env: {A: b}}}]', OWN],
-  ])('%s is fine', (inline, set) => {
+  ])('%s is accepted', (inline, set) => {
     expect(codes(patch(inline, set))).toEqual([]);
   });
 
-  test('of the whole cluster that are about machines reach the workers of a managed one only, and say so', () => {
+  test('with only machine fields on a managed cluster apply to workers, with a warning', () => {
     const text = `${CLUSTER}patches:\n  - name: a\n    inline: {machine: {disks: []}}\n${MANAGED}`;
     const { spec, warnings } = parse(text);
     expect(spec?.patches).toMatchObject([{ name: 'a', workersOnly: true }]);
@@ -143,7 +143,7 @@ describe('patches', () => {
     ]);
   });
 
-  test('of the whole cluster that also say something of the cluster are refused, with where they may go', () => {
+  test('that mix reserved machine fields with cluster fields are refused, with a remedy', () => {
     const inline = '{machine: {disks: []}, cluster: {proxy: {disabled: true}}}';
     const text = `${CLUSTER}patches:\n  - name: a\n    inline: ${inline}\n${MANAGED}`;
     expect(parse(text).violations).toMatchObject([{ remedy: expect.stringContaining('Workers patches') }]);
@@ -164,7 +164,7 @@ describe('patches', () => {
     expect(codes(patch(inline, OWN))).toEqual([code]);
   });
 
-  test('name the installer by a tag, also where they pin its digest', () => {
+  test('that pin the installer by digest without a tag are refused', () => {
     const of = (image: string) =>
       parse(`${CLUSTER}${OWN}patches:\n  - name: a\n    inline: {machine: {install: {image: "${image}"}}}\n`)
         .violations;
@@ -184,7 +184,7 @@ describe('patches', () => {
     expect(content).toMatch(/a: off[\s\S]*b: 0o644[\s\S]*c: 1\.30[\s\S]*d: "1"[\s\S]*e: null/);
   });
 
-  test('in a literal block are placed in the template, in a file in that file', () => {
+  test('report errors at their line in the template or in the patch file', () => {
     const literal = `${CLUSTER}${OWN}patches:\n  - name: a\n    inline: |\n      machine:\n        token: b\n`;
     expect(parse(literal).violations).toMatchObject([{ file: 'demo.yaml', line: 12 }]);
     const file = `${CLUSTER}${OWN}patches:\n  - file: ./patches//a.yaml\n`;
@@ -192,7 +192,7 @@ describe('patches', () => {
     expect(violations).toMatchObject([{ file: 'patches/a.yaml', line: 2, column: 3 }]);
   });
 
-  test('need a name when they are inline, and take the name of their file', () => {
+  test('need a name when inline, and default to the file name otherwise', () => {
     const list = 'patches:\n  - inline: {machine: {}}\n';
     expect(codes(parse(`${CLUSTER}${OWN}${list}`))).toEqual(['PATCH_NAME']);
     const twice = 'patches:\n  - file: a.yaml\n  - file: a.yaml\n';
@@ -223,50 +223,54 @@ describe('files', () => {
     expect(codes(parse(`${CLUSTER}${OWN}${patches}`))).toEqual(['CONTENT_TWICE', 'CONTENT_MISSING']);
   });
 
-  test('one that is named too often is refused by the sum', () => {
+  test('a file referenced many times counts each time towards the size limit', () => {
     const patches = '  - file: a.yaml\n'.repeat(40);
     const files = { 'a.yaml': `machine: {sysctls: {a: "${'x'.repeat(900_000)}"}}\n` };
     expect(codes(parse(`${CLUSTER}${OWN}patches:\n${patches}`, files))).toContain('CONTENT_TOO_LARGE');
   });
 });
 
-describe('the stream', () => {
+describe('the YAML stream', () => {
   test.each<[string, string, string[]]>([
-    ['CRLF line ends', (CLUSTER + MANAGED).replaceAll('\n', '\r\n'), []],
-    ['a byte order mark', `\ufeff${CLUSTER}${MANAGED}`, []],
-    ['comments before the first separator', `# a\n---\n${CLUSTER}${MANAGED}`, []],
-    ['a commented separator', `${CLUSTER}${MANAGED}# ---\n# kind: Workers\n`, []],
-    ['an end marker and a comment', `${CLUSTER}${MANAGED}...\n# end\n`, []],
-    ['no end of line at the end', `${CLUSTER}${MANAGED}`.trimEnd(), []],
-    ['a trailing empty document', `${CLUSTER}${MANAGED}---\n# nothing\n`, ['DOCUMENT_EMPTY 8:4']],
-    ['a duplicate key', `${CLUSTER}name: other\n${MANAGED}`, ['DUPLICATE_KEY 5:1']],
-    ['a tab', `kind: Cluster\ntalos:\n\tversion: v1.13.9\n`, ['YAML_TAB 3:1']],
+    ['accepts CRLF line endings', (CLUSTER + MANAGED).replaceAll('\n', '\r\n'), []],
+    ['accepts a byte order mark', `\ufeff${CLUSTER}${MANAGED}`, []],
+    ['accepts comments before the first separator', `# a\n---\n${CLUSTER}${MANAGED}`, []],
+    ['accepts a commented-out separator', `${CLUSTER}${MANAGED}# ---\n# kind: Workers\n`, []],
+    ['accepts an end marker followed by a comment', `${CLUSTER}${MANAGED}...\n# end\n`, []],
+    ['accepts a missing final newline', `${CLUSTER}${MANAGED}`.trimEnd(), []],
+    ['reports a trailing empty document', `${CLUSTER}${MANAGED}---\n# nothing\n`, ['DOCUMENT_EMPTY 8:4']],
+    ['reports a duplicate key', `${CLUSTER}name: other\n${MANAGED}`, ['DUPLICATE_KEY 5:1']],
+    ['reports tab indentation', `kind: Cluster\ntalos:\n\tversion: v1.13.9\n`, ['YAML_TAB 3:1']],
     [
-      'an indented separator',
+      'reports an indented separator',
       ' kind: Cluster\n name: a\n ---\n kind: ControlPlane\n',
       ['YAML_SYNTAX 3:2', 'YAML_INDENTED_SEPARATOR 3:2'],
     ],
-    ['an unrendered loop', `kind: Cluster\n{% for x in y %}\n`, ['YAML_SYNTAX 2:2']],
+    ['reports an unrendered template loop', `kind: Cluster\n{% for x in y %}\n`, ['YAML_SYNTAX 2:2']],
     [
-      'an unrendered value',
+      'reports an unrendered template value',
       `${CLUSTER.replace('demo', '{{ name }}')}${MANAGED}`,
       ['YAML_KEY 2:8', 'WRONG_TYPE 2:7'],
     ],
-    ['a tag', `${CLUSTER}labels: {a: !secret b}\n${MANAGED}`, ['YAML_TAG 5:13']],
-    ['an unknown kind', `${CLUSTER}${MANAGED}---\nkind: MachineSet\n`, ['KIND_UNKNOWN 9:7']],
-    ['a wrong case', `${CLUSTER}${MANAGED}---\nKind: Workers\n`, ['KIND_MISSING 9:1']],
+    ['reports a YAML tag', `${CLUSTER}labels: {a: !secret b}\n${MANAGED}`, ['YAML_TAG 5:13']],
+    ['reports an unknown kind', `${CLUSTER}${MANAGED}---\nkind: MachineSet\n`, ['KIND_UNKNOWN 9:7']],
+    ['reports Kind instead of kind', `${CLUSTER}${MANAGED}---\nKind: Workers\n`, ['KIND_MISSING 9:1']],
     [
-      'an anchor of another document',
+      'reports an alias to another document',
       `${CLUSTER}labels: &a {x: y}\n${MANAGED}labels: *a\n`,
       ['YAML_UNKNOWN_ANCHOR 9:9'],
     ],
-    ['an alias in itself', `${CLUSTER}labels: &a {x: *a}\n${MANAGED}`, ['YAML_ALIAS_LOOP 5:16']],
-    ['a NUL', `${CLUSTER}labels: {x: "\\0"}\n${MANAGED}`, ['YAML_CHARACTER 5:13']],
-    ['no Cluster', MANAGED, ['CLUSTER_MISSING 2:1']],
-    ['two control planes', CLUSTER + MANAGED + OWN, ['DOCUMENT_TWICE 9:1']],
-    ['no control plane', CLUSTER, ['CONTROL_PLANE_MISSING 1:1']],
-    ['a list', '- a\n', ['WRONG_TYPE 1:1', 'CLUSTER_MISSING 1:1', 'CONTROL_PLANE_MISSING 1:1']],
-    ['nothing', '', ['DOCUMENT_EMPTY 1:1', 'CLUSTER_MISSING 1:1', 'CONTROL_PLANE_MISSING 1:1']],
+    ['reports a recursive alias', `${CLUSTER}labels: &a {x: *a}\n${MANAGED}`, ['YAML_ALIAS_LOOP 5:16']],
+    ['reports a NUL character', `${CLUSTER}labels: {x: "\\0"}\n${MANAGED}`, ['YAML_CHARACTER 5:13']],
+    ['reports a missing Cluster document', MANAGED, ['CLUSTER_MISSING 2:1']],
+    ['reports two ControlPlane documents', CLUSTER + MANAGED + OWN, ['DOCUMENT_TWICE 9:1']],
+    ['reports a missing ControlPlane document', CLUSTER, ['CONTROL_PLANE_MISSING 1:1']],
+    [
+      'reports a top-level list',
+      '- a\n',
+      ['WRONG_TYPE 1:1', 'CLUSTER_MISSING 1:1', 'CONTROL_PLANE_MISSING 1:1'],
+    ],
+    ['reports an empty file', '', ['DOCUMENT_EMPTY 1:1', 'CLUSTER_MISSING 1:1', 'CONTROL_PLANE_MISSING 1:1']],
   ])('%s', (_, text, expected) => {
     expect(said(parse(text)).sort()).toEqual([...expected].sort());
   });
@@ -278,14 +282,14 @@ describe('the stream', () => {
 
   test.each<[string, string, string]>([
     ['more than 16 MiB', 'a'.repeat(2 ** 24 + 1), 'YAML_TOO_LARGE'],
-    ['a tower of brackets', '['.repeat(500_000), 'YAML_DEPTH'],
-    ['a staircase', '- '.repeat(200_000), 'YAML_DEPTH'],
+    ['deeply nested brackets', '['.repeat(500_000), 'YAML_DEPTH'],
+    ['deeply nested lists', '- '.repeat(200_000), 'YAML_DEPTH'],
     [
       'deep indentation',
       Array.from({ length: 100 }, (_, i) => `${' '.repeat(i)}a:`).join('\n'),
       'YAML_DEPTH',
     ],
-    ['a bomb of aliases', bomb(), 'YAML_ALIAS_LIMIT'],
+    ['an alias bomb', bomb(), 'YAML_ALIAS_LIMIT'],
   ])('refuses %s', (_, text, code) => {
     expect(codes(parse(text))).toContain(code);
   });
@@ -298,7 +302,7 @@ describe('the stream', () => {
     return ['l0: &l0 [x,x,x,x,x,x,x,x,x,x]', ...Array.from({ length: 9 }, (_, i) => level(i + 1))].join('\n');
   }
 
-  test('never throws, whatever the text; every fault has a place, a reason and a remedy', () => {
+  test('never throws on any text, and every error has a position, a reason and a remedy', () => {
     const piece = fc.constantFrom(
       ...[
         'kind: Cluster\n',
@@ -346,8 +350,8 @@ describe('the stream', () => {
 describe('values', () => {
   test.each<[string, string, string[]]>([
     ['a Talos version without v', CLUSTER.replace('v1.13.9', '1.13.9'), ['TALOS_VERSION_PREFIX']],
-    ['a version that is none', CLUSTER.replace('v1.36.2', 'vN.2'), ['VERSION_SYNTAX']],
-    ['blanks in the name', CLUSTER.replace('demo', 'my demo'), ['NAME']],
+    ['an invalid version', CLUSTER.replace('v1.36.2', 'vN.2'), ['VERSION_SYNTAX']],
+    ['a space in the name', CLUSTER.replace('demo', 'my demo'), ['NAME']],
     ['a placeholder as name', CLUSTER.replace('demo', '${NAME}'), ['NAME']],
     ['an unknown feature', `${CLUSTER}features: {diskencryption: true}\n`, ['UNKNOWN_FIELD']],
     ['a lock on the cluster', `${CLUSTER}locked: true\n`, ['UNKNOWN_FIELD']],
@@ -358,16 +362,16 @@ describe('values', () => {
       ['DURATION_RANGE'],
     ],
     [
-      'an interval that is none',
+      'an invalid backup interval',
       `${CLUSTER}features: {backupConfiguration: {interval: hourly}}\n`,
       ['DURATION'],
     ],
     [
-      'encryption on a Talos that cannot',
+      'disk encryption on Talos 1.4',
       `${CLUSTER.replace('v1.13.9', 'v1.4.0')}features: {diskEncryption: true}\n`,
       ['ENCRYPTION_TALOS'],
     ],
-  ])('%s', (_, cluster, expected) => {
+  ])('refuses %s', (_, cluster, expected) => {
     expect(codes(parse(cluster + MANAGED))).toEqual(expected);
   });
 
@@ -390,11 +394,11 @@ describe('values', () => {
     ['updateStrategy: {type: Unset}', []],
     ['bootstrapSpec: {clusterUUID: a, snapshot: b}', ['UNKNOWN_FIELD']],
     ['managed: {enabled: true}', ['UNKNOWN_FIELD']],
-  ])('Workers with %s', (lines, expected) => {
+  ])('Workers with %s report exactly the expected errors', (lines, expected) => {
     expect(codes(parse(`${CLUSTER}${MANAGED}---\nkind: Workers\n${lines}\n`))).toEqual(expected);
   });
 
-  test('texts stay as they were written: labels are texts, versions no numbers, null and [] differ', () => {
+  test('labels and versions are read as strings, and null differs from []', () => {
     const cluster = CLUSTER.replace('v1.36.2', '1.30').replace('v1.13.9', 'v1.7');
     const text = `${cluster}labels: {a: true, b: 1.0, c: , d: " x "}\nkernelArgs: []\nsystemExtensions:\n${MANAGED}`;
     const { spec } = parse(text);
@@ -404,26 +408,30 @@ describe('values', () => {
   });
 });
 
-describe('the whole', () => {
+describe('rules across documents', () => {
   const WORKERS = `---\nkind: Workers\nmachines: [${B}]\n`;
 
   test.each<[string, string, string[]]>([
-    ['a machine in two sets', `---\nkind: Workers\nmachines: [${A}]\n`, ['MACHINE_IN_TWO_SETS']],
-    ['two sets of one name', '---\nkind: Workers\n---\nkind: Workers\nname: workers\n', ['DUPLICATE_SET']],
-    ['a Machine that no set lists', `---\nkind: Machine\nname: ${B}\n`, ['MACHINE_UNUSED']],
+    ['refuses a machine in two sets', `---\nkind: Workers\nmachines: [${A}]\n`, ['MACHINE_IN_TWO_SETS']],
     [
-      'a locked control-plane machine',
+      'refuses two sets with the same name',
+      '---\nkind: Workers\n---\nkind: Workers\nname: workers\n',
+      ['DUPLICATE_SET'],
+    ],
+    ['refuses a Machine that no set lists', `---\nkind: Machine\nname: ${B}\n`, ['MACHINE_UNUSED']],
+    [
+      'refuses a locked control-plane machine',
       `---\nkind: Machine\nname: ${A}\nlocked: true\n`,
       ['LOCKED_CONTROL_PLANE'],
     ],
-    ['a locked worker', `${WORKERS}---\nkind: Machine\nname: ${B}\nlocked: true\n`, []],
+    ['accepts a locked worker', `${WORKERS}---\nkind: Machine\nname: ${B}\nlocked: true\n`, []],
     [
-      'two Machine documents for one',
+      'refuses two Machine documents for one machine',
       `---\nkind: Machine\nname: ${A}\n---\nkind: Machine\nname: ${A}\n`,
       ['DUPLICATE_MACHINE'],
     ],
     [
-      'disk and selector',
+      'refuses both disk and diskSelector',
       `---\nkind: Machine\nname: ${A}\ninstall: {disk: a, diskSelector: b}\n`,
       ['INSTALL_TWICE'],
     ],
@@ -443,7 +451,7 @@ describe('the whole', () => {
     ]);
   });
 
-  test('all faults are told at once, in order', () => {
+  test('all errors are reported at once, in line order', () => {
     const text = `kind: Cluster\nname: a b\nkubernetes: {version: x}\ntalos: {}\nextra: 1\n${OWN}name: c\n---\nkind: Machine\nname: d\n`;
     expect(said(parse(text))).toEqual([
       'NAME 2:7',
@@ -455,7 +463,7 @@ describe('the whole', () => {
     ]);
   });
 
-  test('places are remembered for the rules that come after', () => {
+  test('locate returns the line and column of a field', () => {
     const result = parse(CLUSTER + MANAGED);
     expect(result.locate('Cluster.talos.version')).toEqual({ file: 'demo.yaml', line: 4, column: 18 });
     expect(result.locate('Cluster.nothing')).toBeUndefined();

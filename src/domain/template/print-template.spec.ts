@@ -149,7 +149,7 @@ const cluster: fc.Arbitrary<ClusterSpec> = fc
       })),
   }));
 
-test('what is printed reads back as what it was', () => {
+test('a printed template parses back to the same spec', () => {
   fc.assert(
     fc.property(cluster, (spec) => {
       expect(readBack(spec)).toEqual(plain(spec));
@@ -169,7 +169,7 @@ const managed = (over: Partial<ClusterSpec> = {}): ClusterSpec => {
   return { ...spec, ...over };
 };
 
-test('a person can read it', () => {
+test('prints a managed cluster as block YAML with inline patches', () => {
   const patch = { name: 'limits', content: 'machine:\n  nodeAnnotations:\n    a: "1"\n' };
   expect(printTemplate(managed({ patches: [patch] }))).toEqual({
     files: {},
@@ -195,7 +195,7 @@ managed:
   });
 });
 
-test('contents that a template could not hold move into files beside it', () => {
+test('patches too large for a template are written to files with safe names', () => {
   const content = `machine:\n  nodeAnnotations:\n${'    # padding that nobody reads\n'.repeat(6000)}    a: "1"\n`;
   const spec = managed({
     patches: [

@@ -49,16 +49,16 @@ const EXPECTED: Readonly<Record<string, unknown>> = {
   'reference.yaml': [1, 1],
 };
 
-test('every shipped template is tried here', () => {
+test('this spec covers every shipped template', () => {
   expect(shipped.sort()).toEqual(Object.keys(SHOWS).sort());
 });
 
 describe.each(shipped)('templates/%s', (file) => {
-  test('is valid, draws no warning, and says what it is there to show', () => {
+  test('parses without warnings and has the feature that it demonstrates', () => {
     expect(SHOWS[file]?.(read(file))).toEqual(EXPECTED[file]);
   });
 
-  test('asks for versions that a new cluster may have', () => {
+  test('uses versions that are allowed for a new cluster', () => {
     const spec = read(file);
     const managed = spec.controlPlane.source.kind === 'managed';
     const now = new Date('2026-12-01T00:00:00Z');
@@ -71,7 +71,7 @@ describe.each(shipped)('templates/%s', (file) => {
     expect([...violations, ...warnings]).toEqual([]);
   });
 
-  test('says what it needs first, for the command line and for the console', () => {
+  test('has a "First:" comment with a command exactly if it has prerequisites', () => {
     const { controlPlane, workers } = read(file);
     const needs = [controlPlane, ...workers].some(({ source }) => source.kind !== 'managed');
     const text = readFileSync(join(folder, file), 'utf8');
@@ -80,7 +80,7 @@ describe.each(shipped)('templates/%s', (file) => {
     );
   });
 
-  test('begins with what it is for, and is the same when it comes back from an export', () => {
+  test('starts with a comment and survives an export round trip', () => {
     expect(readFileSync(join(folder, file), 'utf8')).toMatch(/^# [A-Z]/);
     const spec = read(file);
     const { template, files } = printTemplate(spec);

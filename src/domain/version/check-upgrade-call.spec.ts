@@ -10,7 +10,7 @@ test.each([
   ['1.13.9', '1.13.9-rc.1', 'DOWNGRADE_REFUSED', 'sent'],
   [undefined, '1.13.9', 'VERSION_OBSERVED_UNKNOWN', 'VERSION_OBSERVED_UNKNOWN'],
   ['dirty', '1.13.9', 'VERSION_OBSERVED_UNKNOWN', 'VERSION_OBSERVED_UNKNOWN'],
-])('%s to %s: managed %s, own machines %s', (observed, target, managed, own) => {
+])('an upgrade call from %s to %s gives %s if managed and %s otherwise', (observed, target, managed, own) => {
   const said = (isManaged: boolean): string => {
     try {
       refuseIllegalUpgrade({ observed, target, managed: isManaged });

@@ -19,21 +19,24 @@ test.each([
   ['1.35.4', '1.34.1', '1.36.3', 'The kubelet of w1 still runs Kubernetes 1.34.1.'],
   // No kubelet is behind here; the requested upgrade itself is not allowed.
   ['1.34.1', '1.34.1', '1.36.3', 'Upgrading Kubernetes 1.34.1 to 1.36.3 skips a minor version.'],
-])('%s with a kubelet of %s to %s: %s', (spec, kubelet, to, reason) => {
-  const kubernetesSpan = spanOf([
-    { hostname: 'cp', versions: { apiServer: spec, kubelet: spec } },
-    { hostname: 'w1', versions: { kubelet } },
-  ]);
-  const change = { from: at(spec), to: at(to), observedTalos: [], kubernetesSpan };
-  const [refusal] = checkClusterVersionChange(change, context).violations;
-  expect(refusal?.reason.slice(0, reason?.length)).toBe(reason);
-});
+])(
+  'a cluster on %s with a kubelet on %s, changed to %s, gets the refusal %s',
+  (spec, kubelet, to, reason) => {
+    const kubernetesSpan = spanOf([
+      { hostname: 'cp', versions: { apiServer: spec, kubelet: spec } },
+      { hostname: 'w1', versions: { kubelet } },
+    ]);
+    const change = { from: at(spec), to: at(to), observedTalos: [], kubernetesSpan };
+    const [refusal] = checkClusterVersionChange(change, context).violations;
+    expect(refusal?.reason.slice(0, reason?.length)).toBe(reason);
+  },
+);
 
 test.each([
   // Kubernetes 1.36 was requested earlier. Going back depends on whether an API server already runs it.
   ['1.35.4', undefined],
   ['1.36.3', 'DOWNGRADE_REFUSED'],
-])('back to 1.35 while the newest API server has %s: %s', (apiServer, code) => {
+])('going back to 1.35 with an API server on %s gets the refusal %s', (apiServer, code) => {
   const kubernetesSpan = spanOf([
     { hostname: 'a', versions: { apiServer } },
     { hostname: 'b', versions: { apiServer: '1.35.4' } },

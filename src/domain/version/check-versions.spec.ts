@@ -53,7 +53,7 @@ describe('create', () => {
     },
   );
 
-  test('pre-releases are all in or all out', () => {
+  test('allowPrereleases admits pre-releases of both Talos and Kubernetes', () => {
     const pair = { talosVersion: '1.14.0-rc.1', kubernetesVersion: '1.37.0-rc.0' };
     expect(said(checkCreate(pair, context(true, { allowPrereleases: true })))).toBe('allowed');
   });
@@ -66,7 +66,7 @@ describe('create', () => {
     ['1.13.9', 'refuse', 'allowed', 'nothing'],
     ['1.14.0', 'refuse', 'allowed', 'nothing'],
   ] as const)(
-    'Talos %s past its support, policy %s: %s, warned of %s',
+    'Talos %s with endOfSupport=%s gives %s and the warning %s',
     (talosVersion, endOfSupport, verdict, warning) => {
       const kubernetesVersion = talosVersion === '1.8.4' ? '1.31.4' : '1.35.0';
       const found = checkCreate({ talosVersion, kubernetesVersion }, context(true, { endOfSupport }));
@@ -74,7 +74,7 @@ describe('create', () => {
     },
   );
 
-  test('a refusal says what to use instead, and where the version was written', () => {
+  test('a refusal gives an alternative version and the position in the template', () => {
     const locate = (path: string) => ({
       file: 'demo.yaml',
       line: path.includes('talos') ? 6 : 4,
@@ -128,7 +128,7 @@ describe('create', () => {
       'No Talos release is available: contact the platform operator.',
     ],
   ] as const)(
-    'instead of Talos %s with Kubernetes %s, managed %s, policy %j: %s',
+    'refusing Talos %s with Kubernetes %s (managed %s, policy %j) suggests: %s',
     (talosVersion, kubernetesVersion, managed, policy, remedy) => {
       const { violations } = checkCreate({ talosVersion, kubernetesVersion }, context(managed, policy));
       expect(violations[0]?.remedy).toBe(remedy);
@@ -142,12 +142,15 @@ describe('create', () => {
       '1.30.1',
       'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.9 with Kubernetes 1.31 to 1.36.',
     ],
-  ])('Talos %s with Kubernetes %s past its support: %s', (talosVersion, kubernetesVersion, remedy) => {
-    const { warnings } = checkCreate({ talosVersion, kubernetesVersion }, context(true));
-    expect(warnings).toMatchObject([{ code: 'TALOS_END_OF_SUPPORT', remedy }]);
-  });
+  ])(
+    'Talos %s with Kubernetes %s gets an end-of-support warning that suggests: %s',
+    (talosVersion, kubernetesVersion, remedy) => {
+      const { warnings } = checkCreate({ talosVersion, kubernetesVersion }, context(true));
+      expect(warnings).toMatchObject([{ code: 'TALOS_END_OF_SUPPORT', remedy }]);
+    },
+  );
 
-  test('tiers and tenants only narrow the list', () => {
+  test('a tier or tenant policy can only restrict the allowed versions', () => {
     const narrow = narrowPolicy(DEFAULT_VERSION_POLICY, {
       managedMinimum: '1.2.0',
       talosVersions: ['1.13.9'],
@@ -199,12 +202,12 @@ describe('change of Talos', () => {
     ['1.10.9', '1.11.6', { endOfSupport: 'refuse' }, 'allowed'],
     ['1.10.9', '1.11.6', { talosVersions: ['1.13.9'] }, 'TALOS_NOT_OFFERED'],
     ['1.10.9', '1.12.11', { endOfSupport: 'refuse' }, 'MINOR_SKIPPED'],
-  ])('up from %s to %s with the policy %j: %s', (from, to, policy, verdict) => {
+  ])('an upgrade from %s to %s with the policy %j gives %s', (from, to, policy, verdict) => {
     const pair = (talosVersion: string) => ({ talosVersion, kubernetesVersion: '1.33.2' });
     expect(said(checkChange({ from: pair(from), to: pair(to) }, context(true, policy)))).toBe(verdict);
   });
 
-  test('a downgrade never ends below what is offered to new clusters', () => {
+  test('a downgrade is refused below the minimum for new clusters', () => {
     const pair = (talosVersion: string) => ({ talosVersion, kubernetesVersion: '1.33.2' });
     const change = { from: pair('1.11.6'), to: pair('1.10.9'), allowDowngrade: true };
     expect(said(checkChange(change, context(false)))).toBe('allowed');
@@ -222,7 +225,7 @@ describe('change of Talos', () => {
     ['1.13.9', '1.13.8', { createdWithTalos: '1.13.9' }, 'allowed'],
     ['1.13.2', '1.13.1', {}, 'TALOS_WITHDRAWN'],
   ])(
-    'a downgrade from %s to %s that is asked for %j: own machines %s, managed never',
+    'an explicit downgrade from %s to %s with %j gives %s, and is refused if managed',
     (from, to, more, own) => {
       const asked = { allowDowngrade: true, ...more };
       expect(said(talos(from, to, false, asked))).toBe(own);
@@ -230,13 +233,13 @@ describe('change of Talos', () => {
     },
   );
 
-  test('a skipped minor is named, and the next stop', () => {
+  test('a refusal names the skipped minors and the version to upgrade to first', () => {
     expect(talos('1.10.9', '1.13.9', true).violations).toMatchObject([
       { reason: expect.stringContaining('skips 1.11, 1.12'), remedy: 'Upgrade to v1.11.6 first.' },
     ]);
   });
 
-  test('the running Kubernetes must be one that the new Talos runs', () => {
+  test('is refused if the new Talos does not support the running Kubernetes', () => {
     const from = { talosVersion: '1.12.11', kubernetesVersion: '1.30.14' };
     const change = { from, to: { ...from, talosVersion: '1.13.9' } };
     expect(checkChange(change, context(true)).violations).toMatchObject([
@@ -252,7 +255,7 @@ describe('change of Talos', () => {
     ['1.11.6', '1.12.99', '1.33.2', 'Use v1.12.11.'],
     ['1.11.6', '1.12.11', '1.33.2', 'Upgrade to the next minor version soon.'],
     ['1.12.10', '1.12.11', '1.33.2', 'Use v1.13.9.'],
-  ])('from %s, instead of %s with Kubernetes %s: %s', (from, to, kubernetesVersion, remedy) => {
+  ])('from %s to %s with Kubernetes %s suggests: %s', (from, to, kubernetesVersion, remedy) => {
     const found = checkChange(
       { from: { talosVersion: from, kubernetesVersion }, to: { talosVersion: to, kubernetesVersion } },
       context(true),
@@ -265,7 +268,7 @@ describe('change of Talos', () => {
     ['1.9.0', 'TALOS_STAGED'],
     ['1.9.2', 'TALOS_STAGED'],
     ['1.9.3', ''],
-  ])('whether an upgrade from %s is staged, which takes longer: %s', (from, warning) => {
+  ])('an upgrade from %s gives the staging warning "%s"', (from, warning) => {
     const { warnings } = talos(from, '1.9.6', true, {
       from: { talosVersion: from, kubernetesVersion: '1.31.1' },
     });
@@ -274,7 +277,7 @@ describe('change of Talos', () => {
     );
   });
 
-  test('an old etcd on the way to 3.6 is warned of', () => {
+  test('an upgrade to etcd 3.6 from an old etcd patch warns of zombie members', () => {
     expect(warned(talos('1.10.8', '1.11.6', true))).toContain('ETCD_ZOMBIE_MEMBERS');
     expect(warned(talos('1.10.9', '1.11.6', true))).not.toContain('ETCD_ZOMBIE_MEMBERS');
   });
@@ -307,12 +310,15 @@ describe('both at once', () => {
     ['1.12.11', '1.30.0', '1.13.9', '1.31.0', 'KUBERNETES_UNSUPPORTED'],
     ['1.12.11', '1.34.0', '1.13.9', '1.36.3', 'MINOR_SKIPPED'],
     ['1.11.6', '1.34.0', '1.13.9', '1.35.0', 'MINOR_SKIPPED'],
-  ])('Talos %s, Kubernetes %s to %s, %s: %s', (fromTalos, fromKubernetes, toTalos, toKubernetes, verdict) => {
-    const from = { talosVersion: fromTalos, kubernetesVersion: fromKubernetes };
-    const to = { talosVersion: toTalos, kubernetesVersion: toKubernetes };
-    expect(said(checkChange({ from, to }, context(true)))).toBe(verdict);
-    expect(upgradeSteps(from, to)).toEqual(['talos', 'kubernetes']);
-  });
+  ])(
+    'from Talos %s and Kubernetes %s to %s and %s gives %s',
+    (fromTalos, fromKubernetes, toTalos, toKubernetes, verdict) => {
+      const from = { talosVersion: fromTalos, kubernetesVersion: fromKubernetes };
+      const to = { talosVersion: toTalos, kubernetesVersion: toKubernetes };
+      expect(said(checkChange({ from, to }, context(true)))).toBe(verdict);
+      expect(upgradeSteps(from, to)).toEqual(['talos', 'kubernetes']);
+    },
+  );
 
   test('unchanged versions are not checked', () => {
     const pair = { talosVersion: '1.7.0', kubernetesVersion: '1.99.99' };
@@ -321,7 +327,7 @@ describe('both at once', () => {
 });
 
 test.each(['1.13.9', '1.13.0'])(
-  'from Talos %s to 1.13 is no change that anybody can make',
+  'a change from Talos %s to 1.13 without a patch version is refused as unknown',
   (talosVersion) => {
     const from = { talosVersion, kubernetesVersion: '1.36.0' };
     const to = { ...from, talosVersion: '1.13' };
@@ -329,7 +335,7 @@ test.each(['1.13.9', '1.13.0'])(
   },
 );
 
-test('the shipped catalogue holds together', () => {
+test('every shipped release has a date and supports its default Kubernetes', () => {
   for (const { version, defaultKubernetes, releasedOn } of SHIPPED_RELEASES.releases) {
     expect(Number.isNaN(Date.parse(releasedOn ?? ''))).toBe(false);
     const pair = { talosVersion: version, kubernetesVersion: defaultKubernetes ?? '' };

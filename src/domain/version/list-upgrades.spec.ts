@@ -15,7 +15,7 @@ const said = (targets: readonly UpgradeTarget[]): string[] =>
     [version, refusal?.code ?? 'allowed', ...(next === undefined ? [] : [next])].join(' '),
   );
 
-test('the rest of the minor, all of the next one, and the next stop on the way to those beyond', () => {
+test('lists newer patches and the next minor as allowed, and later minors with the version to take first', () => {
   const { talos, kubernetes } = listUpgrades(
     { talosVersion: '1.11.4', kubernetesVersion: '1.33.2' },
     context(true),
@@ -62,16 +62,19 @@ test.each([
     code: 'TALOS_WITHDRAWN',
     remedy: 'Use v1.13.2.',
   },
-])('from Talos $at.0 with Kubernetes $at.1', ({ at, talos, kubernetes, code, remedy }) => {
-  const [talosVersion = '', kubernetesVersion = ''] = at;
-  const found = listUpgrades({ talosVersion, kubernetesVersion }, context(true));
-  expect([said(found.talos)[0], said(found.kubernetes)[0]]).toEqual([talos, kubernetes]);
-  expect([...found.talos, ...found.kubernetes].flatMap(({ refusal }) => refusal ?? [])).toContainEqual(
-    expect.objectContaining({ code, remedy }),
-  );
-});
+])(
+  'Talos $at.0 with Kubernetes $at.1 lists its newest targets, and refusals with remedies',
+  ({ at, talos, kubernetes, code, remedy }) => {
+    const [talosVersion = '', kubernetesVersion = ''] = at;
+    const found = listUpgrades({ talosVersion, kubernetesVersion }, context(true));
+    expect([said(found.talos)[0], said(found.kubernetes)[0]]).toEqual([talos, kubernetes]);
+    expect([...found.talos, ...found.kubernetes].flatMap(({ refusal }) => refusal ?? [])).toContainEqual(
+      expect.objectContaining({ code, remedy }),
+    );
+  },
+);
 
-test('a minor of Kubernetes that no Talos release begins with is known by its first release', () => {
+test("a Kubernetes minor that is no Talos release's default is offered as its .0 release", () => {
   const { kubernetes } = listUpgrades(
     { talosVersion: '1.11.6', kubernetesVersion: '1.29.3' },
     context(false),
@@ -79,7 +82,7 @@ test('a minor of Kubernetes that no Talos release begins with is known by its fi
   expect(said(kubernetes).at(-1)).toBe('1.30.0 allowed');
 });
 
-test('what the newest versions may go to is nothing, and pre-releases are named where they are allowed', () => {
+test('the newest versions have no targets, and pre-releases are listed only if allowed', () => {
   const newest = { talosVersion: '1.14.0', kubernetesVersion: '1.37.0' };
   expect(listUpgrades(newest, context(true))).toEqual({ talos: [], kubernetes: [] });
   const before = { talosVersion: '1.13.9', kubernetesVersion: '1.36.3' };
@@ -91,7 +94,7 @@ test('what the newest versions may go to is nothing, and pre-releases are named 
   ]);
 });
 
-test('the next stop is one that this cluster is offered', () => {
+test('the suggested intermediate version is one that the policy offers', () => {
   const talosVersions = ['1.12.7', '1.13.9', '1.14.0'];
   const at = { talosVersion: '1.11.6', kubernetesVersion: '1.33.2' };
   const { talos } = listUpgrades(at, context(true, { talosVersions }));
@@ -103,7 +106,7 @@ test('the next stop is one that this cluster is offered', () => {
   ]);
 });
 
-test('a minor that is too new for this catalogue is listed and refused, with what to know of what is allowed', () => {
+test('a minor that is too new is listed as refused, and allowed targets carry their warnings', () => {
   const catalogue = extendCatalogue(SHIPPED_RELEASES, { discovered: ['v1.15.0'], withdrawals: [] });
   const at = { talosVersion: '1.14.0', kubernetesVersion: '1.36.3' };
   const found = listUpgrades(at, { ...context(true), catalogue });
@@ -113,7 +116,7 @@ test('a minor that is too new for this catalogue is listed and refused, with wha
   expect(etcd).toMatchObject({ allowed: true, warnings: [{ code: 'ETCD_ZOMBIE_MEMBERS' }, {}] });
 });
 
-test('while an upgrade runs, a machine that is still behind holds back what would skip a minor for it', () => {
+test('a target is refused if it would skip a minor for a machine that is still behind', () => {
   const at = {
     talosVersion: '1.13.9',
     kubernetesVersion: '1.35.4',

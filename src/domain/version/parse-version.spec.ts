@@ -32,7 +32,7 @@ test.each([
   ' 1.2.3',
   '1.2.x',
   '=1.2.3',
-])('"%s" is no version', (written) => {
+])('"%s" is not a version', (written) => {
   expect(readVersion(written)).toBeUndefined();
 });
 
@@ -44,13 +44,13 @@ test.each([
   ['1.13.4+a', '=', '1.13.4+b'],
   ['1.30', '=', '1.30.0'],
   ['1.12.0-alpha.2-6-g64a46a7', '<', '1.12.0'],
-])('%s %s %s', (a, sign, b) => {
+])('compares %s %s %s', (a, sign, b) => {
   const order = compareVersions(a, b);
   expect(order < 0 ? '<' : order > 0 ? '>' : '=').toBe(sign);
   expect(sameVersion(a, b)).toBe(sign === '=');
 });
 
-test('minors and pre-releases', () => {
+test('extracts minors, counts minor steps and detects pre-releases', () => {
   expect(minorOf('v1.13.4')).toBe('1.13');
   expect(minorsUp('1.12.9', '1.14.0')).toBe(2);
   expect(minorsUp('1.12.9', '2.0.0')).toBeUndefined();
@@ -58,7 +58,7 @@ test('minors and pre-releases', () => {
   expect(isPrerelease('1.13.0+rc.1')).toBe(false);
 });
 
-test('comparing with what is no version is a fault of the caller', () => {
+test('comparing with an invalid version throws a TypeError', () => {
   expect(() => compareVersions('1.2.3', 'latest')).toThrow(TypeError);
 });
 
@@ -71,7 +71,7 @@ describe('the order of versions', () => {
     .map(([v, major, minor, patch, pre, suffix]) => `${v}${major}.${minor}.${patch}${pre}${suffix}`);
   const sign = (a: string, b: string): number => Math.sign(compareVersions(a, b));
 
-  test('is total: of any two one is lower or both are the same, and what is between stays between', () => {
+  test('is antisymmetric and transitive', () => {
     fc.assert(
       fc.property(written, written, written, (a, b, c) => {
         expect(sign(a, b) + sign(b, a)).toBe(0);
@@ -82,7 +82,7 @@ describe('the order of versions', () => {
     );
   });
 
-  test('what is read and printed is read as the same again', () => {
+  test('a parsed version prints and parses back to itself', () => {
     fc.assert(
       fc.property(written, (text) => {
         const read = readVersion(text);
@@ -94,7 +94,7 @@ describe('the order of versions', () => {
     );
   });
 
-  test('reading any text at all ends in a version or in nothing', () => {
+  test('parsing any text gives a version or undefined, and never throws', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.stringMatching(/^[v0123.+ax-]*$/)), (text) => {
         expect(['string', 'undefined']).toContain(typeof readVersion(text)?.text);

@@ -23,7 +23,7 @@ const pair = fc.record({
 const isAllowed = (from: VersionPair, to: VersionPair, managed: boolean): boolean =>
   checkChange({ from, to, allowDowngrade: true }, context(managed, true)).violations.length === 0;
 
-test('a managed cluster only ever goes up, at most one minor a step, whatever else is asked for', () => {
+test('any sequence of allowed changes to a managed cluster only upgrades, by at most one minor each', () => {
   fc.assert(
     fc.property(pair, fc.array(pair, { minLength: 1, maxLength: 10 }), (start, wishes) => {
       let at = start;
@@ -54,7 +54,7 @@ test('two requests in either order never cause a downgrade', () => {
   );
 });
 
-test('no machine of a managed cluster is sent below what it runs, even where the rules above were passed over', () => {
+test('the upgrade call refuses every downgrade of a managed machine', () => {
   fc.assert(
     fc.property(pair, pair, ({ talosVersion: observed }, { talosVersion: target }) => {
       const call = () => refuseIllegalUpgrade({ observed, target, managed: true });
@@ -67,7 +67,7 @@ test('no machine of a managed cluster is sent below what it runs, even where the
   );
 });
 
-test('what is listed as allowed is allowed, what is listed as refused is refused, and each next stop is one of them', () => {
+test('listUpgrades agrees with checkChange, and every intermediate version is listed', () => {
   fc.assert(
     fc.property(pair, fc.boolean(), (from, managed) => {
       const { talos, kubernetes } = listUpgrades(from, context(managed));

@@ -16,7 +16,7 @@ const part = fc.record(
   { requiredKeys: [] },
 );
 
-test('whatever tier and tenant write, they allow nothing that the wider policy refuses', () => {
+test('no tier or tenant policy allows a version that the wider policy refuses', () => {
   const pair = fc.record({
     talosVersion: version,
     kubernetesVersion: fc.constantFrom('1.31.1', '1.33.2', '1.36.3'),
@@ -39,14 +39,18 @@ test('whatever tier and tenant write, they allow nothing that the wider policy r
 });
 
 test.each<[string, PolicyPart, Partial<typeof DEFAULT_VERSION_POLICY>]>([
-  ['raises the minimum', { managedMinimum: '1.12.0' }, { managedMinimum: '1.12.0' }],
-  ['does not lower it below what is shipped', { managedMinimum: '1.8.0' }, { managedMinimum: '1.8.1' }],
-  ['allows pre-releases', { allowPrereleases: true }, { allowPrereleases: true }],
+  ['can raise the minimum version', { managedMinimum: '1.12.0' }, { managedMinimum: '1.12.0' }],
   [
-    'lengthens and refuses',
+    'cannot lower the minimum below the shipped one',
+    { managedMinimum: '1.8.0' },
+    { managedMinimum: '1.8.1' },
+  ],
+  ['can allow pre-releases', { allowPrereleases: true }, { allowPrereleases: true }],
+  [
+    'can extend the grace period and refuse unsupported versions',
     { supportGraceDays: 200, endOfSupport: 'refuse' },
     { supportGraceDays: 200, endOfSupport: 'refuse' },
   ],
-])('the operator of an installation %s', (_name, installation, expected) => {
+])('the installation policy %s', (_name, installation, expected) => {
   expect(effectivePolicy(DEFAULT_VERSION_POLICY, { installation })).toMatchObject(expected);
 });

@@ -18,15 +18,15 @@ const bomb = (levels: number): string =>
     return `k${i}: &a${i} [${Array.from({ length: 9 }, () => item).join(', ')}]`;
   }).join('\n');
 
-describe('what is too much is refused before it is read', () => {
+describe('oversized input is refused before it is parsed', () => {
   afterEach(() => {
     jest.restoreAllMocks();
   });
 
   test.each([
     ['20 MB', 'a: b\n'.repeat(4_000_000), '1:1 YAML_TOO_LARGE'],
-    ['17 MiB of characters of three bytes', `a: ${'€'.repeat(6_000_000)}`, '1:1 YAML_TOO_LARGE'],
-    ['a staircase', `${'- '.repeat(100_000)}a`, '1:1 YAML_DEPTH'],
+    ['17 MiB of three-byte characters', `a: ${'€'.repeat(6_000_000)}`, '1:1 YAML_TOO_LARGE'],
+    ['deeply nested lists', `${'- '.repeat(100_000)}a`, '1:1 YAML_DEPTH'],
   ])('%s', (_, text, expected) => {
     const lex = jest.spyOn(Lexer.prototype, 'lex');
     const compose = jest.spyOn(Composer.prototype, 'compose');
@@ -35,7 +35,7 @@ describe('what is too much is refused before it is read', () => {
     expect(compose).not.toHaveBeenCalled();
   });
 
-  test('many words on few lines stop the lexer', () => {
+  test('too many tokens on one line stop the lexer at the limit', () => {
     const compose = jest.spyOn(Composer.prototype, 'compose');
     let lexemes = 0;
     const lex = Lexer.prototype.lex;
@@ -52,12 +52,12 @@ describe('what is too much is refused before it is read', () => {
 });
 
 describe('aliases', () => {
-  test('of aliases end at the limit, whatever they would expand to', () => {
+  test('that expand beyond the limit are refused', () => {
     expect(read(bomb(9)).codes).toEqual(['5:10 YAML_ALIAS_LIMIT']);
     expect(read(bomb(9)).documents).toEqual([]);
   });
 
-  test('cost no more than the limit, whatever they would expand to', () => {
+  test('cost a bounded number of node visits, however deeply they nest', () => {
     const visited = (levels: number): number => {
       let count = 0;
       const place = (): { file: string; line: number; column: number } => {
@@ -80,14 +80,14 @@ describe('aliases', () => {
     expect(read(text).codes).toEqual([expected]);
   });
 
-  test('within the limit are what they stand for', () => {
+  test('within the limit are expanded', () => {
     const { documents, codes } = read(bomb(4));
     expect(codes).toEqual([]);
     expect(JSON.stringify(documents).match(/"text":"x"/g)).toHaveLength(9 + 81 + 729 + 6561);
   });
 });
 
-test('no more than two hundred faults are listed', () => {
+test('at most 200 errors are listed', () => {
   const { codes } = read(Array.from({ length: 500 }, (_, i) => `k${i}: *a`).join('\n'));
   expect(codes).toHaveLength(201);
   expect(codes.at(-1)).toContain('TOO_MANY_FAULTS');

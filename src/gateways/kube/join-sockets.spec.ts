@@ -15,7 +15,7 @@ async function pair(): Promise<[Socket, Socket]> {
   return [dialed, accepted];
 }
 
-test('who reads slowly gets all that the machine had sent when it hung up', async () => {
+test('a slow client receives all data that the machine sent before it closed', async () => {
   const [[client, front], [behind, machine]] = [await pair(), await pair()];
   joinSockets(front, behind);
   const piece = Buffer.alloc(64 * 1024);

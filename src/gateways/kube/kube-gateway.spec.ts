@@ -39,7 +39,7 @@ function ask(port: number, servername: string): Promise<string> {
   });
 }
 
-test('the gateway leads each name to its own cluster, past machines that are down, and refuses other names', async () => {
+test('routes each server name to its cluster, skips machines that are down, and refuses unknown names', async () => {
   const [one, two] = [await backend('one'), await backend('two')];
   const routes: Record<string, string[]> = {
     'one.test': [one.endpoint],
@@ -64,7 +64,7 @@ test('the gateway leads each name to its own cluster, past machines that are dow
   }
 });
 
-test('one cluster has so many connections, and the others theirs', async () => {
+test('the connection limit applies per cluster, and a closed connection frees a slot', async () => {
   const quiet = createTcpServer().listen(0, '127.0.0.1');
   await once(quiet, 'listening');
   const gateway = new KubeGateway(
@@ -90,7 +90,7 @@ test('one cluster has so many connections, and the others theirs', async () => {
   quiet.close();
 });
 
-test('what is not TLS is cut off at once', async () => {
+test('a non-TLS connection is closed at once', async () => {
   const gateway = new KubeGateway(
     { ...noPorts, resolve: () => Promise.resolve([]) },
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
@@ -137,7 +137,7 @@ describe('an unauthenticated client', () => {
     return { port: await gateway.start(), stop: () => gateway.stop() };
   }
 
-  it('is cut off in the midst of a hello, though a byte comes now and then', async () => {
+  it('is disconnected at the timeout while it trickles its ClientHello', async () => {
     const { port, stop } = await small({ unauthenticatedMs: 50, resolve: () => Promise.resolve([]) });
     const hello = await helloOf('other.test');
     const socket = connect({ host: '127.0.0.1', port }).on('error', () => undefined);
@@ -149,7 +149,7 @@ describe('an unauthenticated client', () => {
     expect(at).toBeLessThan(hello.length);
   });
 
-  it('is cut off after a refusal when it does not hang up', async () => {
+  it('is disconnected after a refusal if it keeps the connection open', async () => {
     const { port, stop } = await small({ unauthenticatedMs: 50, resolve: () => Promise.resolve([]) });
     const socket = connect({ host: '127.0.0.1', port, allowHalfOpen: true }).on('error', () => undefined);
     socket.write(await helloOf('other.test'));
@@ -161,7 +161,7 @@ describe('an unauthenticated client', () => {
     await stop();
   });
 
-  it('that is gone before its cluster is found takes no place there', async () => {
+  it('that disconnects during the cluster lookup holds no connection slot', async () => {
     const machine = await backend('one');
     const lookups: (() => void)[] = [];
     let asked = (): void => undefined;
@@ -186,7 +186,7 @@ describe('an unauthenticated client', () => {
   });
 });
 
-test('a hello is understood however it is cut, and never before it is whole', async () => {
+test('a truncated ClientHello is never rejected, and a complete one gives its server name', async () => {
   const hello = await helloOf('a.clusters.test');
   expect(readServerName(hello)).toEqual({ kind: 'name', host: 'a.clusters.test' });
   for (let length = 0; length < hello.length; length++) {
@@ -194,7 +194,7 @@ test('a hello is understood however it is cut, and never before it is whole', as
   }
 });
 
-test('damaged hellos never throw', async () => {
+test('a corrupted ClientHello never throws', async () => {
   const hello = await helloOf('a.clusters.test');
   for (let at = 0; at < hello.length; at++) {
     const damaged = Buffer.from(hello);

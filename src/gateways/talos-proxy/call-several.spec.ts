@@ -31,7 +31,7 @@ async function serve(onStream: (stream: ServerHttp2Stream) => void): Promise<Cli
   return session;
 }
 
-test('a machine that is reached when nobody waits any more is hung up on', async () => {
+test('a call that reaches its machine after the client has left is closed', async () => {
   const machine = await serve((stream) => {
     stream.on('error', () => undefined).respond({ ':status': 200 });
     stream.write(frameOf(Buffer.from('a log that never ends')));
@@ -56,7 +56,7 @@ test('a machine that is reached when nobody waits any more is hung up on', async
   await isOver;
 });
 
-test('machines cannot answer with more than is taken of one, however many they are', async () => {
+test('the merged response of several machines is limited in total size', async () => {
   const answers = (stream: ServerHttp2Stream): void => {
     stream.respond({ ':status': 200 }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(statusTrailers(0)));
@@ -87,7 +87,7 @@ test('machines cannot answer with more than is taken of one, however many they a
   expect(answer.includes('target fewer machines')).toBe(true);
 });
 
-test('a machine that answers and then breaks off harms nobody but itself', async () => {
+test('a machine that resets its stream after responding does not crash the proxy', async () => {
   const said = frameOf(Buffer.from([0x0a, 0]));
   const foul = await startFoulMachine([
     say.headers({ ':status': '200' }),

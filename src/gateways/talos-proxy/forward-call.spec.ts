@@ -54,7 +54,7 @@ afterAll(() => {
   machine.close();
 });
 
-test('a call that is answered ends without a reset: servers hang up on who sends many', async () => {
+test('a completed call ends without an HTTP/2 reset error', async () => {
   const call = client.request(POST).resume();
   call.end('request');
   const [stream] = (await once(arrived, 'stream')) as [ServerHttp2Stream];
@@ -65,7 +65,7 @@ test('a call that is answered ends without a reset: servers hang up on who sends
   expect(ended.rstCode).toBe(constants.NGHTTP2_NO_ERROR);
 });
 
-test('the machine hears that nobody waits for more', async () => {
+test("a client's cancellation is forwarded to the machine", async () => {
   const call = client.request(POST);
   call.end();
   const [stream] = (await once(arrived, 'stream')) as [ServerHttp2Stream];
@@ -78,7 +78,7 @@ test('the machine hears that nobody waits for more', async () => {
   expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL);
 });
 
-test('a client that hangs up while the machine takes nothing of its request is noticed', async () => {
+test('a client disconnect cancels the call even while the machine accepts no data', async () => {
   const full = createServer({ settings: { initialWindowSize: 0 } }).listen(0, '127.0.0.1');
   await once(full, 'listening');
   const toMachine = connect(`http://127.0.0.1:${(full.address() as AddressInfo).port}`);
@@ -102,22 +102,22 @@ test('a client that hangs up while the machine takes nothing of its request is n
 
 test.each([
   {
-    name: 'a header that ends at each hop',
+    name: 'a hop-by-hop header',
     answer: [say.headers({ ':status': '200', 'http2-settings': 'x' }), say.trailers({ 'grpc-status': '0' })],
     status: '0',
   },
   {
-    name: 'a trailer that ends at each hop',
+    name: 'a hop-by-hop trailer',
     answer: [say.headers({ ':status': '200' }), say.trailers({ 'grpc-status': '0', 'http2-settings': 'x' })],
     status: '0',
   },
   {
-    name: 'nothing but such a header',
+    name: 'a trailers-only response with a hop-by-hop header',
     answer: [say.trailers({ ':status': '200', 'grpc-status': '5', 'http2-settings': 'x' })],
     status: '5',
   },
-  { name: 'a status that HTTP does not have', answer: [say.headers({ ':status': '999' })], status: '14' },
-])('a machine that sends $name harms nobody but itself', async ({ answer, status }) => {
+  { name: 'an invalid HTTP status', answer: [say.headers({ ':status': '999' })], status: '14' },
+])('a machine that sends $name still gives the client a gRPC status', async ({ answer, status }) => {
   const foul = await startFoulMachine(answer);
   const toMachine = connect(foul.url);
   const [server, url] = await listen((stream) =>

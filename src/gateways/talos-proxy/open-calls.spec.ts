@@ -10,7 +10,7 @@ function call(): OpenCall & { readonly end: () => void } {
   return { credential, answer, expiresAt: Infinity, end: () => over.abort() };
 }
 
-test('each tenant has so many calls, whatever others do, and gets places back as calls end', () => {
+test('the call limit applies per tenant, and a finished call frees a slot', () => {
   const calls = new OpenCalls({ perTenant: 2, confirm: () => Promise.resolve(), refuse: () => undefined });
   const enter = (tenant: string): (() => void) | string => {
     const one = call();

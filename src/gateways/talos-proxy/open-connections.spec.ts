@@ -11,7 +11,7 @@ class Connection extends EventEmitter {
 const connection = (): Connection & Http2Session => new Connection() as Connection & Http2Session;
 
 describe(OpenConnections.name, () => {
-  it('cuts off who is let in nowhere, whatever else arrives, and leaves callers alone', async () => {
+  it('closes an unauthenticated connection at the timeout, and keeps authenticated ones', async () => {
     const connections = new OpenConnections({ perTenant: 10, unauthenticatedMs: 20 });
     const [caller, anonymous] = [connection(), connection()];
     const isCut = jest.fn();
@@ -23,7 +23,7 @@ describe(OpenConnections.name, () => {
     expect(isCut).not.toHaveBeenCalled();
   });
 
-  it('leaves room for other tenants', () => {
+  it('the connection limit applies per tenant', () => {
     const connections = new OpenConnections({ perTenant: 1 });
     const [first, second, other] = [connection(), connection(), connection()];
     [first, second, other].forEach((one) => connections.greet(one));

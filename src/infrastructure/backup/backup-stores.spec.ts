@@ -55,26 +55,32 @@ async function read(store: BackupStore, name: string): Promise<Buffer | string> 
 describe.each(['a directory', 'S3'] as const)('%s', (kind) => {
   const store = (): BackupStore => stores[kind] as BackupStore;
 
-  test.each([10, 20 * 1024 * 1024])('gives back %i bytes, until they are deleted', async (size) => {
-    const content = randomBytes(size);
-    await store().put('cluster/one', inParts(content));
-    expect(content.equals((await read(store(), 'cluster/one')) as Buffer)).toBe(true);
-    expect(await store().list('cluster')).toEqual(['one']);
-    await store().delete('cluster/one');
-    await store().delete('cluster/one');
-    expect(await store().list('cluster')).toEqual([]);
-    expect(await read(store(), 'cluster/one')).toBe('BACKUP_MISSING');
-  });
+  test.each([10, 20 * 1024 * 1024])(
+    'stores, lists, reads and deletes an object of %i bytes',
+    async (size) => {
+      const content = randomBytes(size);
+      await store().put('cluster/one', inParts(content));
+      expect(content.equals((await read(store(), 'cluster/one')) as Buffer)).toBe(true);
+      expect(await store().list('cluster')).toEqual(['one']);
+      await store().delete('cluster/one');
+      await store().delete('cluster/one');
+      expect(await store().list('cluster')).toEqual([]);
+      expect(await read(store(), 'cluster/one')).toBe('BACKUP_MISSING');
+    },
+  );
 
-  test.each([0, 15 * 1024 * 1024])('shows nothing of what broke off after %i bytes', async (failsAt) => {
-    const broken = store().put('cluster/two', inParts(randomBytes(20 * 1024 * 1024), failsAt));
-    await expect(broken).rejects.toThrow('the machine fell silent');
-    expect(await read(store(), 'cluster/two')).toBe('BACKUP_MISSING');
-    expect(await store().list('cluster')).toEqual([]);
-  });
+  test.each([0, 15 * 1024 * 1024])(
+    'an upload that fails after %i bytes leaves no object',
+    async (failsAt) => {
+      const broken = store().put('cluster/two', inParts(randomBytes(20 * 1024 * 1024), failsAt));
+      await expect(broken).rejects.toThrow('the machine fell silent');
+      expect(await read(store(), 'cluster/two')).toBe('BACKUP_MISSING');
+      expect(await store().list('cluster')).toEqual([]);
+    },
+  );
 });
 
-test('a server that takes the connection and says nothing is a failure, not a wait without end', async () => {
+test('an S3 server that accepts the connection and never responds causes a timeout', async () => {
   const sockets: Socket[] = [];
   const mute = createServer((socket) => void sockets.push(socket.on('error', () => undefined)));
   await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));

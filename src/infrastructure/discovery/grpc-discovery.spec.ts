@@ -57,7 +57,7 @@ describe('GrpcDiscovery', () => {
     };
   }
 
-  it('lists what machines published, also what it cannot read', async () => {
+  it('lists affiliates, including unreadable ones', async () => {
     const { affiliates, discovery } = await service();
     affiliates.set('n1', published('n1', 'cp-1'));
     affiliates.set('junk', Buffer.from('junk'));
@@ -69,7 +69,7 @@ describe('GrpcDiscovery', () => {
     ]);
   });
 
-  it('deletes, twice if need be', async () => {
+  it('deletes an affiliate idempotently', async () => {
     const { affiliates, discovery } = await service();
     affiliates.set('n1', published('n1', 'cp-1'));
     await discovery.delete('id', 'n1');
@@ -77,14 +77,14 @@ describe('GrpcDiscovery', () => {
     expect(affiliates.size).toBe(0);
   });
 
-  it('goes where it is sent', async () => {
+  it('follows a redirect', async () => {
     const real = await service();
     real.affiliates.set('n1', published('n1', 'cp-1'));
     const { discovery } = await service(() => `127.0.0.1:${real.port}`);
     expect(await discovery.list('id', secret)).toHaveLength(1);
   });
 
-  it('gives up on a circle, and on silence', async () => {
+  it('reports a redirect loop or a refused connection as unavailable', async () => {
     const circle: { port: number; discovery: GrpcDiscovery } = await service(
       () => `127.0.0.1:${circle.port}`,
     );

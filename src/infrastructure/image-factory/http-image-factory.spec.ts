@@ -24,30 +24,34 @@ const list = (options: { timeoutMs?: number; path?: string; signal?: AbortSignal
   return new HttpImageFactory({ url: `http://127.0.0.1:${port}${path}`, ...rest }).listVersions(signal);
 };
 
-test.each(['', '/', '/factory', '/factory/'])('asks below %j for the versions', async (path) => {
+test.each(['', '/', '/factory', '/factory/'])('requests /versions below the base path %j', async (path) => {
   answer = (_request, response) => void response.end('["v1.13.9", "v1.14.0-rc.1"]');
   await expect(list({ path })).resolves.toEqual(['v1.13.9', 'v1.14.0-rc.1']);
   expect(asked).toEqual([`GET ${path.replace(/\/$/, '')}/versions`]);
 });
 
 test.each<[string, RequestListener, string]>([
-  ['an error', (_request, response) => void response.writeHead(500).end('[]'), 'HTTP 500'],
+  ['HTTP 500', (_request, response) => void response.writeHead(500).end('[]'), 'HTTP 500'],
   [
-    'a way elsewhere',
+    'a redirect',
     (_request, response) => void response.writeHead(302, { location: 'http://127.0.0.1:1/' }).end(),
     '',
   ],
-  ['no JSON', (_request, response) => void response.end('<html>'), 'not a list'],
-  ['no list', (_request, response) => void response.end('{"versions": []}'), 'not a list'],
-  ['a list of other things', (_request, response) => void response.end('[1, null]'), 'not a list'],
+  ['invalid JSON', (_request, response) => void response.end('<html>'), 'not a list'],
   [
-    'too much',
+    'an object instead of a list',
+    (_request, response) => void response.end('{"versions": []}'),
+    'not a list',
+  ],
+  ['a list of non-strings', (_request, response) => void response.end('[1, null]'), 'not a list'],
+  [
+    'more than 1 MiB',
     (_request, response) => void response.end(`["${'1'.repeat(1024 * 1024)}"]`),
     'exceeds 1048576 bytes',
   ],
-  ['nothing', (request) => void request.socket.destroy(), ''],
-  ['nothing in time', () => undefined, 'timeout'],
-])('a factory that answers %s is not available', async (_name, listener, message) => {
+  ['a closed connection', (request) => void request.socket.destroy(), ''],
+  ['no response before the timeout', () => undefined, 'timeout'],
+])('%s from the factory is reported as unavailable', async (_name, listener, message) => {
   answer = listener;
   await expect(list({ timeoutMs: 300 })).rejects.toMatchObject({
     kind: 'unavailable',
@@ -57,7 +61,7 @@ test.each<[string, RequestListener, string]>([
   expect(asked).toEqual(['GET /versions']);
 });
 
-test('an abort does not wait for it', async () => {
+test('an aborted request fails without waiting for the response', async () => {
   answer = () => undefined;
   await expect(list({ signal: AbortSignal.abort() })).rejects.toMatchObject({ kind: 'unavailable' });
 });

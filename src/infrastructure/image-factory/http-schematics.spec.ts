@@ -24,23 +24,23 @@ afterEach((done) => {
 });
 const options = () => ({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
 
-test('a schematic is known by the id that the factory gives it', async () => {
+test('registering a schematic returns the ID from the factory', async () => {
   answer = `{"id": "${ID}"}`;
   await expect(new HttpSchematics(options()).register('customization: {}')).resolves.toBe(ID);
   expect(asked).toEqual(['customization: {}', 'POST /schematics']);
 });
 
-test.each(['{"id": "../x"}', '{}', 'id'])('%s is no id', async (text) => {
+test.each(['{"id": "../x"}', '{}', 'id'])('the response %s is rejected as an invalid ID', async (text) => {
   answer = text;
   await expect(new HttpSchematics(options()).register('')).rejects.toMatchObject({ kind: 'unavailable' });
 });
 
-test('without a factory there are no images with anything in them', async () => {
+test('without a factory, registration fails and no extensions are offered', async () => {
   await expect(new HttpSchematics(undefined).register('')).rejects.toMatchObject({ kind: 'unavailable' });
   await expect(new HttpExtensionCatalogue(undefined).list('1.13.9')).resolves.toBe('none');
 });
 
-test('the extensions of a Talos are asked for once', async () => {
+test('the extension list of a Talos version is cached', async () => {
   answer = '[{"name": "siderolabs/zfs", "ref": "x"}]';
   const catalogue = new HttpExtensionCatalogue(options());
   await expect(catalogue.list('1.13.9')).resolves.toEqual(['siderolabs/zfs']);
@@ -48,7 +48,7 @@ test('the extensions of a Talos are asked for once', async () => {
   expect(asked).toEqual(['GET /version/v1.13.9/extensions/official']);
 });
 
-test('nobody waits again at once for a factory that failed', async () => {
+test('a failed extension lookup is not retried at once', async () => {
   answer = '<html>';
   const catalogue = new HttpExtensionCatalogue(options());
   await expect(catalogue.list('1.13.9')).resolves.toBe('unknown');

@@ -56,7 +56,7 @@ describe('BundleKubeconfigIssuer', () => {
     });
   });
 
-  it('carries a certificate for the user alone, as long as was asked', async () => {
+  it('has a client certificate for the user with the requested lifetime', async () => {
     const { user } = parse((await issuer.issue(request)).kubeconfig).users[0];
     const text = (field: string): string => Buffer.from(user[field], 'base64').toString('utf8');
     const certificate = new X509Certificate(text('client-certificate-data'));
@@ -67,7 +67,7 @@ describe('BundleKubeconfigIssuer', () => {
     expect(certificate.keyUsage).toEqual(['1.3.6.1.5.5.7.3.2']);
   });
 
-  it('asks to wait while the cluster has no secrets', async () => {
+  it('fails with CLUSTER_NOT_READY while the cluster has no secrets', async () => {
     await expect(issuer.issue({ ...request, clusterId: 'c2' })).rejects.toMatchObject({
       code: 'CLUSTER_NOT_READY',
     });

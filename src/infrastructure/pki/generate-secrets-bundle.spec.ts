@@ -39,7 +39,7 @@ describe('generateSecretsBundle', () => {
     expect(certificate.checkPrivateKey(createPrivateKey(toStandardLabel(key)))).toBe(true);
   });
 
-  it('takes the key of service accounts in PKCS#1', () => {
+  it('encodes the service account key as PKCS#1', () => {
     expect(bundle.certs.k8sServiceAccountKey).toMatch(/^-----BEGIN RSA PRIVATE KEY-----\n/);
   });
 
@@ -47,7 +47,7 @@ describe('generateSecretsBundle', () => {
     ['1.8.4', /^[A-Za-z0-9_-]{43}=$/],
     ['1.13.9', /^[A-Za-z0-9_-]{43}=$/],
     ['1.14.0', /^[A-Za-z0-9+/]{43}=$/],
-  ])('writes the cluster id of Talos %s in its alphabet', async (version, pattern) => {
+  ])('encodes the cluster ID in the base64 alphabet of Talos %s', async (version, pattern) => {
     const ids = await Promise.all(
       Array.from(
         { length: 8 },

@@ -3,7 +3,7 @@ import { getPriority } from 'node:os';
 import { RsaKeyPool } from './rsa-key-pool';
 
 describe('RsaKeyPool', () => {
-  it('gives different keys, also to many at once', async () => {
+  it('returns distinct keys to concurrent callers', async () => {
     const pool = new RsaKeyPool({ size: 2, modulusLength: 1024 });
     pool.start();
     const keys = await Promise.all(Array.from({ length: 6 }, () => pool.take()));
@@ -11,7 +11,7 @@ describe('RsaKeyPool', () => {
     expect(new Set(keys).size).toBe(6);
   });
 
-  it('makes keys of 4096 bits without holding up the event loop', async () => {
+  it('generates 4096-bit keys without blocking the event loop', async () => {
     const pool = new RsaKeyPool({ size: 0 });
     let longest = 0;
     let last = performance.now();
@@ -26,7 +26,7 @@ describe('RsaKeyPool', () => {
     expect(longest).toBeLessThan(1000);
   });
 
-  it('fills up by itself, without taking a turn from anybody', async () => {
+  it('fills in the background without using the CPU time of this process', async () => {
     const pool = new RsaKeyPool({ size: 2, modulusLength: 2048 });
     const before = process.cpuUsage();
     pool.start();
@@ -38,7 +38,7 @@ describe('RsaKeyPool', () => {
     expect(process.cpuUsage(before).user).toBeLessThan(1_000_000);
   });
 
-  it('keeps its own priority where no process can be started, and makes keys by itself', async () => {
+  it('generates keys in-process, at unchanged priority, if no child process can start', async () => {
     const { execPath } = process;
     const before = getPriority();
     const pool = new RsaKeyPool({ size: 1, modulusLength: 1024 });
@@ -52,7 +52,7 @@ describe('RsaKeyPool', () => {
     expect(getPriority()).toBe(before);
   });
 
-  it('refuses after closing, those that wait included', async () => {
+  it('rejects pending and new requests after closing', async () => {
     const pool = new RsaKeyPool({ size: 0, modulusLength: 1024 });
     const waiting = pool.take();
     pool.close();

@@ -1,6 +1,6 @@
 import { statementNames } from './statement-names';
 
-test('each statement keeps a name of its own, up to a limit', () => {
+test('the first 500 distinct statements get stable unique names, and later ones none', () => {
   const nameOf = statementNames();
   const nameAll = () =>
     Array.from({ length: 600 }, (_, index) => nameOf({ sql: `SELECT $1 + ${index}`, args: [1] }));

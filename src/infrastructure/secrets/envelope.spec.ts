@@ -16,7 +16,7 @@ const codeOf = (action: () => unknown): string => {
 };
 
 describe('WrappingKey', () => {
-  it('opens what it sealed, and never seals alike', () => {
+  it('decrypts what it encrypted, and never produces the same ciphertext twice', () => {
     const [one, two] = [key.seal(row, plain), key.seal(row, plain)];
     expect(key.open(row, key.id, one)).toEqual(plain);
     expect(one.equals(two)).toBe(false);
@@ -27,7 +27,7 @@ describe('WrappingKey', () => {
     expect(key.open(row, key.id, key.seal(row, Buffer.alloc(0)))).toEqual(Buffer.alloc(0));
   });
 
-  it('notices every flipped byte', () => {
+  it('detects a flipped bit in any byte', () => {
     const sealed = key.seal(row, plain);
     const opened = sealed.map((_, index) => {
       const changed = Buffer.from(sealed);
@@ -38,19 +38,19 @@ describe('WrappingKey', () => {
   });
 
   it.each([
-    ['another row', () => key.open('01890000-0000-7000-8000-000000000002', key.id, key.seal(row, plain))],
     [
-      'a key that is not this one',
-      () => key.open(row, new WrappingKey(randomBytes(32)).id, key.seal(row, plain)),
+      'the ID of another row',
+      () => key.open('01890000-0000-7000-8000-000000000002', key.id, key.seal(row, plain)),
     ],
+    ['the ID of another key', () => key.open(row, new WrappingKey(randomBytes(32)).id, key.seal(row, plain))],
     [
-      'a key that claims to be this one',
+      'an envelope sealed by another key',
       () => key.open(row, key.id, new WrappingKey(randomBytes(32)).seal(row, plain)),
     ],
-    ['a cut envelope', () => key.open(row, key.id, key.seal(row, plain).subarray(0, 60))],
+    ['a truncated envelope', () => key.open(row, key.id, key.seal(row, plain).subarray(0, 60))],
     ['an empty envelope', () => key.open(row, key.id, Buffer.alloc(0))],
     [
-      'two envelopes mixed',
+      'parts of two envelopes',
       () =>
         key.open(
           row,

@@ -19,7 +19,7 @@ beforeEach(() => {
   identities = new ClientIdentities(() => new Date(now));
 });
 
-test('however often it is asked for, there is one certificate, and at half of its life the next', async () => {
+test('a client certificate is cached for half of its lifetime, then reissued', async () => {
   const first = await identities.talosAdmin(secrets);
   for (const hours of [0, 6, 11]) {
     now = START + hours * HOUR;

@@ -19,7 +19,7 @@ async function machineWith(answers: FakeTalosOptions['answers']) {
   return { target, close };
 }
 
-test('a store that takes its time is not taken for a silent machine', async () => {
+test("a slow consumer does not trigger the machine's idle timeout", async () => {
   const parts = ['one', 'two', 'three'].map((text) => ({ metadata: undefined, bytes: Buffer.from(text) }));
   const { target, close } = await machineWith({ etcdSnapshot: parts });
   const snapshots = new GrpcEtcdSnapshots(() => new Date());
@@ -35,7 +35,7 @@ test('a store that takes its time is not taken for a silent machine', async () =
   expect(taken).toEqual(['one', 'two', 'three']);
 });
 
-test('a machine that refuses a snapshot is not sent the rest of it', async () => {
+test('an upload stops when the machine refuses the snapshot', async () => {
   const { target, close } = await machineWith({});
   let sent = 0;
   async function* snapshot(): AsyncGenerator<Uint8Array> {

@@ -22,7 +22,7 @@ test.each([
   { stage: 'rebooting', ready: true, alarm: NONE, etcdAlarms: true, well: false },
   // Talos reports ready without static pod statuses, and no API server answers.
   { stage: 'running', ready: true, alarm: NONE, etcdAlarms: true, hasPods: false, well: false },
-])('$stage, ready $ready, alarm $alarm, asked for alarms $etcdAlarms: well $well', async (given) => {
+])('stage $stage, ready $ready, alarm $alarm, alarm check $etcdAlarms: healthy is $well', async (given) => {
   const { stage, ready, alarm, etcdAlarms, hasPods = true, well } = given;
   const machine = await startFakeTalos({
     osCa: secrets.certs.os,

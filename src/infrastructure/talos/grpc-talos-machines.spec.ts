@@ -131,7 +131,7 @@ describe('GrpcTalosMachines', () => {
   });
 
   describe('probe', () => {
-    it('gathers what a control plane says', async () => {
+    it('collects the facts of a control-plane machine', async () => {
       const { endpoint, received } = await cluster();
       const facts = await talos.probe(target(endpoint, 'control-plane'));
       expect(facts).toEqual<MachineFacts>({
@@ -191,7 +191,7 @@ describe('GrpcTalosMachines', () => {
       expect(versionCalls()).toBe(2);
     });
 
-    it('leaves out what is not answered', async () => {
+    it('omits facts whose calls fail', async () => {
       const answers = { version, etcdStatus: new Refusal(status.UNAVAILABLE, 'etcd is not running') };
       const { endpoint } = await cluster(answers);
       expect(await talos.probe(target(endpoint, 'control-plane'))).toEqual({
@@ -203,9 +203,9 @@ describe('GrpcTalosMachines', () => {
     });
 
     it.each([
-      ['up to 1.9, without a version', {}, {}],
+      ['on Talos up to 1.9, which reports no version', {}, {}],
       [
-        'from 1.10 on, with one',
+        'on Talos 1.10 and later, with its version',
         { 'Versions.runtime.talos.dev': resourceOf('version: v1.12.4\nname: Talos') },
         { talosVersion: '1.12.4' },
       ],
@@ -244,7 +244,7 @@ describe('GrpcTalosMachines', () => {
       expect(received).toEqual([]);
     });
 
-    it('does not believe a machine whose certificate is for another address', async () => {
+    it('reports a machine whose certificate is for another address as unreachable', async () => {
       const { endpoint, received } = await cluster(configured, { address: '10.0.0.1' });
       const facts = await talos.probe(target(endpoint));
       expect(facts.contact).toBe('unreachable');
@@ -252,13 +252,13 @@ describe('GrpcTalosMachines', () => {
       expect(received).toEqual([]);
     });
 
-    it('finds nobody where nothing listens', async () => {
+    it('reports a refused connection as unreachable', async () => {
       const facts = await talos.probe(target('127.0.0.1:1'));
       expect(facts.contact).toBe('unreachable');
       expect(facts.error).toContain('ECONNREFUSED');
     });
 
-    it('ends in time when someone listens and says nothing', async () => {
+    it('reports a machine that never responds as unreachable at the timeout', async () => {
       const sockets: Socket[] = [];
       const mute = createServer((socket) => sockets.push(socket));
       const port = await listen(mute);
@@ -272,7 +272,7 @@ describe('GrpcTalosMachines', () => {
       mute.close();
     });
 
-    it('sees at once that a machine took its config, and that it was reset', async () => {
+    it('detects a switch between maintenance and configured mode at the next probe', async () => {
       const seen: string[] = [];
       let { port, ...fake } = await machine({ answers: { version } });
       for (const osCa of [secrets.certs.os, undefined, secrets.certs.os]) {
@@ -296,7 +296,7 @@ describe('GrpcTalosMachines', () => {
     it.each([
       ['ok', 200, true],
       ['[-]etcd failed', 500, false],
-    ])('asks the Kubernetes API: %s', async (body, code, kubernetesReady) => {
+    ])('derives kubernetesReady from the /readyz response %s', async (body, code, kubernetesReady) => {
       const { endpoint } = await cluster();
       const { port, groups, close } = await kubernetesApi(secrets, body, code);
       const facts = await talos.probe(target(endpoint, 'control-plane', `127.0.0.1:${port}`));
@@ -305,7 +305,7 @@ describe('GrpcTalosMachines', () => {
       expect(groups).toEqual(['system:masters']);
     });
 
-    it('leaves a machine its time, however long our own certificates take', async () => {
+    it('does not count time spent issuing client certificates towards the timeout', async () => {
       const probeTimeoutMs = 1_500;
       class SlowIdentities extends ClientIdentities {
         override async kubernetesAdmin(of: SecretsBundle): Promise<ClientIdentity> {
@@ -334,7 +334,7 @@ describe('GrpcTalosMachines', () => {
       expect([facts.kubernetesReady, groups.length]).toEqual([true, 2]);
     });
 
-    it('does not take the Kubernetes API of another cluster for its own', async () => {
+    it('does not report the API server of another cluster as ready', async () => {
       const { endpoint } = await cluster();
       const { port, close } = await kubernetesApi(foreign, 'ok', 200);
       const facts = await talos.probe(target(endpoint, 'control-plane', `127.0.0.1:${port}`));
@@ -396,10 +396,10 @@ describe('GrpcTalosMachines', () => {
     });
 
     it.each([
-      ['the machine that is meant', 'uuid: 4C4C4544-0042', 'applied'],
-      ['another one', 'uuid: 4c4c4544-0043', 'MACHINE_UNREACHABLE'],
-      ['one that does not say', 'manufacturer: x', 'MACHINE_UNREACHABLE'],
-    ])('sends a first config to %s: %s', async (_, spec, expected) => {
+      ['a machine with the expected UUID', 'uuid: 4C4C4544-0042', 'applied'],
+      ['a machine with another UUID', 'uuid: 4c4c4544-0043', 'MACHINE_UNREACHABLE'],
+      ['a machine that reports no UUID', 'manufacturer: x', 'MACHINE_UNREACHABLE'],
+    ])('sends a first config only after checking the UUID: %s (%s)', async (_, spec, expected) => {
       const answers = {
         applyConfiguration: applied,
         'SystemInformations.hardware.talos.dev': resourceOf(spec),
@@ -414,7 +414,7 @@ describe('GrpcTalosMachines', () => {
       expect(received.some(({ method }) => method === 'applyConfiguration')).toBe(expected === 'applied');
     });
 
-    it('passes on why Talos rejects it', async () => {
+    it('returns the rejection message of Talos', async () => {
       const answers = {
         applyConfiguration: new Refusal(status.INVALID_ARGUMENT, 'unknown keys found:\nmachine:\n  a: 1'),
       };
@@ -426,14 +426,22 @@ describe('GrpcTalosMachines', () => {
     });
 
     it.each([
-      ['a busy machine', status.FAILED_PRECONDITION, { kind: 'unavailable', code: 'MACHINE_BUSY' }],
       [
-        'a machine that restarts its API',
+        'FAILED_PRECONDITION as MACHINE_BUSY',
+        status.FAILED_PRECONDITION,
+        { kind: 'unavailable', code: 'MACHINE_BUSY' },
+      ],
+      [
+        'UNAVAILABLE as MACHINE_UNREACHABLE',
         status.UNAVAILABLE,
         { kind: 'unavailable', code: 'MACHINE_UNREACHABLE' },
       ],
-      ['a machine that refuses us', status.PERMISSION_DENIED, { kind: 'refused', code: 'MACHINE_REFUSED' }],
-    ])('tells of %s', async (_, code, expected) => {
+      [
+        'PERMISSION_DENIED as MACHINE_REFUSED',
+        status.PERMISSION_DENIED,
+        { kind: 'refused', code: 'MACHINE_REFUSED' },
+      ],
+    ])('reports %s', async (_, code, expected) => {
       const { endpoint } = await cluster({ version, applyConfiguration: new Refusal(code, 'no') });
       await expect(talos.applyConfig(target(endpoint), 'x', 'live')).rejects.toMatchObject(expected);
     });
@@ -452,13 +460,13 @@ describe('GrpcTalosMachines', () => {
       ['started', { messages: [{}] }],
       ['already-bootstrapped', new Refusal(status.ALREADY_EXISTS, 'etcd data directory is not empty')],
       ['not-yet', new Refusal(status.FAILED_PRECONDITION, 'bootstrap is not available yet')],
-    ])('%s', async (expected, bootstrap) => {
+    ])('maps the response of Talos to %s', async (expected, bootstrap) => {
       const { endpoint, received } = await cluster({ bootstrap });
       expect(await talos.bootstrap(target(endpoint))).toBe(expected);
       expect(received[0]?.request).toEqual({ recoverEtcd: false, recoverSkipHashCheck: false });
     });
 
-    it('fails when nobody answers', async () => {
+    it('fails as unavailable when the machine is unreachable', async () => {
       await expect(talos.bootstrap(target('127.0.0.1:1'))).rejects.toMatchObject({ kind: 'unavailable' });
     });
   });
@@ -500,41 +508,41 @@ describe('GrpcTalosMachines', () => {
       ['1.12.11', ['upgrade']],
       ['1.13.0', [...written, 'last word', 'reboot']],
       ['1.13.9', [...written, 'last word', 'reboot']],
-    ])('from Talos %s', async (observed, expected) => {
+    ])('uses the upgrade calls that Talos %s supports', async (observed, expected) => {
       expect(await upgraded(observed)).toMatchObject({ asked: expected, failure: undefined });
     });
 
-    it('lets the older call count the members of etcd', async () => {
+    it('does not force the legacy Upgrade call, so Talos checks etcd', async () => {
       const { requests } = await upgraded('1.12.11');
       expect(requests).toEqual([{ image, preserve: false, stage: false, force: false, rebootMode: 0 }]);
     });
 
-    it('has Talos 1.9.1 install the new one at its next boot', async () => {
+    it('stages the upgrade on Talos 1.9.1', async () => {
       const { requests } = await upgraded('1.9.1');
       expect(requests).toMatchObject([{ stage: true }]);
     });
 
-    it('writes the image by the name that the machine gave it', async () => {
+    it('installs the image under the name that the pull returned', async () => {
       const { requests } = await upgraded('1.13.9');
       expect(requests[1]).toMatchObject({ source: { imageName: 'pulled' } });
     });
 
     it.each([
       ['an installer that fails', { 'lifecycle.upgrade': exit(1) }],
-      ['an installer that does not say how it ended', { 'lifecycle.upgrade': [] }],
+      ['an installer that reports no exit code', { 'lifecycle.upgrade': [] }],
     ])('does not reboot after %s', async (_, over) => {
       const failure = { kind: 'refused', code: 'INSTALLER_FAILED' };
       expect(await upgraded('1.13.9', over)).toMatchObject({ asked: written, failure });
     });
 
-    it('does not reboot against the last word', async () => {
+    it('does not reboot if the beforeReboot check fails', async () => {
       const needed = new Error('etcd needs it');
       const end = await upgraded('1.13.9', {}, () => Promise.reject(needed));
       expect(end).toMatchObject({ asked: [...written, 'last word'], failure: needed });
     });
 
     it.each(['1.12.11', '1.13.9', '1.15.0'])(
-      'never sends a managed machine down: from %s',
+      'refuses to downgrade a managed machine from %s',
       async (observed) => {
         const { endpoint, received } = await cluster(answers);
         const call = {

@@ -96,11 +96,11 @@ test.each([
       'retry-upgrade': 'NOTHING_TO_RETRY',
     },
   },
-])('$name, is refused $refused', ({ row, by, refused }) => {
+])('$name is refused the actions $refused', ({ row, by, refused }) => {
   expect(codes(evaluateClusterActions(row, by))).toEqual(refused);
 });
 
-test('a viewer may do nothing, and is told why', () => {
+test('a viewer is refused every action, with a reason', () => {
   const { allowedActions, refusedActions } = evaluateClusterActions(cluster(), viewer('viewer'));
   expect([allowedActions, new Set(refusedActions.map(({ code }) => code))]).toEqual([
     [],
@@ -166,6 +166,6 @@ test.each([
     by: viewer('platform-admin', { tenantId: 'p', tenantName: 'platform', isPlatform: true }),
     refused: { lock: 'MANAGED_RESOURCE', unlock: 'MANAGED_RESOURCE' },
   },
-])('$name: refused $refused', ({ row, by, refused }) => {
+])('$name has the refused actions $refused', ({ row, by, refused }) => {
   expect(codes(evaluateMachineActions(row, by))).toEqual(refused);
 });

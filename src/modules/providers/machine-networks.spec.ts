@@ -43,16 +43,16 @@ test.each([
   ['10.9.0.0/16,fd00:9::/32', '[fd00:9::7]:50000', true],
   ['10.9.0.0/16,fd00:9::/32', '10.8.0.1:50000', false],
   ['10.9.0.0/16,fd00:9::/32', '203.0.113.7:50000', false],
-])('with networks "%s" a machine at %s: %s', (networks, endpoint, expected) => {
+])('with the networks "%s", a machine at %s is allowed: %s', (networks, endpoint, expected) => {
   expect(admits(networks, endpoint)).toBe(expected);
 });
 
-test('the Kubernetes API is dialed as well', () => {
+test('a machine whose Kubernetes endpoint is outside the allowed networks is refused', () => {
   expect(admits('', '203.0.113.7:50000', '127.0.0.1:6443')).toBe(false);
 });
 
 test.each(['10.0.0.0', '10.0.0.0/33', 'inside/8', '10.0.0.0/8;11.0.0.0/8'])(
-  '%s is no list of networks',
+  'TENANT_MACHINE_NETWORKS=%s is rejected',
   (text) => {
     expect(() => loadConfig({ ...ENVIRONMENT, TENANT_MACHINE_NETWORKS: text })).toThrow(
       'TENANT_MACHINE_NETWORKS',

@@ -25,25 +25,30 @@ const findings = ({ images: violations, warnings }: TemplateReview): string[] =>
 ];
 
 test.each([
-  ['no arguments', '1.11.5', 'kernelArgs: []', []],
-  ['arguments', '1.11.5', ARGS, REFUSED],
-  ['arguments repeated in extraKernelArgs', '1.11.5', ARGS + EXTRA, []],
-  ['arguments', '1.12.6', ARGS, []],
-  ['arguments and the UKI command line off', '1.12.6', ARGS + install('grubUseUKICmdline: false'), REFUSED],
-])('a new cluster with %s on Talos %s', async (_name, talos, fields, expected) => {
+  ['accepted with no arguments', '1.11.5', 'kernelArgs: []', []],
+  ['refused with arguments', '1.11.5', ARGS, REFUSED],
+  ['accepted with arguments repeated in extraKernelArgs', '1.11.5', ARGS + EXTRA, []],
+  ['accepted with arguments', '1.12.6', ARGS, []],
+  [
+    'refused with arguments and the UKI command line off',
+    '1.12.6',
+    ARGS + install('grubUseUKICmdline: false'),
+    REFUSED,
+  ],
+])('a new cluster is %s on Talos %s', async (_name, talos, fields, expected) => {
   expect(
     findings(await TEMPLATE_TASKS.review({ ...compile(talos, fields), catalogue: SHIPPED_RELEASES })),
   ).toEqual(expected);
 });
 
 test.each([
-  ['adds arguments', '', ARGS, REFUSED],
-  ['adds arguments together with the patch', '', ARGS + UKI, REFUSED],
-  ['adds arguments after the patch', UKI, ARGS + UKI, []],
-  ['relies on extraKernelArgs', EXTRA, ARGS + EXTRA, REFUSED],
-  ['keeps stored arguments', ARGS, ARGS, WARNED],
-  ['adds the patch to stored arguments', ARGS, ARGS + UKI, []],
-  ['removes arguments', ARGS, '', []],
+  ['cannot add arguments', '', ARGS, REFUSED],
+  ['cannot add arguments together with the UKI patch', '', ARGS + UKI, REFUSED],
+  ['can add arguments after the UKI patch', UKI, ARGS + UKI, []],
+  ['cannot add arguments by relying on extraKernelArgs', EXTRA, ARGS + EXTRA, REFUSED],
+  ['keeps stored arguments with a warning', ARGS, ARGS, WARNED],
+  ['can add the UKI patch to stored arguments', ARGS, ARGS + UKI, []],
+  ['can remove arguments', ARGS, '', []],
 ])('a 1.13 cluster created with 1.11 %s', async (_name, before, after, expected) => {
   const stored = {
     spec: compile('1.13.9', before).spec,

@@ -4,7 +4,7 @@ import { ReplySink } from './reply-sink';
 const full = (): PassThrough => new PassThrough({ highWaterMark: 1 });
 
 describe(ReplySink.name, () => {
-  it('waits for a reader that is slow, and leaves nothing behind on the response', async () => {
+  it('waits for a slow reader without leaking listeners', async () => {
     const response = full();
     const sink = new ReplySink(response);
     const listeners = (): number =>
@@ -18,20 +18,23 @@ describe(ReplySink.name, () => {
     expect(listeners()).toBe(before);
   });
 
-  it.each(['destroy', 'end'] as const)('waits no longer when the reader goes (%s)', async (how) => {
-    const response = full();
-    const sink = new ReplySink(response);
-    const written = sink.write('data: 0\n\n');
-    if (how === 'destroy') {
-      response.destroy();
-    } else {
-      sink.end();
-    }
-    await written;
-    expect(sink.isClosed).toBe(true);
-  });
+  it.each(['destroy', 'end'] as const)(
+    'a pending write resolves when the stream closes (%s)',
+    async (how) => {
+      const response = full();
+      const sink = new ReplySink(response);
+      const written = sink.write('data: 0\n\n');
+      if (how === 'destroy') {
+        response.destroy();
+      } else {
+        sink.end();
+      }
+      await written;
+      expect(sink.isClosed).toBe(true);
+    },
+  );
 
-  it('waits for nobody who was gone before it began', async () => {
+  it('a write to an already closed response resolves at once', async () => {
     const response = full();
     response.destroy();
     await new Promise((resolve) => response.once('close', resolve));
@@ -40,7 +43,7 @@ describe(ReplySink.name, () => {
     expect(sink.isClosed).toBe(true);
   });
 
-  it('lets a reader go that reads no more', async () => {
+  it('disconnects a reader that stalls past the timeout', async () => {
     const response = full();
     const sink = new ReplySink(response, 10);
     await sink.write('data: 0\n\n');

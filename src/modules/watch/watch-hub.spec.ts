@@ -17,7 +17,7 @@ class BusyDatabase extends TenantUnitOfWork {
 }
 
 describe(WatchHub.name, () => {
-  it('keeps room for other tenants, however many tokens one has', async () => {
+  it('the watch limit applies per tenant, across all of its tokens', async () => {
     const hub = new WatchHub(
       new BusyDatabase(),
       {} as ChangeFeed,

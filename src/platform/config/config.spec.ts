@@ -10,16 +10,16 @@ const shown = Object.fromEntries(
 );
 
 describe('.env.example', () => {
-  it('shows every key of the server', () => {
+  it('lists every server setting', () => {
     expect(CONFIG_KEYS.filter((key) => !(key in shown))).toEqual([]);
   });
 
-  it('shows nothing else but what docker-compose.yml reads', () => {
+  it('lists no other key except those that docker-compose.yml reads', () => {
     const others = Object.keys(shown).filter((key) => !CONFIG_KEYS.includes(key));
     expect(others.filter((key) => !compose.includes(`\${${key}`))).toEqual([]);
   });
 
-  it('is a configuration that works', () => {
+  it('loads as a valid configuration', () => {
     expect(loadConfig(shown).values).toMatchObject({ HTTP_PORT: 8080, QUEUE_URL: 'redis://127.0.0.1:6379' });
   });
 });

@@ -20,11 +20,11 @@ const env = {
   ]),
 };
 
-describe('settings in force', () => {
+describe('the effective settings', () => {
   const settings = settingsInForce(loadConfig(env));
   const of = (name: string) => settings.find((setting) => setting.name === name);
 
-  it('are all that there are', () => {
+  it('list every config key', () => {
     expect(settings.map(({ name }) => name)).toEqual(CONFIG_KEYS);
   });
 
@@ -36,11 +36,11 @@ describe('settings in force', () => {
     ['BACKUP_DIR', 'default', null, false],
     ['SECRETS_KEY', 'environment', null, true],
     ['DATABASE_URL', 'environment', null, true],
-  ])('%s, from the %s: %s', (name, source, value, withheld) => {
+  ])('show %s with the source %s and the value %s', (name, source, value, withheld) => {
     expect(of(name)).toEqual({ name, source, value, withheld });
   });
 
-  it('give no secret away', () => {
+  it('contain no secret', () => {
     const told = JSON.stringify(settings);
     expect([told.includes(SECRET), told.includes(key)]).toEqual([false, false]);
   });

@@ -24,7 +24,7 @@ describe('readiness', () => {
     expect((await health.readiness()).ready).toBe(false);
   });
 
-  it('names the check that fails, and hangs on none', async () => {
+  it('reports each check that rejects or throws as failed', async () => {
     const health = new HealthRegistry();
     health.setServing(true);
     health.register('database', () => Promise.reject(new Error('password wrong for 10.0.0.1')));
@@ -74,12 +74,15 @@ test.each([
   ['api', 'secret', 'Bearer secret', true],
   ['api', 'secret', 'Bearer other', false],
   ['api', 'secret', 'secret', false],
-])('metrics of %s with METRICS_TOKEN=%s, asked for with %s: %s', (ROLES, METRICS_TOKEN, header, expected) => {
-  const config = loadConfig({
-    DATABASE_URL: 'postgresql://a',
-    DATABASE_SYSTEM_URL: 'postgresql://b',
-    SECRETS_KEY: Buffer.alloc(32).toString('base64'),
-    ...{ ROLES, METRICS_TOKEN },
-  });
-  expect(readersOfMetrics(config)(header)).toBe(expected);
-});
+])(
+  'with ROLES=%s, METRICS_TOKEN=%s and the header %s, metrics are readable: %s',
+  (ROLES, METRICS_TOKEN, header, expected) => {
+    const config = loadConfig({
+      DATABASE_URL: 'postgresql://a',
+      DATABASE_SYSTEM_URL: 'postgresql://b',
+      SECRETS_KEY: Buffer.alloc(32).toString('base64'),
+      ...{ ROLES, METRICS_TOKEN },
+    });
+    expect(readersOfMetrics(config)(header)).toBe(expected);
+  },
+);

@@ -2,7 +2,7 @@ import { fastify } from 'fastify';
 import { gunzipSync } from 'node:zlib';
 import { compressAnswers } from './compress';
 
-describe('an answer', () => {
+describe('a response', () => {
   const server = fastify();
   const long = { items: Array.from({ length: 500 }, (_, index) => ({ name: `cluster-${index}` })) };
   beforeAll(() => {
@@ -21,11 +21,14 @@ describe('an answer', () => {
     { url: '/short', accepts: 'gzip', encoding: undefined },
     { url: '/secret', accepts: 'gzip', encoding: undefined },
     { url: '/undeclared', accepts: 'gzip', encoding: undefined },
-  ])('of $url is sent as $encoding to who accepts $accepts', async ({ url, accepts, encoding }) => {
-    const answer = await server.inject({ url, headers: { 'accept-encoding': accepts } });
-    expect(answer.headers['content-encoding']).toBe(encoding);
-    expect(answer.headers['content-length']).toBe(String(answer.rawPayload.length));
-    const body = encoding === undefined ? answer.rawPayload : gunzipSync(answer.rawPayload);
-    expect(JSON.parse(body.toString())).toEqual(url === '/short' ? { items: [] } : long);
-  });
+  ])(
+    'from $url has the encoding $encoding with Accept-Encoding: $accepts',
+    async ({ url, accepts, encoding }) => {
+      const answer = await server.inject({ url, headers: { 'accept-encoding': accepts } });
+      expect(answer.headers['content-encoding']).toBe(encoding);
+      expect(answer.headers['content-length']).toBe(String(answer.rawPayload.length));
+      const body = encoding === undefined ? answer.rawPayload : gunzipSync(answer.rawPayload);
+      expect(JSON.parse(body.toString())).toEqual(url === '/short' ? { items: [] } : long);
+    },
+  );
 });

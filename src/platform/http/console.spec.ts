@@ -23,7 +23,7 @@ describe('the pages of the console', () => {
     fastify.inject({ method: 'GET', url, headers });
 
   test.each(['/', '/t/demo/clusters', '/t/demo/clusters/a.b?tab=timeline'])(
-    'answers %s with the page',
+    'serves the page with a fresh CSP nonce at %s',
     async (url) => {
       const { statusCode, headers, body } = await get(url);
       const nonce = /content="([^"]+)"/.exec(body)?.[1];
@@ -35,23 +35,27 @@ describe('the pages of the console', () => {
   );
 
   test.each([
-    { name: 'an address of the API that is not there', url: '/api/v1/nothing' },
-    { name: 'the API itself', url: '/api' },
-    { name: 'a file that an older page wants', url: '/assets/index-old.js' },
-    { name: 'a program', url: '/t/demo/clusters', headers: { accept: 'application/json' } },
-    { name: 'a way out of the folder', url: '/assets/..%2f..%2fpackage.json' },
-  ])('does not pass the page off as $name', async ({ url, headers }) => {
+    { name: 'an unknown API path', url: '/api/v1/nothing' },
+    { name: 'the API root', url: '/api' },
+    { name: 'an asset of an older build', url: '/assets/index-old.js' },
+    {
+      name: 'a client that accepts only JSON',
+      url: '/t/demo/clusters',
+      headers: { accept: 'application/json' },
+    },
+    { name: 'a path traversal', url: '/assets/..%2f..%2fpackage.json' },
+  ])('returns 404 instead of the page for $name', async ({ url, headers }) => {
     expect((await get(url, headers)).json()).toEqual({ code: 'NOT_FOUND' });
   });
 
-  test('lets the API answer for itself', async () => {
+  test('leaves API routes to the API', async () => {
     expect((await get('/api/v1/whoami')).json()).toEqual({ name: 'me' });
   });
 
   test.each([
     { accepts: 'gzip, deflate, br, zstd', encoding: 'br' },
     { accepts: 'gzip', encoding: undefined },
-  ])('sends files for good, compressed for who takes it: $accepts', async ({ accepts, encoding }) => {
+  ])('serves assets as immutable, with Brotli only if accepted: $accepts', async ({ accepts, encoding }) => {
     const { headers, rawPayload } = await get('/assets/index-abc.js', { 'accept-encoding': accepts });
     expect([headers['content-encoding'], headers['cache-control']]).toEqual([
       encoding,

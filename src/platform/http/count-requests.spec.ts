@@ -2,7 +2,7 @@ import { Metrics } from '../metrics/metrics';
 import { countRequests } from './count-requests';
 import { createFastifyAdapter } from './fastify-adapter';
 
-test('requests are counted by what was asked for, without a name of anybody', async () => {
+test('requests are counted by route pattern, without tenant or cluster names', async () => {
   const metrics = new Metrics();
   const fastify = createFastifyAdapter().getInstance();
   countRequests(fastify, metrics);

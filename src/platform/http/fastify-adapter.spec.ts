@@ -5,12 +5,12 @@ import { createFastifyAdapter } from './fastify-adapter';
 
 test.each([
   {
-    name: 'sends no more of its request',
+    name: 'stops sending its request',
     request: 'POST / HTTP/1.1\r\nhost: a\r\ncontent-type: application/json\r\ncontent-length: 9\r\n\r\n{',
     reads: true,
   },
-  { name: 'reads no more of its answer', request: 'GET /long HTTP/1.1\r\nhost: a\r\n\r\n', reads: false },
-])('who $name keeps no connection', async ({ request, reads }) => {
+  { name: 'stops reading its response', request: 'GET /long HTTP/1.1\r\nhost: a\r\n\r\n', reads: false },
+])('a client that $name is disconnected at the idle timeout', async ({ request, reads }) => {
   const fastify = createFastifyAdapter({ silenceMs: 100 }).getInstance();
   fastify.post('/', () => 'taken');
   fastify.get('/long', () => 'x'.repeat(32 * 1024 * 1024));
@@ -44,14 +44,17 @@ test.each([
     because: 'there are two proxies',
   },
   { from: '10.0.3.7', says: undefined, address: '10.0.3.7', because: 'the proxy itself asks' },
-])('$from forwards for $says: it comes from $address, since $because', async ({ from, says, address }) => {
-  const fastify = createFastifyAdapter({ trustedProxies: ['10.0.3.0/24'] }).getInstance();
-  fastify.get('/', ({ ip }) => ip);
-  const headers = says === undefined ? {} : { 'x-forwarded-for': says };
-  const { body } = await fastify.inject({ url: '/', remoteAddress: from, headers });
-  expect(body).toBe(address);
-  await fastify.close();
-});
+])(
+  'a request from $from with X-Forwarded-For $says has the client address $address ($because)',
+  async ({ from, says, address }) => {
+    const fastify = createFastifyAdapter({ trustedProxies: ['10.0.3.0/24'] }).getInstance();
+    fastify.get('/', ({ ip }) => ip);
+    const headers = says === undefined ? {} : { 'x-forwarded-for': says };
+    const { body } = await fastify.inject({ url: '/', remoteAddress: from, headers });
+    expect(body).toBe(address);
+    await fastify.close();
+  },
+);
 
 test('a pipelined response that still waits for its turn is closed when the client disconnects', async () => {
   const fastify = createFastifyAdapter().getInstance();

@@ -67,7 +67,7 @@ describe('the registry of problem codes', () => {
     expect(listed.filter((code) => !spelled.has(code))).toEqual([]);
   });
 
-  test('gives each an error status, a title and a way on', () => {
+  test('gives each code an error status, a title and help text', () => {
     for (const [code, { status, title, help }] of Object.entries(PROBLEM_CODES)) {
       expect(code).toMatch(/^[A-Z][A-Z_]{2,62}$/);
       expect(status).toBeGreaterThanOrEqual(400);
@@ -81,14 +81,14 @@ describe('the registry of problem codes', () => {
       error: new DomainError('unavailable', 'MACHINE_UNREACHABLE', '10.1.2.3 does not answer'),
     },
     { name: 'an error of a library', error: new Error('connect ECONNREFUSED 10.1.2.3') },
-    { name: 'no error at all', error: '10.1.2.3' },
-  ])('reveals nothing of $name', ({ error }) => {
+    { name: 'a thrown string', error: '10.1.2.3' },
+  ])('reports $name as INTERNAL without details', ({ error }) => {
     const problem = toProblem(error, 'r-1');
     expect(problem).toMatchObject({ status: 500, code: 'INTERNAL', requestId: 'r-1' });
     expect(JSON.stringify(problem)).not.toContain('10.1.2.3');
   });
 
-  test('is what docs/reference/problems.md says', () => {
+  test('matches docs/reference/problems.md', () => {
     execFileSync('node', [path.resolve(SRC, '../tools/problems.mjs'), '--check'], { stdio: 'pipe' });
   });
 });

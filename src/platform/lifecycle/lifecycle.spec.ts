@@ -38,7 +38,7 @@ describe('lifecycle', () => {
     expect(calls).toEqual([...order.map((n) => `start ${n}`), ...order.reverse().map((n) => `stop ${n}`)]);
   });
 
-  it('stops what has started when a later part does not start', async () => {
+  it('stops started components when a later one fails to start', async () => {
     const { calls, part } = recorder();
     const lifecycle = new Lifecycle();
     lifecycle.register(part('prisma', 'database'));
@@ -48,7 +48,7 @@ describe('lifecycle', () => {
     expect(calls).toEqual(['start prisma', 'start gateway', 'stop gateway', 'stop prisma']);
   });
 
-  it('goes on stopping past a part that fails, and only once', async () => {
+  it('stops every component exactly once, even if one fails to stop', async () => {
     const { calls, part } = recorder();
     const lifecycle = new Lifecycle();
     lifecycle.register(part('http', 'http', 'stop'));

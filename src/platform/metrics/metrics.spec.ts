@@ -17,7 +17,7 @@ test('omits an unreadable gauge, and still serves the others', async () => {
   expect(await scrape(metrics)).toEqual(['quorate_keys 4']);
 });
 
-test('what does not answer holds up no scrape', async () => {
+test('a gauge that hangs does not block the scrape', async () => {
   jest.useFakeTimers();
   const metrics = new Metrics();
   metrics.readGauges('clusters', 'c', ['state'], () => new Promise(() => undefined));

@@ -31,17 +31,20 @@ const codeOf = (work: Promise<unknown>): Promise<string> =>
   );
 const write = (bytes: Buffer): Promise<unknown> => archive.write(name, key, inPartsOf(bytes, 32_000), calm);
 
-test.each([7, 32, 33, 4096, 10_000_000])('comes back as it was, in parts of %i bytes', async (size) => {
-  const small = size < 100 ? snapshotOf(512 * 3) : snapshot;
-  const stored = await archive.write(name, key, inPartsOf(small, size), calm);
-  expect(stored).toMatchObject({ snapshotBytes: small.length, sha256: hashOf(small) });
-  expect(readFileSync(file)).toHaveLength(stored.storedBytes);
-  const parts: Uint8Array[] = [];
-  for await (const part of archive.read(name, key)) {
-    parts.push(part);
-  }
-  expect(Buffer.concat(parts).equals(small)).toBe(true);
-});
+test.each([7, 32, 33, 4096, 10_000_000])(
+  'a snapshot written in chunks of %i bytes is read back unchanged',
+  async (size) => {
+    const small = size < 100 ? snapshotOf(512 * 3) : snapshot;
+    const stored = await archive.write(name, key, inPartsOf(small, size), calm);
+    expect(stored).toMatchObject({ snapshotBytes: small.length, sha256: hashOf(small) });
+    expect(readFileSync(file)).toHaveLength(stored.storedBytes);
+    const parts: Uint8Array[] = [];
+    for await (const part of archive.read(name, key)) {
+      parts.push(part);
+    }
+    expect(Buffer.concat(parts).equals(small)).toBe(true);
+  },
+);
 
 const hashOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 function snapshotOf(bytes: number): Buffer {
@@ -49,7 +52,7 @@ function snapshotOf(bytes: number): Buffer {
   return Buffer.concat([data, createHash('sha256').update(data).digest()]);
 }
 
-test('nothing of a cut, changed or empty snapshot, or of one that breaks off, is in the store', async () => {
+test('a truncated, corrupted, empty or interrupted snapshot is not stored', async () => {
   rmSync(dir, { recursive: true, force: true });
   const changed = Buffer.from(snapshot);
   changed[5000] = (changed[5000] ?? 0) ^ 1;
@@ -64,7 +67,7 @@ test('nothing of a cut, changed or empty snapshot, or of one that breaks off, is
   expect(readdirSync(path.dirname(file))).toEqual([]);
 });
 
-test('one changed byte anywhere in the store is noticed, and so is a cut', async () => {
+test('verification detects a changed byte or a truncation', async () => {
   await write(snapshot);
   const stored = readFileSync(file);
   const spots = [0, 4, 15, 16, 17, Math.floor(stored.length / 2), stored.length - 17, stored.length - 1];
@@ -82,7 +85,7 @@ test('one changed byte anywhere in the store is noticed, and so is a cut', async
   expect(await codeOf(archive.verify(name, key))).toBe('fine');
 });
 
-test('it opens with its own key, under its own name, and as long as it is there', async () => {
+test('verification fails with another key, under another name, or after deletion', async () => {
   await write(snapshot);
   expect(await codeOf(archive.verify(name, randomBytes(32)))).toBe('BACKUP_CHANGED');
   writeFileSync(path.join(dir, 'c1', 'b2'), readFileSync(file));

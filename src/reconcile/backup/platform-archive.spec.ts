@@ -30,7 +30,7 @@ const read = async (archive: PlatformArchive, id: string): Promise<Buffer | stri
   }
 };
 
-test('it is read with the key that it names, as long as that key is here', async () => {
+test('an archive is readable after a key rotation only while its key is configured', async () => {
   const id = newId();
   await new PlatformArchive(store, [old]).write(id, stream(), calm);
   const rotated = new PlatformArchive(store, [current, old]);
@@ -41,7 +41,7 @@ test('it is read with the key that it names, as long as that key is here', async
   expect(await read(new PlatformArchive(store, [current]), id)).toBe('SECRET_UNREADABLE');
 });
 
-test('one changed byte anywhere is noticed', async () => {
+test('reading an archive with a changed byte fails', async () => {
   const [archive, id] = [new PlatformArchive(store, [current]), newId()];
   await archive.write(id, stream(), calm);
   const file = path.join(dir, 'platform', id);

@@ -19,7 +19,7 @@ const idAt = (time: number): string => {
   return `${hex.slice(0, 8)}-${hex.slice(8)}${newId().slice(13)}`;
 };
 
-test('one that a clock dated ahead does not keep the next ones from being taken', async () => {
+test('a backup dated in the future does not block later backups', async () => {
   const archive = new PlatformArchive(new DirectoryBackupStore(dir), [new WrappingKey(randomBytes(32))]);
   async function* rows(): AsyncGenerator<Uint8Array> {
     yield Buffer.from('tenants {}\n');

@@ -11,9 +11,9 @@ const EARLIER = new Date('2026-01-01T00:00:00Z');
 const NOW = new Date('2026-01-01T00:10:00Z');
 
 test.each([
-  ['was never told to start etcd', undefined, null],
-  ['may have started etcd when it was told before', EARLIER, EARLIER],
-])('a machine that cannot start etcd yet, and %s, stays so', async (_what, bootstrapSentAt, remains) => {
+  ['stays unset on the first attempt', undefined, null],
+  ['keeps the time of an earlier attempt', EARLIER, EARLIER],
+])('when Bootstrap is not available yet, bootstrapSentAt %s', async (_what, bootstrapSentAt, remains) => {
   const sent: (Date | null)[] = [];
   const tools = {
     store: { recordBootstrapSent: (_lease: Lease, _id: string, at: Date | null) => void sent.push(at) },
@@ -32,13 +32,13 @@ test.each([
 
 test.each([
   [
-    'the factory without a word of the template',
+    'the factory, with its own schematic by default',
     undefined,
     undefined,
     'factory.test/metal-installer/own:v1.13.9',
   ],
   [
-    'the factory for what the template asks for',
+    'the factory, with the schematic that the template requests',
     'asked',
     'mine',
     'factory.test/metal-installer/asked:v1.13.9',
@@ -82,8 +82,8 @@ test.each([
 });
 
 test.each([
-  ['is tried again for an hour', 59, []],
-  ['then keeps no restore from its end', 60, ['; not removed: Node old']],
+  ['is retried for an hour', 59, []],
+  ['no longer blocks the end of a restore after an hour', 60, ['; not removed: Node old']],
 ])('a Node that the Kubernetes API refuses to delete %s', async (_what, minutes, expected) => {
   const told: (string | undefined)[] = [];
   const store = {

@@ -9,11 +9,11 @@ test.each([
   { failures: 5, between: [16_000, 32_000] },
   { failures: 9, between: [150_000, 300_000] },
   { failures: 1_000, between: [150_000, 300_000] },
-])('after $failures earlier failures a pass waits between $between ms', ({ failures, between }) => {
+])('after $failures earlier failures, a reconcile backs off for $between ms', ({ failures, between }) => {
   expect([backoffMs(failures, least), backoffMs(failures, most)]).toEqual(between);
 });
 
-test('the slow resync drifts by a fifth', () => {
+test('the slow resync interval varies by up to 20 percent', () => {
   expect([slowResyncMs(least), slowResyncMs(most)]).toEqual([SLOW_RESYNC_MS * 0.8, SLOW_RESYNC_MS * 1.2]);
 });
 

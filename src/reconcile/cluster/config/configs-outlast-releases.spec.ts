@@ -50,26 +50,26 @@ test.each<[string, SecretlessInput, string]>([
     '04cdca4d7ae1a57ed39dc4f65f3c27667d19a7a7dfbf3df723dcc6419a2e05db',
   ],
   [
-    'control plane without a node',
+    'hidden control plane',
     inputOf('control-plane', '1.13.9', { hiddenNodes: true }),
     '08ec7c564bfb945c55c12047b90f5e6ca59e920f513b4a49537461a3f9cf4f07',
   ],
   [
-    'control plane since Talos 1.12',
+    'control plane created with Talos 1.12',
     inputOf('control-plane', '1.12.0'),
     'ed55409b57237dd18d0793286aa33b238fe19c244ed9d2608e0bc3f0dc9eddba',
   ],
   ['worker', inputOf('worker', '1.13.9'), '6c7d162a5fa910a406f0ab469d197c169b2cab90932e72a6fa1e50e43eb74467'],
   [
-    'worker of a cluster of one’s own',
+    'worker of an unmanaged cluster',
     inputOf('worker', '1.13.9', { managed: false }),
     'c1bd978ef5325dd7fbbd8881fd1c5f8c73b717cbe226509da7571d0ab386a555',
   ],
-])('a %s has the hash that it had in the version before', (_what, input, hash) => {
+])('a %s keeps the config hash of the previous release', (_what, input, hash) => {
   expect(inputHash(input)).toBe(hash);
 });
 
-test('neither the order of fields nor the name of a patch sends a config', () => {
+test('field order and patch names do not change the config hash', () => {
   const input = inputOf('worker', '1.13.9');
   const retold = Object.fromEntries(Object.entries(input).reverse()) as unknown as SecretlessInput;
   const renamed = input.patches.map((patch) => ({

@@ -38,9 +38,13 @@ it('applies provider patches in name order', () => {
 });
 
 it.each([
-  ['the plain one before it has told', {}, PLAIN_SCHEMATIC],
-  ['the plain one when no factory made its own', { history: { schematicId: '' } }, PLAIN_SCHEMATIC],
-  ['the one that it came with', { history: { schematicId: 'own' } }, 'own'],
+  ['the plain schematic before it reports one', {}, PLAIN_SCHEMATIC],
+  [
+    'the plain schematic if its image is not from a factory',
+    { history: { schematicId: '' } },
+    PLAIN_SCHEMATIC,
+  ],
+  ['the schematic that it booted with', { history: { schematicId: 'own' } }, 'own'],
 ])('a machine without a requested image gets %s', (_what, row, schematicId) => {
   expect(inputOf([], row).schematicId).toBe(schematicId);
 });

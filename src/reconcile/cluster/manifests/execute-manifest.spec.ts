@@ -59,10 +59,10 @@ async function apply(
 }
 
 test.each([
-  ['was never applied', {}, true],
-  ['release 0.1 applied', { hash: hashOf(content) }, 'yes'],
-  ['release 0.1 applied, after a restore', { revertedHash: hashOf(content) }, 'yes'],
-  ['was edited since', { hash: 'other' }, true],
+  ['was never applied is true', {}, true],
+  ['release 0.1 applied stays a string', { hash: hashOf(content) }, 'yes'],
+  ['release 0.1 applied stays a string after a restore', { revertedHash: hashOf(content) }, 'yes'],
+  ['was edited since release 0.1 is true', { hash: 'other' }, true],
 ])('an unquoted yes in a manifest that %s', async (_, stored, debug) => {
   const first = await apply({ mode: 'full', objects: [], ...stored });
   const second = await apply(first.record);

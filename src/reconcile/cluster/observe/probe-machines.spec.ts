@@ -8,10 +8,10 @@ import { probeMachines, type ProbeTerms } from './probe-machines';
 const NOW = new Date('2026-01-01T00:00:00Z');
 
 test.each([
-  ['a minute ago', -60_000, 1],
-  ['just now', -100, 0],
-  ['in an hour, as a clock says that was set back since', 3_600_000, 1],
-])('probe frequency of a machine that was seen %s: %i ms, %i', async (_, ms, times) => {
+  ['a minute ago is probed', -60_000, 1],
+  ['just now is not probed', -100, 0],
+  ['in the future, after the clock was set back, is probed', 3_600_000, 1],
+])('a machine last seen %s (offset %i ms, %i probes)', async (_, ms, times) => {
   const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
   const machine = { id: 'a', setId: 's', history: {}, factsAt: new Date(NOW.getTime() + ms) };
   const rows = {

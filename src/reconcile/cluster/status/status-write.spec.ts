@@ -130,7 +130,7 @@ test.each([
   ['RolledBack', 'ROLLED_BACK'],
   ['UpgradeTimedOut', 'UPGRADE_TIMED_OUT'],
   ['VersionAhead', 'VERSION_AHEAD'],
-] as const)('an operation fails if waiting cannot fix what is %s', (reason, code) => {
+] as const)('an operation fails when TalosUpToDate has the reason %s', (reason, code) => {
   const operation = { id: 'o', kind: 'update', state: 'Running', steps: [], message: '', createdAt: T0 };
   const given = { ...rows([]), operations: [operation] } as unknown as ClusterRows;
   const condition = { type: 'TalosUpToDate', status: 'False', reason, message: '' } as const;
@@ -147,7 +147,7 @@ test.each([
   ['update', 'Locked', 'Succeeded'],
   ['upgrade', 'Locked', 'Succeeded'],
   ['upgrade-kubernetes', 'Locked', 'Succeeded'],
-] as const)('%s, when all that is left of an upgrade is %s: %s', (kind, reason, is) => {
+] as const)('a %s operation whose remaining upgrade is %s becomes %s', (kind, reason, is) => {
   const operation = { id: 'o', kind, state: 'Pending', steps: [], message: '', createdAt: T0 };
   const given = { ...rows([]), operations: [operation] } as unknown as ClusterRows;
   const left = { type: 'TalosUpToDate', status: 'False', reason, message: '' } as const;

@@ -5,10 +5,14 @@ import { kubernetesOf } from './machine-kubernetes';
 const kubernetes = { versions: allAt('control-plane', '1.35.2') };
 
 test.each([
-  ['no machine has a config', {}, '1.36.3'],
-  ['another was sent an older version', { kubernetes }, '1.35.2'],
-  ['the other rejected that config', { kubernetes, configRejection: {} }, '1.36.3'],
-])('before bootstrap, when %s', (_, other, version) => {
+  ['the desired version when no machine has a config', {}, '1.36.3'],
+  ['the older version that another machine was sent', { kubernetes }, '1.35.2'],
+  [
+    'the desired version when the other machine rejected its config',
+    { kubernetes, configRejection: {} },
+    '1.36.3',
+  ],
+])('before bootstrap, a machine gets %s', (_, other, version) => {
   const rows = {
     cluster: { spec: { kubernetesVersion: '1.36.3' } },
     machines: [other],
