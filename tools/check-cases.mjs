@@ -1,6 +1,6 @@
 // Runs the acceptance cases of a folder against their verdicts:
 //   npm run cases -- DIR     or with QUORATE_CASES_DIR
-// A difference is fine only when docs/compatibility.md argues it: a table row that begins with the case's id.
+// A difference passes only if test/cases/README.md explains it, in a table row that begins with the case's ID.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
@@ -31,7 +31,7 @@ const { checkVersionRow } = require('../test/cases/check-version-row');
 
 const argued = new Set(
   [
-    ...readFileSync(join(root, 'docs/compatibility.md'), 'utf8').matchAll(
+    ...readFileSync(join(root, 'test/cases/README.md'), 'utf8').matchAll(
       /^\| *`?([A-Za-z]+\/?[0-9]+)`? *\|/gm,
     ),
   ].map((m) => m[1]),
