@@ -1,6 +1,6 @@
 import { PortChooser } from './choose-ports';
 
-test('simulators on one host give their machines different ports, also where nobody listens yet', async () => {
+test('simulators on one host never choose the same port, even before it is bound', async () => {
   const choosers = Array.from({ length: 20 }, () => new PortChooser());
   const chosen = await Promise.all(
     choosers.flatMap((chooser) => Array.from({ length: 5 }, () => chooser.chooseForMachine())),

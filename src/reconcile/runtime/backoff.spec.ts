@@ -18,14 +18,22 @@ test('the slow resync interval varies by up to 20 percent', () => {
 });
 
 test.each([
-  { name: 'a change', wait: { previousMs: 40_000, hasChanged: true }, between: [10_000, 10_000] },
-  { name: 'the first pass without', wait: { previousMs: 0 }, between: [10_000, 10_000] },
-  { name: 'another one', wait: { previousMs: 10_000 }, between: [10_000, 12_000] },
-  { name: 'many', wait: { previousMs: 40_000 }, between: [40_000, 48_000] },
-  { name: 'very many', wait: { previousMs: 60_000 }, between: [60_000, 60_000] },
-  { name: 'a deadline soon', wait: { previousMs: 40_000, longestMs: 700 }, between: [700, 700] },
-  { name: 'a change, and a deadline soon', wait: { hasChanged: true, longestMs: 700 }, between: [700, 700] },
-])('a waiting object is polled again after $between ms: $name', ({ wait, between }) => {
+  { name: 'following a change', wait: { previousMs: 40_000, hasChanged: true }, between: [10_000, 10_000] },
+  { name: 'on the first reconcile without a change', wait: { previousMs: 0 }, between: [10_000, 10_000] },
+  {
+    name: 'on the second reconcile without a change',
+    wait: { previousMs: 10_000 },
+    between: [10_000, 12_000],
+  },
+  { name: 'when the last interval was 40 seconds', wait: { previousMs: 40_000 }, between: [40_000, 48_000] },
+  { name: 'when the last interval was the maximum', wait: { previousMs: 60_000 }, between: [60_000, 60_000] },
+  { name: 'when a deadline is near', wait: { previousMs: 40_000, longestMs: 700 }, between: [700, 700] },
+  {
+    name: 'following a change when a deadline is near',
+    wait: { hasChanged: true, longestMs: 700 },
+    between: [700, 700],
+  },
+])('a waiting object is polled again after $between ms $name', ({ wait, between }) => {
   const all = { soonestMs: 10_000, longestMs: 60_000, previousMs: 0, hasChanged: false, ...wait };
   expect([pollIntervalMs(all, least), pollIntervalMs(all, most)]).toEqual(between);
 });

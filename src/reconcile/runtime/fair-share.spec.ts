@@ -30,13 +30,13 @@ function slots(count: number, quietMs = 10_000) {
 describe('fair share', () => {
   test.each([
     { name: 'half of the slots', given: 4, expect: 2 },
-    { name: 'rounded up', given: 5, expect: 3 },
-    { name: 'never none', given: 1, expect: 1 },
-  ])('a tenant has $name', ({ given, expect: share }) => {
+    { name: 'rounded up for an odd number of slots', given: 5, expect: 3 },
+    { name: 'at least one slot', given: 1, expect: 1 },
+  ])("a tenant's share is $name", ({ given, expect: share }) => {
     expect(new FairShare(given, () => Promise.resolve()).share).toBe(share);
   });
 
-  test('what is over the share is parked, and its job ends at once', async () => {
+  test("a key over the tenant's share is parked, and its job ends at once", async () => {
     const { ran, offer, endAll } = slots(4);
     const [, , third] = offer('a', 'a1', 'a2', 'a3');
     await third;
@@ -53,7 +53,7 @@ describe('fair share', () => {
     await endAll();
   });
 
-  test('when nothing comes any more, parked keys have all slots', async () => {
+  test('parked keys use all slots once no new keys arrive', async () => {
     const { ran, offer, endAll } = slots(4, 5);
     void offer('a', 'a1', 'a2', 'a3', 'a4', 'a5');
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -61,7 +61,7 @@ describe('fair share', () => {
     await endAll();
   });
 
-  test('who waits for a slot comes before what is parked; parked tenants take turns', async () => {
+  test('waiting keys run before parked ones, and parked tenants take turns', async () => {
     const { ran, offer, end, endAll } = slots(2);
     void offer('a', 'a1', 'a2', 'a3');
     void offer('b', 'b1', 'b2');
@@ -75,7 +75,7 @@ describe('fair share', () => {
     expect(ran).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3']);
   });
 
-  test('a key is parked once', async () => {
+  test('a key that is offered repeatedly is parked once', async () => {
     const { ran, offer, endAll } = slots(2);
     void offer('a', 'a1', 'a2', 'a2', 'a2');
     await endAll();

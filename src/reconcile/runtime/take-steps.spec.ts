@@ -6,24 +6,28 @@ const together = (type: string): Step => ({ ...free(type), parallel: true });
 const disruptive = (type: string): Step => ({ ...free(type), disruptive: true });
 
 test.each([
-  { name: 'nothing', given: [], expect: [] },
-  { name: 'free steps one after another', given: [free('a'), free('b')], expect: ['a', 'b'] },
+  { name: 'nothing for an empty plan', given: [], expect: [] },
+  { name: 'non-disruptive steps one at a time', given: [free('a'), free('b')], expect: ['a', 'b'] },
   {
-    name: 'neighbors that say so together',
+    name: 'adjacent parallel steps together',
     given: [together('a'), together('b'), free('c'), together('d')],
     expect: ['ab', 'c', 'd'],
   },
-  { name: 'no more than the limit', given: ['a', 'b', 'c', 'd', 'e'].map(together), expect: ['abc', 'de'] },
+  {
+    name: 'at most the limit of parallel steps',
+    given: ['a', 'b', 'c', 'd', 'e'].map(together),
+    expect: ['abc', 'de'],
+  },
   {
     name: 'nothing after a disruptive step',
     given: [free('a'), disruptive('b'), free('c'), disruptive('d')],
     expect: ['a', 'b'],
   },
   {
-    name: 'a disruptive step alone, whatever it says',
+    name: 'a disruptive step alone, even if it is marked parallel',
     given: [together('a'), { ...disruptive('b'), parallel: true }],
     expect: ['a', 'b'],
   },
-])('takes $name', ({ given, expect: expected }) => {
+])('batches $name', ({ given, expect: expected }) => {
   expect(batches(given, 3).map((batch) => batch.map((step) => step.type).join(''))).toEqual(expected);
 });

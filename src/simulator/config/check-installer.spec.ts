@@ -15,7 +15,7 @@ test.each([
   ['ghcr.io/siderolabs/kubelet:v1.36.3', undefined],
   ['factory.talos.dev/metal-installer/short:v1.13.9', undefined],
   ['', undefined],
-])('%s is an installer of %s', (image, version) => {
+])('the image %s has the installer version %s', (image, version) => {
   expect(versionOfInstaller(image)).toBe(version);
 });
 
@@ -27,6 +27,6 @@ test.each([
   ['1.13.9', '2.0.0', 'Talos 2.0.0 is not a supported version'],
   // The running Talos version allows the upgrade, but the new version rejects the config.
   ['1.12.11', '1.13.9', expect.stringContaining('surprise')],
-])('from %s to %s: %s', (host, target, fault) => {
+])('an upgrade from %s to %s fails with: %s', (host, target, fault) => {
   expect(findInstallerFault({ host, target, config: 'version: v1alpha1\nsurprise: true\n' })).toEqual(fault);
 });

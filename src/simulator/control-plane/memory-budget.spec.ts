@@ -8,7 +8,7 @@ test('control planes that are still starting count against the available memory'
   expect(() => budget.reserve('c', 120_000)).not.toThrow();
 });
 
-test('a limit counts each machine once, until it is released', () => {
+test('the memory limit counts each machine once, until it is released', () => {
   const budget = new MemoryBudget(500e6, () => Infinity);
   budget.reserve('a', 0);
   budget.reserve('a', 0);

@@ -22,7 +22,7 @@ function seat(n: number): EtcdSeat {
   return { name: `cp-${n}`, dataDir: path.join(dir, `cp-${n}`), clientPort: 2000 + n, peerPort: 3000 + n };
 }
 
-test('revisions, conflicts, and a watch that misses nothing', async () => {
+test('a stale revision conflicts, and a watch gets every change under its prefix', async () => {
   const { store } = await engine.bootstrap(seat(1));
   const events: EtcdEvent[] = [];
   const created = await store.put('/a/x', '1', 0);
@@ -43,7 +43,7 @@ test('revisions, conflicts, and a watch that misses nothing', async () => {
   expect((await store.list('/')).items.map(({ key }) => key)).toEqual(['/a/x', '/b']);
 });
 
-test('one learner at a time; it serves nobody before its promotion', async () => {
+test('only one learner may join at a time, and it serves no reads before promotion', async () => {
   const first = await engine.bootstrap(seat(1));
   const second = await engine.join(seat(2), first);
   await expect(engine.join(seat(3), first)).rejects.toMatchObject({ problem: 'too-many-learners' });
@@ -52,7 +52,7 @@ test('one learner at a time; it serves nobody before its promotion', async () =>
   await engine.join(seat(3), first);
 });
 
-test('two voters need both; the leader moves when it stops; removals keep the quorum, and nobody joins meanwhile', async () => {
+test('losing voters moves the leader, blocks membership changes, and stops writes without quorum', async () => {
   const first = await engine.bootstrap(seat(1));
   const others = [];
   for (const n of [2, 3]) {
@@ -74,7 +74,7 @@ test('two voters need both; the leader moves when it stops; removals keep the qu
   await expect(engine.restart(seat(3))).rejects.toMatchObject({ problem: 'removed' });
 });
 
-test('a journal cut off in the middle of a line keeps all that was acknowledged', async () => {
+test('a journal with a truncated last line keeps every acknowledged write', async () => {
   const file = path.join(dir, 'journal.jsonl');
   const before = new ModelledHistory(file);
   before.put('a', '1');

@@ -107,7 +107,7 @@ afterAll(async () => {
   await api.close();
 });
 
-describe('who may come in', () => {
+describe('authentication and authorization', () => {
   test('a client certificate of another CA, or none, gets 401 and a Status', async () => {
     const otherCaller = await (await FakeClusterCa.create()).client('admin', ['system:masters']);
     for (const identity of [otherCaller, undefined]) {
@@ -133,7 +133,7 @@ describe('who may come in', () => {
 });
 
 describe('objects', () => {
-  test('are created once, with uid and resourceVersion', async () => {
+  test('get a uid, and conflict on a duplicate create or a stale resourceVersion', async () => {
     const path = '/api/v1/namespaces/default/configmaps';
     const first = await call(admin, 'POST', path, { metadata: { name: 'once' }, data: { a: '1' } });
     expect(first.code).toBe(201);
@@ -145,7 +145,7 @@ describe('objects', () => {
     expect([lost.code, lost.body['reason']]).toEqual([409, 'Conflict']);
   });
 
-  test('are refused in a namespace that is not there, and with a name that is no name', async () => {
+  test('are refused in a missing namespace or with an invalid name', async () => {
     const there = await call(admin, 'POST', '/api/v1/namespaces/nowhere/configmaps', {
       metadata: { name: 'a' },
     });
@@ -154,7 +154,7 @@ describe('objects', () => {
     expect(named.code).toBe(422);
   });
 
-  test('go with their namespace; system namespaces stay', async () => {
+  test('are deleted with their namespace, and kube-system cannot be deleted', async () => {
     await call(admin, 'POST', '/api/v1/namespaces', { metadata: { name: 'gone' } });
     await call(admin, 'POST', '/api/v1/namespaces/gone/configmaps', { metadata: { name: 'a' } });
     expect((await call(admin, 'DELETE', '/api/v1/namespaces/gone')).code).toBe(200);
@@ -186,7 +186,7 @@ describe('evictions', () => {
     metadata: { name: 'dns' },
     spec: { maxUnavailable, selector: { matchLabels: { 'k8s-app': 'kube-dns' } } },
   });
-  test('a pod goes when its disruption budget can spare it', async () => {
+  test('a pod is evicted only when its disruption budget allows it', async () => {
     const dns = '/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns';
     const pods = listAt((await call(admin, 'GET', dns)).body, 'items');
     const [pod = {}] = pods;
@@ -210,8 +210,8 @@ describe('evictions', () => {
   });
 });
 
-describe('a kubelet that starts again', () => {
-  test('registers nothing twice and keeps what people did to the Node', async () => {
+describe('a restarted kubelet', () => {
+  test('keeps the existing Node and its labels, and duplicates no pods', async () => {
     const path = '/api/v1/nodes/demo-cp-2';
     const node = await call(admin, 'GET', path);
     const labels = { ...(node.body['metadata'] as { labels: JsonObject }).labels, team: 'a' };

@@ -27,7 +27,7 @@ test.each([
   ['status.phase!=Failed,metadata.name=p', true],
 ])('field selector %p: %p', (selector, matches) => expect(fieldMatcher(selector)(POD)).toBe(matches));
 
-test('what is no selector is refused', () => {
+test('an invalid selector is rejected', () => {
   expect(() => labelMatcher('a in b')).toThrow('unable to parse requirement');
 });
 
@@ -43,4 +43,6 @@ test.each([
   [176_400, '2d1h'],
   [86_400 * 9, '9d'],
   [86_400 * 800, '2y70d'],
-])('%p seconds are %p', (seconds, text) => expect(humanDuration(seconds * 1000)).toBe(text));
+])('an age of %p seconds is printed as %p', (seconds, text) =>
+  expect(humanDuration(seconds * 1000)).toBe(text),
+);

@@ -3,9 +3,9 @@ import { applyConfiguration } from './server-side-apply';
 
 describe('merge patch', () => {
   test.each([
-    ['sets and keeps', { a: 1 }, { b: 2 }, { a: 1, b: 2 }],
-    ['removes by null', { a: 1, b: 2 }, { a: null }, { b: 2 }],
-    ['goes deep', { a: { b: 1, c: 2 } }, { a: { c: 3 } }, { a: { b: 1, c: 3 } }],
+    ['adds a field and keeps the others', { a: 1 }, { b: 2 }, { a: 1, b: 2 }],
+    ['removes a field that is null', { a: 1, b: 2 }, { a: null }, { b: 2 }],
+    ['merges nested objects', { a: { b: 1, c: 2 } }, { a: { c: 3 } }, { a: { b: 1, c: 3 } }],
     ['replaces lists', { a: [1, 2] }, { a: [3] }, { a: [3] }],
   ])('%s', (_, target, patch, result) => expect(mergePatch(target, patch)).toEqual(result));
 });
@@ -27,7 +27,7 @@ describe('strategic merge patch', () => {
       { taints: [{ key: 'c' }] },
     ],
     [
-      'deletes plain values',
+      'deletes values from a primitive list',
       { finalizers: ['x', 'y'] },
       { '$deleteFromPrimitiveList/finalizers': ['x'] },
       { finalizers: ['y'] },
@@ -55,13 +55,13 @@ describe('server-side apply', () => {
   });
   const by = (manager: string, force = false) => ({ manager, force, now: '2026-01-01T00:00:00Z' });
 
-  test('removes what a manager no longer applies, and leaves others alone', () => {
+  test('removes fields that a manager no longer applies, and keeps those of other managers', () => {
     const first = applyConfiguration(undefined, config({ a: '1', b: '2' }), by('one'));
     const second = applyConfiguration(first, config({ c: '3' }), by('two'));
     expect(applyConfiguration(second, config({ a: '1' }), by('one'))['data']).toEqual({ a: '1', c: '3' });
   });
 
-  test('refuses another value for a field of somebody else, unless forced', () => {
+  test('conflicts on a field of another manager unless forced', () => {
     const first = applyConfiguration(undefined, config({ a: '1' }), by('one'));
     expect(() => applyConfiguration(first, config({ a: '2' }), by('two'))).toThrow(
       'conflict with "one": .data.a',

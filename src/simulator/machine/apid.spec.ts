@@ -25,7 +25,7 @@ const ECHO = {
 const open: (() => unknown)[] = [];
 afterEach(() => Promise.all(open.splice(0).map((close) => close())));
 
-test('what comes in after a reboot is not ended with what came in before it', async () => {
+test('draining before a reboot does not end calls that arrive after it', async () => {
   const asked: sendUnaryData<Buffer>[] = [];
   const server = new Server();
   server.addService(ECHO, { wait: (_: unknown, answer: sendUnaryData<Buffer>) => void asked.push(answer) });

@@ -7,7 +7,7 @@ test.each([
   ['MachineStatuses.runtime.talos.dev', ['machinestatuses', 'machinestatus', 'ms']],
   ['MachineConfigs.config.talos.dev', ['machineconfigs', 'machineconfig', 'mc']],
   ['Identities.cluster.talos.dev', ['identities', 'identity']],
-])('%s', (type, names) => {
+])('the definition of %s lists its aliases in YAML and protobuf', (type, names) => {
   const { id, spec, proto } = defineResource([type, { namespace: 'some', view: async () => [] }]);
   expect(id).toBe(type.toLowerCase());
   expect((spec as { allAliases: string[] }).allAliases).toEqual(expect.arrayContaining(names));
