@@ -54,7 +54,7 @@ describe('the console', () => {
       }),
     });
 
-  test('opens by a link, once, and shows what happens as it happens', async () => {
+  test('signs in with a single-use link, and shows cluster changes live', async () => {
     const { body } = await installation.api('/sign-in-links', { method: 'POST' });
     const { url } = body as { url: string };
     const first = await visit(browser, url);
@@ -84,7 +84,7 @@ describe('the console', () => {
   const isReady = (page: Page): Promise<void> =>
     page.getByText('The control plane is ready; no changes are pending').waitFor(LONG);
 
-  test('makes a cluster with two clicks, and shows its steps until it is ready', async () => {
+  test('creates a cluster from a starter template, and shows its steps until it is ready', async () => {
     const page = await enter();
     await page.getByRole('link', { name: 'New cluster' }).first().click();
     await page.getByRole('button', { name: 'managed-ha' }).click();
@@ -103,7 +103,7 @@ describe('the console', () => {
     await page.getByText('Cluster demo-ha already exists.').first().waitFor();
   });
 
-  test('shows which days can be gone back to, goes back beside the cluster, and hands out what is its own', async () => {
+  test('shows the backup calendar, offers a restore to a new cluster, and downloads a backup', async () => {
     const small = { name: 'small', provider: 'simulated', cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
     await installation.api('/tenants/demo/machine-classes', { method: 'POST', body: JSON.stringify(small) });
     await order('kept', '---\nkind: Workers\nmachineClass: { name: small, size: 2 }\n');
@@ -157,7 +157,7 @@ describe('the console', () => {
     expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
   });
 
-  test("sends backups to a tenant's own bucket, and tells nobody its key", async () => {
+  test('configures and removes a tenant bucket without showing its secret key', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'quorate-bucket-'));
     const configureBuckets = [{ name: 'own-etcd', configs: [] }];
     const store = new S3rver({ port: 0, address: '127.0.0.1', silent: true, directory, configureBuckets });
@@ -188,7 +188,7 @@ describe('the console', () => {
     }
   });
 
-  test('upgrades it machine by machine, and holds where somebody pauses it', async () => {
+  test('starts, pauses and resumes a Talos upgrade', async () => {
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/demo-ha/upgrades`);
     // `check()` wants it at once, and the choice goes through the address of the page.
@@ -213,7 +213,7 @@ describe('the console', () => {
     await isReady(page);
   });
 
-  test('starts no upgrade before it has said what it means', async () => {
+  test('disables Start upgrade until the plan has loaded', async () => {
     await order('planned');
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/planned/upgrades`);
@@ -227,7 +227,7 @@ describe('the console', () => {
     expect(await start.isDisabled()).toBe(true);
   });
 
-  test('ends it when its name is typed', async () => {
+  test('deletes a cluster after its name is typed', async () => {
     // A deleted cluster answers 404.
     const page = await enter(undefined, /status of 404/);
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/demo-ha/settings`);
@@ -240,7 +240,7 @@ describe('the console', () => {
     expect(await page.getByRole('row').filter({ hasText: 'demo-ha' }).count()).toBe(0);
   });
 
-  test('keeps a list under a name', async () => {
+  test('saves list filters as a named view, and restores them', async () => {
     await order('listed');
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters?search=listed`);
@@ -267,7 +267,7 @@ describe('the console', () => {
     expect(await page.getByRole('combobox', { name: 'Talos version' }).inputValue()).toBe('1.2.3');
   });
 
-  test('explains a disabled action, by mouse and by keyboard', async () => {
+  test('a disabled action explains itself on keyboard focus and cannot be triggered', async () => {
     const body = JSON.stringify({ name: 'onlooker', role: 'viewer' });
     const made = await installation.api('/tenants/demo/tokens', { method: 'POST', body });
     await order('watched');
@@ -280,7 +280,7 @@ describe('the console', () => {
     expect(await page.getByRole('dialog').count()).toBe(0);
   });
 
-  test('goes anywhere by the keyboard, and takes nothing of one cluster to another', async () => {
+  test('navigates with the command palette, and carries no state between clusters', async () => {
     await Promise.all([order('first-one'), order('other-one')]);
     const page = await enter();
     const palette = page.getByRole('combobox', { name: 'Search pages and clusters' });
@@ -303,7 +303,7 @@ describe('the console', () => {
     expect(await page.getByText('Saved as').count()).toBe(0);
   });
 
-  test('keeps a list of some clusters true while they change', async () => {
+  test('adds a cluster to a filtered list when it starts to match', async () => {
     await order('before');
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters?state=Ready`);
@@ -312,7 +312,7 @@ describe('the console', () => {
     await page.getByRole('row').filter({ hasText: 'afterwards' }).waitFor({ timeout: 60_000 });
   });
 
-  test('keeps what somebody writes when the cluster is changed meanwhile', async () => {
+  test('keeps template edits when the cluster changes meanwhile', async () => {
     await order('edited');
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/edited/config`);
@@ -327,7 +327,7 @@ describe('the console', () => {
     await template.getByText('somebody').waitFor();
   });
 
-  test('goes on in one tab when somebody signs in in another', async () => {
+  test('keeps working in one tab after a new sign-in in another', async () => {
     await order('shared');
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/shared/settings`);
@@ -343,7 +343,7 @@ describe('the console', () => {
     await page.getByText('Reconciliation is paused').waitFor();
   });
 
-  test('shows a secret until somebody says that they have it', async () => {
+  test('shows a new token until Done is clicked', async () => {
     const page = await enter();
     await page.getByRole('link', { name: 'Access', exact: true }).click();
     await page.getByRole('button', { name: 'New token' }).click();
@@ -372,7 +372,7 @@ describe('the console', () => {
     expect(await page.getByRole('alert').count()).toBe(0);
   });
 
-  test('shows auditors what they may read, and asks for nothing else', async () => {
+  test('shows auditors their pages without a denied request', async () => {
     const body = JSON.stringify({ name: 'auditor', role: 'platform-auditor' });
     const { operatorToken } = installation.quickstart;
     const made = await installation.api('/tenants/platform/tokens', { method: 'POST', body }, operatorToken);
@@ -415,7 +415,7 @@ describe('the console', () => {
     expect(read).toEqual([...new Set(read)]);
   });
 
-  test('says that it is cut off, and goes on where it was', async () => {
+  test('reports a lost connection, and catches up after reconnecting', async () => {
     const page = await enter(undefined, NETWORK_ERROR);
     await page.getByRole('link', { name: 'Clusters' }).click();
     await page.getByRole('heading', { name: 'Clusters' }).waitFor();
@@ -431,7 +431,7 @@ describe('the console', () => {
     await page.getByText('Live updates paused').waitFor({ state: 'hidden' });
   });
 
-  test('says that it is cut off where nothing refuses, and everything is silent', async () => {
+  test('reports a lost connection when the watch hangs without an error', async () => {
     const page = await enter(undefined, NETWORK_ERROR);
     await page.clock.install();
     await page.route('**/watch*', () => undefined);
@@ -442,14 +442,14 @@ describe('the console', () => {
     await page.getByText('Live updates paused').waitFor();
   });
 
-  test('gives its connection back when it is left: browsers keep pages, and open six to a server', async () => {
+  test('closes its watch connection when the page is hidden by navigation', async () => {
     const page = await enter();
     const ended = page.waitForEvent('requestfailed', (request) => request.url().includes('/watch'));
     await page.evaluate(`dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true }))`);
     await ended;
   });
 
-  test('stays signed in behind other tabs', async () => {
+  test('keeps the session alive in a background tab', async () => {
     const page = await enter();
     await page.clock.install();
     await page.reload();
@@ -464,7 +464,7 @@ describe('the console', () => {
     await asked;
   });
 
-  test('asks by itself for what the server did not answer', async () => {
+  test('retries a failed request automatically', async () => {
     const page = await enter(undefined, NETWORK_ERROR);
     await page.route('**/backups?*', (route) => route.abort());
     await page.getByRole('link', { name: 'Backups' }).click();
@@ -473,7 +473,7 @@ describe('the console', () => {
     await page.getByText('Cannot connect to Quorate').first().waitFor({ state: 'hidden', timeout: 60_000 });
   });
 
-  test('asks once for more rows that are refused, and keeps those that it has', async () => {
+  test('does not retry a refused next page, and keeps the loaded rows', async () => {
     await order('many');
     const page = await enter(undefined, /status of 400|net::ERR_/);
     // A list is read again when something changes.
@@ -498,7 +498,7 @@ describe('the console', () => {
     expect(refusals).toBe(1);
   });
 
-  test('shows a page that could not be loaded as soon as it can', async () => {
+  test('retries a page whose script failed to load', async () => {
     const page = await enter(undefined, NETWORK_ERROR);
     await page.route('**/assets/audit-page*', (route) => route.abort());
     await page.getByRole('link', { name: 'Audit' }).click();
@@ -539,7 +539,7 @@ describe('the console', () => {
     await page.getByRole('heading', { name: 'Support session ended' }).waitFor({ timeout: 5000 });
   });
 
-  test('shows operators the fleet health, and what each figure counts', async () => {
+  test('shows operators the fleet health, with links from each figure to its list', async () => {
     await order('counted');
     const page = await enter(installation.quickstart.operatorToken);
     await page.getByRole('heading', { name: 'Fleet' }).waitFor();
@@ -583,7 +583,7 @@ describe('the console', () => {
     expect(await tokens.inputValue()).toBe('77');
   });
 
-  test('names no guest any more whose time is over', async () => {
+  test('hides the notice of a support session when it expires', async () => {
     await order('guested');
     const session = JSON.stringify({ reason: 'for an hour alone', clusters: ['guested'] });
     const { operatorToken } = installation.quickstart;
@@ -710,7 +710,7 @@ describe('the console', () => {
     await page.getByText('Succeeded').waitFor();
   });
 
-  test('signs out everywhere in this browser, and keeps nothing', async () => {
+  test('signs out of all tabs, and leaves no cookie or stored token', async () => {
     const page = await enter(undefined, /status of 401/);
     const other = await page.context().newPage();
     await other.goto(installation.quickstart.url);
@@ -730,7 +730,7 @@ describe('the console', () => {
       token: () => installation.quickstart.operatorToken,
       behind: '/platform/tenants/demo',
     },
-  ])('keeps nobody out on the pages of $name', async ({ token, behind }) => {
+  ])('has no accessibility violations on the pages of $name', async ({ token, behind }) => {
     const page = await enter(token());
     const found = await barriersBehind(page, 'Pages');
     await page.goto(installation.quickstart.url + behind);
@@ -738,7 +738,7 @@ describe('the console', () => {
     expect([...found, ...(await barriers(page))]).toEqual([]);
   });
 
-  test('shows all of a page on a phone', async () => {
+  test('cuts off no content at phone width', async () => {
     await order('phone');
     const page = await enter();
     await page.setViewportSize({ width: 390, height: 844 });
@@ -788,7 +788,7 @@ describe('the console', () => {
     await page.getByRole('list', { name: 'Steps' }).waitFor();
   });
 
-  test('begins a cluster from each of the templates, with what it needs first', async () => {
+  test('creates a cluster from each starter template, with its prerequisites', async () => {
     // A cluster that is being deleted keeps its name until it is gone.
     const page = await enter(undefined, /status of 40[49]/);
     const create = createIn(page);

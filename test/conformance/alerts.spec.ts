@@ -13,7 +13,7 @@ describe.each(['alerts', 'control-plane-alerts'])('%s', (name) => {
   const { groups } = parse(read(`monitoring/${name}.yaml`)) as { groups: { rules: Rule[] }[] };
   const alerts = groups.flatMap(({ rules }) => rules.flatMap(({ alert }) => alert ?? []));
 
-  test('each alert has its section, and each section its alert', () => {
+  test('alerts and sections of the guide match one to one', () => {
     const sections = [...read(`docs/how-to/${name}.md`).matchAll(/^## (.*)$/gm)].map(([, title]) => title);
     expect(sections).toEqual(alerts);
   });

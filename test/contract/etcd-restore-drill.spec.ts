@@ -8,7 +8,7 @@ import { requireEtcd } from './require-etcd';
 const drill = EtcdRestoreDrill.find();
 const binary = requireEtcd();
 
-test('an etcd starts from a snapshot of etcd, and from nothing else', async () => {
+test('the restore drill passes for a real snapshot and fails for a truncated one', async () => {
   if (drill === undefined) {
     throw new Error('This test needs etcd and etcdutl (or etcdctl) on PATH.');
   }

@@ -69,7 +69,7 @@ test('shows nodes and the static pods of the control planes', async () => {
   expect(await run('get all -A')).toContain('service/kube-dns');
 });
 
-test('finds its way: version, cluster-info, api-resources, events, describe, whoami', async () => {
+test('runs version, cluster-info, api-resources, events, describe and whoami', async () => {
   expect(await run('version')).toContain('Server Version: v1.36.0');
   expect(await run('cluster-info')).toContain('is running at');
   expect(await run('api-resources')).toMatch(/configmaps +cm +v1 +true +ConfigMap/);
@@ -105,7 +105,7 @@ test('drains a node', async () => {
   await run('uncordon demo-cp-3');
 });
 
-test('watches: a change comes as a line', async () => {
+test('get --watch prints a line for a new object', async () => {
   const watching = kubectl.run([
     'get',
     'configmaps',

@@ -88,7 +88,7 @@ test.each<[string, string, Partial<DataCenterOptions>, Partial<DataCenterOptions
   expect(cloud.find('cp-2')?.kubernetes?.kind).toBe(kind);
 });
 
-test('a version without binaries falls back and says why, and later members follow', async () => {
+test('a version without binaries falls back to the simulated API with a notice, for later members too', async () => {
   await start('site');
   const first = await add('cp-1');
   await first.machine.install({ kubernetesVersion: '1.34.2' });

@@ -64,39 +64,42 @@ function withoutEmpty(value: unknown): unknown {
 const valuesOf = (config: string): unknown =>
   withoutEmpty(parseAllDocuments(config).map((document) => document.toJS() as unknown));
 
-test.each(Array.from({ length: last - first + 1 }, (_, i) => first + i))('seed %i', (seed) => {
-  const patches = generatePatches(seed);
-  const role = seed % 7 === 6 ? 'worker' : 'control-plane';
-  const files = Object.fromEntries(patches.map((text, i) => [`patch-${i}`, text]));
-  const set = (kind: string): string => `---\nkind: ${kind}\nmachineClass: {name: a, size: 1}\n`;
-  const text = `kind: Cluster\nname: a\ntalos: {version: v${talosVersion}}\nkubernetes: {version: v1.34.1}\n${set('ControlPlane')}${role === 'worker' ? set('Workers') : ''}patches: ${JSON.stringify(Object.keys(files).map((file) => ({ file })))}`;
-  const parsed = parseTemplate({ text, files });
-  const { violations } = parsed.spec === undefined ? parsed : checkResults(parsed.spec, parsed);
-  const merged = talosctl(
-    `machineconfig patch base ${Object.keys(files)
-      .map((file) => `-p @${file}`)
-      .join(' ')}`,
-    { ...files, base: render(role, []) },
-  );
-  const error =
-    merged.error ?? talosctl('validate --mode metal --config merged', { merged: merged.output }).error;
-  if (TALOSCTL_BUG.test(error ?? '')) {
-    return;
-  }
-  const refusals = violations.filter(
-    ({ code, reason }) => error !== undefined || !(POLICY.includes(code) || STRICTER.test(reason)),
-  );
-  if ((error === undefined) !== (refusals.length === 0)) {
-    throw new Error(
-      `${patches.join('---\n')}talosctl: ${error ?? 'valid'}\nQuorate: ${refusals.map((v) => `${v.path} ${v.reason}`).join('\n') || 'valid'}`,
+test.each(Array.from({ length: last - first + 1 }, (_, i) => first + i))(
+  'the random patches of seed %i validate and merge as in talosctl',
+  (seed) => {
+    const patches = generatePatches(seed);
+    const role = seed % 7 === 6 ? 'worker' : 'control-plane';
+    const files = Object.fromEntries(patches.map((text, i) => [`patch-${i}`, text]));
+    const set = (kind: string): string => `---\nkind: ${kind}\nmachineClass: {name: a, size: 1}\n`;
+    const text = `kind: Cluster\nname: a\ntalos: {version: v${talosVersion}}\nkubernetes: {version: v1.34.1}\n${set('ControlPlane')}${role === 'worker' ? set('Workers') : ''}patches: ${JSON.stringify(Object.keys(files).map((file) => ({ file })))}`;
+    const parsed = parseTemplate({ text, files });
+    const { violations } = parsed.spec === undefined ? parsed : checkResults(parsed.spec, parsed);
+    const merged = talosctl(
+      `machineconfig patch base ${Object.keys(files)
+        .map((file) => `-p @${file}`)
+        .join(' ')}`,
+      { ...files, base: render(role, []) },
     );
-  }
-  if (violations.length === 0) {
-    // An empty patch makes talosctl print our config as it understands it.
-    const ours = talosctl('machineconfig patch ours -p @empty', {
-      ours: render(role, patches),
-      empty: 'machine: {}',
-    });
-    expect(valuesOf(ours.output)).toEqual(valuesOf(merged.output));
-  }
-});
+    const error =
+      merged.error ?? talosctl('validate --mode metal --config merged', { merged: merged.output }).error;
+    if (TALOSCTL_BUG.test(error ?? '')) {
+      return;
+    }
+    const refusals = violations.filter(
+      ({ code, reason }) => error !== undefined || !(POLICY.includes(code) || STRICTER.test(reason)),
+    );
+    if ((error === undefined) !== (refusals.length === 0)) {
+      throw new Error(
+        `${patches.join('---\n')}talosctl: ${error ?? 'valid'}\nQuorate: ${refusals.map((v) => `${v.path} ${v.reason}`).join('\n') || 'valid'}`,
+      );
+    }
+    if (violations.length === 0) {
+      // An empty patch makes talosctl print our config as it understands it.
+      const ours = talosctl('machineconfig patch ours -p @empty', {
+        ours: render(role, patches),
+        empty: 'machine: {}',
+      });
+      expect(valuesOf(ours.output)).toEqual(valuesOf(merged.output));
+    }
+  },
+);

@@ -80,7 +80,7 @@ const settled = (count: number): Promise<MachineRow[]> =>
   });
 
 test(
-  'it is made, and upgraded while somebody writes',
+  'a cluster is created, then upgraded while a client writes',
   async () => {
     await sync('m', '1.12.11');
     await settled(3);
@@ -98,7 +98,7 @@ test(
 );
 
 test(
-  `power fails ${FAILURES} times, one machine at a time, at random moments (seed ${seed})`,
+  `the cluster recovers from ${FAILURES} power failures of one random machine each (seed ${seed})`,
   async () => {
     for (let failure = 0; failure < FAILURES; failure += 1) {
       const rows = await settled(3);
@@ -119,7 +119,7 @@ test(
 );
 
 test(
-  'a machine is destroyed, and replaced',
+  'a destroyed machine is replaced',
   async () => {
     const [lost] = await settled(3);
     await installation.simulator('DELETE', `/machines/${encodeURIComponent(lost?.ref ?? '')}`);
@@ -132,7 +132,7 @@ test(
 );
 
 test(
-  'from three machines to five, and back to three',
+  'the control plane scales from three machines to five and back',
   async () => {
     await sync('xl', '1.13.9');
     await settled(5);
@@ -143,7 +143,7 @@ test(
 );
 
 test(
-  'every acknowledged key is there, and etcd never lacked its quorum',
+  'every acknowledged key is present, and etcd never lost quorum',
   async () => {
     await writer.stop();
     await watch.stop();

@@ -87,7 +87,7 @@ test.each([
   2 * READY_MS,
 );
 
-test('nothing that the tenant can read names the hidden provider, its machines or where they are', async () => {
+test('no tenant response reveals the hidden provider, its machine IDs or their addresses', async () => {
   const machines = await installation.cloudMachines('platform');
   const endpoints = await installation.sql<{
     id: string;
@@ -120,7 +120,7 @@ test('nothing that the tenant can read names the hidden provider, its machines o
   }
 });
 
-test('a template that is wrong is refused with place and remedy, and changes nothing', async () => {
+test('an invalid template is refused with its file and line, and creates no cluster', async () => {
   const file = join(installation.dir, 'wrong.yaml');
   writeFileSync(
     file,

@@ -115,7 +115,7 @@ const drilled = ({ id, clusterId }: ListedBackup): Promise<ListedBackup> =>
   });
 
 test(
-  'the machine of a control plane of one is destroyed',
+  'a one-machine control plane is rebuilt from its backup after the machine is destroyed',
   async () => {
     await create('alone', 'xs');
     const [lost = ''] = await refs('alone');
@@ -147,7 +147,7 @@ test(
 );
 
 test(
-  'all three machines of a control plane are destroyed, and a new cluster begins from its backup',
+  'a new cluster restores every key from the backup of a destroyed three-machine cluster',
   async () => {
     await create('three', 'm');
     await writeKeys('three');

@@ -8,7 +8,7 @@ const ROOT = path.resolve(__dirname, '../..');
 const PROGRAM = path.join(ROOT, 'bin/quorate-provider-check.mjs');
 const AGENT = [process.execPath, path.join(ROOT, 'dist/agent/main.js')];
 
-test('the agent with simulated machines keeps every promise of the provider contract', async () => {
+test('the simulated provider passes every provider contract check', async () => {
   const { dir, remove } = temporaryDirectory();
   // A machine takes longer to boot than its request's lease lasts.
   const cloud = await startDataCenter(dir, { latencyMs: 1_500 });

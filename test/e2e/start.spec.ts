@@ -67,14 +67,14 @@ async function standIn(dir: string): Promise<{ pid: number; end: () => Promise<v
   };
 }
 
-describe('a start that cannot be', () => {
+describe('a failing start', () => {
   let dir: string;
   beforeEach(() => {
     dir = mkdtempSync(path.join(tmpdir(), 'quorate-start-'));
   });
   afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-  it('names the port that is in use and the variable that moves it', async () => {
+  it('names the port that is in use and the variable that changes it', async () => {
     const taken = await listen();
     const { port } = taken.address() as AddressInfo;
     const ended = await start({ QUORATE_DATA_DIR: dir, QUORATE_PORT: String(port) });
@@ -115,7 +115,7 @@ describe('a start that cannot be', () => {
     });
   });
 
-  it('names the process that already runs on the directory, and touches nothing of it', async () => {
+  it('names the process that already uses the data directory, and leaves its files alone', async () => {
     const other = await standIn(dir);
     writeFileSync(path.join(dir, 'supervisor.pid'), String(other.pid));
     writeFileSync(path.join(dir, 'pids.json'), '{}');
@@ -129,7 +129,7 @@ describe('a start that cannot be', () => {
     expect(existsSync(path.join(dir, 'pids.json'))).toBe(true);
   });
 
-  it('goes past a lock whose process is gone or is another program', async () => {
+  it('ignores a stale lock whose process is gone or is another program', async () => {
     const taken = await listen();
     const { port } = taken.address() as AddressInfo;
     for (const stale of ['', '999999', String(process.pid)]) {
@@ -154,17 +154,17 @@ describe('a start that cannot be', () => {
 
   it.each([
     [
-      'what to install',
+      'that virsh is missing',
       undefined,
       'cannot query libvirt network default: virsh is not installed; see docs/how-to/libvirt.md',
     ],
     [
-      'what to start',
+      'that the network is inactive',
       // An address reserved for documentation, which no host has.
       `echo "<network><ip address='192.0.2.1' netmask='255.255.255.0'></ip></network>"`,
       'libvirt network default is inactive; run: virsh net-start default',
     ],
-  ])('says %s for real machines', async (_what, virsh, remedy) => {
+  ])('reports %s when the provider is libvirt', async (_what, virsh, remedy) => {
     if (virsh !== undefined) {
       writeFileSync(path.join(dir, 'virsh'), `#!/bin/sh\n${virsh}\n`, { mode: 0o755 });
     }

@@ -115,7 +115,7 @@ const random = randoms();
 const pause = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
 
 test(
-  `the server is killed at random moments while a three-machine cluster is built (seed ${seed})`,
+  `a three-machine cluster is created once despite random server kills (seed ${seed})`,
   async () => {
     await sync('killed');
     for (let kill = 0; kill < rounds(10); kill++) {
@@ -129,7 +129,7 @@ test(
 );
 
 test(
-  'the server is killed at random moments while Talos is upgraded: never two machines away, none left behind',
+  'a Talos upgrade finishes one machine at a time despite random server kills',
   async () => {
     await sync('risen', 'm', '1.12.11');
     await ready('risen');
@@ -155,7 +155,7 @@ test(
 );
 
 test(
-  'a killed server is succeeded at once: nobody waits for its leases to run out',
+  'a restarted server takes over its leases without waiting for them to expire',
   async () => {
     await sync('succeeded');
     await until('the server works on it', READY_MS, async () => {
@@ -177,7 +177,7 @@ test(
 );
 
 test(
-  'the database is killed while a cluster is built, and comes back as it was',
+  'a cluster becomes ready although the database is killed during its creation',
   async () => {
     await sync('forgotten');
     await installation.killAndAwaitRestart('postgres');
@@ -188,7 +188,7 @@ test(
 );
 
 test(
-  'the supervisor goes on where it cannot write, as on a full disk',
+  'the supervisor restarts the server even when it cannot write its PID file',
   async () => {
     const inTheWay = join(installation.dir, 'pids.json.next');
     mkdirSync(inTheWay);
@@ -209,7 +209,7 @@ test(
 );
 
 test(
-  'the agent is killed while it holds leases: its work is taken over, and nothing is made twice',
+  'the work of a killed agent is taken over without duplicate machines',
   async () => {
     await sync('orphaned');
     await until('an agent holds a lease', READY_MS, async () => {
@@ -226,7 +226,7 @@ test(
 );
 
 test(
-  'a ready cluster is deleted although the server is killed in the middle, and its name is free again',
+  'a deletion finishes despite server kills, and the name can be reused',
   async () => {
     const answer = await installation.api('/tenants/demo/clusters/orphaned', { method: 'DELETE' });
     expect(answer.status).toBe(202);
@@ -243,7 +243,7 @@ test(
 );
 
 test(
-  'a cluster that is still being built is deleted',
+  'a cluster that is deleted during its creation leaves nothing behind',
   async () => {
     await sync('short-lived');
     await until('its machines are being made', READY_MS, async () => {
@@ -261,7 +261,7 @@ test(
 );
 
 test(
-  'after Ctrl-C and a new start everything is as it was',
+  'a cluster is ready again after Ctrl-C and a restart',
   async () => {
     expect(await installation.stop()).toBe(0);
     await installation.boot();

@@ -42,7 +42,7 @@ describe('the audit log', () => {
     expect((await get(`audit?pageToken=${first.body.nextPageToken}`)).body.code).toBe('PAGE_TOKEN_INVALID');
   });
 
-  test('its answers, like all, are nothing for a browser to render, frame or keep', async () => {
+  test('responses forbid sniffing, framing, referrers and caching', async () => {
     for (const answer of [await get('audit'), await get('audit:export'), await get('nowhere')]) {
       expect(answer.headers).toMatchObject({
         'x-content-type-options': 'nosniff',
@@ -53,7 +53,7 @@ describe('the audit log', () => {
     }
   });
 
-  test('is for admins of the tenant and for the platform', async () => {
+  test('is readable only by tenant admins and the platform', async () => {
     for (const path of ['audit', 'audit:export', 'audit:verify']) {
       for (const role of ['viewer', 'operator'] as const) {
         expect((await get(path, await api.token('acme', role))).status).toBe(403);
@@ -63,7 +63,7 @@ describe('the audit log', () => {
     }
   });
 
-  test('an export is JSON lines from the first row to its own, and says where it ends', async () => {
+  test('an export has every row as JSON Lines, its own included, and ends with the chain head', async () => {
     const answer = await get('audit:export');
     expect([answer.status, answer.headers['content-type']]).toEqual([200, 'application/x-ndjson']);
     const lines = linesOf(answer);
@@ -77,7 +77,7 @@ describe('the audit log', () => {
     expect(answer.text).not.toContain(api.tenantIds.globex);
   });
 
-  test('who asks for the headers of an export alone has taken none', async () => {
+  test('a HEAD request for an export is not audited as an export', async () => {
     const before = (await objects('action=audit.export')).length;
     const url = '/api/v1/tenants/acme/audit:export';
     const headers = { authorization: `Bearer ${admin}` };
@@ -167,7 +167,7 @@ describe('the audit log', () => {
     expect(theirs.text).not.toContain('cluster.get');
   });
 
-  test('refused attempts are written later when the database cannot take them', async () => {
+  test('denials are written later if the database is unavailable', async () => {
     const denied = api.app.get(DenialLog);
     const written = () => objects('action=cluster.wait');
     denied.note({ ...NOTED, tenantId: api.tenantIds.acme, action: 'cluster.wait' });
@@ -181,7 +181,7 @@ describe('the audit log', () => {
     expect(await written()).toEqual(['cluster']);
   });
 
-  test('what cannot be written into it does not happen, and hands nothing out', async () => {
+  test('a request fails and changes nothing if its audit row cannot be written', async () => {
     const template = `kind: Cluster\nname: shop\nkubernetes:\n  version: v1.31.1\ntalos:\n  version: v1.8.2\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: xs\n`;
     const sync = (text: string) => ['POST', 'templates:sync', { template: text }] as const;
     const send = ([method, path, body]: readonly ['POST' | 'DELETE', string, object?]): Promise<Answered> =>
@@ -210,7 +210,7 @@ describe('the audit log', () => {
     expect((await api.sql.query(all)).rows).toEqual(before);
   });
 
-  test('writers at once make one chain', async () => {
+  test('concurrent writers keep the hash chain intact', async () => {
     const made = await Promise.all(
       Array.from({ length: 12 }, (_, n) =>
         api.send('POST', 'tenants/acme/tokens', {

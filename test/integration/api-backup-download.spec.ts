@@ -116,7 +116,7 @@ test('a link sends the raw snapshot once, and both steps are audited', async () 
   expect(kept.rows).toEqual([]);
 });
 
-test('of two who follow a link at once, one has it', async () => {
+test('only one of two concurrent downloads of a link succeeds', async () => {
   const link = await linkTo(await stored());
   expect((await Promise.all([followed(link), followed(link)])).sort()).toEqual([
     'BACKUP_DOWNLOAD_OVER',
@@ -124,7 +124,7 @@ test('of two who follow a link at once, one has it', async () => {
   ]);
 });
 
-test('looking at a link does not use it up', async () => {
+test('a HEAD request does not use up a link', async () => {
   const link = await linkTo(await stored());
   await api.app.inject({ method: 'HEAD', url: link });
   expect(await followed(link)).toBe('sent');
@@ -147,17 +147,17 @@ test('managed backups cannot be downloaded, even by operators', async () => {
 });
 
 test.each([
-  ['its time', `UPDATE backup_downloads SET expires_at = now()`],
-  ['the token that made it', `UPDATE api_tokens SET revoked_at = now() WHERE role = 'admin'`],
-  ['the backup', `UPDATE etcd_backups SET retired_at = now()`],
-])('a link ends with %s', async (_, end) => {
+  ['it expires', `UPDATE backup_downloads SET expires_at = now()`],
+  ['the token that created it is revoked', `UPDATE api_tokens SET revoked_at = now() WHERE role = 'admin'`],
+  ['its backup is retired', `UPDATE etcd_backups SET retired_at = now()`],
+])('a link stops working when %s', async (_, end) => {
   const link = await linkTo(await stored());
   await api.sql.query(end);
   expect(await followed(link)).toBe('BACKUP_DOWNLOAD_OVER');
   await api.sql.query(`UPDATE api_tokens SET revoked_at = NULL`);
 });
 
-test('a damaged backup is refused, or breaks off before its end', async () => {
+test('a damaged backup is refused, or its download is aborted before the end', async () => {
   const damage = ({ file }: Stored): void => {
     const bytes = readFileSync(file);
     bytes.writeUInt8(bytes.readUInt8(bytes.length - 1) ^ 1, bytes.length - 1);
@@ -205,7 +205,7 @@ test.each([
   expect(await isClosed).toBe(true);
 });
 
-test('what is known to be broken, or out of reach, is said before there is a link', async () => {
+test('no link is issued for a broken or unreachable backup', async () => {
   const { id } = await stored();
   const reach = jest.spyOn(ArchivedBackupContents.prototype, 'isReachable', 'get').mockReturnValue(false);
   expect((await ask(id)).body.code).toBe('BACKUP_UNREADABLE');

@@ -27,7 +27,7 @@ async function stored(clusterId: string, values: { broken?: string; talos?: stri
   return id;
 }
 
-test('a cluster is backed up on request, and restored from its own backups alone', async () => {
+test('a cluster is backed up on request, and restores only its own valid backups', async () => {
   expect((await post('templates:sync', { template: template('shop') })).status).toBe(202);
   expect((await post('clusters/shop:back-up', {})).body.code).toBe('CLUSTER_NOT_READY');
   const { rows } = await api.sql.query<{ id: string }>(
@@ -58,7 +58,7 @@ test('a cluster is backed up on request, and restored from its own backups alone
   expect(taken.rows).toEqual([{ own: null, former: 'lost' }]);
 });
 
-test('a template begins a new cluster from the backup of one that is gone', async () => {
+test('a template creates a new cluster from the backup of a deleted one', async () => {
   const snapshot = await stored(GONE);
   const from = (clusterUUID: string): string =>
     `bootstrapSpec:\n  clusterUUID: ${clusterUUID}\n  snapshot: ${snapshot}\n`;
@@ -71,7 +71,7 @@ test('a template begins a new cluster from the backup of one that is gone', asyn
   expect(rows).toMatchObject([{ restore: { backupId: snapshot, clusterId: GONE } }]);
 });
 
-test('a day needs a restorable backup of each cluster that existed for all of it', async () => {
+test('the summary counts good, broken and missing backups for each full day of a cluster', async () => {
   await post('templates:sync', { template: template('calendar') });
   const { rows } = await api.sql.query<{ id: string }>(
     `UPDATE clusters SET bootstrapped_at = now() - interval '4 days' WHERE name = 'calendar' RETURNING id`,
@@ -102,7 +102,7 @@ test('a day needs a restorable backup of each cluster that existed for all of it
   ]);
 });
 
-test('another tenant sees none of them', async () => {
+test('another tenant sees none of the backups', async () => {
   const own = await api.send('GET', 'tenants/acme/backups', { token: operator });
   expect(own.body.items).not.toEqual([]);
   const token = await api.token('globex', 'admin');

@@ -6,7 +6,7 @@ import { EventStream } from '../support/event-stream';
 
 type Headers = Readonly<Record<string, string>>;
 
-describe('a browser that is signed in', () => {
+describe('a browser session', () => {
   let api: TestApi;
   let base: string;
   let admin: string;
@@ -40,7 +40,7 @@ describe('a browser that is signed in', () => {
     await api.sql.query(statement);
   };
 
-  test('may what its token may, by a cookie that no script and no other site gets', async () => {
+  test('has the permissions of its token, through an HttpOnly SameSite cookie', async () => {
     const answer = await signIn({ token: admin });
     expect([answer.status, answer.body.principal]).toEqual([
       201,
@@ -57,31 +57,35 @@ describe('a browser that is signed in', () => {
     expect((await api.send('GET', 'session', { headers })).body).toEqual(answer.body);
   });
 
-  test('gets a cookie for TLS alone where there is TLS', () => {
+  test('uses a Secure __Host- cookie over HTTPS', () => {
     expect(new SessionCookie('https://quorate.example.com').write('x')).toBe(
       '__Host-quorate=x; Path=/; HttpOnly; SameSite=Strict; Secure',
     );
   });
 
   test.each<{ name: string; spoil: (mine: Headers, other: Headers) => Headers; code: string }>([
-    { name: 'without its proof', spoil: ({ cookie }) => ({ cookie: cookie! }), code: 'CSRF_TOKEN_INVALID' },
     {
-      name: 'with the proof of another session',
+      name: 'without its CSRF token',
+      spoil: ({ cookie }) => ({ cookie: cookie! }),
+      code: 'CSRF_TOKEN_INVALID',
+    },
+    {
+      name: 'with the CSRF token of another session',
       spoil: (mine, other) => ({ ...mine, 'x-quorate-csrf': other['x-quorate-csrf']! }),
       code: 'CSRF_TOKEN_INVALID',
     },
     {
-      name: 'made by another site',
+      name: 'from another site',
       spoil: (mine) => ({ ...mine, 'sec-fetch-site': 'cross-site' }),
       code: 'TOKEN_MISSING',
     },
     {
-      name: 'made by another port of this machine',
+      name: 'from another origin of the same site',
       spoil: (mine) => ({ ...mine, 'sec-fetch-site': 'same-site' }),
       code: 'TOKEN_MISSING',
     },
     {
-      name: 'with the cookie in the place of a token',
+      name: 'with the cookie as a bearer token',
       spoil: ({ cookie }) => ({ authorization: `Bearer ${cookie!.split('=')[1]}` }),
       code: 'TOKEN_INVALID',
     },
@@ -90,12 +94,12 @@ describe('a browser that is signed in', () => {
     expect(answer.body.code).toBe(code);
   });
 
-  test('another site signs nobody in as somebody of its own', async () => {
+  test('cannot be created by a cross-site request', async () => {
     const answer = await signIn({ token: admin }, { 'sec-fetch-site': 'cross-site' });
     expect([answer.body.code, answer.headers['set-cookie']]).toEqual(['CSRF_TOKEN_INVALID', undefined]);
   });
 
-  test('a secret that was there before is not taken over', async () => {
+  test('gets a new cookie instead of adopting an existing one', async () => {
     const planted = await browser(await api.token('globex', 'admin'));
     const answer = await signIn({ token: admin }, { cookie: planted.cookie });
     expect(cookieOf(answer)).not.toBe(planted.cookie);
@@ -111,12 +115,12 @@ describe('a browser that is signed in', () => {
       name: 'its token expires',
       statement: `UPDATE api_tokens SET expires_at = now() WHERE role = 'viewer'`,
     },
-    { name: 'its time is over', statement: `UPDATE browser_sessions SET expires_at = now()` },
+    { name: 'it expires', statement: `UPDATE browser_sessions SET expires_at = now()` },
     {
-      name: 'no page was open for an hour',
+      name: 'it is idle for an hour',
       statement: `UPDATE browser_sessions SET seen_at = now() - interval '61 minutes'`,
     },
-  ])('is over when $name', async ({ statement }) => {
+  ])('ends when $name', async ({ statement }) => {
     const headers = await browser(await api.token('acme', 'viewer'));
     expect((await clusters(headers)).status).toBe(200);
     await end(statement);
@@ -141,7 +145,7 @@ describe('a browser that is signed in', () => {
     expect([(await clusters(mine)).status, (await clusters(other)).status]).toEqual([401, 200]);
   });
 
-  test('is for a single cluster when its token is', async () => {
+  test('inherits the cluster scope of its token', async () => {
     const body = { name: 'for-demo', role: 'viewer', clusters: ['demo'] };
     const { token } = (await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body;
     const headers = await browser(token as string);
@@ -150,7 +154,7 @@ describe('a browser that is signed in', () => {
     expect((await clusters(headers)).status).toBe(401);
   });
 
-  describe('by a link', () => {
+  describe('a browser with a sign-in link', () => {
     const link = async (token: string): Promise<string> => {
       const { body } = await api.send('POST', 'sign-in-links', { token });
       expect(body.url).toMatch(/^http:\/\/127\.0\.0\.1:8080\/#sign-in=ql_[\w-]{43}$/);
@@ -178,25 +182,25 @@ describe('a browser that is signed in', () => {
     });
 
     test.each([
-      { name: 'after ten minutes', statement: `UPDATE browser_sessions SET expires_at = now()` },
+      { name: 'after the link expires', statement: `UPDATE browser_sessions SET expires_at = now()` },
       {
-        name: 'after its token',
+        name: 'after the token is revoked',
         statement: `UPDATE api_tokens SET revoked_at = now() WHERE role = 'operator'`,
       },
-    ])('is not signed in $name', async ({ statement }) => {
+    ])('is refused $name', async ({ statement }) => {
       const code = await link(await api.token('acme', 'operator'));
       await end(statement);
       expect((await signIn({ code })).status).toBe(401);
     });
 
-    test('does not sign itself in again', async () => {
+    test('cannot create further sign-in links', async () => {
       const headers = await browser(admin);
       const answer = await api.send('POST', 'sign-in-links', { headers });
       expect(answer.body.code).toBe('SIGN_IN_LINKS_DISABLED');
     });
   });
 
-  describe('of staff', () => {
+  describe("a platform operator's browser", () => {
     let staff: string;
     let session: string;
     beforeAll(async () => {
@@ -211,7 +215,7 @@ describe('a browser that is signed in', () => {
       'x-quorate-support': session,
     });
 
-    test('acts in a support session by naming it, and in no other way', async () => {
+    test('acts in a support session only with the support header', async () => {
       const headers = await inside();
       const { 'x-quorate-support': _none, ...asThemselves } = headers;
       expect((await clusters(headers)).body.items).toEqual([expect.objectContaining({ name: 'demo' })]);
@@ -221,20 +225,20 @@ describe('a browser that is signed in', () => {
       expect(me).toMatchObject({ tenant: 'acme', support: { session, reason: 'etcd answers slowly' } });
     });
 
-    test('does not enter the session of a colleague, nor does its tenant', async () => {
+    test('is the only one that can enter its support session', async () => {
       for (const token of [await api.token('platform', 'platform-admin'), admin]) {
         expect((await clusters(await inside(token))).body.code).toBe('SUPPORT_SESSION_ENDED');
       }
     });
 
-    test('signs out of everything from a page of the session', async () => {
+    test('signs out completely from inside a support session', async () => {
       const headers = await inside();
       const { 'x-quorate-support': _none, ...asThemselves } = headers;
       expect((await api.send('DELETE', 'session', { headers })).status).toBe(204);
       expect((await clusters(asThemselves)).body.code).toBe('BROWSER_SESSION_ENDED');
     });
 
-    test('is outside at once when the tenant ends it', async () => {
+    test('loses access and its streams when the tenant ends the support session', async () => {
       const headers = await inside();
       const stream = new EventStream(`${base}/tenants/acme/watch`);
       expect((await stream.open(headers)).status).toBe(200);

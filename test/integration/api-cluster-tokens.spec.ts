@@ -37,14 +37,14 @@ describe('a token for one cluster', () => {
     token = made.body.token;
   });
 
-  test('says what it is for', async () => {
+  test('shows its role and cluster in whoami', async () => {
     expect((await api.send('GET', 'whoami', { token })).body).toMatchObject({
       role: 'cluster-operator',
       clusters: ['mine'],
     });
   });
 
-  test('lists, counts and finds that cluster, and no other', async () => {
+  test('lists and reads only that cluster', async () => {
     expect(names(await get('clusters', token))).toEqual(['mine']);
     expect((await get('clusters/theirs', token)).body.code).toBe('CLUSTER_NOT_FOUND');
     const { items } = (await get('operations', token)).body;
@@ -52,7 +52,7 @@ describe('a token for one cluster', () => {
     expect((await get('audit', token)).status).toBe(403);
   });
 
-  test('changes it as an operator does, by its template too', async () => {
+  test('can pause and sync that cluster', async () => {
     const paused = await api.send('POST', 'tenants/acme/clusters/mine:pause', {
       token,
       body: { reason: 'to try' },
@@ -62,7 +62,7 @@ describe('a token for one cluster', () => {
     expect((await get('clusters/mine', admin)).body.labels).toEqual({ team: 'b' });
   });
 
-  test('learns in advance that it cannot create one', async () => {
+  test('is told by the permissions list that it cannot create a cluster', async () => {
     const { body } = await get('permissions', token);
     const create = body.items.find(
       ({ resource, verb }: Access) => resource === 'cluster' && verb === 'create',
@@ -84,7 +84,7 @@ describe('a token for one cluster', () => {
     await api.sql.query(`UPDATE clusters SET name = 'mine' WHERE name = 'former'`);
   });
 
-  test('the machines of others count in the quota that it is held to', async () => {
+  test('is held to a quota that counts the machines of other clusters', async () => {
     const workers = (count: number): string =>
       `${template('mine', 'b')}---\nkind: Workers\nmachineClass:\n  name: pool\n  size: ${count}\n`;
     await api.send('POST', 'tenants/acme/providers', { token: admin, body: { name: 'rack' } });
@@ -101,9 +101,9 @@ describe('a token for one cluster', () => {
   });
 
   test.each([
-    { name: 'for a cluster that is not there', body: { clusters: ['nowhere'] }, code: 'CLUSTER_NOT_FOUND' },
-    { name: 'as an admin', body: { role: 'admin', clusters: ['mine'] }, code: 'TOKEN_ROLE_INVALID' },
-  ])('is not made $name', async ({ body, code }) => {
+    { name: 'for an unknown cluster', body: { clusters: ['nowhere'] }, code: 'CLUSTER_NOT_FOUND' },
+    { name: 'with the admin role', body: { role: 'admin', clusters: ['mine'] }, code: 'TOKEN_ROLE_INVALID' },
+  ])('cannot be created $name', async ({ body, code }) => {
     expect((await make({ name: 'never', role: 'viewer', ...body })).body.code).toBe(code);
   });
 });
@@ -111,7 +111,7 @@ describe('a token for one cluster', () => {
 describe('rotation', () => {
   const works = async (token: string): Promise<boolean> => (await get('clusters', token)).status === 200;
 
-  test('ends the former secret at once, or at the given time', async () => {
+  test('invalidates the former secret at once, or after keepFormerSeconds', async () => {
     const first = (await make({ name: 'robot', role: 'viewer' })).body.token as string;
     const second = (await rotate('robot')).body.token as string;
     expect([await works(first), await works(second)]).toEqual([false, true]);
@@ -129,7 +129,7 @@ describe('rotation', () => {
 describe('a tenant that has lost its admin', () => {
   const recovery = 'the laptop with the token is gone';
 
-  test('gets another one from the platform, a day after everybody in it could see that', async () => {
+  test('gets a recovery token from the platform that is audited and valid after 24 hours', async () => {
     const staff = await api.token('platform', 'platform-admin');
     expect((await make({ name: 'lost', role: 'admin' }, staff)).body.code).toBe('TENANT_HAS_ADMIN');
     expect((await make({ name: 'lost', role: 'operator', recovery }, staff)).body.code).toBe(

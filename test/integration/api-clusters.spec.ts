@@ -43,7 +43,7 @@ describe('templates and clusters', () => {
       )
     ).rows;
 
-  test('a sync writes the cluster, its sets, its patches, an operation, hints and an audit row', async () => {
+  test('a sync writes the cluster, its sets, its patches, an operation, an outbox row and an audit row', async () => {
     const patches =
       'patches:\n  - name: one\n    inline:\n      machine:\n        nodeLabels:\n          example.com/a: "10"\n';
     const answer = await sync(managed('first', patches));
@@ -122,7 +122,7 @@ describe('templates and clusters', () => {
     );
   });
 
-  test('an unchanged template begins no operation, whether the latest runs or is over', async () => {
+  test('an unchanged template starts no operation, whatever the state of the last one', async () => {
     const first = await sync(managed('same'));
     expect(first.body.unchanged).toBe(false);
     const { id } = first.body as { id: string };
@@ -136,7 +136,7 @@ describe('templates and clusters', () => {
     expect((await get('clusters/same')).body.generation).toBe(1);
   });
 
-  test('a changed template supersedes what runs', async () => {
+  test('a changed template supersedes the running operation', async () => {
     const first = await sync(managed('moving'));
     const second = await sync(managed('moving', 'labels:\n  team: core\n'));
     expect(second.body).toMatchObject({ kind: 'update', state: 'Pending' });
@@ -147,7 +147,7 @@ describe('templates and clusters', () => {
     expect((await get('clusters/moving')).body).toMatchObject({ generation: 2, labels: { team: 'core' } });
   });
 
-  test('an upgrade that halted is tried again when somebody asks, and only then', async () => {
+  test('upgrade:retry is accepted only for a halted upgrade', async () => {
     const first = await sync(managed('halted'));
     const retry = (): Promise<Answered> =>
       api.send('POST', 'tenants/acme/clusters/halted/upgrade:retry', { token: operator, body: {} });
@@ -185,7 +185,7 @@ describe('templates and clusters', () => {
     expect(rows).toEqual([{ asked: 'a kubeconfig leaked', audited: 'a kubeconfig leaked' }]);
   });
 
-  describe('what an operator holds', () => {
+  describe('operator controls', () => {
     const post = (path: string, body: object = {}): Promise<Answered> =>
       api.send('POST', `tenants/acme/clusters/${path}`, { token: operator, body });
     const audited = async (name: string): Promise<unknown[]> =>
@@ -196,7 +196,7 @@ describe('templates and clusters', () => {
         )
       ).rows.map(({ action, reason }) => [action, reason]);
 
-    test('a cluster is paused and goes on, each once, with a reason, audited, and its reconciler woken', async () => {
+    test('pause and resume are idempotent, audited, and enqueue a reconcile', async () => {
       await sync(managed('held'));
       expect((await get('clusters/held')).body.pause).toBeNull();
       expect((await post('held:pause', { reason: ' ' })).status).toBe(422);
@@ -224,7 +224,7 @@ describe('templates and clusters', () => {
       expect((await post('none:pause', { reason: 'x' })).body.code).toBe('CLUSTER_NOT_FOUND');
     });
 
-    test('machines are marked, kept and replaced, each by whom it belongs to', async () => {
+    test('only the owner of a machine can lock, keep or replace it', async () => {
       const cluster = (await sync(managed('marked'))).body.cluster as string;
       const { id } = (await get(`clusters/${cluster}`)).body;
       for (const [name, role, isManaged] of [
@@ -309,7 +309,7 @@ describe('templates and clusters', () => {
       ]);
     });
 
-    test('what is stuck is listed for its tenant and for the platform; an end is forced by whom it belongs to', async () => {
+    test('stuck objects are listed for the tenant and the platform, and only the owner can force removal', async () => {
       const staff = await api.token('platform', 'platform-admin');
       await sync(managed('stuck'));
       const { id } = (await get('clusters/stuck')).body;
@@ -372,7 +372,7 @@ describe('templates and clusters', () => {
       expect(trail.rows).toEqual([{ reason: 'fire' }]);
     });
 
-    test('an upgrade is paused, resumed, aborted and asked for again', async () => {
+    test('an upgrade can be paused, resumed, aborted and retried', async () => {
       await sync(managed('rolling'));
       const conditionsAre = (reason: string, status = 'False'): Promise<unknown> =>
         api.sql.query(
@@ -417,7 +417,7 @@ describe('templates and clusters', () => {
     const labelled = (name: string, value: string): string =>
       managed(name, `patches: [{name: l, inline: {machine: {nodeLabels: {a.example/b: "${value}"}}}}]\n`);
 
-    test('shows the difference, what it costs, and nothing of the platform; its token carries out just that', async () => {
+    test('shows the diff and consequences without platform patches, and its token allows the sync', async () => {
       await sync(labelled('looked-at', 'x'));
       const { status, body } = await preview(labelled('looked-at', 'y'));
       expect(status).toBe(200);
@@ -451,7 +451,7 @@ describe('templates and clusters', () => {
       expect(now.generation).toBe(2);
     });
 
-    test('of what would be refused says why, and has no token', async () => {
+    test('of a refused change lists the violations and has no token', async () => {
       await sync(managed('refused-preview'));
       const { status, body } = await preview(managed('refused-preview').replace('v1.8.2', 'v1.8.1'));
       expect(status).toBe(200);
@@ -465,7 +465,7 @@ describe('templates and clusters', () => {
       expect(dry.status).toBe(409);
     });
 
-    test('names what is lost', async () => {
+    test('lists the machines that would be wiped', async () => {
       const ids = ['11111111-1111-1111-1111-111111111111', '22222222-2222-2222-2222-222222222222'];
       const own = (list: string[]): string =>
         managed('lossy').replace('machines: []', `machines: [${list.join(', ')}]`);
@@ -514,7 +514,7 @@ describe('templates and clusters', () => {
     expect((await get('clusters/rendered')).status).toBe(404);
   });
 
-  test('a dry run does all checks, says what would change, and writes nothing', async () => {
+  test('a dry run lists the changes and writes nothing', async () => {
     await sync(managed('dry'));
     const before = (await get('clusters/dry')).body;
     const answer = await sync(managed('dry', 'labels:\n  team: core\n'), '?dryRun=true');
@@ -558,7 +558,7 @@ describe('templates and clusters', () => {
     expect((await get('clusters/refused')).status).toBe(404);
   });
 
-  test('the same words for a hidden provider and for none', async () => {
+  test('a hidden provider gets the same error as an unknown one', async () => {
     const [hidden, none] = [
       await sync(managed('x').replace('provider: default', `provider: ${HIDDEN_PROVIDER}`)),
       await sync(managed('x').replace('provider: default', 'provider: nowhere')),
@@ -590,7 +590,7 @@ describe('templates and clusters', () => {
     });
   });
 
-  test('twenty syncs at once end as one cluster with one row of each set', async () => {
+  test('twenty concurrent syncs leave one cluster, no duplicate set and one pending operation', async () => {
     const answers = await Promise.all(
       Array.from({ length: 20 }, (_, i) => sync(managed('race', `labels:\n  n: "${i % 4}"\n`))),
     );
@@ -605,7 +605,7 @@ describe('templates and clusters', () => {
     expect(cluster.generation).toBeGreaterThan(0);
   });
 
-  test('a deletion is one operation, asked once or often; the name stays taken until it is done', async () => {
+  test('repeated deletions return one operation, and the name stays taken until it finishes', async () => {
     await sync(managed('doomed'));
     const { headers } = await get('clusters/doomed');
     const remove = (ifMatch?: string): Promise<Answered> =>
@@ -628,7 +628,7 @@ describe('templates and clusters', () => {
     expect((await sync(managed('doomed'))).status).toBe(202);
   });
 
-  test('a kubeconfig is issued when the cluster is bootstrapped, audited, and for a day at most', async () => {
+  test('a kubeconfig needs a bootstrapped cluster, is audited, and lasts at most a day', async () => {
     await sync(managed('ready'));
     const ask = (body: object, token = operator): Promise<Answered> =>
       api.send('POST', 'tenants/acme/clusters/ready/kubeconfig', { token, body });
@@ -647,7 +647,7 @@ describe('templates and clusters', () => {
     ]);
   });
 
-  test('explains, lists machines without addresses, and says whether a template is in sync', async () => {
+  test('a cluster reports its explanation, its machines and whether a template is in sync', async () => {
     await sync(managed('told'));
     const {
       rows: [cluster],
@@ -686,7 +686,7 @@ describe('templates and clusters', () => {
     });
   });
 
-  test('explains which machines were replaced, why, by which numbers, and without an id of their requests', async () => {
+  test('explain lists replaced machines with reason and member counts, without request IDs', async () => {
     await sync(managed('mended'));
     await api.sql.query(
       `INSERT INTO remediations (id, tenant_id, cluster_id, machine_set_id, request_id, hostname, reason, message, arithmetic, attempt, started_at, ended_at, outcome)
@@ -735,7 +735,7 @@ describe('templates and clusters', () => {
     expect((await get('clusters/nobody/timeline')).status).toBe(404);
   });
 
-  test('pages go through all clusters once, by tokens bound to their list', async () => {
+  test('paging returns each cluster once, and a page token works only for its own list', async () => {
     const seen: string[] = [];
     let token = '';
     do {
@@ -753,7 +753,7 @@ describe('templates and clusters', () => {
     expect(stolen.body.code).toBe('PAGE_TOKEN_INVALID');
   });
 
-  test('a list is filtered and ordered here, page by page, and counted by what it is filtered by', async () => {
+  test('the cluster list is filtered, sorted and paged, and the summary counts match it', async () => {
     for (const name of ['filtered-b', 'filtered-a', 'filtered-c']) {
       await sync(managed(name));
     }
@@ -789,7 +789,7 @@ describe('templates and clusters', () => {
     expect(states).toContainEqual({ value: 'Deleting', count: deleting });
   });
 
-  test('an idempotency key has one effect; another body is refused; the replay says so', async () => {
+  test('an idempotency key replays the first response, and is refused with another body', async () => {
     const headers = { 'idempotency-key': 'once-1' };
     const first = await sync(managed('once'), '', headers);
     const replay = await sync(managed('once'), '', headers);
@@ -813,7 +813,7 @@ describe('templates and clusters', () => {
     expect(JSON.stringify(kept.rows)).not.toContain(made.body.token);
   });
 
-  test('what a cluster was made of before can be read, and synced again', async () => {
+  test('the last 20 template revisions can be listed and exported', async () => {
     const token = await api.token('acme', 'operator');
     const sync = async (size: string): Promise<void> => {
       const body = {
@@ -840,7 +840,7 @@ describe('templates and clusters', () => {
     expect((await read('revisions')).body.items).toHaveLength(20);
   });
 
-  test('what was done is answered, and not done again, where its answer could not be kept', async () => {
+  test('a request succeeds once even if its idempotent response cannot be stored', async () => {
     await api.sql.query(`
       CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'no'; END $$;
       CREATE TRIGGER unkept BEFORE UPDATE ON idempotency_keys FOR EACH ROW WHEN (old.key = 'unkept') EXECUTE FUNCTION fail()`);
@@ -880,7 +880,7 @@ describe('an installation without managed control planes', () => {
 });
 
 describe('an installation for untrusted tenants', () => {
-  test('hides the nodes of managed control planes from the first, and for good', async () => {
+  test('creates managed control planes with hidden nodes', async () => {
     const api = await createTestApi({ CONTROL_PLANE_NODES: 'hidden' });
     const token = await api.token('acme', 'operator');
     const body = { template: managed('shared') };

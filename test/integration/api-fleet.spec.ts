@@ -67,7 +67,7 @@ const names = async (query: string): Promise<string[]> => {
   return (body.items as { tenant: string; name: string }[]).map(({ tenant, name }) => `${tenant}/${name}`);
 };
 
-test('a scrape of a worker has the same figures', async () => {
+test('worker metrics have the fleet counts, without tenant or cluster names', async () => {
   const metrics = new Metrics();
   exposeFleet(metrics, api.app.get(FleetRepository));
   const text = await metrics.registry.metrics();
@@ -83,7 +83,7 @@ test('a scrape of a worker has the same figures', async () => {
   expect(text).not.toMatch(/acme|globex|halved/);
 });
 
-test('each figure counts what its list names', async () => {
+test('each fleet signal count equals the length of its cluster list', async () => {
   const { status, body } = await read('fleet');
   expect([status, body.clusters.total]).toEqual([200, 4]);
   expect(Date.now() - Date.parse(body.at as string)).toBeLessThan(60_000);
@@ -111,24 +111,27 @@ test.each([
   { query: 'state=Ready,Pending', found: ['acme/well', 'globex/asked', 'globex/bare'] },
   { query: 'search=GLOBEX/b', found: ['globex/bare'] },
   { query: 'talosVersion=1.8.3', found: [] },
-])('clusters?$query', async ({ query, found }) => {
+])('clusters?$query returns the matching clusters', async ({ query, found }) => {
   expect(await names(query)).toEqual(found);
 });
 
-test.each(FLEET_ORDERS)('pages by %s hold each cluster once, in the order of one page', async (order) => {
-  const whole = (await read(`fleet/clusters?order=${order}`)).body.items as { id: string }[];
-  const found: string[] = [];
-  let token = '';
-  do {
-    const { body } = await read(`fleet/clusters?order=${order}&pageSize=1&pageToken=${token}`);
-    found.push(...(body.items as { id: string }[]).map(({ id }) => id));
-    token = body.nextPageToken as string;
-  } while (token !== '' && found.length < 10);
-  expect(found).toEqual(whole.map(({ id }) => id));
-  expect(found).toHaveLength(4);
-});
+test.each(FLEET_ORDERS)(
+  'paging by %s returns each cluster once, in the same order as a single page',
+  async (order) => {
+    const whole = (await read(`fleet/clusters?order=${order}`)).body.items as { id: string }[];
+    const found: string[] = [];
+    let token = '';
+    do {
+      const { body } = await read(`fleet/clusters?order=${order}&pageSize=1&pageToken=${token}`);
+      found.push(...(body.items as { id: string }[]).map(({ id }) => id));
+      token = body.nextPageToken as string;
+    } while (token !== '' && found.length < 10);
+    expect(found).toEqual(whole.map(({ id }) => id));
+    expect(found).toHaveLength(4);
+  },
+);
 
-test('sync durations cover those that ended today', async () => {
+test('sync duration statistics cover recently finished operations only', async () => {
   const take = (seconds: number, state: string, ago = '1 hour'): Promise<unknown> =>
     api.sql.query(
       `INSERT INTO operations (id, tenant_id, cluster_name, kind, state, requested_by, created_at, finished_at)
@@ -148,7 +151,7 @@ test('sync durations cover those that ended today', async () => {
   expect(seconds).toEqual([900, 60, 10, 5]);
 });
 
-test("agents are those of the platform's own providers, silent ones first", async () => {
+test('lists only agents of platform providers, offline ones first', async () => {
   const join = (tenantId: string, provider: string, name: string, heard: string): Promise<unknown> =>
     api.sql.query(
       `INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, last_heartbeat_at)

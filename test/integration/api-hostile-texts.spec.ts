@@ -93,7 +93,7 @@ describe('hostile texts', () => {
     return found;
   }
 
-  test.each(IN_URLS)('%j in a path or a query', async (text) => {
+  test.each(IN_URLS)('%j in any path or query parameter causes no server error', async (text) => {
     const found: string[] = [];
     for (const { method, path, operation } of operations) {
       for (const parameter of operation.parameters ?? []) {
@@ -107,19 +107,22 @@ describe('hostile texts', () => {
     expect(found).toEqual([]);
   });
 
-  test.each([2 ** 31, Number.MAX_SAFE_INTEGER, -1])('%d in every integer query parameter', async (value) => {
-    const paths = operations.flatMap(({ method, path, operation }) =>
-      (operation.parameters ?? [])
-        .filter(({ schema }) => schema?.type === 'integer')
-        .map(({ name }) => ({ method, url: `${fill(path)}?${name}=${value}` })),
-    );
-    expect(paths.map(({ url }) => url)).toContain(
-      `tenants/acme/clusters/some-name/template?generation=${value}`,
-    );
-    for (const { method, url } of paths) {
-      expect(await faults(method, url)).toEqual([]);
-    }
-  });
+  test.each([2 ** 31, Number.MAX_SAFE_INTEGER, -1])(
+    '%d in any integer query parameter causes no server error',
+    async (value) => {
+      const paths = operations.flatMap(({ method, path, operation }) =>
+        (operation.parameters ?? [])
+          .filter(({ schema }) => schema?.type === 'integer')
+          .map(({ name }) => ({ method, url: `${fill(path)}?${name}=${value}` })),
+      );
+      expect(paths.map(({ url }) => url)).toContain(
+        `tenants/acme/clusters/some-name/template?generation=${value}`,
+      );
+      for (const { method, url } of paths) {
+        expect(await faults(method, url)).toEqual([]);
+      }
+    },
+  );
 
   test('every integer in a body has an upper limit', () => {
     const unbounded = operations.filter(({ operation }) =>
@@ -167,7 +170,7 @@ describe('hostile texts', () => {
     },
   );
 
-  test.each(IN_BODIES)('%j in a body', async (text) => {
+  test.each(IN_BODIES)('%j in any body field causes no server error', async (text) => {
     const found: string[] = [];
     // Skip the freeze route, which would block all other operations.
     for (const { method, path, operation } of operations.filter((one) => one.path !== 'freeze')) {

@@ -16,7 +16,7 @@ describe('the API listener', () => {
   });
   afterAll(() => api.close());
 
-  test('answers a problem with its code, help and request id when there is no token', async () => {
+  test('a request without a token gets a 401 problem with code, help and request ID', async () => {
     const answer = await api.send('GET', 'tenants/acme/clusters');
     expect(answer.status).toBe(401);
     expect(answer.headers['content-type']).toContain('application/problem+json');
@@ -33,7 +33,7 @@ describe('the API listener', () => {
     });
   });
 
-  test('keeps the request id of the caller when it is one', async () => {
+  test('keeps a valid request ID from the caller, and replaces an invalid one', async () => {
     const kept = await api.send('GET', 'options', {
       token: admin,
       headers: { 'x-request-id': 'my-request-1234' },
@@ -88,7 +88,7 @@ describe('the API listener', () => {
     expect(answer.headers['x-request-id']).toBeDefined();
   });
 
-  test('refuses JSON that is none, and a body that is too large', async () => {
+  test('refuses malformed JSON and an oversized body', async () => {
     const headers = { 'content-type': 'application/json' };
     const broken = await api.app.inject({
       method: 'POST',
@@ -114,24 +114,27 @@ describe('the API listener', () => {
       chunked: true,
     },
     {
-      name: 'a POST that needs none',
+      name: 'a POST with an optional body',
       method: 'POST' as const,
       path: 'clusters/none/kubeconfig',
       status: 404,
     },
-    { name: 'a POST that needs one', method: 'POST' as const, path: 'tokens', status: 422 },
-  ])('takes an empty body with a content type as none: $name', async ({ method, path, status, chunked }) => {
-    const answer = await api.app.inject({
-      method,
-      url: `/api/v1/tenants/acme/${path}`,
-      headers: {
-        authorization: `Bearer ${admin}`,
-        'content-type': 'application/json',
-        ...(chunked ? { 'transfer-encoding': 'chunked' } : { 'content-length': '0' }),
-      },
-    });
-    expect(answer.statusCode).toBe(status);
-  });
+    { name: 'a POST with a required body', method: 'POST' as const, path: 'tokens', status: 422 },
+  ])(
+    'treats an empty body with a content type as no body: $name',
+    async ({ method, path, status, chunked }) => {
+      const answer = await api.app.inject({
+        method,
+        url: `/api/v1/tenants/acme/${path}`,
+        headers: {
+          authorization: `Bearer ${admin}`,
+          'content-type': 'application/json',
+          ...(chunked ? { 'transfer-encoding': 'chunked' } : { 'content-length': '0' }),
+        },
+      });
+      expect(answer.statusCode).toBe(status);
+    },
+  );
 
   test('names unknown fields by JSON pointer', async () => {
     const answer = await api.send('POST', 'tenants/acme/tokens', {
@@ -142,7 +145,7 @@ describe('the API listener', () => {
     expect(answer.body.errors).toEqual([expect.objectContaining({ path: '/a~1b', code: 'FIELD_UNKNOWN' })]);
   });
 
-  test.each(['templates:validate', 'templates%3Avalidate'])('routes the verb of %s', async (verb) => {
+  test.each(['templates:validate', 'templates%3Avalidate'])('routes the custom verb in %s', async (verb) => {
     const answer = await api.send('POST', `tenants/acme/${verb}`, {
       token: admin,
       body: { template: 'kind: Nonsense' },
@@ -161,7 +164,7 @@ describe('the API listener', () => {
     expect(body.paths['/api/v1/tenants/{tenant}/templates:sync'].post.operationId).toBe('syncTemplate');
   });
 
-  test('serves the document that the repository keeps', async () => {
+  test('serves the same document as docs/reference/openapi.json', async () => {
     const kept = path.resolve(__dirname, '../../docs/reference/openapi.json');
     const { body } = await api.send('GET', 'openapi.json');
     expect(body).toEqual(JSON.parse(readFileSync(kept, 'utf8')));

@@ -76,7 +76,7 @@ describe('login by OpenID Connect', () => {
   const redeem = (code: string | null, verifier: string): Promise<Answered> =>
     api.send('POST', 'auth/token', { body: { code, verifier } });
 
-  test('gives the highest role that a group was given, under the name that the issuer vouches for', async () => {
+  test('grants the highest role among the groups, under the subject from the issuer', async () => {
     const { code, verifier } = await logIn('alice');
     const { status, body } = await redeem(code, verifier);
     expect([status, body]).toEqual([
@@ -140,7 +140,7 @@ describe('login by OpenID Connect', () => {
     { name: 'a group without a role', login: 'carol', query: {}, error: 'LOGIN_NOT_ALLOWED' },
     { name: 'another tenant', login: 'alice', query: { tenant: 'globex' }, error: 'LOGIN_NOT_ALLOWED' },
     {
-      name: 'a tenant that is not there',
+      name: 'an unknown tenant',
       login: 'alice',
       query: { tenant: 'no' },
       error: 'LOGIN_NOT_ALLOWED',
@@ -174,7 +174,7 @@ describe('login by OpenID Connect', () => {
     await api.send('DELETE', `tenants/globex/role-bindings/${body.id}`, { token: other });
   });
 
-  test('taking a role back ends the logins that rest on it, and codes that are under way', async () => {
+  test('deleting a role binding revokes its logins and pending codes', async () => {
     const bound = await bind('acme', { issuer: 'corp', group: 'none', role: 'viewer' }, admin);
     const [first, second] = [await logIn('carol'), await logIn('carol')];
     const { token } = (await redeem(first.code, first.verifier)).body;
@@ -184,7 +184,7 @@ describe('login by OpenID Connect', () => {
     expect((await redeem(second.code, second.verifier)).body.code).toBe('LOGIN_FAILED');
   });
 
-  test('taking a role back ends a login that is being made at that moment', async () => {
+  test('deleting a role binding also revokes a concurrent login', async () => {
     const bound = await bind('acme', { issuer: 'corp', group: 'none', role: 'viewer' }, admin);
     const { code, verifier } = await logIn('carol');
     // Count only this database's sessions, because other tests share the server.
@@ -203,7 +203,7 @@ describe('login by OpenID Connect', () => {
     expect((await api.send('GET', 'tenants/acme/clusters', { token })).body.code).toBe('TOKEN_INVALID');
   });
 
-  test('a tenant whose admins log in has admins at night too: the platform makes no other at once', async () => {
+  test('an admin role binding counts as an admin, so the platform cannot create an admin token', async () => {
     const staff = await api.token('platform', 'platform-admin');
     await api.send('POST', 'tenants', { token: staff, body: { name: 'initech' } });
     const make = (name: string): Promise<Answered> =>
@@ -214,7 +214,7 @@ describe('login by OpenID Connect', () => {
     expect((await make('second')).body.code).toBe('TENANT_HAS_ADMIN');
   });
 
-  test('reaches as many clusters as somebody has groups for', async () => {
+  test('one login covers many clusters, each granted by its own group', async () => {
     await api.sql.query(
       `INSERT INTO clusters (id, tenant_id, name, spec, template_text, managed, created_with_talos, endpoint_host)
        SELECT gen_random_uuid(), $1, name, '{}', '', true, '1.8.2', name FROM unnest($2::text[]) name`,
@@ -269,7 +269,7 @@ describe('login by OpenID Connect', () => {
       web = await corpGroup('web', 'viewer', ['shop', 'blog']);
     });
 
-    test('log in to these, and to nothing else of the tenant', async () => {
+    test('get access to those clusters only', async () => {
       const { token, ...login } = await loggedIn('dave');
       expect(login).toMatchObject({ role: 'operator', clusters: ['shop'] });
       expect((await api.send('GET', 'whoami', { token })).body).toMatchObject({
@@ -291,7 +291,7 @@ describe('login by OpenID Connect', () => {
       });
     });
 
-    test('reach together what each of them does, with the role that holds on all of it', async () => {
+    test('combine their clusters under the role that applies to all of them', async () => {
       const { token } = await loggedIn('erin');
       expect([(await clustersOf(token)).sort(), await pause('shop', token)]).toEqual([['blog', 'shop'], 403]);
       const onShop = (await loggedIn('erin', { cluster: 'shop' })).token as string;
@@ -299,7 +299,7 @@ describe('login by OpenID Connect', () => {
       expect((await logIn('erin', { cluster: 'bank' })).error).toBe('LOGIN_NOT_ALLOWED');
     });
 
-    test('sign a browser in and out', async () => {
+    test('can sign a browser in and out', async () => {
       const { code, verifier } = await logIn('dave');
       const { status, body, headers } = await api.send('POST', 'session', { body: { code, verifier } });
       expect([status, body.principal.role]).toEqual([201, 'cluster-operator']);
@@ -309,7 +309,7 @@ describe('login by OpenID Connect', () => {
       expect((await api.send('DELETE', 'session', { headers: proof })).status).toBe(204);
     });
 
-    test('lose a login with any group that it rests on', async () => {
+    test('lose a login when any binding that it depends on is deleted', async () => {
       const [both, shopAlone] = [await loggedIn('erin'), await loggedIn('dave')];
       const late = await logIn('erin');
       await api.send('DELETE', `tenants/acme/role-bindings/${web.body.id}`, { token: admin });
@@ -318,7 +318,7 @@ describe('login by OpenID Connect', () => {
       expect(await clustersOf(shopAlone.token)).toEqual(['shop']);
     });
 
-    test('have nothing on a later cluster of the same name, and never the whole tenant', async () => {
+    test('get no access to a later cluster of the same name', async () => {
       await api.sql
         .query(`UPDATE role_bindings SET clusters = jsonb_set(clusters, '{0,id}', to_jsonb(gen_random_uuid()))
         WHERE "group" = 'shop'`);
@@ -326,11 +326,11 @@ describe('login by OpenID Connect', () => {
     });
 
     test.each([
-      { name: 'an admin', body: { role: 'admin', clusters: ['shop'] }, code: 'TOKEN_ROLE_INVALID' },
-      { name: 'a cluster that is not there', body: { clusters: ['nowhere'] }, code: 'CLUSTER_NOT_FOUND' },
+      { name: 'the admin role', body: { role: 'admin', clusters: ['shop'] }, code: 'TOKEN_ROLE_INVALID' },
+      { name: 'an unknown cluster', body: { clusters: ['nowhere'] }, code: 'CLUSTER_NOT_FOUND' },
       { name: 'a cluster of another tenant', body: { clusters: ['vault'] }, code: 'CLUSTER_NOT_FOUND' },
-      { name: 'no cluster at all', body: { clusters: [] }, code: 'REQUEST_INVALID' },
-    ])('are not made with $name', async ({ body, code }) => {
+      { name: 'an empty cluster list', body: { clusters: [] }, code: 'REQUEST_INVALID' },
+    ])('cannot be bound with $name', async ({ body, code }) => {
       const group = { issuer: 'corp', group: 'never', role: 'viewer', ...body };
       expect((await bind('acme', group, admin)).body.code).toBe(code);
     });
@@ -341,20 +341,20 @@ describe('login by OpenID Connect', () => {
     'http://evil.example:80/',
     'http://127.0.0.1.evil.example/',
     'javascript:1',
-  ])('never leads a browser to %s', async (redirect) => {
+  ])('refuses to redirect to %s', async (redirect) => {
     const asked = new URLSearchParams({ issuer: 'corp', redirect, state: 's', challenge: 'x'.repeat(43) });
     expect((await api.send('GET', `auth/login?${asked.toString()}`)).body.code).toBe(
       'LOGIN_REDIRECT_INVALID',
     );
   });
 
-  describe('on a machine without a browser', () => {
+  describe('with the device flow', () => {
     const begin = async (wish: object = {}): Promise<Answered['body']> =>
       (await api.send('POST', 'auth/device', { body: { issuer: 'corp', ...wish } })).body;
     const ask = (code: string): Promise<Answered> =>
       api.send('POST', 'auth/device-token', { body: { code } });
 
-    test('somebody confirms its code elsewhere, and it gets one login', async () => {
+    test('a code that is confirmed in a browser gives exactly one login', async () => {
       const { code, userCode, url } = await begin();
       expect((await ask(code)).body).toEqual({ login: null, slowDown: false });
       expect(await confirmDevice('bob', url, userCode)).toContain('Sign-in Success');
@@ -371,7 +371,7 @@ describe('login by OpenID Connect', () => {
       expect((await begin({ issuer: 'staff' })).code).toBe('ISSUER_WITHOUT_DEVICES');
     });
 
-    test('what its user reads out is worth nothing, nor is a code that was changed', async () => {
+    test('the user code and a modified device code cannot be redeemed', async () => {
       const { code, userCode, url } = await begin();
       await confirmDevice('bob', url, userCode);
       expect((await ask(userCode)).body.code).toBe('LOGIN_FAILED');
@@ -389,7 +389,7 @@ describe('login by OpenID Connect', () => {
     });
   });
 
-  test('quorate login keeps the token as a context, with a browser here or elsewhere', async () => {
+  test('quorate login saves a context with --browser and with --device', async () => {
     await api.app.listen(0, '127.0.0.1');
     const url = `http://127.0.0.1:${(api.app.getHttpServer().address() as AddressInfo).port}`;
     const running = terminal.run('login', url, '--browser', '--issuer', 'corp');

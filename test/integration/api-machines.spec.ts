@@ -36,7 +36,7 @@ test.each([
   { query: 'free=false&provider=rack-1', found: ['shop-gpu-1'] },
   { query: 'contact=unreachable', found: ['shop-cp-1'] },
   { query: 'provider=rack-9', found: [] },
-])('?$query', async ({ query, found }) => {
+])('machines?$query returns the matching machines', async ({ query, found }) => {
   const { body } = await api.send('GET', `tenants/acme/machines?${query}`, { token });
   expect((body.items as { hostname: string | null }[]).map(({ hostname }) => hostname)).toEqual(found);
 });

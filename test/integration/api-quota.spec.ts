@@ -29,7 +29,7 @@ describe('quotas', () => {
     expect((await api.send('PUT', 'tenants/acme/quota', { token: admin, body: {} })).status).toBe(403);
   });
 
-  test('of 50 creates at once at one below the quota exactly one passes', async () => {
+  test('exactly one of 50 concurrent creates gets the last free slot', async () => {
     // Retries, as a client does when a request times out waiting for the database.
     const insist = async (name: string): Promise<Answered> => {
       const answer = await sync(name);

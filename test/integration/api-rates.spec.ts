@@ -1,7 +1,7 @@
 /** Tests a tenant's rate limits, as its clients see them. */
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
-describe('the rate of requests', () => {
+describe('the rate limit', () => {
   let api: TestApi;
   beforeAll(async () => {
     // A rate so low that the allowance does not refill during the test.
@@ -9,7 +9,7 @@ describe('the rate of requests', () => {
   });
   afterAll(() => api.close());
 
-  test('is each tenant’s own, for all its tokens together, and apart for reads and changes', async () => {
+  test('applies per tenant across its tokens, and separately to reads and writes', async () => {
     const [one, two, theirs] = [
       await api.token('acme', 'admin'),
       await api.token('acme', 'viewer'),
@@ -41,7 +41,7 @@ describe('the rate of requests', () => {
     expect(change.status).toBe(201);
   });
 
-  test('counts where no token is asked for, too, logins among them, and holds up nobody who is signed in', async () => {
+  test('applies to public routes and logins without blocking signed-in browsers', async () => {
     const body = { token: await api.token('globex', 'viewer') };
     const { status, headers } = await api.send('POST', 'session', { body });
     expect([status, (await api.send('GET', 'auth/issuers')).status]).toEqual([201, 429]);
@@ -51,7 +51,7 @@ describe('the rate of requests', () => {
     expect((await api.send('GET', 'session')).status).toBe(429);
   });
 
-  test('of unauthenticated clients is that of their address, and holds up nobody who was let in', async () => {
+  test('for unauthenticated clients applies per address without blocking known tokens', async () => {
     const [known, unknown] = [await api.token('globex', 'viewer'), await api.token('globex', 'viewer')];
     const ask = async (token?: string): Promise<string> => {
       const { status, body } = await api.send('GET', 'whoami', { token });
@@ -64,7 +64,7 @@ describe('the rate of requests', () => {
     expect([await ask(known), await ask(unknown)]).toEqual(['200', '429 RATE_LIMITED']);
   });
 
-  test('counts a network of IPv6 as one client', async () => {
+  test('counts an IPv6 /64 as one client', async () => {
     const statuses: number[] = [];
     for (const remoteAddress of ['2001:db8:1:2::1', '2001:db8:1:2:9::1', '2001:db8:1:3::1']) {
       for (const url of ['/api/v1/whoami', '/api/v1/auth/issuers']) {

@@ -46,7 +46,7 @@ const options = async (): Promise<{
   };
 };
 
-test('the options name what a create takes, and nothing else', async () => {
+test('the versions in the options are those that validation accepts', async () => {
   const { body } = await read('options');
   type Range = { min: string; max: string };
   const offered = body.talosVersions as { version: string; kubernetes: Range; managed: Range | null }[];
@@ -78,7 +78,7 @@ test('the options name what a create takes, and nothing else', async () => {
 });
 
 describe('releases', () => {
-  test('are listed newest first, with what they run and why not to use them', async () => {
+  test('are listed newest first, with Kubernetes range, end of support and withdrawal', async () => {
     const { body } = await read('releases');
     const of = (version: string) => body.items.find((item: { version: string }) => item.version === version);
     expect(body.items[0].version).toBe('1.14.0');
@@ -171,7 +171,7 @@ describe('version policies', () => {
     }
   });
 
-  test('a tier narrows its own clusters alone, and never widens what the installation says', async () => {
+  test('a tier policy restricts only that tier, and never widens the installation policy', async () => {
     await put('tiers/xs', { managedMinimum: '1.13.0', allowPrereleases: true });
     const asked = async (size: string, talos = '1.12.11'): Promise<string[]> =>
       refusals(await sync(managed('tiered', talos, '1.35.0', size), '?dryRun=true'));
@@ -199,7 +199,7 @@ describe('version policies', () => {
     expect(answers.map(({ status }) => status).sort()).toEqual([200, ...Array<number>(7).fill(412)]);
   });
 
-  test('what is no version and no tier is refused, and support reads only', async () => {
+  test('reject an invalid version, tier or tenant, and are read-only for support', async () => {
     expect((await put('tenants/acme', { managedMinimum: '1.13' })).body.errors).toMatchObject([
       { path: '/managedMinimum' },
     ]);
@@ -215,8 +215,8 @@ describe('version policies', () => {
   });
 });
 
-describe('upgrades of a living cluster', () => {
-  test('are listed with the reason of each refusal, and hold when they are asked for', async () => {
+describe('upgrade targets of an existing cluster', () => {
+  test('are listed with the same refusals that a sync gives', async () => {
     expect((await sync(managed('living', '1.12.10', '1.35.0', 'm'))).status).toBe(202);
     const { body } = await read('tenants/acme/clusters/living/upgrades');
     const of = (version: string) =>
@@ -244,7 +244,7 @@ describe('upgrades of a living cluster', () => {
     }
   });
 
-  test('follow the policy and the machines that are behind', async () => {
+  test('respect the version policy and machines that are behind', async () => {
     await put('tenants/acme', { talosVersions: ['1.12.11', '1.13.8'] });
     await api.sql.query(
       `INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready, talos_version)
@@ -257,7 +257,7 @@ describe('upgrades of a living cluster', () => {
   });
 });
 
-describe('the list of an Image Factory', () => {
+describe('the release refresh from the Image Factory', () => {
   let factory: Server;
   let listed: { status: number; body: string };
   let asked = 0;
@@ -291,7 +291,7 @@ describe('the list of an Image Factory', () => {
     await prisma.$disconnect();
   });
 
-  test('is asked by one replica of many, and offers new patches of the minors that are known', async () => {
+  test('runs on one replica only, and offers new patches of known minors', async () => {
     listed = { status: 200, body: '["v1.7.0","v1.13.9","v1.13.10","v1.15.0","v1.16.0-alpha.0","latest"]' };
     const ran = await Promise.all(Array.from({ length: 6 }, () => replica().runIfDue()));
     expect([ran.filter(Boolean).length, asked]).toEqual([1, 1]);
@@ -309,7 +309,7 @@ describe('the list of an Image Factory', () => {
     expect(refusals(await sync(managed('too-fresh', '1.15.0', '1.37.0')))).toEqual(['TALOS_TOO_NEW']);
   });
 
-  test('that fails is asked again soon, then more seldom, and takes nothing away', async () => {
+  test('backs off after failures, and keeps the known releases', async () => {
     listed = { status: 500, body: 'no' };
     expect(await replica().runIfDue()).toBe(false);
     for (const minutes of [60, 5, 10]) {
@@ -325,7 +325,7 @@ describe('the list of an Image Factory', () => {
     expect(await known('1.13.10')).toMatchObject({ discovered: true });
   });
 
-  test('does not offer again what an operator withdrew', async () => {
+  test('keeps a withdrawn release withdrawn', async () => {
     const body = { reason: 'no', use: '1.13.9' };
     await api.send('POST', 'releases/1.13.10:withdraw', { token: staff, body });
     listed = { status: 200, body: '["v1.13.10"]' };
@@ -334,7 +334,7 @@ describe('the list of an Image Factory', () => {
     expect(await known('1.13.10')).toMatchObject({ withdrawn: { use: '1.13.9' }, discovered: true });
   });
 
-  test('runs by itself until it is stopped', async () => {
+  test('runs in the background after start', async () => {
     later(70);
     const before = asked;
     const running = replica();

@@ -39,7 +39,7 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
-test('a dry run says what would happen, and changes nothing', async () => {
+test('a dry run lists the consequences and changes nothing', async () => {
   const { status, body } = await scale({ size: 'm', machines: { gpu: 3 } }, '?dryRun=true');
   expect([status, body.action, await sizes()]).toEqual([200, 'update', ['control-planes 1', 'gpu 1']]);
   expect(JSON.stringify(body.consequences)).toMatch(
@@ -47,14 +47,14 @@ test('a dry run says what would happen, and changes nothing', async () => {
   );
 });
 
-test('what is asked for is a sync: the template with the same sizes finds nothing to do', async () => {
+test('scaling updates the spec, so a template with the same sizes is unchanged', async () => {
   const { status, body } = await scale({ size: 'm', machines: { gpu: 3 } });
   expect([status, body.kind, await sizes()]).toEqual([202, 'update', ['control-planes 3', 'gpu 3']]);
   expect((await sync('m', 3)).body).toMatchObject({ unchanged: true });
   expect((await scale({ machines: { gpu: 3 } })).body).toMatchObject({ unchanged: true });
 });
 
-test('the token of a preview holds it to what was shown', async () => {
+test('a preview token is stale after the cluster changes', async () => {
   const { body } = await scale({ machines: { gpu: 1 } }, '?dryRun=true');
   expect((await sync('m', 2)).status).toBe(202);
   const late = await scale({ machines: { gpu: 1 } }, `?previewToken=${String(body.token)}`);
@@ -75,7 +75,7 @@ test.each([
   expect(await sizes()).toEqual(['control-planes 3', 'gpu 2']);
 });
 
-test('a cluster that is being deleted takes no other size, and says so beforehand', async () => {
+test('a cluster that is being deleted refuses scaling, and lists it in refusedActions', async () => {
   const path = 'tenants/acme/clusters/growing';
   expect((await api.send('GET', path, { token })).body.allowedActions).toContain('scale');
   expect((await api.send('DELETE', path, { token })).status).toBe(202);

@@ -55,7 +55,7 @@ describe('a support session', () => {
     expect((await open(['own'])).body.code).toBe('SUPPORT_NOT_ALLOWED');
   });
 
-  test('ends with the consent that it rests on', async () => {
+  test('expires no later than the consent that it needs', async () => {
     const until = new Date(Date.now() + 600_000).toISOString();
     await api.send('PUT', 'tenants/acme/support-consent', { token: admin, body: { until } });
     expect((await open(['demo', 'own'])).body.expiresAt).toBe(until);
@@ -64,7 +64,7 @@ describe('a support session', () => {
     await api.send('DELETE', 'tenants/acme/support-consent', { token: admin });
   });
 
-  test('is not opened on a consent that is being taken back', async () => {
+  test('is refused while the consent is being revoked concurrently', async () => {
     await api.send('PUT', 'tenants/acme/support-consent', { token: admin, body: {} });
     await api.sql.query('BEGIN; DELETE FROM support_consents');
     let isAnswered = false;
@@ -77,7 +77,7 @@ describe('a support session', () => {
 
   test.each([
     { name: 'without a reason', body: { clusters: ['demo'] } },
-    { name: 'for a word', body: { clusters: ['demo'], reason: 'help' } },
+    { name: 'with a one-word reason', body: { clusters: ['demo'], reason: 'help' } },
     { name: 'without a cluster', body: { clusters: [], reason: REASON } },
     { name: 'for longer than eight hours', body: { clusters: ['demo'], reason: REASON, ttlSeconds: 28_801 } },
   ])('is not opened $name', async ({ body }) => {
@@ -85,7 +85,7 @@ describe('a support session', () => {
     expect(answer.body.code).toBe('REQUEST_INVALID');
   });
 
-  test('is opened by an operator, for an hour, in a tenant', async () => {
+  test('lasts an hour by default, and cannot be opened by tenants, auditors or on the platform tenant', async () => {
     const { body } = await open(['demo']);
     const hour = Date.parse(body.expiresAt as string) - Date.parse(body.openedAt as string);
     expect([body.token, hour]).toEqual([expect.stringMatching(/^qs_[\w-]{43}$/), 3_600_000]);
@@ -100,7 +100,7 @@ describe('a support session', () => {
     expect(home.body.code).toBe('SUPPORT_NOT_ALLOWED');
   });
 
-  test('sees the clusters that it names and no others, whatever it asks for', async () => {
+  test('sees only the clusters in its scope', async () => {
     const { token } = (await open(['demo'])).body;
     expect(names(await get('clusters', token))).toEqual(['demo']);
     expect((await get('operations', token)).body.items).toEqual([
@@ -117,7 +117,7 @@ describe('a support session', () => {
     }
   });
 
-  test('a later cluster of the same name is another one', async () => {
+  test('does not see a later cluster of the same name', async () => {
     const { token } = (await open(['second'])).body;
     await api.sql.query(`UPDATE clusters SET name = 'former' WHERE name = 'second'`);
     await api.sql.query(`UPDATE clusters SET name = 'second' WHERE name = 'own'`);
@@ -153,7 +153,7 @@ describe('a support session', () => {
     expect((await pause('demo', token)).body.code).toBe('FORBIDDEN');
   });
 
-  test('both sides can show a banner', async () => {
+  test("is visible in whoami and in the tenant's list, without its token", async () => {
     const { token, id } = (await open(['demo'])).body;
     const me = (await api.send('GET', 'whoami', { token })).body;
     expect(me).toMatchObject({
@@ -187,7 +187,7 @@ describe('a support session', () => {
   test.each([
     { name: 'its tenant', by: () => admin },
     { name: 'the platform', by: () => support },
-  ])('ended by $name, it ends its open streams at once', async ({ by }) => {
+  ])('closes its streams at once when $name ends it', async ({ by }) => {
     const { token, id } = (await open(['demo'])).body;
     const stream = await watching(token);
     const ended = Date.now();

@@ -18,7 +18,7 @@ describe('tenancy', () => {
   });
   afterAll(() => api.close());
 
-  test('the platform creates tenants and their first token; names are taken once', async () => {
+  test('the platform creates tenants with unique names, and only their first admin token', async () => {
     const made = await api.send('POST', 'tenants', {
       token: staff,
       body: { name: 'initech', displayName: 'Initech' },
@@ -51,7 +51,7 @@ describe('tenancy', () => {
     ).toEqual(['acme', 'globex', 'initech']);
   });
 
-  test('the platform sees that a tenant exists and is refused what is inside it', async () => {
+  test('the platform is forbidden to read or change the objects of a tenant', async () => {
     for (const path of ['clusters', 'machines', 'operations', 'events', 'providers', 'machine-classes']) {
       expect((await api.send('GET', `tenants/acme/${path}`, { token: staff })).body.code).toBe('FORBIDDEN');
       expect((await api.send('GET', `tenants/nobody/${path}`, { token: staff })).body.code).toBe(
@@ -76,7 +76,7 @@ describe('tenancy', () => {
     'admin',
     'operator',
     'viewer',
-  ] as const)('a %s is told who it is', async (role) => {
+  ] as const)('whoami returns the name, role and tenant of a %s', async (role) => {
     const tenant = role.startsWith('platform') ? 'platform' : 'acme';
     const { status, body } = await api.send('GET', 'whoami', { token: await api.token(tenant, role) });
     expect([status, body]).toEqual([
@@ -85,7 +85,7 @@ describe('tenancy', () => {
     ]);
   });
 
-  test('permissions say beforehand what the API would say', async () => {
+  test('the permissions list gives the same refusal as the real request', async () => {
     const viewer = await api.token('acme', 'viewer');
     const ask = (path: string, method: 'GET' | 'POST' = 'GET', body?: object): ReturnType<typeof api.send> =>
       api.send(method, `tenants/acme/${path}`, { token: viewer, ...(body && { body }) });
@@ -131,7 +131,7 @@ describe('tenancy', () => {
     ).toBe('TOKEN_NAME_TAKEN');
   });
 
-  test('nobody makes a role that is not of its tenant', async () => {
+  test('a tenant token cannot have a platform role, nor the reverse', async () => {
     const body = { name: 'root', role: 'platform-admin' };
     expect((await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body.code).toBe(
       'TOKEN_ROLE_INVALID',
@@ -157,7 +157,7 @@ describe('tenancy', () => {
     ).toBe(201);
   });
 
-  test('providers, machine classes and join tokens live in the tenant that made them', async () => {
+  test('providers, agents and machine classes are managed per tenant, apart from platform providers', async () => {
     const provider = await api.send('POST', 'tenants/acme/providers', {
       token: admin,
       body: { name: 'own' },
@@ -219,7 +219,7 @@ describe('tenancy', () => {
     expect((await api.send('GET', 'options', { token: admin })).body.providers).toEqual(['default', 'fast']);
   });
 
-  test('equal events are counted, newest first, and named by their cluster', async () => {
+  test('identical events are merged with a count, and listed newest first', async () => {
     const cluster = { tenantId: api.tenantIds.acme, id: newId() };
     for (const message of ['again', 'again', 'another']) {
       await api.app
@@ -292,7 +292,7 @@ describe('tenancy', () => {
     `hash = sha256('x')`,
     `prev_hash = sha256('x')`,
     `seq = seq + 1000`,
-  ])('a row changed behind our back is found: %s', async (change) => {
+  ])('verification detects a tampered audit row: %s', async (change) => {
     const tenantId = api.tenantIds.platform;
     const { rows } = await api.sql.query<{ id: string }>(
       `SELECT id FROM audit_events WHERE tenant_id = $1 ORDER BY seq LIMIT 1`,

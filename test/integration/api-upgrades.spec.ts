@@ -24,7 +24,7 @@ const ask = (verb: 'plan' | 'start', body: object): Promise<Answered> =>
   api.send('POST', `tenants/acme/clusters/rising/upgrade:${verb}`, { token, body });
 const both = { talosVersion: 'v1.13.9', kubernetesVersion: 'v1.36.3' };
 
-test('a plan names operations, checks, consequences, and what would be refused', async () => {
+test('a plan lists operations, checks, consequences and violations', async () => {
   const { status, body } = await ask('plan', both);
   expect(status).toBe(200);
   expect(body).toMatchObject({
@@ -41,13 +41,13 @@ test('a plan names operations, checks, consequences, and what would be refused',
   expect(refused).toMatchObject({ allowed: false, violations: [{ code: 'MINOR_SKIPPED' }] });
 });
 
-test('what it is on already begins nothing', async () => {
+test('upgrading to the current versions starts no operation', async () => {
   const here = { talosVersion: 'v1.13.8', kubernetesVersion: 'v1.35.4' };
   expect((await ask('plan', here)).body).toMatchObject({ allowed: true, operations: [] });
   expect((await ask('start', here)).body).toMatchObject({ kind: 'create', unchanged: true });
 });
 
-test('both at once are two operations, and the last one is answered', async () => {
+test('upgrading Talos and Kubernetes together creates two operations and returns the last', async () => {
   const { status, body } = await ask('start', both);
   expect([status, body.kind]).toEqual([202, 'upgrade-kubernetes']);
   expect(body.unchanged).toBe(false);
@@ -57,7 +57,7 @@ test('both at once are two operations, and the last one is answered', async () =
   expect(rows).toEqual([{ kind: 'upgrade' }, { kind: 'upgrade-kubernetes' }]);
 });
 
-test('Kubernetes of a managed cluster goes back to what its machines have, and not below what one was sent', async () => {
+test('a managed Kubernetes upgrade can be reverted only before any machine has the new version', async () => {
   const span = (highest: string): Promise<unknown> =>
     api.sql.query(`UPDATE clusters SET kubernetes_span = $1 WHERE name = 'rising'`, [
       { lowest: '1.35.4', highest },

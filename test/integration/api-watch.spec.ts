@@ -73,7 +73,7 @@ describe('watch', () => {
     expect(frames.at(-1)?.data.object).toEqual(shown.body);
   });
 
-  test('begins with the next change for who has read what there is', async () => {
+  test('with begin=now, sends only later changes', async () => {
     await sync('read-before');
     const stream = watch('?kinds=Cluster&begin=now');
     await stream.open(token);
@@ -83,7 +83,7 @@ describe('watch', () => {
     expect(frames.map((f) => f.data.object?.name)).toEqual(['read-before']);
   });
 
-  test('goes back to when somebody began to read what there is', async () => {
+  test('with sinceSeconds, replays only the changes in that period', async () => {
     await sync('long-read');
     await api.sql.query(`UPDATE outbox SET published_at = published_at - interval '1 minute'`);
     await sync('read-meanwhile');
@@ -173,7 +173,7 @@ describe('watch', () => {
     expect(await stream.next()).toBeUndefined();
   });
 
-  test('a viewer may not watch tokens; an admin sees them made', async () => {
+  test('a viewer may not watch tokens, and an admin sees new ones without their secrets', async () => {
     const viewer = await api.token('acme', 'viewer');
     expect((await watch('?kinds=Token').open(viewer)).status).toBe(403);
     const admin = await api.token('acme', 'admin');
@@ -190,14 +190,14 @@ describe('watch', () => {
     expect(JSON.stringify(frame?.data)).not.toContain(made.body.token);
   });
 
-  test('answers at once who asks for its headers alone', async () => {
+  test('responds to a HEAD request at once', async () => {
     const headers = { authorization: `Bearer ${token}` };
     const signal = AbortSignal.timeout(5_000);
     const { status } = await fetch(`${base}/tenants/acme/watch`, { method: 'HEAD', headers, signal });
     expect(status).toBe(200);
   });
 
-  test('holds at most twenty watches of one token', async () => {
+  test('limits one token to twenty watches', async () => {
     const busy = await api.token('acme', 'viewer');
     const responses = [];
     for (let i = 0; i < 21; i += 1) {

@@ -148,35 +148,38 @@ test('backups continue after a failure in a store that denies deletes', async ()
   expect(await world.faults(clusterId)).toEqual([]);
 });
 
-test.each<Ending>(['the worker dies', 'it fails'])('%s at any point of a backup', async (ending) => {
-  const [clusterId = ''] = await world.addClusters(ending.replace(/ /g, '-'), 1);
-  let points = 0;
-  for (;;) {
-    const fate = new Fate(points + 1, ending);
-    const tools = world.tools(fate.rule(world.store));
-    const outcome = await backUp(
-      clusterId,
-      { ...tools, repository: fate.rule(tools.repository), snapshots: fate.rule(tools.snapshots) },
-      fate,
-    );
-    if (!fate.reached) {
-      expect(outcome).toBe('taken');
-      break;
+test.each<Ending>(['the worker dies', 'it fails'])(
+  'if %s at any point of a backup, the next one succeeds and the store stays consistent',
+  async (ending) => {
+    const [clusterId = ''] = await world.addClusters(ending.replace(/ /g, '-'), 1);
+    let points = 0;
+    for (;;) {
+      const fate = new Fate(points + 1, ending);
+      const tools = world.tools(fate.rule(world.store));
+      const outcome = await backUp(
+        clusterId,
+        { ...tools, repository: fate.rule(tools.repository), snapshots: fate.rule(tools.snapshots) },
+        fate,
+      );
+      if (!fate.reached) {
+        expect(outcome).toBe('taken');
+        break;
+      }
+      points += 1;
+      world.pass(2 * HOUR);
+      await world.repository.keepSchedules(world.now());
+      expect([points, await backUp(clusterId, world.tools())]).toEqual([points, 'taken']);
+      await sweep();
+      expect([points, await world.faults(clusterId)]).toEqual([points, []]);
+      fate.bury();
+      world.pass(2 * HOUR);
     }
-    points += 1;
-    world.pass(2 * HOUR);
-    await world.repository.keepSchedules(world.now());
-    expect([points, await backUp(clusterId, world.tools())]).toEqual([points, 'taken']);
-    await sweep();
-    expect([points, await world.faults(clusterId)]).toEqual([points, []]);
-    fate.bury();
-    world.pass(2 * HOUR);
-  }
-  // The crash points cover the start record, the snapshot stream, the store's write and read, and the end record.
-  expect(points).toBeGreaterThan(9);
-});
+    // The crash points cover the start record, the snapshot stream, the store's write and read, and the end record.
+    expect(points).toBeGreaterThan(9);
+  },
+);
 
-test('a backup for an upgrade is still one when another worker takes it over', async () => {
+test('an interrupted upgrade backup keeps its reason when it is retried', async () => {
   const [clusterId = ''] = await world.addClusters('taken-over', 1);
   await world.sql.query(`UPDATE backup_schedules SET due_at = $1, reason = 'upgrade'`, [world.now()]);
   await backUp(clusterId, world.tools(), undefined, AbortSignal.abort(INTERRUPTED));
@@ -187,7 +190,7 @@ test('a backup for an upgrade is still one when another worker takes it over', a
   ]);
 });
 
-test('the store hangs for one tenant: the clusters of all others are backed up on time', async () => {
+test('a store that hangs for one tenant does not delay the backups of others', async () => {
   const sick = new Set(await world.addClusters('sick', 20));
   const others: string[] = [];
   for (let n = 0; n < 18; n += 1) {
@@ -244,7 +247,7 @@ test('a backlog of backups is worked off without waiting for another poll', asyn
   expect(await taken()).toBe(clusters.length);
 });
 
-describe('what is stored', () => {
+describe('a stored backup', () => {
   const inspect = async (drill?: RestoreDrill, store = world.store): Promise<InspectionOutcome[]> => {
     const seen: InspectionOutcome[] = [];
     const parts = {
@@ -277,7 +280,7 @@ describe('what is stored', () => {
     world.sql.query('DELETE FROM backup_schedules; DELETE FROM etcd_backups; DELETE FROM clusters'),
   );
 
-  test('is verified: damage is reported, and a recovered one counts again', async () => {
+  test('is marked as broken when damaged, and restorable again once repaired', async () => {
     const [id = ''] = await world.addClusters('reader', 1);
     await backUp(id, world.tools());
     const older = await newest(id);
@@ -302,7 +305,7 @@ describe('what is stored', () => {
     expect([await newest(id), await told(id)]).toEqual([spoiled, ['BackupBroken', 'BackupWhole']]);
   });
 
-  test('starts only when Kubernetes is ready, and never with an empty etcd', async () => {
+  test('is taken only when Kubernetes is ready, and never from an empty etcd', async () => {
     const [id = ''] = await world.addClusters('starting', 1, false);
     expect(await world.repository.listDue(world.now())).toEqual([]);
     world.pass(2 * HOUR);
@@ -363,7 +366,7 @@ describe('what is stored', () => {
     expect((await inspect(drill)).filter((outcome) => outcome === 'restores')).toEqual([]);
   });
 
-  test('one that cannot be deleted keeps no other from going, and is tried again', async () => {
+  test('that cannot be deleted blocks no other deletion, and is retried', async () => {
     const ids = await world.addClusters('swept', 3);
     for (const id of ids) {
       await backUp(id, world.tools());
@@ -394,7 +397,7 @@ describe('what is stored', () => {
     expect(rows.map((row) => row['QUERY PLAN']).join()).toContain('etcd_backups_retired_at_idx');
   });
 
-  test('stays with its key as long as a restore waits for it', async () => {
+  test('is kept with its key while a restore needs it', async () => {
     const [id = ''] = await world.addClusters('ancestor', 1);
     const [heir = ''] = await world.addClusters('heir', 1);
     await backUp(id, world.tools());
@@ -416,7 +419,7 @@ describe('what is stored', () => {
     expect(await world.store.list(id)).toEqual([]);
   });
 
-  test('outlives its cluster for thirty days; then the data and their key are gone', async () => {
+  test('is kept for thirty days after its cluster is deleted, then removed with its key', async () => {
     const [id = ''] = await world.addClusters('gone', 1);
     await backUp(id, world.tools());
     await world.sql.query('DELETE FROM clusters WHERE id = $1', [id]);
@@ -431,7 +434,7 @@ describe('what is stored', () => {
     expect(await one('SELECT id AS it FROM etcd_backups WHERE cluster_id = $1', id)).toBeUndefined();
   });
 
-  test('goes with its cluster also when it was never listed', async () => {
+  test('that was never recorded is also removed after its cluster is deleted', async () => {
     const [id = ''] = await world.addClusters('unlisted', 1);
     const away = () => Promise.reject(new Error('the database is away'));
     const repository = Object.assign(Object.create(world.repository) as BackupScheduleRepository, {
@@ -454,7 +457,7 @@ describe('what is stored', () => {
   });
 });
 
-test("each says whether its control plane is the platform's, which decides who may have it", async () => {
+test('records whether its control plane is managed', async () => {
   const [hosted = '', own = ''] = await world.addClusters('two-kinds', 2);
   await world.sql.query(`UPDATE machine_sets SET source_kind = 'machines' WHERE cluster_id = $1`, [own]);
   const managed = async (clusterId: string): Promise<unknown> => {

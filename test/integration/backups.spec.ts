@@ -27,7 +27,7 @@ const ready = async (id: string): Promise<void> => {
   );
 };
 
-test('a control plane of one machine outlives its machine, with everything up to its last backup', async () => {
+test('a lost one-machine control plane is rebuilt from its newest intact backup', async () => {
   const id = await world.create('alone', 'xs', 1, HOURLY);
   await ready(id);
   const [first = ''] = await world.machines(id);
@@ -93,7 +93,7 @@ test('the newest backup is restored after a store outage', async () => {
   expect(await world.cloud.memberOf(second).store.get('/kept')).toBeDefined();
 });
 
-test('after a restore the Nodes are those of the machines that are there now, and manifests are applied again', async () => {
+test('a restore deletes stale Nodes, re-registers newer workers and reapplies manifests', async () => {
   const id = await world.create('shrunk', 'xs', 1, HOURLY);
   await ready(id);
   const [machine = ''] = await world.machines(id);
@@ -146,7 +146,7 @@ test('after a restore the Nodes are those of the machines that are there now, an
   expect(await world.events(id, 'RegisteringNode')).toEqual([expect.stringContaining(late)]);
 }, 300_000);
 
-test('three machines are lost at once: nothing is done by itself, and a restore brings the cluster back', async () => {
+test('a cluster that loses all three machines is reported as lost, and a restore recovers it', async () => {
   const id = await world.create('three', 'm', 3, HOURLY);
   await ready(id);
   const machines = await world.machines(id);
@@ -174,7 +174,7 @@ test('three machines are lost at once: nothing is done by itself, and a restore 
   expect(await world.cloud.memberOf(one).store.get('/kept')).toMatchObject({ value: 'before the backup' });
 });
 
-test('the last backup of a deleted cluster begins a new one, which can read what the old one encrypted', async () => {
+test('a new cluster restores the final backup of a deleted one, without its old Nodes', async () => {
   const id = await world.create('old', 'xs', 1, HOURLY);
   await ready(id);
   const [old = ''] = await world.machines(id);

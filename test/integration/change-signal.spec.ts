@@ -15,7 +15,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-test('watches are woken by changes of their own tenant, and by what is said to all', async () => {
+test('a notification wakes the watches of the named tenants, or all if it names none', async () => {
   const signal = new PgChangeSignal(database.appUrl);
   const woken: string[] = [];
   await signal.start();

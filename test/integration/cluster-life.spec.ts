@@ -62,7 +62,7 @@ async function restartsWithoutSending(id: string): Promise<void> {
 }
 
 test(
-  'a three-machine control plane becomes Ready, and all of it goes again',
+  'a three-machine control plane becomes Ready, and its deletion leaves nothing behind',
   async () => {
     const id = await world.create('demo', 'm', 3);
     await eventually('Ready', async () => (await world.state(id)) === 'Ready', LIMIT_MS);

@@ -51,7 +51,7 @@ test(
 );
 
 test(
-  'a machine whose answer was lost while it rebooted into its config does not reboot for it again',
+  'a machine reboots only once for a config even if recording the result fails',
   async () => {
     const id = await world.create('unheard', 's', 1);
     const setId = await world.addWorker(id, 'spare');
@@ -165,7 +165,7 @@ async function endsByForce(id: string): Promise<void> {
 }
 
 test(
-  'a config that needs a reboot is rolled out, one control-plane machine away at a time',
+  'a config that needs a reboot is rolled out to one control-plane machine at a time',
   async () => {
     const id = await world.create('rebooted', 'm', 3);
     await eventually('Ready', async () => (await world.state(id)) === 'Ready', LIMIT_MS);

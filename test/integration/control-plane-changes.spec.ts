@@ -32,7 +32,7 @@ const operationsOf = async (id: string): Promise<string[]> => {
 };
 
 test(
-  'from one machine to three, and back to one',
+  'a control plane scales from one machine to three and back, one change at a time',
   async () => {
     const id = await world.create('resized', 's', 1);
     const [first] = await settled(id, 1);
@@ -100,7 +100,7 @@ test(
 );
 
 test(
-  'machines whose Nodes were deleted keep their places, and register again',
+  'machines whose Nodes were deleted register again and are not replaced',
   async () => {
     const id = await world.create('unregistered', 'm', 3);
     const machines = await settled(id, 3);
@@ -125,7 +125,7 @@ test(
 );
 
 test(
-  'machines of another shape take the place of the old ones, one by one',
+  'a size change replaces the machines one at a time',
   async () => {
     const id = await world.create('reshaped', 'm', 3);
     const before = await settled(id, 3);

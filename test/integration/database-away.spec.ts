@@ -32,16 +32,16 @@ const failWith = (sqlState: string): Promise<unknown> =>
 test.each([
   ['a deadlock', '40P01'],
   ['a serialization failure', '40001'],
-  ['a server that stops', '57P01'],
-])('%s may be over with the next attempt', async (_, sqlState) => {
+  ['a server shutdown', '57P01'],
+])('%s is reported as unavailable', async (_, sqlState) => {
   await expect(failWith(sqlState)).rejects.toMatchObject(UNAVAILABLE);
 });
 
-test('any other error is no such thing', async () => {
+test('another SQL error is passed on unchanged', async () => {
   await expect(failWith('22012')).rejects.toMatchObject({ code: 'P2010' });
 });
 
-test('a connection that ends under a statement is one that may come again', async () => {
+test('a connection lost during a statement is reported as unavailable', async () => {
   const ended = new PrismaTenantUnitOfWork(prisma).run(
     NOBODY,
     (tx) => clientOf(tx).$queryRaw`SELECT pg_terminate_backend(pg_backend_pid())`,
@@ -49,7 +49,7 @@ test('a connection that ends under a statement is one that may come again', asyn
   await expect(ended).rejects.toMatchObject(UNAVAILABLE);
 });
 
-test('a transaction whose process hangs lets go of its rows', async () => {
+test('transactions have an idle timeout of 30 seconds', async () => {
   const limit = await new PrismaTenantUnitOfWork(prisma).run(
     NOBODY,
     (tx) => clientOf(tx).$queryRaw`SELECT current_setting('idle_in_transaction_session_timeout') AS value`,
@@ -91,7 +91,7 @@ async function quietWay(login: string) {
   };
 }
 
-test('a host that is gone without a word keeps no connection from the one in its place', async () => {
+test('connections to an unresponsive database host time out and are replaced', async () => {
   const { url, fallSilent, close } = await quietWay(database.appUrl);
   const options = { url, poolSize: 1, silenceMs: 500 };
   const [requests, workers] = [new AppPrisma(options), new ReconcilePool(options)];
@@ -110,7 +110,7 @@ test('a host that is gone without a word keeps no connection from the one in its
   close();
 });
 
-test('nor the place of the leader empty', async () => {
+test('a leader whose connection stops responding steps down, and a leader is elected again', async () => {
   const { url, fallSilent, close } = await quietWay(database.systemUrl);
   const options = { url, log: silent, retryMs: 50, silentMs: 300 };
   const [leader, follower] = [0, 1].map(() => new ReconcileLeader(options, { lead: keepBusy }));

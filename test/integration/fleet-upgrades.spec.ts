@@ -72,7 +72,7 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
-test('a dry run says which clusters would go when, and does nothing', async () => {
+test('a dry run lists the clusters of each stage and starts nothing', async () => {
   const { status, body } = await ask('?dryRun=true', { ...WISH, stages: ['1', '50%'] });
   expect([status, body]).toEqual([
     200,
@@ -87,7 +87,7 @@ test('a dry run says which clusters would go when, and does nothing', async () =
   expect((await api.send('GET', 'fleet/upgrades', { token: staff })).body.items).toEqual([]);
 });
 
-test('clusters that cannot be spared for it keep no other from being upgraded', async () => {
+test('single-machine clusters do not block a fleet upgrade of the others', async () => {
   const alone = order.slice(0, 3);
   const resize = (size: string): Promise<unknown> =>
     api.sql.query(
@@ -103,21 +103,21 @@ test('clusters that cannot be spared for it keep no other from being upgraded', 
 test.each([
   { name: 'no version', body: { reason: 'why' }, code: 'REQUEST_INVALID' },
   {
-    name: 'a version that nobody is below',
+    name: 'a version that no cluster is below',
     body: { ...WISH, talosVersion: '1.8.2' },
     code: 'FLEET_UPGRADE_EMPTY',
   },
   {
-    name: 'a version that is none',
+    name: 'an unknown version',
     body: { ...WISH, talosVersion: '1.8.99' },
     code: 'FLEET_UPGRADE_REFUSED',
   },
-  { name: 'tenants that have none', body: { ...WISH, tenants: ['nobody'] }, code: 'FLEET_UPGRADE_EMPTY' },
-])('refused: $name', async ({ body, code }) => {
+  { name: 'tenants without clusters', body: { ...WISH, tenants: ['nobody'] }, code: 'FLEET_UPGRADE_EMPTY' },
+])('refuses a request with $name', async ({ body, code }) => {
   expect((await ask('', body)).body.code).toBe(code);
 });
 
-test('one cluster goes first; a failure halts the run, until somebody lets it go on', async () => {
+test('a failed canary halts the fleet upgrade until it is resumed', async () => {
   const { status, body: run } = await ask('', { ...WISH, stages: ['1'] });
   expect([status, run.state, run.clusters]).toEqual([201, 'Running', [{ state: 'Waiting', count: 4 }]]);
   expect((await ask('', WISH)).body.code).toBe('FLEET_UPGRADE_OPEN');
@@ -153,7 +153,7 @@ test('the tenant audit log names the platform', async () => {
   expect(entries.every(({ actor }) => actor.startsWith('platform:platform-admin'))).toBe(true);
 });
 
-test('one that is aborted begins with nobody else, and another may start', async () => {
+test('an aborted fleet upgrade starts no more clusters, and allows a new one', async () => {
   await api.sql.query(`UPDATE clusters SET spec = jsonb_set(spec, '{talosVersion}', '"1.8.2"')`);
   const { body: run } = await ask('', { ...WISH, stages: ['1'] });
   await until('the first is asked', run.id, has('Upgrading', 1));
@@ -166,7 +166,7 @@ test('one that is aborted begins with nobody else, and another may start', async
   expect((await ask('', WISH)).status).toBe(201);
 });
 
-test('one that the platform fails to ask holds up no other, and is named', async () => {
+test('a cluster whose upgrade request fails is skipped and blocks no other', async () => {
   await api.sql.query(`DELETE FROM fleet_upgrades`);
   await api.sql.query(`UPDATE clusters SET spec = jsonb_set(spec, '{talosVersion}', '"1.8.2"')`);
   await settle();

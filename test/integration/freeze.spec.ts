@@ -30,7 +30,7 @@ describe('over REST', () => {
   const ask = (path: string, body: object = {}): Promise<Answered> =>
     api.send('POST', `tenants/acme/${path}`, { token: admin, body });
 
-  test('a change is refused with the reason, and may be repeated', async () => {
+  test('a change is refused with 503, the reason and Retry-After', async () => {
     const { status, body, headers } = await ask('templates:sync', { template: TEMPLATE });
     expect([status, body.code, body.retryable]).toEqual([503, 'PLATFORM_FROZEN', true]);
     expect(body.detail).toContain('the storage is moved');
@@ -38,11 +38,11 @@ describe('over REST', () => {
   });
 
   test.each([
-    { what: 'looks', path: 'templates:preview', body: { template: TEMPLATE }, status: 200 },
-    { what: 'a check', path: 'templates:validate', body: { template: TEMPLATE }, status: 200 },
+    { what: 'a preview', path: 'templates:preview', body: { template: TEMPLATE }, status: 200 },
+    { what: 'a validation', path: 'templates:validate', body: { template: TEMPLATE }, status: 200 },
     { what: 'a pause', path: 'clusters/shop:pause', body: { reason: 'to try' }, status: 503 },
     { what: 'a new token', path: 'tokens', body: { name: 'robot', role: 'viewer' }, status: 503 },
-  ])('$what: $status', async ({ path, body, status }) => {
+  ])('$what returns $status', async ({ path, body, status }) => {
     expect((await ask(path, body)).status).toBe(status);
   });
 
@@ -55,7 +55,7 @@ describe('over REST', () => {
     expect(status).toBe(204);
   });
 
-  test('operators continue, and a tenant sees why, but not who', async () => {
+  test('operators can still make changes, and tenants see the reason but not the author', async () => {
     const made = await api.send('POST', 'tenants', { token: staff, body: { name: 'meanwhile' } });
     expect(made.status).toBe(201);
     const told = await api.send('GET', 'freeze', { token: await api.token('globex', 'viewer') });
@@ -74,14 +74,14 @@ describe('over REST', () => {
   });
 });
 
-describe('over clusters', () => {
+describe('during a reconcile', () => {
   let world: ReconcileWorld;
   beforeAll(async () => {
     world = await createReconcileWorld();
   });
   afterAll(() => world.close());
 
-  test('the step that runs finishes, and none that was planned with it begins', async () => {
+  test('the running step finishes, and the next planned step does not start', async () => {
     const tenantId = await world.tenant();
     const { key, id } = await world.cluster(tenantId);
     const reconciler = new FakeReconciler();

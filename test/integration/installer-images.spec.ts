@@ -17,7 +17,7 @@ const OVERLAY = `overlay:
 `;
 
 test(
-  'a Secure Boot board on nocloud from another factory keeps all three through an install and a change of extensions',
+  'an install and an extension change keep the platform, Secure Boot and overlay of a board',
   async () => {
     world.hardware = { platform: 'nocloud', secureBoot: true, schematic: `${OVERLAY}customization: {}\n` };
     const id = await world.create('boards', 's', 1);

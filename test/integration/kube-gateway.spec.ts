@@ -105,7 +105,7 @@ function ask(): Promise<string> {
   });
 }
 
-test('all ready machines of a cluster carry its connections, and none that is not', async () => {
+test('connections go to every ready machine of a cluster and to no other', async () => {
   await add('one', { kubernetesReady: true });
   // The answer to its config was lost.
   await add('two', { kubernetesReady: true, contact: 'configured' }, null);
@@ -116,7 +116,7 @@ test('all ready machines of a cluster carry its connections, and none that is no
   expect([...heard].sort()).toEqual(['one', 'two']);
 });
 
-test('a database that answers nothing holds up nobody whose way is known', async () => {
+test('a cached route is served while the database hangs', async () => {
   let now = 0;
   const directory = new PrismaEndpointRepository(gateway.get(SystemPrisma), () => now);
   const before = [...(await directory.resolve('shop.test'))].sort();

@@ -65,7 +65,7 @@ const allNew = Object.fromEntries(
 );
 
 test(
-  'a managed control plane goes a minor up, one part of one machine at a time',
+  'a managed control plane upgrades one minor, one component of one machine at a time',
   async () => {
     const id = await world.create('raised', 'm', 3, 0, undefined, OLD);
     await until(id, 'it is made', () => isReady(id));
@@ -88,7 +88,7 @@ test(
 );
 
 test(
-  'so does one whose nodes do not register, and Talos before it when both are asked for',
+  'a control plane with hidden nodes upgrades Talos first, then Kubernetes',
   async () => {
     const id = await world.create('hidden', 's', 1, 0, undefined, { ...OLD, talosVersion: '1.13.8' });
     await world.hideNodes(id);
@@ -112,7 +112,7 @@ test(
 );
 
 test(
-  'a release that no registry has stops it before anything is touched, and the way back is free',
+  'missing images stop the upgrade before any change, and the version can be reverted',
   async () => {
     const id = await world.create('mistyped', 's', 1, 0, undefined, OLD);
     await until(id, 'it is made', () => isReady(id));

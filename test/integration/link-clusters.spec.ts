@@ -69,7 +69,7 @@ async function reconcile(name: string) {
   return { id, rows, snapshot, explain, released, allocated: allocations.map(({ machineId }) => machineId) };
 }
 
-it('gives each connected machine to one set, and says how many are missing', async () => {
+it('allocates each connected machine to one set, and reports the shortfall', async () => {
   const ids = await pool('short', 3);
   await sync('short', [2, 2]);
   const { allocated, explain } = await reconcile('short');
@@ -79,7 +79,7 @@ it('gives each connected machine to one set, and says how many are missing', asy
   expect((await world.send('DELETE', `machines/${ids[0]}`)).body.code).toBe('MACHINE_NOT_REMOVABLE');
 });
 
-it('keeps a member that loses its label, drops it first, and releases all with their set', async () => {
+it('keeps a member that loses its label, releases it first on scale-down, and all with their set', async () => {
   const ids = await pool('shrink', 3);
   await sync('shrink', ['unlimited']);
   expect((await reconcile('shrink')).allocated).toEqual(ids);

@@ -123,7 +123,7 @@ it('refuses a duplicate UUID and shows the conflict', async () => {
   expect(await world.machine(first.nodeUuid)).toMatchObject({ conflictAt: expect.any(String) });
 });
 
-it('lets a free machine that rebooted from its ISO start over, with nothing of its past', async () => {
+it('lets a free machine that rebooted from its ISO rejoin, without its former labels', async () => {
   const before = await world.join(booted(token));
   await world.send('POST', `machines/${before.nodeUuid}:label`, { labels: { trusted: 'true' } });
   world.clock.aheadMs += HANDSHAKE_LIMIT_MS;
@@ -137,7 +137,7 @@ it('lets a free machine that rebooted from its ISO start over, with nothing of i
   await expect(world.provision({ ...before, joinToken: undefined })).rejects.toThrow('PERMISSION_DENIED');
 });
 
-it('never gives away a cluster member, however long it is offline', async () => {
+it('refuses a new machine with the UUID of a cluster member, however long that is offline', async () => {
   const { nodeUuid } = await world.join(booted(token));
   await world.api.sql.query('UPDATE machines SET cluster_id = id WHERE id = $1', [nodeUuid]);
   world.clock.aheadMs += 100 * HANDSHAKE_LIMIT_MS;

@@ -24,7 +24,7 @@ describe('deploy', () => {
     expect((await deploy()).stdout).toBe('applied []\n');
   });
 
-  test('refuses, in one line that says what to do, when an applied migration is another than its file', async () => {
+  test('fails with one line of advice when an applied migration was modified', async () => {
     const client = new Client(database.adminUrl);
     await client.connect();
     await client.query(
@@ -52,7 +52,7 @@ describe('migrations', () => {
     await admin.end();
   });
 
-  test('bring the clusters of the first release along, applied by an owner who is no superuser', async () => {
+  test('migrate the clusters of the first release, run by an owner who is not a superuser', async () => {
     await admin.query(`CREATE ROLE ${name} LOGIN PASSWORD 'owner'`);
     await admin.query(`CREATE DATABASE ${name} OWNER ${name}`);
     const url = Object.assign(new URL(server), { pathname: `/${name}`, username: name, password: 'owner' });

@@ -16,9 +16,9 @@ test.each([
   { name: "in the platform's control plane", row: { tenant: 'other', cluster_id: newId() }, taken: false },
   { name: "free, and another tenant's", row: { tenant: 'other' }, taken: false },
   { name: "in another cluster of the tenant's", row: { cluster_id: newId() }, taken: false },
-  { name: 'made on request, and about to join', row: { request_id: newId() }, taken: false },
+  { name: 'provisioned for a request', row: { request_id: newId() }, taken: false },
   { name: 'gone', row: { gone_at: new Date() }, taken: false },
-])('one that is $name: $taken', async ({ row, taken }) => {
+])('a machine that is $name is allocated: $taken', async ({ row, taken }) => {
   const [tenantId, other] = [await world.tenant(), await world.tenant()];
   const { id, key } = await world.cluster(tenantId);
   const [machineId, setId] = [newId(), newId()];

@@ -56,7 +56,7 @@ describe('outbox relay', () => {
     return { leader, hints };
   }
 
-  test('a committed change is numbered, makes its key due, hints and notifies', async () => {
+  test('a committed change gets a sequence number, makes its key due, enqueues it and notifies', async () => {
     const { key } = await world.cluster(tenant);
     await world.sql(`UPDATE reconcile_keys SET due_at = now() + interval '1 hour'`);
     const watch = await session();
@@ -72,7 +72,7 @@ describe('outbox relay', () => {
     expect(notified).toEqual([tenant]);
   });
 
-  test('from commit to hint it takes milliseconds: it listens and does not poll', async () => {
+  test('a commit is enqueued in a median of under 50 ms without polling', async () => {
     const { key } = await world.cluster(tenant);
     const { hints } = await replica({ pollFirst: 60_000, pollLast: 60_000, sweepEvery: 60_000 });
     await eventually('the first sweep', () => hints.length > 0);
@@ -88,7 +88,7 @@ describe('outbox relay', () => {
     expect(took[10]).toBeLessThan(50);
   });
 
-  test('a change that commits late gets a late number: nothing appears below what was read', async () => {
+  test('a change that commits late gets a higher sequence number than those already published', async () => {
     await replica();
     const late = await session();
     await late.query('BEGIN');
@@ -120,7 +120,7 @@ describe('outbox relay', () => {
     expect(new Set(seqs).size).toBe(1_200);
   });
 
-  test('one leads; when its session dies the other goes on, and nothing is numbered twice', async () => {
+  test('a leader is elected again after its session dies, and sequence numbers stay ordered', async () => {
     const one = await replica();
     const two = await replica();
     expect([one.leader.leads, two.leader.leads]).toEqual([true, false]);
@@ -137,7 +137,7 @@ describe('outbox relay', () => {
     expect(seqs).toEqual([...seqs].sort((a, b) => a - b));
   });
 
-  test('a leader that hangs loses its place, one that works keeps it', async () => {
+  test('a leader that hangs is replaced by another replica', async () => {
     const options = { url: world.database.systemUrl, log: silent, retryMs: 50, silentMs: 300 };
     const hanging = new ReconcileLeader(options, { lead: () => () => undefined });
     world.onClose(() => hanging.stop());
@@ -150,7 +150,7 @@ describe('outbox relay', () => {
     await published(1);
   });
 
-  test('a leader that stops makes room', async () => {
+  test('another replica takes over when the leader stops', async () => {
     const one = await replica();
     const two = await replica();
     await one.leader.stop();
@@ -159,7 +159,7 @@ describe('outbox relay', () => {
     await published(1);
   });
 
-  test('a key without a row is made, with the tenant of the cluster and not of the change', async () => {
+  test('a missing reconcile key is created under the tenant of the cluster, not of the change', async () => {
     const platform = await world.tenant();
     const { key } = await world.cluster(tenant);
     await world.sql('DELETE FROM reconcile_keys');
@@ -175,7 +175,7 @@ describe('outbox relay', () => {
     expect(row?.tenant_id).toBe(tenant);
   });
 
-  test('keys that name nothing are published and hint nothing', async () => {
+  test('changes with unknown or malformed keys are published but enqueue nothing', async () => {
     const { hints } = await replica();
     await world.change(tenant, 'cluster:00000000-0000-7000-8000-000000000000');
     await world.change(tenant, `cluster:'; drop table outbox; --`);
@@ -183,7 +183,7 @@ describe('outbox relay', () => {
     expect(hints).toEqual([]);
   });
 
-  test('a change during a pass is later than its start, so that the release sees it', async () => {
+  test('a change during a reconcile leaves the key due after the lease is released', async () => {
     const { key } = await world.cluster(tenant);
     const { hints } = await replica();
     await eventually('the sweep', () => hints.length > 0);
@@ -198,7 +198,7 @@ describe('outbox relay', () => {
     ).toBeLessThanOrEqual(0);
   });
 
-  test('a queue outage delays no watch, and the sweep repeats the hint', async () => {
+  test('a queue outage delays no watch, and the sweep enqueues the key later', async () => {
     const { key } = await world.cluster(tenant);
     let away = true;
     const heard: string[] = [];
@@ -215,7 +215,7 @@ describe('outbox relay', () => {
     await eventually('the sweep', () => heard.includes(key));
   });
 
-  test('old rows are pruned and it stays known up to where', async () => {
+  test('old rows are pruned, and the last pruned sequence number is recorded', async () => {
     await world.sql(
       `INSERT INTO outbox (tenant_id, kind, object_id, change) SELECT $1, 'Cluster', $1, 'updated' FROM generate_series(1, 10)`,
       [tenant],

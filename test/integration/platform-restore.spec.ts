@@ -54,7 +54,7 @@ async function rowsOfAll(url: string): Promise<Record<string, number>> {
   return counts;
 }
 
-test('a platform that wakes up yesterday harms nothing, and goes on cluster by cluster', async () => {
+test('a platform restored from an old backup holds every cluster until it is released, and loses no machine', async () => {
   const calm = await world.create('calm', 'xs', 1);
   const alone = await world.create('alone', 'xs', 1, HOURLY);
   await ready(calm);
@@ -132,13 +132,17 @@ test('a platform that wakes up yesterday harms nothing, and goes on cluster by c
 });
 
 test.each([
-  ['a database with tenants', async () => undefined, /^the database already has tenants|^Quorate processes/],
   [
-    'a store without it',
+    'into a database with tenants',
+    async () => undefined,
+    /^the database already has tenants|^Quorate processes/,
+  ],
+  [
+    'from a store without a backup',
     async () => rmSync(path.join(world.env['BACKUP_DIR'] ?? '', 'platform'), { recursive: true }),
     /platform backup not found/,
   ],
-])('nothing is restored to %s', async (_, prepare, message) => {
+])('a restore %s is refused', async (_, prepare, message) => {
   await prepare();
   await expect(admin('restore')).rejects.toThrow(message);
 });

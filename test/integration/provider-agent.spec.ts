@@ -91,7 +91,7 @@ function startAgent(name = 'site-1', joinToken = provider.joinToken): Agent {
 const phase = (id: string, wanted: string): Promise<true> =>
   eventually(`${id} is ${wanted}`, async () => (await world.requestRow(id))?.['phase'] === wanted, 30_000);
 
-it('makes what is asked for, several at once, and destroys it behind the gate', async () => {
+it('provisions several requests, and destroys their machines once deprovisioning is allowed', async () => {
   const ids = [await world.request(provider), await world.request(provider), await world.request(provider)];
   startAgent();
   for (const id of ids) {
@@ -109,7 +109,7 @@ it('makes what is asked for, several at once, and destroys it behind the gate', 
   expect(fleet.machines.size).toBe(0);
 });
 
-it('says why it could not, and whether it makes sense to try again', async () => {
+it('reports a non-retryable provider error with its code and message', async () => {
   fleet.refuse = new ProviderError('QUOTA_EXCEEDED', 'no room', { retryable: false });
   const id = await world.request(provider);
   startAgent();
@@ -120,7 +120,7 @@ it('says why it could not, and whether it makes sense to try again', async () =>
   });
 });
 
-it('goes on with the machine that a stopped agent began, and makes no second one', async () => {
+it('adopts the machine that a stopped agent began, and creates no second one', async () => {
   const id = await world.request(provider);
   const name = String((await world.requestRow(id))?.['name']);
   fleet.stuck.add(name);
@@ -139,7 +139,7 @@ it('goes on with the machine that a stopped agent began, and makes no second one
   expect(await world.requestRow(id)).toMatchObject({ machine_id: begun?.machineId });
 });
 
-it('keeps its identity over a restart, and its key to itself', async () => {
+it('keeps its identity across a restart, in owner-only files', async () => {
   const first = startAgent();
   const heartbeat = () =>
     eventually('it lives', async () => {

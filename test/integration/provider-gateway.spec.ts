@@ -59,8 +59,8 @@ const progress = (requestId: string, fencingToken: bigint, machineRef = '') => (
   machineRef,
 });
 
-describe('what is offered', () => {
-  it('is what the domain says, in every case', async () => {
+describe('the offered work', () => {
+  it('matches chooseAction for every request state', async () => {
     const times = [null, new Date(Date.now() - 60_000), new Date(Date.now() + 60_000)];
     const cases = REQUEST_PHASES.flatMap((phase) =>
       times.flatMap((leaseExpiresAt) =>
@@ -111,7 +111,7 @@ describe('what is offered', () => {
     expect(work.map((w) => w.requestId)).toEqual([pending]);
   });
 
-  it('is of each tenant in turn, and what is worked on already counts', async () => {
+  it('alternates between tenants, counting work in progress', async () => {
     const [many, few] = [newId(), newId()];
     const of = (tenant: string, more = {}) => world.request(provider, { ordered_by: tenant, ...more });
     await of(many, {
@@ -125,7 +125,7 @@ describe('what is offered', () => {
     expect(work.map((w) => w.requestId)).toEqual([others[0], crowd[0], others[1], crowd[1], crowd[2]]);
   });
 
-  it('is of each cluster in turn where nobody wrote down who had ordered it', async () => {
+  it('alternates between clusters for requests without a recorded tenant', async () => {
     const of = (cluster: string) => world.request(provider, { cluster_id: cluster });
     const [large, small] = [newId(), newId()];
     const crowd = [await of(large), await of(large)];
@@ -134,7 +134,7 @@ describe('what is offered', () => {
     expect(work.map((w) => w.requestId)).toEqual([crowd[0], other, crowd[1]]);
   });
 
-  it('wakes a waiting poll, from any writer', async () => {
+  it('wakes a waiting poll when a request is inserted', async () => {
     const began = performance.now();
     const polled = agent.offered(30);
     const early = await Promise.race([polled, new Promise((resolve) => setImmediate(resolve, 'waits'))]);
@@ -146,7 +146,7 @@ describe('what is offered', () => {
 });
 
 describe('failure domains', () => {
-  it('a claim lists those of the remaining machines of the set', async () => {
+  it('are listed in a claim for the remaining machines of the set', async () => {
     const make = async (failureDomain: string): Promise<string> => {
       const requestId = await world.request(provider);
       const fencingToken = await agent.claimToken(requestId);
@@ -166,7 +166,7 @@ describe('failure domains', () => {
 });
 
 describe('leases', () => {
-  it('are given once, however many agents claim at the same moment', async () => {
+  it('are granted to exactly one of several concurrent claims', async () => {
     const agents = [agent, second, await world.join(provider), await world.join(provider)];
     const id = await world.request(provider);
     const claims = await Promise.allSettled(agents.map((one) => one.claim(id)));
@@ -174,7 +174,7 @@ describe('leases', () => {
     expect(await world.requestRow(id)).toMatchObject({ phase: 'Claimed', attempt: 1, fencing_token: '1' });
   });
 
-  it('give the agent its action', async () => {
+  it('come with the action and details of the request', async () => {
     const id = await world.request(provider);
     const { lease, request } = await agent.claim(id);
     expect(lease).toMatchObject({ fencingToken: 1n, durationSeconds: 60 });
@@ -193,7 +193,7 @@ describe('leases', () => {
     );
   });
 
-  it('pass on the machine that a dead agent began, and fence the dead one out', async () => {
+  it('pass to another agent on expiry, with the machine reference, and fence out the old holder', async () => {
     const id = await world.request(provider);
     const old = await agent.claimToken(id);
     await agent.call('reportProgress', progress(id, old, 'vm-begun'));
@@ -224,7 +224,7 @@ describe('leases', () => {
     expect(await hints()).toBe(told);
   });
 
-  it('are not renewed once they ran out, but what was done until then counts', async () => {
+  it('cannot be renewed after expiry, but still accept a report if no agent took over', async () => {
     const id = await world.request(provider);
     const fencingToken = await agent.claimToken(id);
     await agent.call('renewLease', { requestId: id, fencingToken });
@@ -236,7 +236,7 @@ describe('leases', () => {
 });
 
 describe('reports', () => {
-  it('put the machine into its cluster and its set, once, however often they are sent', async () => {
+  it('of a provisioned machine add it to its cluster and set idempotently', async () => {
     const id = await world.request(provider);
     const fencingToken = await agent.claimToken(id);
     const made = machine('vm-1', newId());
@@ -271,7 +271,7 @@ describe('reports', () => {
     expect((await agent.refusal('reportProvisioned', other)).status).toBe('FAILED_PRECONDITION');
   });
 
-  it('of failure bring the request back after a pause, or never', async () => {
+  it('of a failure schedule a retry only if it is retryable', async () => {
     const [again, never] = [await world.request(provider), await world.request(provider)];
     const token = await agent.claimToken(again);
     await agent.call('reportFailure', failed(again, token, { retryAfterSeconds: 120 }));
@@ -289,7 +289,7 @@ describe('reports', () => {
     expect((await second.claim(again)).request?.attempt).toBe(2);
   });
 
-  it('of the end: only behind the gate, and repeatable', async () => {
+  it('of deprovisioning are idempotent, and follow only once deprovisioning is allowed', async () => {
     const id = await world.request(provider);
     await agent.call('reportProvisioned', provisioned(id, await agent.claimToken(id)));
     await world.sql(`UPDATE machine_requests SET deprovision_requested_at = now() WHERE id = $1`, [id]);
@@ -310,8 +310,8 @@ describe('reports', () => {
   });
 });
 
-describe('machines of others', () => {
-  it('are refused and written down', async () => {
+describe('reported machines', () => {
+  it('that belong to another request or provider are refused and audited', async () => {
     const [first, next] = [await world.request(provider), await world.request(provider)];
     const made = machine('vm-1', newId());
     await agent.call('reportProvisioned', provisioned(first, await agent.claimToken(first), made));
@@ -344,7 +344,7 @@ describe('machines of others', () => {
     expect(await world.requestRow(next)).toMatchObject({ phase: 'Claimed', machine_id: null });
   });
 
-  it('are not won by two reports at the same moment either', async () => {
+  it('that two providers report concurrently go to exactly one', async () => {
     const elsewhere = await world.provider(provider.tenantId);
     const rival = await world.join(elsewhere);
     const [ours, theirs] = [await world.request(provider), await world.request(elsewhere)];
@@ -369,7 +369,7 @@ describe('machines of others', () => {
     );
   });
 
-  it('of other tenants do not stand in the way, even with the same id', async () => {
+  it('may have the same ID in different tenants', async () => {
     const otherCaller = await world.provider(await world.tenant('tenant'));
     const machineId = newId();
     for (const one of [provider, otherCaller]) {
@@ -383,7 +383,7 @@ describe('machines of others', () => {
     expect(await world.sql(`SELECT 1 FROM machines WHERE id = $1`, [machineId])).toHaveLength(2);
   });
 
-  it('do not let patches touch what is reserved', async () => {
+  it('are refused with a patch of reserved fields or with too many patches', async () => {
     const managed = await world.provider(await world.tenant('tenant'), { managed: true });
     const member = await world.join(managed);
     const id = await world.request(managed);
@@ -408,7 +408,7 @@ describe('inventories', () => {
       [provider.id],
     );
 
-  it('record machines that nobody asked for, and adopt none', async () => {
+  it('record unknown machines without assigning them to a request', async () => {
     const id = await world.request(provider);
     const fencingToken = await agent.claimToken(id);
     const found = machine('vm-1', newId(), { requestId: id });
@@ -424,7 +424,7 @@ describe('inventories', () => {
     ]);
   });
 
-  it('hold nobody to a machine that was lost before it was reported', async () => {
+  it('do not stop a request from reporting another machine at the same reference', async () => {
     const id = await world.request(provider);
     const fencingToken = await agent.claimToken(id);
     const lost = machine('vm-1', newId(), { requestId: id });
@@ -436,7 +436,7 @@ describe('inventories', () => {
     ]);
   });
 
-  it('count a machine as gone when two of them miss it, and as there when it is back', async () => {
+  it('mark a machine as gone after two misses, and as present when it returns', async () => {
     const id = await world.request(provider);
     const made = machine('vm-1', newId());
     await agent.call('reportProvisioned', provisioned(id, await agent.claimToken(id), made));
@@ -472,7 +472,7 @@ describe('inventories', () => {
     expect(await world.machines(provider)).toHaveLength(1);
   });
 
-  it('of thousands of machines are taken', async () => {
+  it('accept up to 5,000 machines', async () => {
     const machines = Array.from({ length: 5_000 }, (_, i) => machine(`vm-${i}`, newId()));
     await agent.call('reportInventory', { machines });
     await agent.call('reportInventory', { machines });
@@ -483,7 +483,7 @@ describe('inventories', () => {
 });
 
 describe('agents', () => {
-  it('keep their provider alive by heartbeats', async () => {
+  it('update the last heartbeat of their provider', async () => {
     const health = () => world.sql(`SELECT last_heartbeat_at FROM providers WHERE id = $1`, [provider.id]);
     expect(await health()).toEqual([{ last_heartbeat_at: null }]);
     const answer = await agent.call('heartbeat', { softwareVersion: '2.0.0', inFlight: 0 });
@@ -491,7 +491,7 @@ describe('agents', () => {
     expect(await health()).toEqual([{ last_heartbeat_at: expect.any(Date) }]);
   });
 
-  it('leave requests as they are while none of them is there', async () => {
+  it('are offered pending requests unchanged after a day offline', async () => {
     const id = await world.request(provider);
     await world.sql(`UPDATE providers SET last_heartbeat_at = now() - interval '1 day' WHERE id = $1`, [
       provider.id,
@@ -500,7 +500,7 @@ describe('agents', () => {
     expect(await eventually('it is offered again', async () => (await agent.offered())[0])).toBe(id);
   });
 
-  it('get certificates for a day that name them and nothing else', async () => {
+  it('get 24-hour certificates with their own SPIFFE ID, whatever the CSR says', async () => {
     const { keyPem, certificateRequestPem } = await createCertificateRequest('CN=root');
     const { certificatePem, caPem, expiresAt } = await agent.call('renewCertificate', {
       certificateRequestPem,
@@ -517,7 +517,7 @@ describe('agents', () => {
     expect(await renewed.offered()).toEqual([]);
   });
 
-  it('of the same name take the first one’s place', async () => {
+  it('are revoked when another registers with the same name', async () => {
     const first = await world.join(provider, 'site-1');
     const id = await world.request(provider);
     const fencingToken = await first.claimToken(id);

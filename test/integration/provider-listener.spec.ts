@@ -98,14 +98,14 @@ const FAULTS: readonly [Rpc, string, () => object][] = [
   ['reportInventory', 'machines[1].machine_ref', () => ({ machines: [made, machine('a\0', newId())] })],
 ];
 
-it.each(FAULTS)('%s names %s when it cannot be right', async (rpc, field, body) => {
+it.each(FAULTS)('%s rejects an invalid %s and names the field', async (rpc, field, body) => {
   const caller = rpc === 'register' ? await world.connect() : agent;
   const refusal = await caller.refusal(rpc, { patches: [], ...body() } as never);
   expect(refusal.status).toBe('INVALID_ARGUMENT');
   expect(refusal.words).toContain(field);
 });
 
-it('keeps what a failure says, though never more than people read', async () => {
+it('stores a failure message without NUL, truncated to 1,000 characters', async () => {
   const id = await world.request(provider);
   const { lease } = await agent.claim(id);
   const message = `no room\0 in ${LONG}`;
@@ -123,7 +123,7 @@ it('keeps what a failure says, though never more than people read', async () => 
   expect(error.message).toMatch(/^no room {2}in x+…$/);
 });
 
-it('answers a patch with a thousand faults in words that fit into an answer', async () => {
+it('truncates the error list for a patch with 900 errors', async () => {
   const managed = await world.provider(await world.tenant('tenant'), { managed: true });
   const member = await world.join(managed);
   const id = await world.request(managed);
@@ -139,7 +139,7 @@ it('answers a patch with a thousand faults in words that fit into an answer', as
   expect(refusal.words).toMatch(/and \d+ more$/);
 });
 
-it('registers no agent that speaks another contract, and any that does not say', async () => {
+it('refuses an agent with only unsupported contract versions, and accepts one that lists none', async () => {
   const anonymous = await world.connect();
   const refusal = await anonymous.refusal('register', registration({ contractVersions: ['v2', 'v3'] }));
   expect([refusal.status, refusal.code]).toEqual(['FAILED_PRECONDITION', 'CONTRACT_VERSION_UNSUPPORTED']);
@@ -148,7 +148,7 @@ it('registers no agent that speaks another contract, and any that does not say',
 });
 
 describe('polls', () => {
-  it('wake within a second of a request that anyone writes', async () => {
+  it('return within a second of a new request', async () => {
     const delays: number[] = [];
     // A long poll checks by itself only after three seconds, so one quick answer proves that the notification works.
     while (Math.min(...delays, Infinity) > 1_000 && delays.length < 3) {
@@ -163,21 +163,21 @@ describe('polls', () => {
     expect(Math.min(...delays)).toBeLessThan(1_000);
   });
 
-  it('answer empty when their time is over, and at once without one', async () => {
+  it('return empty when their wait time ends', async () => {
     const began = performance.now();
     expect(await agent.offered(0)).toEqual([]);
     expect(await agent.offered(1)).toEqual([]);
     expect(performance.now() - began).toBeGreaterThan(950);
   });
 
-  it('take more than they may have as the most they may have', async () => {
+  it('clamp an excessive wait time and request limit', async () => {
     const id = await world.request(provider);
     const most = { waitSeconds: 4_294_967_295, maxRequests: 4_294_967_295 };
     expect((await agent.call('pollMachineRequests', most)).work).toEqual([{ requestId: id, action: 1 }]);
     await agent.claim(id);
   });
 
-  it('are eight at most of one agent', async () => {
+  it('are limited to eight per agent', async () => {
     const polls = Array.from({ length: 9 }, () =>
       agent.offered(20).catch((error: unknown) => (error as ServiceError).details),
     );
@@ -189,7 +189,7 @@ describe('polls', () => {
     await agent.claim(id);
   });
 
-  it('are not ended by a new certificate of the server, which new connections see', async () => {
+  it('survive a renewal of the server certificate, which new connections get', async () => {
     const own = await createProviderWorld({ renewMs: 50 });
     try {
       const owner = await own.provider(await own.tenant('tenant'));
@@ -205,7 +205,7 @@ describe('polls', () => {
     }
   });
 
-  it('are answered when the server stops, and not cut', async () => {
+  it('return empty without an error when the server stops', async () => {
     const own = await createProviderWorld();
     try {
       const member = await own.join(await own.provider(await own.tenant('tenant')));

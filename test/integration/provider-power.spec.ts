@@ -135,7 +135,7 @@ describe('a control-plane machine that is fenced for a rebuild', () => {
       'machine_requests SET gate_reason = NULL, gate_opened_at = NULL WHERE cluster_id',
       false,
     ],
-  ])('loses its condition when %s', async (_when, change, keepDisk) => {
+  ])('is deprovisioned without onlyIfStopped when %s', async (_when, change, keepDisk) => {
     await world.sql(`UPDATE ${change} = $1`, [provider.clusterId]);
     await world.work.run(provider.tenantId, (tx) => syncDeprovisionTerms(clientOf(tx), provider.clusterId));
     expect(await world.requestRow(requestId)).toMatchObject({ only_if_stopped: false, keep_disk: keepDisk });

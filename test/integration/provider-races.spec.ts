@@ -47,7 +47,7 @@ const outcomes = async (calls: Promise<unknown>[]): Promise<(string | undefined)
 const hints = async (): Promise<number> =>
   (await world.sql(`SELECT 1 FROM outbox WHERE hint_key = $1`, [`cluster:${provider.clusterId}`])).length;
 
-it('gives each lease to one of two agents, round after round', async () => {
+it('grants each lease to exactly one of two racing agents', async () => {
   for (let round = 0; round < 25; round++) {
     const id = await world.request(provider);
     expect(await outcomes([agent.claim(id), second.claim(id)])).toEqual(['FAILED_PRECONDITION', 'OK']);
@@ -55,7 +55,7 @@ it('gives each lease to one of two agents, round after round', async () => {
   }
 });
 
-it('gives a lease that ran out to one of two agents, and its old holder nothing', async () => {
+it("accepts either a new claim or the old holder's report on an expired lease, never both", async () => {
   for (let round = 0; round < 10; round++) {
     const id = await world.request(provider);
     const old = await agent.claimToken(id);
@@ -73,7 +73,7 @@ it('gives a lease that ran out to one of two agents, and its old holder nothing'
   }
 });
 
-it('takes a report that is sent again before it was answered as the one report that it is', async () => {
+it('applies concurrent duplicates of a report once', async () => {
   const id = await world.request(provider);
   const report = provisioned(id, await agent.claimToken(id));
   expect(await outcomes(Array.from({ length: 5 }, () => agent.call('reportProvisioned', report)))).toEqual(
@@ -83,7 +83,7 @@ it('takes a report that is sent again before it was answered as the one report t
   expect(await world.machines(provider)).toHaveLength(1);
 });
 
-it('keeps a reference for the one of two requests that names it first', async () => {
+it('gives a machine reference to exactly one of two racing requests', async () => {
   for (let round = 0; round < 10; round++) {
     const [one, other] = [await world.request(provider), await world.request(provider)];
     const ref = `vm-${round}`;
@@ -97,7 +97,7 @@ it('keeps a reference for the one of two requests that names it first', async ()
   }
 });
 
-it('keeps no reference of a machine that something else uses: in the end it would be destroyed', async () => {
+it('refuses the reference of a machine that a cluster already uses', async () => {
   const named = machine('rack-7', newId());
   await agent.call('reportInventory', { machines: [named] });
   await world.sql(`UPDATE machines SET cluster_id = $1 WHERE id = $2`, [provider.clusterId, named.machineId]);
@@ -107,7 +107,7 @@ it('keeps no reference of a machine that something else uses: in the end it woul
   expect(await world.requestRow(id)).toMatchObject({ phase: 'Claimed', provider_machine_ref: null });
 });
 
-it('knows one of several agents that register under one name', async () => {
+it('keeps exactly one of several agents that register concurrently under one name', async () => {
   const anonymous = await world.connect();
   const registered = await Promise.all(
     Array.from({ length: 6 }, async () => {
@@ -128,7 +128,7 @@ it('knows one of several agents that register under one name', async () => {
   expect(answers).toEqual(['OK', ...Array.from({ length: 5 }, () => 'UNAUTHENTICATED')]);
 });
 
-it('takes inventories, moves and reports that cross each other', async () => {
+it('applies concurrent inventories, address changes and reports without errors', async () => {
   const fleet = (port: number) =>
     Array.from({ length: 40 }, (_, i) =>
       machine(`vm-${i}`, `00000000-0000-4000-8000-${String(i).padStart(12, '0')}`, {
@@ -156,7 +156,7 @@ it('takes inventories, moves and reports that cross each other', async () => {
   expect(moved).toHaveLength(40);
 });
 
-it('never waits in a circle with the reconciler, which writes facts of the same machines', async () => {
+it('does not deadlock with the reconciler writing facts of the same machines', async () => {
   const ids = Array.from({ length: 400 }, (_, i) => `00000000-0000-4000-8000-${String(i).padStart(12, '0')}`);
   const fleet = (port: number) =>
     ids.map((id, i) => machine(`vm-${i}`, id, { talosEndpoint: `10.0.0.1:${port + i}` }));
@@ -180,7 +180,7 @@ it('never waits in a circle with the reconciler, which writes facts of the same 
   expect(rows).toHaveLength(400);
 });
 
-it('does not bring back a machine that was destroyed while an inventory was on its way', async () => {
+it('a late inventory does not revive a destroyed machine', async () => {
   const id = await world.request(provider);
   const made = machine('vm-1', newId());
   await agent.call('reportProvisioned', provisioned(id, await agent.claimToken(id), made));

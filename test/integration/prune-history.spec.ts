@@ -42,7 +42,7 @@ async function left(clusterId: string): Promise<number[]> {
   return [row?.operations ?? 0, row?.events ?? 0];
 }
 
-test('the last ninety days stay, and the newest of each living cluster', async () => {
+test('pruning keeps the last 90 days, and the newest history of each existing cluster', async () => {
   const { id: old } = await world.cluster(tenant);
   const { id: quiet } = await world.cluster(tenant);
   const { id: busy } = await world.cluster(tenant);
@@ -70,7 +70,7 @@ test('the last ninety days stay, and the newest of each living cluster', async (
   expect(await world.sql('SELECT DISTINCT cluster_id FROM operations')).toHaveLength(4);
 });
 
-test('tokens of logins that ended long ago go, others stay', async () => {
+test('pruning removes login tokens that expired over 90 days ago, and no others', async () => {
   const token = (name: string, subject: string | null, days: number) =>
     world.sql(
       `INSERT INTO api_tokens (id, tenant_id, name, role, hash, subject, expires_at)

@@ -45,7 +45,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       [key],
     );
 
-  test('a hint runs the key within milliseconds', async () => {
+  test('an enqueued key is reconciled and its lease released', async () => {
     const { id, key } = await world.cluster(await world.tenant());
     const queue = await world.queue();
     const { reconciler } = await replica(queue);
@@ -54,7 +54,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     await eventually('the release', async () => ((await world.keyRow(key))?.due_in_ms ?? 0) > 60_000);
   });
 
-  test('hints during a run make exactly one more', async () => {
+  test('enqueuing a key several times during its reconcile causes exactly one more', async () => {
     const { id, key } = await world.cluster(await world.tenant());
     const queue = await world.queue();
     const reconciler = new FakeReconciler();
@@ -77,7 +77,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     expect(reconciler.observed).toEqual([id, id]);
   });
 
-  test('a wake-up comes on time, again and again, and a hint does not wait for it', async () => {
+  test('delayed requeues run on time, and enqueuing a key overrides its delay', async () => {
     const { key } = await world.cluster(await world.tenant());
     const queue = await world.queue();
     const reconciler = new FakeReconciler();
@@ -105,7 +105,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     await eventually('the hinted pass', () => times.length === 5, 5_000);
   });
 
-  test('two replicas and many hints: every key runs, none twice at a time', async () => {
+  test('two replicas reconcile every enqueued key, and never one key concurrently', async () => {
     const tenant = await world.tenant();
     const keys = await Promise.all(Array.from({ length: 20 }, async () => (await world.cluster(tenant)).key));
     const name = `q${newId()}`;
@@ -133,7 +133,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     expect(new Set(reconciler.observed).size).toBe(20);
   });
 
-  test('an heir goes on at once with keys whose jobs and leases its predecessor held', async () => {
+  test('a restarted worker reconciles the keys of its predecessor without waiting for their leases', async () => {
     const { id, key } = await world.cluster(await world.tenant());
     const name = `q${newId()}`;
     // One slot: with another it would take the heir's job too.
@@ -160,7 +160,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     }
   });
 
-  test('a queue that lost everything is filled again by the sweep', async () => {
+  test('the sweep refills an empty queue with due keys that are not leased', async () => {
     const tenant = await world.tenant();
     const { id, key } = await world.cluster(tenant);
     const held = await world.cluster(tenant);
@@ -188,7 +188,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     expect(due.slice(2).every((other) => crowded.has(other))).toBe(true);
   });
 
-  test('a crowd of one tenant holds up nobody, and has all slots when it is alone', async () => {
+  test("one tenant's backlog blocks no other tenant, and uses all slots when alone", async () => {
     const [crowd, single] = [await world.tenant(), await world.tenant()];
     const crowded = await Promise.all(Array.from({ length: 40 }, () => world.cluster(crowd)));
     const guest = await world.cluster(single);
@@ -221,7 +221,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     );
   });
 
-  test('closing waits for what runs', async () => {
+  test('stopping a worker waits for the running reconcile', async () => {
     const { key } = await world.cluster(await world.tenant());
     const queue = await world.queue();
     const reconciler = new FakeReconciler();
@@ -239,7 +239,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     expect(await world.keyRow(key)).toMatchObject({ owner: null, failures: 0 });
   });
 
-  test('finished jobs leave nothing behind', async () => {
+  test('finished jobs are removed from the PostgreSQL queue', async () => {
     if (process.env['TEST_REDIS_URL'] === undefined) {
       const [rows] = await world.sql<{ jobs: number }>(
         `SELECT count(*)::int AS jobs FROM bullmq.job WHERE state IN ('completed', 'failed')`,

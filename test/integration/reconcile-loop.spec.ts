@@ -71,7 +71,7 @@ describe('reconcile loop', () => {
     return { id, lease: acquired.lease, store: new PrismaClusterStateRepository(prisma, world.writes) };
   }
 
-  test('two loops and one key: one works, the other finds it busy', async () => {
+  test('a key that one loop is reconciling is busy for another', async () => {
     const { key } = await world.cluster(tenant);
     const first = await standing(key);
     const other = new FakeReconciler();
@@ -81,7 +81,7 @@ describe('reconcile loop', () => {
     expect(other.observed).toEqual([]);
   });
 
-  test('never two at once, whatever comes in', async () => {
+  test('four racing loops never reconcile one key concurrently', async () => {
     const { id, key } = await world.cluster(tenant);
     let inside = 0;
     let most = 0;
@@ -101,7 +101,7 @@ describe('reconcile loop', () => {
     expect(reconciler.observed.every((seen) => seen === id)).toBe(true);
   });
 
-  test('a dead owner is replaced after its lease, with a higher fence, and can write nothing more', async () => {
+  test('an expired lease is taken over with a higher fence, and its old owner cannot write', async () => {
     const { id, key } = await world.cluster(tenant);
     const dead = await world.leases.acquire(key, 'dead', 100);
     if (dead.is !== 'acquired') {
@@ -134,7 +134,7 @@ describe('reconcile loop', () => {
     expect(row?.state).toBe('Pending');
   });
 
-  test('the successor of a process that ended frees what that held, and nothing of others', async () => {
+  test('a restarted process revokes its own former leases and no others', async () => {
     const mine = await world.cluster(tenant);
     const others = await world.cluster(tenant);
     const dead = await world.leases.acquire(mine.key, 'slot', 60_000);
@@ -158,7 +158,7 @@ describe('reconcile loop', () => {
     ).rejects.toThrow(FencedOut);
   });
 
-  test('a takeover does not overtake a write in flight; hints and heartbeats do not wait for it', async () => {
+  test('a takeover waits for a write in flight, but enqueues and heartbeats do not', async () => {
     const { id, key } = await world.cluster(tenant);
     const slow = await world.leases.acquire(key, 'slow', 1);
     if (slow.is !== 'acquired') {
@@ -186,7 +186,7 @@ describe('reconcile loop', () => {
     expect(await world.leases.acquire(key, 'heir', 1000)).toMatchObject({ is: 'acquired', takenOver: true });
   });
 
-  test('the heartbeat keeps a long pass alive', async () => {
+  test('the heartbeat keeps the lease of a long reconcile', async () => {
     const { key } = await world.cluster(tenant);
     const long = await standing(key, { leaseMs: 300 });
     const end = performance.now() + 900;
@@ -196,7 +196,7 @@ describe('reconcile loop', () => {
     expect(await long.ended).toBe('settled');
   });
 
-  test('a pass that lost its lease stops silently', async () => {
+  test('a reconcile that lost its lease runs no steps and ends as fenced-out', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     reconciler.plans = [plan({ steps: [step('First'), step('Second')] })];
@@ -209,7 +209,7 @@ describe('reconcile loop', () => {
     expect(await world.metrics.registry.metrics()).toMatch(/quorate_fenced_out_total\{kind="cluster"\} 1/);
   });
 
-  test('a hint during the pass wins over the release', async () => {
+  test('a key that becomes due during its reconcile is enqueued again', async () => {
     const { key } = await world.cluster(tenant);
     const hinted: string[] = [];
     const reconciler = new FakeReconciler();
@@ -228,7 +228,7 @@ describe('reconcile loop', () => {
     expect((await world.keyRow(key))?.due_in_ms).toBeLessThanOrEqual(0);
   });
 
-  test('a settled object sleeps about an hour, without a timer', async () => {
+  test('a settled object is due again in about an hour, without a timer', async () => {
     const { key } = await world.cluster(tenant);
     let wakes = 0;
     const queue = { hint: () => Promise.resolve(), wake: () => Promise.resolve(void (wakes += 1)) };
@@ -241,7 +241,7 @@ describe('reconcile loop', () => {
     expect(wakes).toBe(0);
   });
 
-  test('a waiting cluster backs off until something is new or due', async () => {
+  test('a waiting cluster backs off until it changes or a deadline is due', async () => {
     const { key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const loop = world.loop({ reconciler, jitter: () => 1 });
@@ -266,7 +266,7 @@ describe('reconcile loop', () => {
     expect(waits).toEqual([10, 12, 14, 3, 10]);
   });
 
-  test('steps: free ones in order, one disruptive one, and then a new pass', async () => {
+  test('runs steps in order up to the first disruptive one, then requeues', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const disruptive = { disruptive: true };
@@ -285,7 +285,7 @@ describe('reconcile loop', () => {
     expect((await world.keyRow(key))?.due_in_ms).toBeLessThan(1000);
   });
 
-  test('free steps that say so run together, and are observed again in the same pass', async () => {
+  test('runs parallel steps together, and observes again in the same reconcile', async () => {
     const { key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const { passed, open } = gate();
@@ -303,7 +303,7 @@ describe('reconcile loop', () => {
     expect(reconciler.observed).toHaveLength(2);
   });
 
-  test('a machine that does not take its step keeps no other from theirs', async () => {
+  test('a step that keeps failing on one machine does not block later steps', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const silent = step('ApplyConfig', { parallel: true, target: 'silent' });
@@ -323,7 +323,7 @@ describe('reconcile loop', () => {
     ]);
   });
 
-  test('the journal has the row before the effect', async () => {
+  test('a step is journaled before it runs', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const seen: unknown[] = [];
@@ -343,7 +343,7 @@ describe('reconcile loop', () => {
     ]);
   });
 
-  test('a failure backs off, says why, and is forgotten after a success', async () => {
+  test('a failure backs off and records its error, which a success clears', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const loop = world.loop({ reconciler });
@@ -369,7 +369,7 @@ describe('reconcile loop', () => {
     expect(await world.keyRow(key)).toMatchObject({ failures: 0, last_error: null });
   });
 
-  test('a failure that stays is a condition, written once', async () => {
+  test('a repeated failure condition is written only once', async () => {
     const { id, lease, store } = await storeHolding();
     const failure = failingCondition(new DomainError('unavailable', 'AGENT_OFFLINE', 'no answer'));
     await store.putCondition(lease, failure, new Date());
@@ -414,7 +414,7 @@ describe('reconcile loop', () => {
     expect(rows).toEqual([{ together: true }]);
   });
 
-  test('a lost race is observed again at once and is no failure', async () => {
+  test('a stale write is observed again at once and does not count as a failure', async () => {
     const { key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     reconciler.plans = [plan({ steps: [step('Write')] })];
@@ -423,7 +423,7 @@ describe('reconcile loop', () => {
     expect(reconciler.observed).toHaveLength(2);
   });
 
-  test('a step past its deadline fails, and what it still does is refused', async () => {
+  test('a step past its deadline fails, and its late writes are fenced out', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     const { passed, open } = gate();
@@ -442,7 +442,7 @@ describe('reconcile loop', () => {
     await expect(eventually('the late write', () => late).then((write) => write)).rejects.toThrow(FencedOut);
   });
 
-  test('a planner that never settles gives the slot back', async () => {
+  test('a plan that repeats the same step is requeued with a delay at the round limit', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     reconciler.plan = () => plan({ steps: [step('Again')] });
@@ -452,7 +452,7 @@ describe('reconcile loop', () => {
     expect((await world.keyRow(key))?.due_in_ms).toBeGreaterThan(500);
   });
 
-  test('one that gets on gives it back too, and goes on at once', async () => {
+  test('a plan that makes progress is requeued at once at the round limit', async () => {
     const { key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     reconciler.plan = () => plan({ steps: [step(`Step${reconciler.executed.length}`)] });
@@ -460,7 +460,7 @@ describe('reconcile loop', () => {
     expect((await world.keyRow(key))?.due_in_ms).toBeLessThan(100);
   });
 
-  test('a machine that is forgotten takes the patches of its provider along', async () => {
+  test('forgetting a machine request deletes its provider patches', async () => {
     const { id, lease, store } = await storeHolding();
     const machineId = newId();
     await world.sql(
@@ -482,7 +482,7 @@ describe('reconcile loop', () => {
     expect(await world.sql('SELECT name FROM config_patches WHERE cluster_id = $1', [id])).toEqual([]);
   });
 
-  test('an object that is gone takes its key along', async () => {
+  test('the key of a deleted object is removed', async () => {
     const { id, key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();
     reconciler.gone.add(id);
@@ -491,7 +491,7 @@ describe('reconcile loop', () => {
     expect(await world.loop({ reconciler }).run(key)).toBe('missing');
   });
 
-  test('an object that is watched falls due only when nobody puts it off', async () => {
+  test('a watched key can be postponed only with its latest lease, and not once it is due', async () => {
     const { key } = await world.cluster(tenant);
     const kept: Lease[] = [];
     const watched = { isHealthy: () => Promise.resolve(true), end: () => undefined };
@@ -511,7 +511,7 @@ describe('reconcile loop', () => {
     expect(await world.leases.postpone(now ? [now] : [], WATCHED_MS)).toEqual([key]);
   });
 
-  test('a pass with nothing to do costs two statements', async () => {
+  test('an idle reconcile makes two lease calls', async () => {
     const { key } = await world.cluster(tenant);
     let statements = 0;
     const counted = new Proxy(world.leases, {

@@ -43,14 +43,14 @@ async function hang(): Promise<void> {
   });
 }
 
-test('an inventory that omits the machine changes nothing while it answers', async () => {
+test('a reachable machine is not replaced when the inventory omits it', async () => {
   await world.sql.query('UPDATE machines SET gone_at = now()');
   await settles();
   await world.backUp(id);
   expect(await world.disruptions(id)).toEqual([]);
 });
 
-test('nor does a hung Talos API in addition', async () => {
+test('an unlisted machine with a hung Talos API is not replaced while its Kubernetes API responds', async () => {
   await hang();
   await explains('its Kubernetes API still responds');
   expect(await world.disruptions(id)).toEqual([]);

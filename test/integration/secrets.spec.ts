@@ -35,7 +35,7 @@ describe('secrets in the database', () => {
     await database.drop();
   });
 
-  it('asks to wait while there is no platform tenant', async () => {
+  it('fails as unavailable while there is no platform tenant', async () => {
     await admin.query(`DELETE FROM tenants WHERE kind = 'platform'`);
     await expect(storeWith().get('x')).rejects.toMatchObject({
       kind: 'unavailable',
@@ -47,7 +47,7 @@ describe('secrets in the database', () => {
     );
   });
 
-  it('gives back what was put, keeps the first value, forgets what was deleted', async () => {
+  it('stores, reads and deletes a value, and keeps only one of two concurrent puts', async () => {
     const store = storeWith();
     expect(await store.get('ca')).toBeUndefined();
     const [one, two] = await Promise.all(['one', 'two'].map((v) => store.putIfAbsent('ca', Buffer.from(v))));
@@ -58,7 +58,7 @@ describe('secrets in the database', () => {
     expect([await store.get('ca'), await store.revisionOf('ca')]).toEqual([undefined, undefined]);
   });
 
-  it('takes another key while everything runs, and then needs the old one no more', async () => {
+  it('rotates to a new wrapping key while reads continue, then needs only the new key', async () => {
     const [before, after] = [new WrappingKey(randomBytes(32)), new WrappingKey(randomBytes(32))];
     await admin.query('DELETE FROM secrets');
     for (const name of ['one', 'two']) {
@@ -83,7 +83,7 @@ describe('secrets in the database', () => {
     await admin.query('DELETE FROM secrets');
   });
 
-  it('keeps nothing readable in the table', async () => {
+  it('stores no plaintext', async () => {
     await storeWith().putIfAbsent('plain', Buffer.from('attack at dawn'));
     const { rows } = await admin.query<{ envelope: Buffer; key_id: string }>(
       `SELECT envelope, key_id FROM secrets WHERE name = 'plain'`,
@@ -92,7 +92,7 @@ describe('secrets in the database', () => {
     expect(rows[0]?.envelope.includes('attack')).toBe(false);
   });
 
-  it('does not open with another key, nor from another row', async () => {
+  it('cannot decrypt with another key or from another row', async () => {
     const store = storeWith();
     await store.putIfAbsent('a', Buffer.from('A'));
     await store.putIfAbsent('b', Buffer.from('B'));
@@ -105,7 +105,7 @@ describe('secrets in the database', () => {
     await expect(store.get('b')).rejects.toMatchObject({ code: 'SECRET_UNREADABLE' });
   });
 
-  it('makes one bundle for a cluster, however many processes ask', async () => {
+  it('creates one bundle per cluster under concurrent calls', async () => {
     const clusterId = newId();
     const processes = [secrets(), secrets(), secrets()];
     await expect(processes[0]?.load(clusterId)).rejects.toMatchObject({
@@ -120,7 +120,7 @@ describe('secrets in the database', () => {
     expect(await secrets().has(clusterId)).toBe(true);
   });
 
-  it('destroys a bundle for good', async () => {
+  it('destroys a bundle idempotently', async () => {
     const clusterId = newId();
     const own = secrets();
     await own.ensure(clusterId, '1.13.9');

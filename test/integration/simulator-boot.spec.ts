@@ -56,7 +56,7 @@ describe('after a config change', () => {
     ['apiServer', ['kube-apiserver']],
     ['controllerManager', ['kube-controller-manager']],
     ['scheduler', ['kube-apiserver', 'kube-scheduler']],
-  ])('of %s, only %j are replaced', async (section, expected) => {
+  ])('to %s, only the pods %j are replaced', async (section, expected) => {
     const before = await containers();
     await machine.talos.apply(machine.config(withGate(section, 'AllBeta')));
     const replaced = await until('pods are replaced', async () => {

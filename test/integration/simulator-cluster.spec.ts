@@ -106,7 +106,7 @@ async function kubernetesNodes({ kubernetesEndpoint }: MachineView): Promise<str
   return list.items.map((item) => item.metadata.name).sort();
 }
 
-test('a port that another program took is waited for', async () => {
+test('a machine whose API server port is taken becomes ready once the port is free', async () => {
   const view = await add('cp-1');
   const other = createServer().listen(Number(view.kubernetesEndpoint.split(':')[1]), '127.0.0.1');
   await once(other, 'listening');
@@ -121,7 +121,7 @@ test('a port that another program took is waited for', async () => {
   await until('ready', () => isReady(node));
 });
 
-test('a machine without a config is in maintenance mode, open to everybody and good for little', async () => {
+test('a machine without a config serves status and version unauthenticated, and refuses a reboot', async () => {
   const caller = keep(TalosCaller.insecure(await add('m-1')));
   await expect(caller.status()).resolves.toEqual({ stage: 'maintenance', ready: true, unmet: [] });
   await expect(caller.version()).resolves.toEqual({ tag: `v${TALOS_VERSION}`, platform: 'metal' });
@@ -129,7 +129,7 @@ test('a machine without a config is in maintenance mode, open to everybody and g
   await expect(caller.apply('machine: {')).rejects.toMatchObject({ code: 3 });
 });
 
-test('maintenance mode up to 1.12 does not know Version', async () => {
+test('Version is unimplemented in maintenance mode up to Talos 1.12', async () => {
   const { machine } = await cloud.put('old', { talosVersion: 'v1.12.4' });
   const caller = keep(TalosCaller.insecure(machine));
   await until('maintenance', async () => (await caller.status()).stage === 'maintenance');
@@ -139,7 +139,7 @@ test('maintenance mode up to 1.12 does not know Version', async () => {
   });
 });
 
-test('the life of a cluster: three control planes and a worker, from nothing to ready', async () => {
+test('three control planes and a worker form a ready cluster', async () => {
   const nodes = await addControlPlanes();
   await expect(voters(nodes[1]!)).resolves.toEqual(['cp-1', 'cp-2', 'cp-3']);
   const worker = await addConfigured('worker-1', 'worker');
@@ -157,7 +157,7 @@ test('the life of a cluster: three control planes and a worker, from nothing to 
   expect(node.nodeReady).toBe(true);
 });
 
-test('a control plane waits for its bootstrap, says so, and takes only one', async () => {
+test('a control plane stays in booting until its bootstrap, and refuses a second one', async () => {
   const node = await addConfigured('cp-1');
   await until('etcd waits', async () => (await node.services()).etcd === 'Preparing');
   await expect(node.status()).resolves.toEqual({
@@ -173,7 +173,7 @@ test('a control plane waits for its bootstrap, says so, and takes only one', asy
   });
 });
 
-test('two bootstraps make two etcd clusters, as in reality', async () => {
+test('two concurrent bootstraps create two etcd clusters, as in Talos', async () => {
   // With some latency, so that the second call comes before the machine has found the first's cluster and joined it.
   await cloud.stop();
   cloud = await startDataCenter(state.dir, { latencyMs: 300 });
@@ -189,7 +189,7 @@ test('two bootstraps make two etcd clusters, as in reality', async () => {
   await expect(voters(b)).resolves.toEqual(['cp-2']);
 });
 
-test('the client certificate decides: its CA, its only use, its roles', async () => {
+test('the Talos API checks the CA, key usage and roles of a client certificate', async () => {
   const view = await add('cp-1');
   await keep(TalosCaller.insecure(view)).apply(renderConfig(secrets, 'cp-1'));
   const admin = keep(await TalosCaller.secure(view, secrets));
@@ -210,7 +210,7 @@ test('the client certificate decides: its CA, its only use, its roles', async ()
   });
 });
 
-test('talosctl finds the resources by their short names, and what it waits for after a reboot', async () => {
+test('a reader can list resource definitions and gets machine status events', async () => {
   await addControlPlanes();
   const reader = keep(await TalosCaller.secure(cloud.find('cp-1')!, secrets, ['os:reader']));
   const definitions = await reader.list('meta', 'ResourceDefinitions.meta.cosi.dev');
@@ -232,7 +232,7 @@ test('a member leaves, its machine is reset, and it comes back in maintenance mo
   );
 });
 
-test('without a majority nothing is decided; with it again, everything is', async () => {
+test('etcd calls fail without quorum and work again when it returns', async () => {
   const nodes = await addControlPlanes();
   await cloud.setFault('cp-2', { kind: 'die' });
   await expect(voters(nodes[0]!)).resolves.toHaveLength(3);
@@ -246,7 +246,7 @@ test('without a majority nothing is decided; with it again, everything is', asyn
   await expect(voters(nodes[2]!)).resolves.toEqual(['cp-1', 'cp-3']);
 });
 
-test('an upgrade takes an installer, a whole etcd, and a version that the host may go to', async () => {
+test('an upgrade needs an installer image, a healthy etcd and a supported version', async () => {
   const schematic = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
   const installer = (version: string): string => `factory.talos.dev/metal-installer/${schematic}:v${version}`;
   const nodes = await addControlPlanes();
@@ -268,7 +268,7 @@ test('an upgrade takes an installer, a whole etcd, and a version that the host m
   });
 });
 
-test('after a restart of the data centre every machine is where and what it was', async () => {
+test('machines keep their endpoints and etcd members across a simulator restart', async () => {
   const nodes = await addControlPlanes();
   const before = cloud
     .list()
@@ -281,7 +281,7 @@ test('after a restart of the data centre every machine is where and what it was'
   expect((await nodes[0]!.members()).map((member) => member.id)).toEqual(members);
 });
 
-test('injected faults: unreachable, hang, slow and reject-config, and back', async () => {
+test('the faults reject-config, unreachable, hang and slow take effect and can be cleared', async () => {
   const view = await add('m-1');
   const caller = keep(TalosCaller.insecure(view));
   await cloud.setFault('m-1', { kind: 'reject-config' });

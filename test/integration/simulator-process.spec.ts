@@ -109,7 +109,7 @@ test('the control API: idempotent by ref, separate by site, closed to unauthenti
   expect((await request('GET', '/machines/a%2Fb')).status).toBe(404);
 });
 
-test('the command for people adds and lists machines', async () => {
+test('tools/simulator.mjs adds and lists machines and sets faults', async () => {
   writeFileSync(
     path.join(state.dir, 'simulator.json'),
     JSON.stringify({ url: `http://127.0.0.1:${ports[0]}`, token }),
@@ -129,7 +129,7 @@ test('the command for people adds and lists machines', async () => {
   expect(await run('machines', 'list')).toMatch(/lab-1 .*stopped/);
 });
 
-test('a cluster survives the SIGKILL of its data centre', async () => {
+test('a cluster survives a SIGKILL of the simulator', async () => {
   const secrets = await newSecrets();
   const { body: info } = await request<SimulatorInfo>('GET', '/');
   await request('PUT', '/machines/cp-1', { talosVersion: TALOS_VERSION });

@@ -35,7 +35,7 @@ function changed(path: string, value: unknown, role: 'control-plane' | 'worker' 
   return documents.map(String).join('---\n').replaceAll('---\n---\n', '---\n');
 }
 
-describe('what the renderer makes is accepted', () => {
+describe('the simulator accepts the rendered config', () => {
   for (const [talosVersion, kubernetesVersion] of [
     ['1.8.4', '1.31.4'],
     ['1.9.6', '1.32.4'],
@@ -149,7 +149,7 @@ describe('refused among the other documents', () => {
     expect(refusal(renderConfig(secrets, 'node-1'), 11)).toMatch(/machine\.install\.grubUseUKICmdline/);
   });
 
-  test('a key twice', () => {
+  test('a duplicate key', () => {
     expect(refusal(`debug: false\n${renderConfig(secrets, 'node-1')}`)).toMatch(/yaml: /);
   });
 });

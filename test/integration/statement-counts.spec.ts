@@ -117,7 +117,7 @@ describe('statements of an agent', () => {
   });
   afterAll(() => world.close());
 
-  test('for the reports of one machine', async () => {
+  test('stay within their budget for the progress and provisioned reports of one machine', async () => {
     const provider = await world.provider(await world.tenant('tenant'));
     const agent = await world.join(provider);
     const requestId = await world.request(provider);

@@ -35,7 +35,7 @@ describe('the Talos API proxy', () => {
       .sort();
   const lastCall = (machine: MachineName) => world.machines[machine].received.at(-1);
 
-  test('leads to a machine by each of its names', async () => {
+  test('routes to a machine by hostname, cluster/hostname, address or ID', async () => {
     const names = ['worker-1', 'WORKER-1', 'shop/worker-1', '10.7.1.1', world.ids['worker-1'] ?? ''];
     for (const name of names) {
       expect(await versions({ node: name })).toEqual(['v-of-worker-1']);
@@ -54,7 +54,7 @@ describe('the Talos API proxy', () => {
     }
   });
 
-  test('leads to a machine that took its config though the answer was lost, and to none without one', async () => {
+  test('routes to a configured machine whose apply was not recorded, and not to one in maintenance mode', async () => {
     const call = async (contact: string) => {
       await world.api.sql.query(
         `UPDATE machines SET config_applied_at = NULL, facts = jsonb_build_object('contact', $2::text) WHERE id = $1`,
@@ -67,7 +67,7 @@ describe('the Talos API proxy', () => {
     expect(await versions({ node: 'worker-2' }, await call('configured'))).toEqual(['v-of-worker-2']);
   });
 
-  test('merges what several machines answer, and the failure of one is its own', async () => {
+  test('merges the responses of several machines, and reports a failure per machine', async () => {
     expect(await versions({ nodes: ['worker-1', '10.7.1.2'] })).toEqual([
       '10.7.1.2: v-of-worker-2',
       'worker-1: v-of-worker-1',
@@ -92,7 +92,7 @@ describe('the Talos API proxy', () => {
     );
   });
 
-  test('passes streams, of one machine as they are and of several with their names', async () => {
+  test("forwards one machine's stream unchanged, and labels merged streams by hostname", async () => {
     const linesOf = async (sent: Sent): Promise<string[]> => {
       const lines: string[] = [];
       for await (const message of operator.stream(`${MACHINE}Logs`, sent)) {
@@ -131,7 +131,7 @@ describe('the Talos API proxy', () => {
     await link(null);
   });
 
-  test('passes what it knows nothing of: both ways at once, long uploads, statuses with their bytes', async () => {
+  test('forwards unknown methods, bidirectional streams, large uploads and binary trailers', async () => {
     const node = { node: 'worker-1' };
     expect(await operator.chat(`${FUTURE}Chat`, node, ['a', 'b'])).toEqual(['re: a', 're: b']);
     const parts = Array.from({ length: 24 }, () => Buffer.alloc(1024 * 1024, 1));
@@ -144,7 +144,7 @@ describe('the Talos API proxy', () => {
     expect(await operator.refusal('/future.Service/Nothing', node)).toMatch(/^UNIMPLEMENTED/);
   });
 
-  test('says itself who calls: a role that the client claims, and where it wants to be led, are left behind', async () => {
+  test('sets the role header itself, and drops the routing headers of the client', async () => {
     const viewer = world.client(await world.talosconfig('acme', 'viewer'));
     const claimed = { 'talos-role': 'os:admin', node: 'worker-1', runtime: 'Talos', 'x-own': 'kept' };
     await viewer.call(VERSION, claimed);
@@ -158,7 +158,7 @@ describe('the Talos API proxy', () => {
     });
   });
 
-  test('keeps to itself what a client may say to the next hop alone', async () => {
+  test('forwards a call that has a hop-by-hop header', async () => {
     const { endpoints, ca, crt, key } = contextOf(talosconfig);
     const [host, port] = endpoints[0]?.split(':') ?? [];
     const [trusted, own, secret] = [ca, crt, key].map((pem) => Buffer.from(pem, 'base64'));
@@ -195,7 +195,7 @@ describe('the Talos API proxy', () => {
     socket.destroy();
   });
 
-  test('takes a token instead of a certificate, for the cluster that the talosconfig names', async () => {
+  test('accepts a token instead of a certificate, for the cluster that the talosconfig names', async () => {
     const token = await world.api.token('acme', 'operator');
     const client = (cluster: string) => world.keep(TalosconfigClient.withToken(talosconfig, token, cluster));
     expect(await versions({ node: 'worker-2' }, client('shop'))).toEqual(['v-of-worker-2']);
@@ -203,10 +203,10 @@ describe('the Talos API proxy', () => {
     expect(await client('none').refusal(VERSION)).toMatch(/^NOT_FOUND: there is no cluster none\. /);
   });
 
-  describe('keeps the machines of a managed control plane closed', () => {
+  describe('refuses calls to a managed control plane', () => {
     const closed = () => world.machines['shop-cp-1'].received;
 
-    test('whatever they are called, says why, and notes it', async () => {
+    test('under any name, with a reason and an audit row', async () => {
       const id = world.ids['shop-cp-1'] ?? '';
       const sent: Sent[] = [
         { node: 'shop-cp-1' },
@@ -234,7 +234,7 @@ describe('the Talos API proxy', () => {
       });
     });
 
-    test('when the address of a tenant’s machine leads to one', async () => {
+    test('through a tenant machine that has its address', async () => {
       await world.api.sql.query(
         `INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id, hostname, config_applied_at)
          VALUES (gen_random_uuid(), $1, gen_random_uuid(), 'trojan', $2, '127.0.0.1:1', $3, 'trojan', now())`,
@@ -247,14 +247,14 @@ describe('the Talos API proxy', () => {
       expect(closed()).toEqual([]);
     });
 
-    test('and what would hand out their secrets is closed on every machine', async () => {
+    test('and refuses Read on tenant machines too', async () => {
       expect(await operator.refusal(`${MACHINE}Read`, { node: 'worker-1' })).toMatch(
         /^PERMISSION_DENIED: Read is not available to tenants/,
       );
     });
   });
 
-  test('writes down what changes a machine before it is sent, and counts what only reads', async () => {
+  test('audits a mutating call with its target machines', async () => {
     await operator.call(`${MACHINE}Reboot`, { nodes: ['worker-1', 'worker-2'] });
     const rows = await world.trail();
     expect(rows).toContainEqual({
@@ -265,7 +265,7 @@ describe('the Talos API proxy', () => {
     });
   });
 
-  test('sends nothing that changes a machine while that cannot be written down', async () => {
+  test('does not forward a mutating call whose audit row cannot be written', async () => {
     const reached = world.machines['worker-1'].received.length;
     const { sql } = world.api;
     await sql.query(`ALTER TABLE audit_events ADD CONSTRAINT is_full CHECK (false) NOT VALID`);
@@ -274,7 +274,7 @@ describe('the Talos API proxy', () => {
     expect(world.machines['worker-1'].received).toHaveLength(reached);
   });
 
-  test('ends a stream when its token is revoked, and lets the machine know', async () => {
+  test('ends a stream at both ends when its token is revoked', async () => {
     const token = await world.api.token('acme', 'viewer');
     const client = world.client(await world.talosconfig('acme', 'viewer', 'shop', token));
     const stream = client.stream(`${MACHINE}Events`, { node: 'worker-2' });
@@ -291,13 +291,13 @@ describe('the Talos API proxy', () => {
     expect(await client.refusal(VERSION, { node: 'worker-2' })).toMatch(/^UNAUTHENTICATED/);
   });
 
-  test('ends what takes longer than the caller gives it', async () => {
+  test('ends a call at both ends when its deadline passes', async () => {
     const refusal = await operator.refusal(`${MACHINE}Events`, { node: 'worker-2' }, 500);
     expect(refusal).toMatch(/^DEADLINE_EXCEEDED/);
     await eventually('the machine hears of it', () => world.machines['worker-2'].following.size === 0);
   });
 
-  test('asks clients that say nothing whether they are there still', async () => {
+  test('enables TCP keepalive on client connections', async () => {
     if (!existsSync('/proc/net/tcp')) {
       process.stderr.write('NOT RUN: only Linux shows the timers of its connections\n');
       return;

@@ -34,7 +34,7 @@ const upgradeOf = async (id: string): Promise<unknown> => {
 };
 
 test(
-  'Talos is upgraded machine by machine, one away at a time, the leader last',
+  "Talos is upgraded one machine at a time, and CoreDNS follows with the tenant's changes kept",
   async () => {
     const id = await world.create('upgraded', 'm', 3, 0, undefined, OLD);
     await eventually('Ready', async () => (await world.state(id)) === 'Ready', LIMIT_MS);
@@ -80,7 +80,7 @@ test(
 );
 
 test(
-  'a machine that comes back with its old Talos halts the run until somebody asks again',
+  'a rolled-back machine halts the upgrade until it is retried',
   async () => {
     const id = await world.create('rolled', 'm', 3, 0, undefined, SERVED);
     await eventually('Ready', async () => (await world.state(id)) === 'Ready', LIMIT_MS);

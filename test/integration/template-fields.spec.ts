@@ -21,7 +21,7 @@ const write = (id: string, workers: unknown): Promise<unknown> =>
   );
 
 test(
-  'a worker is made with its extensions, and upgraded into others',
+  'a worker is created with its extensions, and upgraded when they change',
   async () => {
     const id = await world.create('images', 's', 1);
     await write(id, set(['siderolabs/iscsi-tools']));
@@ -77,7 +77,7 @@ const config = (name: string, value: string) =>
 const namespace = 'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n';
 
 test(
-  'manifests are applied, kept in step, and taken back; what is applied once is left alone',
+  'full manifests are applied, updated and pruned, and one-time manifests are not changed',
   async () => {
     const id = await world.create('manifests', 's', 1);
     const want = async (manifests: unknown): Promise<void> => {

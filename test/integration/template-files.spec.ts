@@ -56,7 +56,7 @@ test.each([
   ['ports-overlap', 'overlapping ports'],
   ['latin1-value', 'latin1-value.yaml:19: line 19 is not valid UTF-8'],
   ['steps/nbsp', 'a non-breaking space (U+00A0)'],
-])('%s: %s', async (name, expected) => {
+])('validating %s reports %s', async (name, expected) => {
   expect(await validate(`${name}.yaml`)).toMatch(expected);
 });
 
@@ -66,7 +66,7 @@ test.each([
   [Buffer.from(`${PATCH}# é`, 'latin1'), 'p.yaml:2'],
   [PATCH.replace('b}', 'b\u200b}'), 'a zero-width space'],
   [`debug: true\n\ufeff${PATCH}`, 'a byte order mark'],
-])('encoding %# of a patch file', async (content, expected) => {
+])('a patch file is decoded or refused with its encoding problem (case %#)', async (content, expected) => {
   write({ 't.yaml': naming('p.yaml'), 'p.yaml': content });
   expect(await validate('t.yaml')).toMatch(expected);
 });
@@ -94,13 +94,13 @@ describe('paths', () => {
     ['secret', 'not found'],
     ['link', 'not found'],
     ['.git/config', 'not found'],
-  ])('%s: %s', async (file, expected) => {
+  ])('the reference %s reports %s', async (file, expected) => {
     write({ 'repo/prod/t.yaml': naming(file) });
     expect(await validate('repo/prod/t.yaml')).toMatch(expected);
   });
 });
 
-test('a further name of a provider means the same provider', async () => {
+test('a provider alias resolves to the same provider', async () => {
   const sync = (provider: string) =>
     api.send('POST', 'tenants/acme/templates:sync', {
       token,
@@ -141,7 +141,7 @@ describe('sizes', () => {
     [3000, VALID],
     [5000, /about 5\.\d MiB; a new machine accepts at most 4 MiB/],
     [17_000, /large.yaml is 1\d\.\d MiB; the limit is 16 MiB/],
-  ])('a patch of %i kB', async (kilobytes, expected) => {
+  ])('a patch of %i kB is checked against the size limits', async (kilobytes, expected) => {
     const { template, files } = largeTemplate({ name: 'sized', kilobytes, machines: 1 });
     write({ ...files, 't.yaml': template });
     expect(await validate('t.yaml')).toMatch(expected);
@@ -175,7 +175,7 @@ describe('sizes', () => {
     expect(diffs.filter((diff) => diff.includes('the same change as for'))).toHaveLength(1000);
   });
 
-  test('a large body is read only for a tenant, and only if it is mostly text', async () => {
+  test('a large body gets 401 without a token, and 413 if it is not mostly text', async () => {
     const body = { template: Array(1_100_000).fill(1) };
     expect((await api.send('POST', 'tenants/acme/templates:validate', { body })).status).toBe(401);
     expect((await api.send('POST', 'tenants/acme/templates:validate', { token, body })).status).toBe(413);

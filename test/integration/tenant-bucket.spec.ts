@@ -70,7 +70,7 @@ describe('in the API', () => {
   const get = async (): Promise<unknown> =>
     (await api.send('GET', 'tenants/acme/backup-bucket', { token })).body.bucket;
 
-  test('it is tried, shown without its secret, and forgotten when it is left', async () => {
+  test('a bucket is tested, shown without its secret key, and removed with that key', async () => {
     expect(await get()).toBeNull();
     expect((await put()).body).toEqual({ bucket: { ...place, since: expect.any(String) } });
     expect(await get()).toMatchObject(place);
@@ -93,15 +93,19 @@ describe('in the API', () => {
   });
 
   test.each([
-    ['an unknown key', { accessKeyId: 'other' }, 'the bucket rejected the request: InvalidAccessKeyId'],
-    ['another name', { bucket: 'nobodys' }, 'the bucket rejected the request: NoSuchBucket'],
-    ['nobody there', { endpoint: 'http://127.0.0.1:1' }, 'the bucket is unreachable'],
     [
-      'an address inside',
+      'an unknown access key',
+      { accessKeyId: 'other' },
+      'the bucket rejected the request: InvalidAccessKeyId',
+    ],
+    ['an unknown bucket name', { bucket: 'nobodys' }, 'the bucket rejected the request: NoSuchBucket'],
+    ['an unreachable endpoint', { endpoint: 'http://127.0.0.1:1' }, 'the bucket is unreachable'],
+    [
+      'an address outside the allowed networks',
       { endpoint: 'http://127.0.0.2:1' },
       '127.0.0.2 is outside the networks allowed for tenant buckets',
     ],
-  ])('with %s it is refused', async (_, more, detail) => {
+  ])('a bucket with %s is refused', async (_, more, detail) => {
     expect((await put(more)).body).toMatchObject({ code: 'BUCKET_REFUSED', detail });
     expect(await get()).toBeNull();
   });
@@ -111,14 +115,14 @@ describe('in the API', () => {
     'http://user:word@127.0.0.1',
     'http://127.0.0.1/path',
     'http://127.0.0.1?a',
-  ])('%s is no endpoint', async (endpoint) => {
+  ])('the endpoint %s is rejected as invalid', async (endpoint) => {
     expect((await put({ endpoint })).body.code).toBe('REQUEST_INVALID');
   });
 });
 
-describe('without networks that were opened', () => {
+describe('without allowed private networks', () => {
   test.each(['http://127.0.0.1:1', 'http://localhost:1', 'http://0x7f000001:1', 'http://[::1]:1'])(
-    '%s is not called',
+    'the endpoint %s is refused',
     async (endpoint) => {
       const buckets = new TenantBuckets({} as never, {} as never, new OpenNetworks([]));
       await expect(buckets.probe({ ...place, endpoint }, 'S3RVER')).rejects.toMatchObject({
@@ -128,7 +132,7 @@ describe('without networks that were opened', () => {
   );
 });
 
-describe('at work', () => {
+describe('in the backup worker', () => {
   let world: BackupWorld;
   let buckets: TenantBuckets;
   beforeAll(async () => {
@@ -173,7 +177,7 @@ describe('at work', () => {
   const left = async (): Promise<unknown> =>
     (await world.sql.query('SELECT id FROM backup_buckets WHERE left_at IS NOT NULL')).rows;
 
-  test('it takes backups of its own control planes, which are read there until the last one goes', async () => {
+  test('the bucket gets unmanaged backups only, and they stay readable after it is removed', async () => {
     const [own = '', hosted = ''] = await addAway('both', 2);
     await world.sql.query(`UPDATE machine_sets SET source_kind = 'managed' WHERE cluster_id = $1`, [hosted]);
     expect([await backUp(own), await backUp(hosted)]).toEqual(['taken', 'taken']);
@@ -198,7 +202,7 @@ describe('at work', () => {
     await until('it is gone from the bucket', async () => inBucket(own).length === 0);
   });
 
-  test('when one member breaks off, the next one is asked for all of it', async () => {
+  test('a snapshot that fails on one member is taken again from the next', async () => {
     const [own = ''] = await addAway('breaks-off', 1);
     const task = await world.repository.claim(own, world.now(), new Date(world.now().getTime() + 60_000));
     const { snapshots, ...parts } = tools();
@@ -225,7 +229,7 @@ describe('at work', () => {
     return (await Promise.all(sick)).flat();
   };
 
-  test('while the buckets of ten tenants hang, the backups of others go home', async () => {
+  test('ten hanging tenant buckets do not block backups to the platform store', async () => {
     const sick = await addSick('hangs');
     const well = await world.addClusters('well', 3);
     const hanging = new TenantBuckets(world.prisma, world.secrets, new OpenNetworks(['127.0.0.0/8']), 60_000);
@@ -245,7 +249,7 @@ describe('at work', () => {
     expect(outcome).toEqual([well.length, 0]);
   });
 
-  test('a bucket that is silent for too long gives its place to the next', async () => {
+  test('a hanging bucket times out and frees its slot for the next', async () => {
     await addSick('gives-up');
     const well = await addAway('well-away', 1);
     const worker = new BackupWorker({ ...tools(), log, ended: () => undefined }, BACKUP_WORKER_DEFAULTS);

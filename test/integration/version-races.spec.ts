@@ -59,7 +59,7 @@ describe('version races', () => {
     }
   };
 
-  test(`${PAIRS} pairs: never a decrease, never a skipped minor, never two operations`, async () => {
+  test(`${PAIRS} pairs of concurrent syncs never downgrade, skip a minor or leave two operations`, async () => {
     const [lowest = ''] = RELEASES;
     expect((await sync(lowest)).status).toBe(202);
     const near = fc.integer({ min: -4, max: 6 });
@@ -94,7 +94,7 @@ describe('version races', () => {
     expect(went).toBeGreaterThan(10);
   });
 
-  test('an upgrade that is under way cannot be used to skip a minor, nor be taken back', async () => {
+  test('an upgrade in progress can be neither reverted nor used to skip a minor', async () => {
     await api.sql.query(
       `UPDATE clusters SET spec = jsonb_set(spec, '{talosVersion}', '"1.11.6"') WHERE name = 'raced'`,
     );
@@ -107,7 +107,7 @@ describe('version races', () => {
     expect((await sync('1.12.11')).body).toMatchObject({ kind: 'upgrade' });
   });
 
-  test('a machine that already runs something newer keeps the whole managed cluster from going below it', async () => {
+  test('a managed cluster refuses a version below that of its newest machine', async () => {
     await machinesRun(['1.12.11', '1.13.9', '1.12.11']);
     const answer = await sync('1.13.8');
     expect(answer.body.errors).toMatchObject([{ code: 'DOWNGRADE_REFUSED' }]);

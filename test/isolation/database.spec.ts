@@ -180,7 +180,7 @@ describe('row-level security', () => {
     );
   });
 
-  test('it sees the clusters that it names, of its tenant, and changes no template', async () => {
+  test("a support session sees only its tenant's clusters in scope, and cannot change templates", async () => {
     const [named, other, foreign] = [newId(), newId(), newId()];
     const owners = [
       [named, acme],
@@ -207,7 +207,7 @@ describe('row-level security', () => {
   });
 
   test.each(['quorate_support', 'quorate_cluster'])(
-    'requests of a tenant are not slowed by the policies of %s',
+    'the application role does not inherit the policies of %s',
     async (role) => {
       const { rows } = await as(acme, (client) =>
         client.query<{ inherits: boolean }>(`SELECT pg_has_role('quorate_app', $1, 'USAGE') AS inherits`, [
@@ -218,7 +218,7 @@ describe('row-level security', () => {
     },
   );
 
-  test('a foreign row is not inserted, not moved, not changed and not deleted', async () => {
+  test('a row of another tenant cannot be inserted, reassigned, updated or deleted', async () => {
     const insert = `INSERT INTO providers (id, tenant_id, name) VALUES (gen_random_uuid(), $1, 'intruder')`;
     await expect(as(acme, (client) => client.query(insert, [globex]))).rejects.toThrow('row-level security');
     await expect(

@@ -62,7 +62,7 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
-test(`in ${CALLS} calls no tenant is told a word or an id of the other`, async () => {
+test(`${CALLS} random calls leak no text or ID of the other tenant`, async () => {
   const other = { acme: 'globex', globex: 'acme' } as const;
   const seen = { acme: new Set<string>(), globex: new Set<string>() };
   const tokens = new Map<string, string>();

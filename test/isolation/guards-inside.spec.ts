@@ -58,8 +58,8 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-describe('inside the HTTP API, without its guard', () => {
-  test('a tenant keeps a machine of the platform from being replaced', async () => {
+describe('in the HTTP API, without its guard', () => {
+  test('a tenant can exclude a managed machine from replacement', async () => {
     const api = await createTestApi();
     const token = await api.token('acme', 'operator');
     const body = {
@@ -90,7 +90,7 @@ describe('at the Talos proxy, without its guard', () => {
   });
   afterAll(() => world.stop());
 
-  test('over calls, a viewer comes to a machine as its operator', async () => {
+  test('on calls, a viewer reaches a machine as os:operator', async () => {
     const client = world.client(await world.talosconfig('acme', 'viewer'));
     const comesAs = async (): Promise<unknown> => {
       await client.call(VERSION, { node: 'worker-1' });
@@ -101,7 +101,7 @@ describe('at the Talos proxy, without its guard', () => {
     expect(await comesAs()).toBe('os:operator');
   });
 
-  test('over callers, a tenant speaks with the machine of another', async () => {
+  test("on callers, a tenant reaches another tenant's machine", async () => {
     const node = { node: 'their-worker' };
     const otherCaller = await world.talosconfig('acme', 'admin');
     expect(await world.client(otherCaller).refusal(VERSION, node)).toMatch(/^NOT_FOUND/);
@@ -121,7 +121,7 @@ describe('at the provider gateway, without its guard', () => {
   });
   afterAll(() => world.close());
 
-  test('over agents, one that was revoked takes work', async () => {
+  test('on agents, a revoked agent can claim work', async () => {
     const victim = await world.provider(await world.tenant('tenant'));
     const agent = await world.join(victim);
     const requestId = await world.request(victim);
@@ -136,7 +136,7 @@ describe('at the provider gateway, without its guard', () => {
     expect((await agent.claim(requestId)).lease).toBeDefined();
   });
 
-  test('over requests, an agent takes those of another provider', async () => {
+  test('on requests, an agent can claim those of another provider', async () => {
     const tenantId = await world.tenant('tenant');
     const victim = await world.provider(tenantId);
     const requestId = await world.request(victim);

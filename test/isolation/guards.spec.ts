@@ -57,7 +57,7 @@ describe('without its guard', () => {
     expect([await clustersFor(foreign), await pause()]).toEqual([['hidden', 'shown'], 200]);
   });
 
-  test('over tokens, a revoked one works', async () => {
+  test('on tokens, a revoked token works', async () => {
     const revoked = await api.token('globex', 'viewer');
     await api.sql.query(
       `UPDATE api_tokens SET revoked_at = now() WHERE created_at = (SELECT max(created_at) FROM api_tokens)`,
@@ -69,7 +69,7 @@ describe('without its guard', () => {
     expect(await clustersFor(revoked)).toEqual(['hidden', 'shown']);
   });
 
-  test('around support, a session sees clusters that it does not name', async () => {
+  test('on support sessions, a session sees clusters outside its scope', async () => {
     const staff = await api.token('platform', 'platform-support');
     const body = { reason: 'to try the guard', clusters: ['shown'] };
     const { token } = (await api.send('POST', 'tenants/globex/support-sessions', { token: staff, body }))
@@ -81,7 +81,7 @@ describe('without its guard', () => {
     expect(await clustersFor(token as string)).toEqual(['hidden', 'shown']);
   });
 
-  test('of the database, each table shows one tenant the rows of another', async () => {
+  test('in the database, each table shows one tenant the rows of another', async () => {
     const pool = new Pool({ connectionString: api.database.appUrl, max: 1 });
     const foreignRows = async (table: string): Promise<number> => {
       await pool.query(`SELECT set_config('app.tenant_id', $1, false)`, [api.tenantIds.acme]);

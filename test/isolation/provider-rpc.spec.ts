@@ -108,7 +108,7 @@ describe('isolation at the provider gateway', () => {
     expect(await everything()).toEqual(before);
   }
 
-  it('walks all calls of the contract', () => {
+  it('covers all 13 RPCs of the contract', () => {
     expect(RPCS).toHaveLength(13);
   });
 
@@ -122,7 +122,7 @@ describe('isolation at the provider gateway', () => {
     await refusedEverywhere(await world.connect(await forge(await world.ca.caPem())), 'UNAVAILABLE');
   });
 
-  it('refuses certificates whose time is over, and those whose time has not come', async () => {
+  it('refuses expired and not-yet-valid certificates', async () => {
     const agent = await world.join(victim);
     for (const days of [-2, 2]) {
       const ca = world.caAt(() => new Date(Date.now() + days * 86_400_000));
@@ -136,11 +136,11 @@ describe('isolation at the provider gateway', () => {
     expect(await agent.offered()).toEqual([]);
   });
 
-  it('refuses the server’s own kind of certificate, which names no agent', async () => {
+  it('refuses a server certificate used as a client certificate', async () => {
     await refusedEverywhere(await world.connect(await world.ca.issueServerCertificate(['localhost'])));
   });
 
-  it('refuses an agent under the name of a provider that is not its own', async () => {
+  it('refuses a certificate that pairs an agent with another provider', async () => {
     const other = await world.provider(await world.tenant('tenant'));
     const { agentId } = await world.join(other);
     const { keyPem, certificateRequestPem } = await createCertificateRequest('x');
@@ -154,7 +154,7 @@ describe('isolation at the provider gateway', () => {
     await refusedEverywhere(agent);
   });
 
-  it('refuses join tokens that are unknown, expired or revoked, in the same words', async () => {
+  it('refuses unknown, expired and revoked join tokens with the same error', async () => {
     const spoil = async (change: string): Promise<string> => {
       const { id, joinToken } = await world.provider(await world.tenant('tenant'));
       await world.sql(`UPDATE provider_join_tokens SET ${change} WHERE provider_id = $1`, [id]);
@@ -198,7 +198,7 @@ describe('isolation at the provider gateway', () => {
     },
   );
 
-  it('records no machine of a tenant at an address that it must not lead to', async () => {
+  it("does not record a tenant's machine at an address outside the allowed networks", async () => {
     const agent = await world.join(await world.provider(await world.tenant('tenant')));
     const before = await everything();
     const inside = machine('vm', newId(), { talosEndpoint: '127.0.0.1:5432' });
@@ -210,7 +210,7 @@ describe('isolation at the provider gateway', () => {
     await platform.call('reportInventory', { machines: [inside] });
   });
 
-  it('answers faults of the request with the field’s name', async () => {
+  it('rejects an invalid request with the name of the field', async () => {
     const otherCaller = await world.join(await world.provider(await world.tenant('tenant')));
     const refusal = await otherCaller.refusal('claimMachineRequest', { requestId: 'not-a-uuid' });
     expect(refusal.status).toBe('INVALID_ARGUMENT');

@@ -160,7 +160,7 @@ describe('isolation over REST', () => {
     expect(operations.length).toBeGreaterThan(25);
   });
 
-  test('the walk would see a leak: what globex may read holds all of it', async () => {
+  test("the leak check finds every marker in the owner's own responses", async () => {
     const admin = await api.token('globex', 'admin');
     const answers = await Promise.all(
       [
@@ -192,7 +192,7 @@ describe('isolation over REST', () => {
     expect(await read(started.body.id, await api.token('platform', 'platform-support'))).toBe(403);
   });
 
-  test('nobody gets nothing: 401 on every route but the public ones', async () => {
+  test('a request without a token gets 401 on every non-public route', async () => {
     for (const operation of operations) {
       const answer = await send(operation, 'globex');
       const isTurnedAway = answer.status === 401 && answer.body.code === 'TOKEN_MISSING';
@@ -252,7 +252,7 @@ describe('isolation over REST', () => {
     }
   });
 
-  test('a support session gets 403 exactly where the matrix has no row for it, and sees what it names', async () => {
+  test('a support session gets 403 exactly where the matrix has no row for it, and sees nothing tenant-wide', async () => {
     const staff = await api.token('platform', 'platform-support');
     const opened = await api.send('POST', 'tenants/globex/support-sessions', {
       token: staff,
@@ -276,7 +276,7 @@ describe('isolation over REST', () => {
   test.each([
     { role: 'viewer', as: 'cluster-viewer' },
     { role: 'operator', as: 'cluster-operator' },
-  ] as const)('a token for one cluster, as $role, reaches what hangs on it and nothing else', async (one) => {
+  ] as const)('a cluster-scoped $role token reaches that cluster and nothing else', async (one) => {
     const admin = await api.token('globex', 'admin');
     const other = managedTemplate('the-other-cluster');
     await api.send('POST', 'tenants/globex/templates:sync', { token: admin, body: { template: other } });

@@ -50,11 +50,11 @@ describe('isolation at the Talos proxy', () => {
   const issue = (id: TalosCallerId, ttlSeconds = 600) =>
     world.proxy.get(TalosProxyCa).issueCallerCertificate(id, ttlSeconds);
 
-  test('nobody gets nothing', async () => {
+  test('a caller without credentials is refused', async () => {
     expect(await visitor().refusal(VERSION, { node: 'worker-1' })).toBe(UNKNOWN);
   });
 
-  test('nor does a certificate from another CA of the same name', async () => {
+  test('a certificate from another CA of the same name is refused', async () => {
     const now = new Date();
     const rogue = await CertificateAuthority.create({
       kind: 'p256',
@@ -67,7 +67,7 @@ describe('isolation at the Talos proxy', () => {
     expect(await forged.refusal(VERSION, { node: 'worker-1' })).toBe(UNKNOWN);
   });
 
-  test('nor one whose time is over, nor the proxy’s own', async () => {
+  test('an expired certificate and a server certificate are refused', async () => {
     for (const pair of [
       await issue(victim, -1),
       await world.proxy.get(TalosProxyCa).issueServerCertificate(['worker-1']),
@@ -76,7 +76,7 @@ describe('isolation at the Talos proxy', () => {
     }
   });
 
-  test('nor tokens that are wrong, expired or revoked, in the same words', async () => {
+  test('invalid, expired and revoked tokens are refused with the same message', async () => {
     const expired = await world.api.token('acme', 'admin', new Date(0));
     const revoked = await world.api.token('acme', 'admin');
     await world.api.sql.query('UPDATE api_tokens SET revoked_at = now() WHERE hash = sha256($1)', [
@@ -91,7 +91,7 @@ describe('isolation at the Talos proxy', () => {
     expect(answers[0]).toMatch(/^UNAUTHENTICATED: The token is not valid\. /);
   });
 
-  test('another tenant reaches its own machines alone, and learns nothing of those that it names', async () => {
+  test("a tenant reaches only its own machines, and another tenant's look nonexistent", async () => {
     const globex = world.client(theirs);
     expect(String(await globex.call(VERSION, { node: 'their-worker' }))).toContain('v-of-their-worker');
     const refusalOf = async (name: string): Promise<string> =>
@@ -114,7 +114,7 @@ describe('isolation at the Talos proxy', () => {
     }
   });
 
-  test('a certificate for the cluster of somebody else opens nothing, even one of ours', async () => {
+  test("a valid certificate that names another tenant's cluster is refused", async () => {
     const otherCaller = await world.api.token('globex', 'admin');
     const { rows } = await world.api.sql.query<{ id: string }>(
       `SELECT id FROM api_tokens WHERE hash = sha256($1)`,
@@ -133,7 +133,7 @@ describe('isolation at the Talos proxy', () => {
     expect(answers[0]).toMatch(/^NOT_FOUND: there is no cluster\. /);
   });
 
-  test('a token for one cluster opens that one, and no other of the same tenant', async () => {
+  test('a cluster-scoped token does not reach another cluster of the same tenant', async () => {
     const token = await world.api.token('acme', 'operator');
     const client = world.keep(TalosconfigClient.withToken(theirs, token, 'shop'));
     const isFor = (cluster: string): Promise<unknown> =>
@@ -149,13 +149,13 @@ describe('isolation at the Talos proxy', () => {
     expect(await client.refusal(VERSION, { node: 'shop-cp-1' })).toMatch(/^PERMISSION_DENIED/);
   });
 
-  test('a talosconfig for one cluster does not speak for another of the same tenant', async () => {
+  test('a talosconfig does not reach another cluster of the same tenant', async () => {
     const client = visitor(await issue({ ...victim, clusterId: world.ids['acme/other'] ?? '' }));
     expect(await client.refusal(VERSION, { node: 'worker-1' })).toMatch(/^NOT_FOUND/);
     expect(await client.refusal(VERSION, { node: 'other-cp', context: 'shop' })).toMatch(/^NOT_FOUND/);
   });
 
-  test('what was made for a deleted cluster does not open a later one of the same name', async () => {
+  test('the talosconfig of a deleted cluster does not reach a later one of the same name', async () => {
     const before = await world.talosconfig('acme', 'admin', 'other');
     await world.api.sql.query(
       `UPDATE clusters SET id = gen_random_uuid(), endpoint_host = 'later' WHERE id = $1`,

@@ -61,7 +61,7 @@ const { migrate, ...others } = Object.fromEntries(
 );
 
 describe('docker-compose.yml', () => {
-  it('hands on every setting of the server that may stand in .env', () => {
+  it('passes every server setting to the worker', () => {
     const { environment = {} } = services['worker'] ?? {};
     expect(CONFIG_KEYS.filter((key) => !(key in environment))).toEqual([]);
   });
@@ -74,7 +74,7 @@ describe('docker-compose.yml', () => {
   });
 
   it.each(Object.entries(others))(
-    'lets %s start, and tells it nothing that it does not read',
+    'gives %s a valid environment without unused settings',
     (_name, service) => {
       const program = PROGRAMS[service.command?.[1] ?? 'dist/main.js'];
       const environment = environmentOf(service);
@@ -83,7 +83,7 @@ describe('docker-compose.yml', () => {
     },
   );
 
-  it('lets the job before them start, and gives it no unused settings', () => {
+  it('gives the migrate job a valid environment without unused settings', () => {
     const { command = [], ...service } = migrate ?? { image: '' };
     const environment = environmentOf(service);
     const keys = new Set([...keysReadBy(loadSeed, environment), ...keysReadBy(loadConfig, environment)]);

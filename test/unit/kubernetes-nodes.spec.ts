@@ -102,11 +102,11 @@ test('reads the metrics of a large cluster, which exceed the response limit', as
   expect(findRemovedApis(metrics, '1.37.0')).toEqual(['pods/v0']);
 });
 
-test('whether a Node is ready', async () => {
+test('isReady is true for a Ready Node and undefined for a missing one', async () => {
   expect([await nodes.isReady(via, 'cp-1'), await nodes.isReady(via, 'nobody')]).toEqual([true, undefined]);
 });
 
-test('a drain leaves what belongs to the Node, and waits for what a budget keeps', async () => {
+test('a drain cordons the Node, and evicts budgeted pods only once the budget allows it', async () => {
   const kind = resourceKind('poddisruptionbudgets');
   await registry.create(kind, {
     apiVersion: 'policy/v1',
@@ -132,18 +132,18 @@ test('a Node that somebody else cordoned stays cordoned', async () => {
   await cordon(false);
 });
 
-test('a Node that is gone needs nothing', async () => {
+test('deleting, uncordoning or draining a missing Node succeeds', async () => {
   await nodes.delete(via, 'nobody');
   await nodes.uncordon(via, 'nobody');
   expect(await nodes.drain(via, 'nobody')).toEqual([]);
 });
 
-test('nobody answers', async () => {
+test('a drain fails as unavailable when the API server is unreachable', async () => {
   const away = { ...via, kubernetesEndpoint: '127.0.0.1:1' };
   await expect(nodes.drain(away, 'cp-1')).rejects.toMatchObject({ kind: 'unavailable' });
 });
 
-describe('what Talos once made', () => {
+describe('renewing bootstrap manifests', () => {
   const COREDNS = '/apis/apps/v1/namespaces/kube-system/deployments/coredns';
   const COREFILE = '/api/v1/namespaces/kube-system/configmaps/coredns';
   const madeBy = (talosMinor: number): KubernetesObject[] =>
@@ -160,7 +160,7 @@ describe('what Talos once made', () => {
   };
   const containersOf = (object: unknown): unknown => fieldAt(object, 'spec.template.spec.containers');
 
-  test('ends with what Talos no longer makes, also where the first who tried died halfway', async () => {
+  test('prunes fields that Talos dropped, even after an interrupted takeover', async () => {
     const path = '/apis/apps/v1/namespaces/kube-system/daemonsets/kube-flannel';
     const [flannel] = madeBy(14);
     const { body, ...ref } = flannel as KubernetesObject;
@@ -174,7 +174,7 @@ describe('what Talos once made', () => {
     });
   });
 
-  test('follows it, but for what others have set since', async () => {
+  test('updates objects, except for fields that other managers have set', async () => {
     await read(`${COREDNS}?fieldManager=kubectl`, { spec: { replicas: 5 } });
     await read(`${COREFILE}?fieldManager=kubectl`, { data: { Corefile: 'mine' } });
     const renewed = await objects.renew(via, madeBy(14));
@@ -190,7 +190,7 @@ describe('what Talos once made', () => {
     expect(await read(COREDNS)).toEqual(coredns);
   });
 
-  test('is not made again where somebody has removed it, and one that fails holds up none of the others', async () => {
+  test('does not recreate a deleted object, and continues after a failing one', async () => {
     await registry.remove(resourceKind('services'), 'kube-system', 'kube-dns');
     const [first] = madeBy(14);
     const broken = { ...(first as KubernetesObject), body: { metadata: { namespace: 'elsewhere' } } };
@@ -202,7 +202,7 @@ describe('what Talos once made', () => {
     expect(await read('/api/v1/namespaces/kube-system/services/kube-dns')).toMatchObject({ code: 404 });
   });
 
-  test('is left alone, and holds up none of the others, where nobody can read whose its fields are', async () => {
+  test('reports an object with unreadable managedFields, and continues with the others', async () => {
     const fieldsV1 = { 'f:spec': { 'k:{': { 'f:image': {} } } };
     const path = '/apis/apps/v1/namespaces/kube-system/daemonsets/kube-flannel';
     const odd = {

@@ -61,7 +61,7 @@ export function describeChecks(cluster: TestCluster): void {
     id = newId();
   });
 
-  test('restricted pods on two workers give five verdicts, and deleting the check leaves nothing', async () => {
+  test('a check on two workers gives five results, and deleting it leaves no Job or pod', async () => {
     expect(await begin()).toMatchObject({ status: 'running', workers: WORKERS });
     await startPod(0, ended('dns ok\nservice ok\n'));
     expect(await advance()).toMatchObject({ status: 'running', message: 'Starting a pod on check-b.' });

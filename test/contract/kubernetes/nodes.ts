@@ -18,14 +18,14 @@ export function describeNodes(cluster: TestCluster): void {
   const { nodes } = cluster;
   const soon = (): Date => new Date(Date.now() + 60_000);
 
-  test('an empty list of Nodes, and a missing Node, are no errors', async () => {
+  test('an empty Node list and a missing Node cause no error', async () => {
     expect(await nodes.listOlder(cluster.via, soon())).toEqual([]);
     expect(await nodes.drain(cluster.via, 'missing')).toEqual([]);
     await nodes.uncordon(cluster.via, 'missing');
     await nodes.delete(cluster.via, 'missing');
   });
 
-  test('reports readiness and age, and deletes', async () => {
+  test('reports the readiness and age of a Node, and deletes it', async () => {
     await cluster.apply(doc('v1 Node fresh'));
     expect(await nodes.isReady(cluster.via, 'fresh')).toBe(false);
     await cluster.server.admin.call('PATCH', '/api/v1/nodes/fresh/status', { status: READY });
