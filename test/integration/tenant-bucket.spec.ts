@@ -70,7 +70,7 @@ describe('in the API', () => {
   const get = async (): Promise<unknown> =>
     (await api.send('GET', 'tenants/acme/backup-bucket', { token })).body.bucket;
 
-  test('a bucket is tested, shown without its secret key, and removed with that key', async () => {
+  test('a bucket is shown without its secret key, and removing it deletes the stored key', async () => {
     expect(await get()).toBeNull();
     expect((await put()).body).toEqual({ bucket: { ...place, since: expect.any(String) } });
     expect(await get()).toMatchObject(place);

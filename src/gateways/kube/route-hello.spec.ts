@@ -82,7 +82,7 @@ describe('a ClientHello in any chunks', () => {
       FUZZ,
     ));
 
-  test('has the same outcome as in one chunk if it is corrupted', () =>
+  test('is routed the same however it is chunked, even if corrupted', () =>
     fc.assert(
       fc.asyncProperty(hellos, edits, chunkSizes, async (hello, changes, sizes) => {
         const sent = corrupt(hello, changes);

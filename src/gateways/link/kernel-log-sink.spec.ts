@@ -35,7 +35,7 @@ test('log lines are read unchanged from any chunks', () => {
   );
 });
 
-test('a corrupted log gives the same lines in any chunks, and closes at the first invalid one', () => {
+test('a corrupted log closes at its first invalid line, however it is chunked', () => {
   fc.assert(
     fc.property(fc.array(unicodeText), edits, chunkSizes, (messages, changes, sizes) => {
       const log = corrupt(logOf(messages), changes);

@@ -15,7 +15,7 @@ test('messages are read unchanged from any chunks', () =>
     FUZZ,
   ));
 
-test('a corrupted body gives only the messages in it, and a gRPC failure for any other bytes', () =>
+test('a corrupted body yields its valid messages, then a gRPC failure', () =>
   fc.assert(
     fc.asyncProperty(messages, edits, chunkSizes, async (sent, changes, sizes) => {
       const body = corrupt(Buffer.concat(sent.map(frameOf)), changes);

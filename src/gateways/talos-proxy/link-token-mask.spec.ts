@@ -35,7 +35,7 @@ test.each(['join', 'request', 'identity'] as const)(
   },
 );
 
-test('a corrupted response is masked the same in any chunks, and bytes only change to x', () => {
+test('masking a corrupted response only turns bytes into x, however it is chunked', () => {
   const masked = (body: Buffer, sizes: number[]): Buffer => {
     const [mask, chunks] = [new LinkTokenMask(), split(body, sizes)];
     chunks.forEach((chunk) => mask.apply(chunk));

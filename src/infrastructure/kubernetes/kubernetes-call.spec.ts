@@ -8,7 +8,7 @@ const filter = (text: Buffer, sizes: readonly number[]): string =>
     .map(linesThatBegin('kept'))
     .join('');
 
-test('the complete lines with the prefix are kept from any chunks of a corrupted text', () => {
+test('the filter keeps exactly the complete lines with the prefix, however the text is chunked', () => {
   const lines = fc.array(fc.constantFrom('kept 1\n', 'not kept 2\n', '\n'));
   fc.assert(
     fc.property(lines, edits, chunkSizes, (sent, changes, sizes) => {

@@ -35,7 +35,7 @@ test('the named samples are read from any chunks', () =>
     FUZZ,
   ));
 
-test('corrupted metrics give finite values or an error, the same in any chunks', () =>
+test('corrupted metrics give finite values or an error, however they are chunked', () =>
   fc.assert(
     fc.asyncProperty(samples, edits, chunkSizes, async (sent, changes, sizes) => {
       const text = corrupt(textOf(sent), changes);

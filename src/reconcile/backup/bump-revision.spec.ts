@@ -63,7 +63,7 @@ test('a branch page that points to itself leaves the snapshot unchanged', async 
   });
 });
 
-test('a forged database is edited, passed on or refused with bounded work, the same in any chunks', () => {
+test('a forged database gives bounded output or a domain error, however it is chunked', () => {
   // Each overwrites a header field of a page with a small or extreme number.
   const field = fc.tuple(fc.nat(PAGES - 1), fc.nat(17), fc.oneof(fc.nat(PAGES), fc.nat(2 ** 32 - 1)));
   return fc.assert(

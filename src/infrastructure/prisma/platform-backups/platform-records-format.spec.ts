@@ -32,7 +32,7 @@ test('records are read unchanged from any chunks', () =>
     FUZZ,
   ));
 
-test('corrupted records give the same lines in any chunks, up to a refusal of the first invalid one', () =>
+test('corrupted records are read up to the first invalid line, however they are chunked', () =>
   fc.assert(
     fc.asyncProperty(rows, edits, chunkSizes, async (sent, changes, sizes) => {
       const records = corrupt(recordsOf(sent), changes);
