@@ -1,9 +1,10 @@
 /** `npm run test:talos`: one cluster's life cycle on real Talos machines, in a temporary installation. */
+import { createInterface } from 'node:readline';
 import { CommanderError } from 'commander';
 import { Installation } from '../e2e/support/installation';
-import { startInventoryAgent } from './inventory-agent';
+import { startAgents } from './agents';
 import { identifyMachine, localAddressFor, type TalosMachine } from './machines';
-import { parseOptions, type SuiteOptions } from './options';
+import { parseOptions, tenantAddresses, type SuiteOptions } from './options';
 import { describeError, runStages } from './run-stages';
 import { stagesFor } from './stages';
 import { CLUSTER } from './template';
@@ -33,7 +34,10 @@ async function runSuite(options: SuiteOptions, machines: readonly TalosMachine[]
   const env = {
     AGENT_PROVIDER: 'external',
     LISTEN_HOST: options.host ?? (await localAddressFor(options.controlPlanes[0] ?? '')),
-    TENANT_MACHINE_NETWORKS: machines.map(({ address }) => `${address}/32`).join(','),
+    TENANT_MACHINE_NETWORKS: tenantAddresses(options)
+      .map((address) => `${address}/32`)
+      .join(','),
+    ...(options.managed && managedSettings(options)),
   };
   print(
     `Starting Quorate on ${env.LISTEN_HOST} for Talos ${options.talosVersion} and Kubernetes ${options.kubernetesVersion}`,
@@ -60,14 +64,37 @@ async function runSuite(options: SuiteOptions, machines: readonly TalosMachine[]
   }
   let passed = false;
   try {
-    const agent = startInventoryAgent(installation, machines);
+    const agents = startAgents(installation, machines, options);
     const cluster = new TestCluster(installation, machines, options);
     const diagnose = async (): Promise<string> =>
       cluster.created ? cluster.cli('cluster', 'explain', CLUSTER) : 'The machines were not changed.';
-    passed = await runStages(stagesFor(cluster), { print, diagnose });
-    await agent.stop();
+    passed = await runStages(stagesFor(cluster), {
+      print,
+      diagnose,
+      ...(options.pause && { shouldRetry: askToRetry }),
+    });
+    await Promise.all(agents.map((agent) => agent.stop()));
     return passed;
   } finally {
     await (passed ? installation.remove() : stopAndKeep());
   }
+}
+
+function managedSettings({ patchFiles: [patchFile] }: SuiteOptions): Record<string, string> {
+  return {
+    INSTALLATION_PROFILE: 'production',
+    ...(patchFile !== undefined && { MANAGED_CONFIG_PATCH_FILE: patchFile }),
+  };
+}
+
+/** The end of the input counts as no. */
+async function askToRetry(): Promise<boolean> {
+  if (process.stdin.readableEnded) {
+    return false;
+  }
+  print('Paused. Retry the stage? Otherwise the cluster is deleted. [y/N]');
+  const lines = createInterface({ input: process.stdin });
+  const answer = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return answer.done !== true && /^y/i.test(answer.value);
 }

@@ -1,13 +1,14 @@
 /** The stages, in order. Each checks Quorate's result against Kubernetes or Talos. */
 import assert from 'node:assert/strict';
-import type { Backup, Cluster, Operation } from '../../src/cli/api/api-types';
+import type { Backup, Cluster } from '../../src/cli/api/api-types';
+import { assertSecret, assertSucceeded, SECRETS, waitUntilReady, writeSecret } from './assertions';
 import { identifyMachine } from './machines';
+import { addWorkers, checkCluster, upgradeKubernetes, upgradeTalos } from './managed-stages';
+import { tenantAddresses } from './options';
 import type { Stage } from './run-stages';
 import { CLUSTER } from './template';
 import type { TestCluster } from './test-cluster';
 
-const SECRETS = '/api/v1/namespaces/default/secrets';
-const SECRET_DATA = { value: Buffer.from('talos-test').toString('base64') };
 /** Served by default and unused by the cluster: disabling it shows which flags the API server runs with. */
 const OPTIONAL_API = 'autoscaling/v1';
 
@@ -21,10 +22,22 @@ export function stagesFor(cluster: TestCluster): Stage[] {
   });
   return [
     stage('create', create),
-    stage('bad config', badConfig),
-    stage('recovery', recovery),
-    stage('backup', backup),
-    stage('restore', restore),
+    ...(cluster.options.managed
+      ? [
+          stage('add workers', addWorkers),
+          stage('check', checkCluster),
+          // A one-machine control plane is upgraded only if it has a verified backup.
+          stage('backup', backup),
+          stage('Kubernetes upgrade', upgradeKubernetes),
+          stage('Talos upgrade', upgradeTalos),
+          stage('check after upgrades', checkCluster),
+        ]
+      : [
+          stage('bad config', badConfig),
+          stage('recovery', recovery),
+          stage('backup', backup),
+          stage('restore', restore),
+        ]),
     { ...stage('delete', remove), runsAfterFailure: () => cluster.created },
   ];
 }
@@ -32,7 +45,7 @@ export function stagesFor(cluster: TestCluster): Stage[] {
 async function create(cluster: TestCluster): Promise<void> {
   await cluster.eventually('the machines to appear in the inventory', async () => {
     const { items } = await cluster.get<{ items: unknown[] }>('/machines');
-    assert.equal(items.length, cluster.machines.length);
+    assert.equal(items.length, tenantAddresses(cluster.options).length);
   });
   assertSucceeded(await cluster.sync());
   await waitUntilReady(cluster);
@@ -40,7 +53,7 @@ async function create(cluster: TestCluster): Promise<void> {
 }
 
 async function badConfig(cluster: TestCluster): Promise<void> {
-  const { state, error } = await cluster.sync({ 'feature-gates': 'NoSuchGate=true' });
+  const { state, error } = await cluster.sync({ apiServerArgs: { 'feature-gates': 'NoSuchGate=true' } });
   assert.equal(state, 'Failed', `The sync of an unknown feature gate ended as ${state}.`);
   assert.match(error?.message ?? '', /NoSuchGate/);
   // The template is still wrong: with one control-plane machine, only a rollback brings the API back.
@@ -51,7 +64,7 @@ async function recovery(cluster: TestCluster): Promise<void> {
   const status = async (): Promise<number> =>
     (await cluster.kubernetes('GET', `/apis/${OPTIONAL_API}/horizontalpodautoscalers`)).status;
   assert.equal(await status(), 200, `${OPTIONAL_API} is already disabled.`);
-  assertSucceeded(await cluster.sync({ 'runtime-config': `${OPTIONAL_API}=false` }));
+  assertSucceeded(await cluster.sync({ apiServerArgs: { 'runtime-config': `${OPTIONAL_API}=false` } }));
   assert.equal(await status(), 404, 'The sync succeeded, but an API server still runs with the old flags.');
   await waitUntilReady(cluster);
 }
@@ -84,45 +97,9 @@ async function remove(cluster: TestCluster): Promise<void> {
   }
 }
 
-function assertSucceeded({ kind, state, error, message }: Operation): void {
-  assert.equal(state, 'Succeeded', `Operation ${kind} ended as ${state}: ${error?.message ?? message}`);
-}
-
-interface NodeList {
-  readonly items: readonly { status: { conditions: { type: string; status: string }[] } }[];
-}
-
-function waitUntilReady(cluster: TestCluster): Promise<void> {
-  return cluster.eventually('the cluster and all Nodes to be Ready', async () => {
-    assert.equal((await cluster.get<Cluster>(`/clusters/${CLUSTER}`)).state, 'Ready');
-    const { items } = (await cluster.kubernetes('GET', '/api/v1/nodes')).body as NodeList;
-    const ready = items.map(({ status }) => status.conditions.find(({ type }) => type === 'Ready')?.status);
-    assert.deepEqual(
-      ready,
-      cluster.machines.map(() => 'True'),
-    );
-  });
-}
-
 async function newestBackup(cluster: TestCluster): Promise<Backup> {
   const { items } = await cluster.get<{ items: Backup[] }>(`/backups?cluster=${CLUSTER}`);
   const [newest] = items.sort((a, b) => b.takenAt.localeCompare(a.takenAt));
   assert.ok(newest, 'No backup is listed.');
   return newest;
-}
-
-/** Secrets are encrypted in etcd, so reading one after a restore also checks the encryption key. */
-async function writeSecret(cluster: TestCluster, name: string): Promise<void> {
-  const { status, body } = await cluster.kubernetes('POST', SECRETS, {
-    metadata: { name },
-    data: SECRET_DATA,
-  });
-  // 409: an attempt that timed out had already created it.
-  assert.ok([201, 409].includes(status), `Cannot create Secret ${name}: ${JSON.stringify(body)}`);
-}
-
-async function assertSecret(cluster: TestCluster, name: string): Promise<void> {
-  const { status, body } = await cluster.kubernetes('GET', `${SECRETS}/${name}`);
-  assert.equal(status, 200, `Cannot read Secret ${name}: HTTP ${status}.`);
-  assert.deepEqual((body as { data?: unknown }).data, SECRET_DATA);
 }

@@ -1,40 +1,65 @@
 /** The template of the cluster under test. */
 import { stringify } from 'yaml';
 import type { TalosMachine } from './machines';
-import type { SuiteOptions } from './options';
+import { tenantAddresses, type SuiteOptions } from './options';
 
 export const CLUSTER = 'talos-test';
 
-export type ApiServerArgs = Readonly<Record<string, string>>;
+/** The parts of the template that stages change. */
+export interface DesiredState {
+  readonly talosVersion: string;
+  readonly kubernetesVersion: string;
+  /** Addresses of the workers. */
+  readonly workers: readonly string[];
+  readonly apiServerArgs?: Readonly<Record<string, string>>;
+}
+
+/** A managed cluster starts without workers. */
+export function initialState({
+  talosVersion,
+  kubernetesVersion,
+  workers,
+  managed,
+}: SuiteOptions): DesiredState {
+  return { talosVersion, kubernetesVersion, workers: managed ? [] : workers };
+}
 
 export function renderTemplate(
   options: SuiteOptions,
   machines: readonly TalosMachine[],
-  extraArgs?: ApiServerArgs,
+  { talosVersion, kubernetesVersion, workers, apiServerArgs: extraArgs }: DesiredState,
 ): string {
-  const { controlPlanes, workers, patches, installDisk: disk } = options;
+  const { managed, controlPlanes, installDisk: disk } = options;
   const uuidsOf = (addresses: readonly string[]): string[] =>
     machines.filter(({ address }) => addresses.includes(address)).map(({ uuid }) => uuid);
+  const patches = options.patches.map((inline, index) => ({ name: `patch-${index + 1}`, inline }));
   const documents = [
     {
       kind: 'Cluster',
       name: CLUSTER,
-      kubernetes: { version: `v${options.kubernetesVersion}` },
-      talos: { version: `v${options.talosVersion}` },
+      kubernetes: { version: `v${kubernetesVersion}` },
+      talos: { version: `v${talosVersion}` },
       features: { backupConfiguration: { interval: '1h' } },
-      patches: patches.map((inline, index) => ({ name: `patch-${index + 1}`, inline })),
+      // A managed control plane gets the patches from the operator.
+      ...(!managed && { patches }),
     },
     {
       kind: 'ControlPlane',
-      machines: uuidsOf(controlPlanes),
+      ...(managed ? { managed: { enabled: true, size: 'xs' } } : { machines: uuidsOf(controlPlanes) }),
       ...(extraArgs && {
         patches: [{ name: 'api-server', inline: { cluster: { apiServer: { extraArgs } } } }],
       }),
     },
-    ...(workers.length > 0 ? [{ kind: 'Workers', machines: uuidsOf(workers) }] : []),
+    ...(workers.length > 0
+      ? [{ kind: 'Workers', machines: uuidsOf(workers), ...(managed && { patches }) }]
+      : []),
     ...(disk === undefined
       ? []
-      : machines.map(({ uuid }) => ({ kind: 'Machine', name: uuid, install: { disk } }))),
+      : uuidsOf(tenantAddresses({ ...options, workers })).map((name) => ({
+          kind: 'Machine',
+          name,
+          install: { disk },
+        }))),
   ];
   return documents.map((document) => stringify(document)).join('---\n');
 }

@@ -8,13 +8,15 @@ import type { Installation } from '../e2e/support/installation';
 import { KubeconfigClient } from '../support/kubeconfig-client';
 import type { TalosMachine } from './machines';
 import type { SuiteOptions } from './options';
-import { CLUSTER, renderTemplate, type ApiServerArgs } from './template';
+import { CLUSTER, initialState, renderTemplate, type DesiredState } from './template';
 
 const POLL_MS = 3_000;
 
 export class TestCluster {
   /** Whether Quorate accepted a template, and so may have written to the machines. */
   created = false;
+  /** What the last sync asked for. */
+  desired: DesiredState;
   private deadline = 0;
   private client: KubeconfigClient | undefined;
 
@@ -22,7 +24,9 @@ export class TestCluster {
     readonly installation: Installation,
     readonly machines: readonly TalosMachine[],
     readonly options: SuiteOptions,
-  ) {}
+  ) {
+    this.desired = initialState(options);
+  }
 
   startStage(): void {
     this.deadline = Date.now() + this.options.stageMinutes * 60_000;
@@ -59,9 +63,10 @@ export class TestCluster {
     return this.follow(await this.cli(...args, '-o', 'json'));
   }
 
-  async sync(extraArgs?: ApiServerArgs): Promise<Operation> {
+  async sync(change: Partial<DesiredState> = {}): Promise<Operation> {
+    this.desired = { ...this.desired, ...change };
     const file = join(this.installation.dir, 'template.yaml');
-    writeFileSync(file, renderTemplate(this.options, this.machines, extraArgs));
+    writeFileSync(file, renderTemplate(this.options, this.machines, this.desired));
     const started = await this.cli('template', 'sync', '-f', file, '--yes', '-o', 'json');
     this.created = true;
     return this.follow(started);

@@ -1,8 +1,14 @@
 /** The parts of `npm run test:talos` that need no machine. */
+import type { Work } from '../../src/agent/sdk/infra-provider';
 import { parseTemplate } from '../../src/domain/template/parse-template';
 import { parseOptions } from '../talos/options';
+import { PoolProvider } from '../talos/providers';
 import { runStages } from '../talos/run-stages';
-import { renderTemplate } from '../talos/template';
+import { initialState, renderTemplate } from '../talos/template';
+
+const uuid = (n: number): string => `5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f0${n}`;
+const machines = [1, 2].map((n) => ({ address: `192.0.2.${n}`, uuid: uuid(n) }));
+const MANAGED = '192.0.2.1 --worker 192.0.2.2 --managed';
 
 it.each([
   ['', /missing required argument 'address'/],
@@ -12,23 +18,89 @@ it.each([
   ['192.0.2.1 --patch missing.yaml', /Cannot read .*missing.yaml \(ENOENT\)/],
   ['192.0.2.1 --talos-version 1.13', /full version/],
   ['192.0.2.1 --stage-minutes 0', /from 1 to 999/],
+  ['192.0.2.1 --managed', /at least one --worker/],
+  [`${MANAGED} 192.0.2.3 192.0.2.4`, /one control-plane machine/],
+  [`${MANAGED} --patch /dev/null --patch /dev/null`, /takes one --patch/],
+  [`${MANAGED} --upgrade-talos 1.13.9`, /--upgrade-talos is 1.13.9. Use a version newer/],
+  [`${MANAGED} --kubernetes-version 1.36.3`, /--upgrade-kubernetes is 1.35.4. Use a version newer/],
+  ['192.0.2.1 --upgrade-talos 1.14.0', /need --managed/],
 ])('rejects the arguments "%s"', (args, message) => {
   expect(() => parseOptions(args.split(' ').filter(Boolean))).toThrow(message);
 });
 
 it('renders a valid template with each machine in its role', () => {
-  const uuid = (n: number) => `5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f0${n}`;
-  const machines = [1, 2].map((n) => ({ address: `192.0.2.${n}`, uuid: uuid(n) }));
   const options = parseOptions(
     '192.0.2.2 --worker 192.0.2.1 --install-disk /dev/sdb --talos-version v1.12.6'.split(' '),
   );
-  const text = renderTemplate(options, machines, { v: '2' });
+  const text = renderTemplate(options, machines, { ...initialState(options), apiServerArgs: { v: '2' } });
   expect(parseTemplate({ text, fileName: 'template.yaml', files: {} }).spec).toMatchObject({
     talosVersion: '1.12.6',
     controlPlane: { source: { machineIds: [uuid(2)] }, patches: [{ name: 'api-server' }] },
     workers: [{ source: { machineIds: [uuid(1)] } }],
     machines: [{ installDisk: '/dev/sdb' }, { installDisk: '/dev/sdb' }],
   });
+});
+
+it('with --managed, renders a managed control plane, and patches only the workers once they are added', () => {
+  const options = {
+    ...parseOptions(`${MANAGED} --install-disk /dev/sdb`.split(' ')),
+    patches: ['machine: { time: { servers: [192.0.2.9] } }'],
+  };
+  const specWith = (change: object): unknown => {
+    const text = renderTemplate(options, machines, { ...initialState(options), ...change });
+    return parseTemplate({ text, fileName: 'template.yaml', files: {} }).spec;
+  };
+  const controlPlane = { source: { kind: 'managed', size: 'xs' }, patches: [] };
+  expect(specWith({})).toMatchObject({ controlPlane, patches: [], workers: [], machines: [] });
+  expect(specWith({ workers: options.workers })).toMatchObject({
+    controlPlane,
+    patches: [],
+    workers: [{ source: { machineIds: [uuid(2)] }, patches: [{ name: 'patch-1' }] }],
+    machines: [{ installDisk: '/dev/sdb' }],
+  });
+});
+
+it('assigns a pool machine to one request, and frees it only when it is back in maintenance mode', async () => {
+  let isWiped = false;
+  const pool = new PoolProvider(machines.slice(0, 1), () =>
+    isWiped ? Promise.resolve() : Promise.reject(new Error('certificate required')),
+  );
+  const work = (id: string): Work =>
+    ({ request: { id }, progress: () => Promise.resolve() }) as unknown as Work;
+  const first = await pool.provision(work('a'));
+  expect(await pool.provision(work('a'))).toEqual(first);
+  await expect(pool.provision(work('b'))).rejects.toMatchObject({ code: 'CAPACITY_DEPLETED' });
+  await expect(pool.deprovision(work('a'))).rejects.toMatchObject({ retryable: true });
+  expect(await pool.list()).toEqual([first]);
+  isWiped = true;
+  await pool.deprovision(work('a'));
+  expect(await pool.list()).toEqual([]);
+  expect(await pool.provision(work('b'))).toMatchObject({ machineId: uuid(1), machineRef: 'b' });
+});
+
+it('continues after a stage passes on a retry, but does not count the run as passed', async () => {
+  const lines: string[] = [];
+  const results = [new Error('no route')];
+  const run = (): Promise<void> => {
+    const error = results.pop();
+    return error ? Promise.reject(error) : Promise.resolve();
+  };
+  const passed = await runStages(
+    ['check', 'backup'].map((name) => ({ name, run })),
+    {
+      print: (line) => lines.push(line.replace(/ \(\d+ s\)/, '')),
+      diagnose: () => Promise.resolve('details'),
+      shouldRetry: () => Promise.resolve(true),
+    },
+  );
+  expect(passed).toBe(false);
+  expect(lines).toEqual([
+    'FAIL check: no route',
+    'details',
+    'PASS check',
+    'PASS backup',
+    '2 passed, 0 failed, 0 skipped; retries: 1',
+  ]);
 });
 
 it('after a failure, diagnoses it, skips later stages and still cleans up', async () => {

@@ -1,0 +1,59 @@
+/** The stages that only `--managed` runs. */
+import assert from 'node:assert/strict';
+import type { Cluster, ClusterMachine } from '../../src/cli/api/api-types';
+import { assertSecret, assertSucceeded, listNodes, waitUntilReady } from './assertions';
+import { CLUSTER } from './template';
+import type { TestCluster } from './test-cluster';
+
+export async function addWorkers(cluster: TestCluster): Promise<void> {
+  assertSucceeded(await cluster.sync({ workers: cluster.options.workers }));
+  await waitForWorkloadNetwork(cluster);
+}
+
+export async function checkCluster(cluster: TestCluster): Promise<void> {
+  process.stderr.write(await cluster.cli('cluster', 'check', CLUSTER));
+}
+
+export async function upgradeKubernetes(cluster: TestCluster): Promise<void> {
+  const { upgradeKubernetes: version, workers } = cluster.options;
+  assertSucceeded(await cluster.sync({ kubernetesVersion: version }));
+  const { gitVersion } = (await cluster.kubernetes('GET', '/version')).body as { gitVersion: string };
+  assert.equal(releaseOf(gitVersion), version, `The API server runs ${gitVersion}.`);
+  assert.deepEqual(
+    (await listNodes(cluster)).map(({ status }) => releaseOf(status.nodeInfo.kubeletVersion)),
+    workers.map(() => version),
+  );
+  await waitForWorkloadNetwork(cluster);
+  await assertSecret(cluster, 'after-create');
+}
+
+export async function upgradeTalos(cluster: TestCluster): Promise<void> {
+  const { upgradeTalos: version, workers } = cluster.options;
+  assertSucceeded(await cluster.sync({ talosVersion: version }));
+  // The control plane has no Node, so its version comes from Quorate's probe.
+  const { items } = await cluster.get<{ items: ClusterMachine[] }>(`/clusters/${CLUSTER}/machines`);
+  assert.deepEqual(
+    items.map(({ talosVersion }) => talosVersion),
+    cluster.machines.map(() => version),
+  );
+  await cluster.eventually('the Nodes to run the new Talos and be uncordoned', async () => {
+    assert.deepEqual(
+      (await listNodes(cluster)).map(({ spec, status }) => [status.nodeInfo.osImage, spec.unschedulable]),
+      workers.map(() => [`Talos (v${version})`, undefined]),
+    );
+  });
+  await waitForWorkloadNetwork(cluster);
+  await assertSecret(cluster, 'after-create');
+}
+
+async function waitForWorkloadNetwork(cluster: TestCluster): Promise<void> {
+  await waitUntilReady(cluster);
+  await cluster.eventually('WorkloadNetworkReady', async () => {
+    const { conditions } = await cluster.get<Cluster>(`/clusters/${CLUSTER}`);
+    const condition = conditions.find(({ type }) => String(type) === 'WorkloadNetworkReady');
+    assert.equal(condition?.status, 'True', condition?.message);
+  });
+}
+
+/** `v1.34.3+build` is release 1.34.3. */
+const releaseOf = (gitVersion: string): string => gitVersion.replace(/^v|\+.*$/g, '');
