@@ -1,9 +1,11 @@
 /** The stages that only `--managed` runs. */
 import assert from 'node:assert/strict';
-import type { Cluster, ClusterMachine } from '../../src/cli/api/api-types';
+import type { Cluster, ClusterCheck, ClusterMachine } from '../../src/cli/api/api-types';
 import { assertSecret, assertSucceeded, listNodes, waitUntilReady } from './assertions';
 import { CLUSTER } from './template';
 import type { TestCluster } from './test-cluster';
+
+const MAX_CHECK_MINUTES = 30;
 
 export async function addWorkers(cluster: TestCluster): Promise<void> {
   assertSucceeded(await cluster.sync({ workers: cluster.options.workers }));
@@ -11,7 +13,18 @@ export async function addWorkers(cluster: TestCluster): Promise<void> {
 }
 
 export async function checkCluster(cluster: TestCluster): Promise<void> {
-  process.stderr.write(await cluster.cli('cluster', 'check', CLUSTER));
+  const { stageMinutes, workers } = cluster.options;
+  const timeout = `${Math.min(stageMinutes, MAX_CHECK_MINUTES)}m`;
+  const output = await cluster.cli('cluster', 'check', CLUSTER, '--timeout', timeout, '-o', 'json');
+  const { checks } = JSON.parse(output) as ClusterCheck;
+  // The exit code alone would accept skipped checks.
+  assert.deepEqual(Object.fromEntries(checks.map(({ name, status }) => [name, status])), {
+    dns: 'passed',
+    'kubernetes-service': 'passed',
+    'worker-traffic': workers.length > 1 ? 'passed' : 'skipped',
+    logs: 'passed',
+    exec: 'passed',
+  });
 }
 
 export async function upgradeKubernetes(cluster: TestCluster): Promise<void> {
