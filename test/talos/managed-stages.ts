@@ -63,7 +63,7 @@ async function waitForWorkloadNetwork(cluster: TestCluster): Promise<void> {
   await waitUntilReady(cluster);
   await cluster.eventually('WorkloadNetworkReady', async () => {
     const { conditions } = await cluster.get<Cluster>(`/clusters/${CLUSTER}`);
-    const condition = conditions.find(({ type }) => String(type) === 'WorkloadNetworkReady');
+    const condition = conditions.find(({ type }) => type === 'WorkloadNetworkReady');
     assert.equal(condition?.status, 'True', condition?.message);
   });
 }
