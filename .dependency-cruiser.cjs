@@ -1,5 +1,8 @@
 // The import rules of docs/architecture.md. Each comment is shown on a violation.
 const TEST = '\\.spec\\.ts$';
+const PLANNER = '^src/domain/planner/';
+/** The planner's shared layers, lowest first. Features come above them, and `status` above the features. */
+const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
 module.exports = {
   forbidden: [
@@ -16,6 +19,24 @@ module.exports = {
           '^node_modules/@types/(semver)/',
         ],
       },
+    },
+    ...PLANNER_LAYERS.map((layer, index) => ({
+      name: `planner-${layer}-imports-lower-layers`,
+      comment: `The planner is layered: model, observe, disruption, features, status. Move what ${layer} needs down.`,
+      severity: 'error',
+      from: { path: `${PLANNER}${layer}/`, pathNot: TEST },
+      to: { path: PLANNER, pathNot: `${PLANNER}(${PLANNER_LAYERS.slice(0, index + 1).join('|')})/` },
+    })),
+    {
+      name: 'planner-features-are-independent',
+      comment:
+        'A planner feature imports no other feature, and not status. Move a shared fact to observe, and shared steps to disruption.',
+      severity: 'error',
+      from: {
+        path: `${PLANNER}([^/]+)/`,
+        pathNot: [TEST, `${PLANNER}(${PLANNER_LAYERS.join('|')}|status)/`],
+      },
+      to: { path: PLANNER, pathNot: `${PLANNER}($1|${PLANNER_LAYERS.join('|')})/` },
     },
     {
       name: 'modules-declare-ports',

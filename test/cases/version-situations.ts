@@ -4,7 +4,7 @@
  */
 import { allAt, spanOf } from '../../src/domain/kubernetes/components';
 import { talosVersionState } from '../../src/domain/planner/observe/observe-talos-versions';
-import { UNHEALTHY_LIMIT_MS } from '../../src/domain/planner/remediation/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../../src/domain/planner/observe/unhealthy-machines';
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../support/a-cluster';
 import { change, create, planned, written, type Answer } from './ask-rules';
 

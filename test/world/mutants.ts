@@ -3,12 +3,12 @@
  * exports.
  */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
-import * as machineEnd from '../../src/domain/planner/teardown/plan-machine-teardown';
+import * as machineEnd from '../../src/domain/planner/disruption/plan-machine-teardown';
 import * as departures from '../../src/domain/planner/observe/observe-departures';
 import * as table from '../../src/domain/planner/disruption-table';
 import * as membership from '../../src/domain/planner/observe/observe-membership';
 import * as bootstrap from '../../src/domain/planner/provision/plan-bootstrap';
-import * as restore from '../../src/domain/planner/backups/plan-restore';
+import * as restore from '../../src/domain/planner/observe/observe-restore';
 import {
   type ClusterSnapshot,
   type MachineRequestView,
@@ -17,6 +17,7 @@ import {
 } from '../../src/domain/planner/model/cluster-snapshot';
 import type { Decision } from '../../src/domain/planner/model/cluster-plan';
 import { step, type ClusterStep } from '../../src/domain/planner/model/cluster-step';
+import { awaitsBootstrap } from '../../src/domain/planner/observe/observe-bootstrap';
 import { observeKubernetes } from '../../src/domain/planner/observe/observe-kubernetes';
 import { observeRollout } from '../../src/domain/planner/observe/observe-talos-versions';
 import * as counting from '../../src/domain/quorum/etcd-membership';
@@ -24,8 +25,8 @@ import type { EtcdMember, Membership } from '../../src/domain/quorum/etcd-member
 import * as lastWord from '../../src/domain/version/check-upgrade-call';
 import * as departure from '../../src/reconcile/cluster/membership/execute-departure';
 import * as presence from '../../src/domain/machine/machine-presence';
-import * as lastCopy from '../../src/domain/planner/remediation/last-copy';
-import * as backups from '../../src/domain/planner/backups/backup-conditions';
+import * as lastCopy from '../../src/domain/planner/observe/last-copy';
+import * as backups from '../../src/domain/planner/observe/observe-backups';
 import * as repair from '../../src/domain/planner/remediation/plan-repair';
 
 interface Change {
@@ -168,7 +169,7 @@ export const MUTANTS = {
       by: {
         planBootstrap: (snapshot: ClusterSnapshot) => ({
           steps: snapshot.machines
-            .filter((m) => m.setId === controlPlaneSet(snapshot)?.id && bootstrap.awaitsBootstrap(m))
+            .filter((m) => m.setId === controlPlaneSet(snapshot)?.id && awaitsBootstrap(m))
             .map((m): ClusterStep => step('Bootstrap', m.hostname, 'mutant', { machineId: m.id })),
           waiting: [],
         }),

@@ -1,8 +1,8 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import { BOOTSTRAP_SETTLE_MS } from './provision/plan-bootstrap';
-import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './config/config-status';
+import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './observe/config-status';
 import { planCluster } from './plan-cluster';
-import { RESET_DEADLINE_MS, RESET_RETRY_MS } from './teardown/plan-machine-teardown';
+import { RESET_DEADLINE_MS, RESET_RETRY_MS } from './disruption/plan-machine-teardown';
 
 /** Lists a plan's steps in order, as `Type target`. */
 const stepsOf = (given: SnapshotBuilder): string[] =>

@@ -2,7 +2,7 @@
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
 import type { EtcdMemberFact } from '../machine/machine-facts';
 import { STARTUP_LIMIT_MS } from '../machine/startup-progress';
-import { UNHEALTHY_LIMIT_MS } from './remediation/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from './observe/unhealthy-machines';
 import { planCluster } from './plan-cluster';
 import { STRAY_AFTER_MS, UNSTARTED_AFTER_MS } from './membership/plan-membership-repair';
 

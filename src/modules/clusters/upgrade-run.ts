@@ -1,9 +1,9 @@
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { UpgradeHold } from '../../domain/planner/model/cluster-snapshot';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
-import { upgradeHoldOf as holdOf } from '../../domain/planner/upgrades/hold-upgrades';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster.repository';
+import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/upgrade-hold';
 
 const RUN = ['TalosUpToDate', 'ConfigUpToDate', 'KubernetesUpToDate'];
 /** Condition reasons that halt a rollout until a retry. */

@@ -7,12 +7,9 @@ import { saidAt } from '../../shared/said-at';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { hasConfig } from '../observe/machine-health';
 import { stayingMachines } from '../observe/observe-departures';
 import { nodeNameOf } from '../../machine/reported-names';
-
-/** The actor recorded for a restore that remediation started. */
-export const REBUILD_ACTOR = 'platform';
+import { unwipedMachines } from '../observe/observe-restore';
 
 /** A machine's reset call is considered lost, and is repeated, if the machine is still up after this time. */
 const RESET_AGAIN_MS = 5 * 60_000;
@@ -46,27 +43,6 @@ function awaitFence(lost: MachineView): Decision {
     holds: `${hostname} is being fenced for a rebuild`,
     waiting: [{ on: hostname, message: 'waiting for the provider to remove the machine before the rebuild' }],
   };
-}
-
-/** Whether the etcd that a restore replaces may still run. A newly configured control-plane machine would join it. */
-export function mayOldEtcdRun(snapshot: ClusterSnapshot): boolean {
-  const { restore } = snapshot.cluster;
-  return restore !== undefined && (restore.begunAt === undefined || unwipedMachines(snapshot).length > 0);
-}
-
-/** Lists the machines that may still run the etcd that a restore replaces, including those being removed. */
-export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonly MachineView[] {
-  const begunAt = cluster.bootstrappedAt === undefined ? cluster.restore?.begunAt : undefined;
-  return begunAt === undefined
-    ? []
-    : machines.filter(
-        (m) =>
-          m.role === 'control-plane' &&
-          !m.gone &&
-          hasConfig(m) &&
-          (m.configAppliedAt ?? m.firstSeenAt) <= begunAt &&
-          m.facts?.contact !== 'maintenance',
-      );
 }
 
 /** Wipes the control plane for a restore, except for machines that are already being removed. */

@@ -8,10 +8,10 @@ import {
   haltedRollouts,
   isHeldByLock,
   waitsForReboot,
-} from './config-status';
-import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrades';
+} from '../observe/config-status';
 import { awaitsUpgrade, observeRollout } from '../observe/observe-talos-versions';
 import type { ConditionReason } from '../../shared/condition-names';
+import { heldReason, describeHold, upgradeHoldOf } from '../observe/upgrade-hold';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];

@@ -15,8 +15,8 @@ import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disr
 import { isLeader, isMachineReady } from '../observe/machine-health';
 import { awaitsUpgrade, isUpgrading } from '../observe/observe-talos-versions';
 import { begunFirst, drainFirst } from '../disruption/plan-drain';
-import { haltedRollouts, waitsForReboot } from './config-status';
-import { isRemediable } from '../remediation/unhealthy-machines';
+import { haltedRollouts, waitsForReboot } from '../observe/config-status';
+import { isRemediable } from '../observe/unhealthy-machines';
 import { isStuckBooting } from './plan-machine-configs';
 
 const waitingFor = ({ hostname }: MachineView, message: string): Contribution => ({

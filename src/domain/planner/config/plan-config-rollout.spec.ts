@@ -7,7 +7,7 @@ import {
 } from '../../machine/config-change';
 import type { MachineFacts } from '../../machine/machine-facts';
 import type { MachineView } from '../model/cluster-snapshot';
-import { INSTALL_ATTEMPTS, REJECTED_RETRY_MS } from './config-status';
+import { INSTALL_ATTEMPTS, REJECTED_RETRY_MS } from '../observe/config-status';
 import { CONFIG_CHANGE_LIMIT_MS as LIMIT_MS } from '../observe/observe-config-change';
 import { planCluster } from '../plan-cluster';
 import { SUPERSEDE_AFTER_MS } from './plan-config-rollout';

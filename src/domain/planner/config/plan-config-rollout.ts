@@ -3,7 +3,13 @@
  * set's `updateStrategy` allows. Each machine is verified before the next begins. A set halts at the first machine that
  * rejects the config or is rolled back.
  */
-import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  type Decision,
+  joinContributions,
+  NOTHING,
+  type Contribution,
+  waitingFor,
+} from '../model/cluster-plan';
 import {
   isInService,
   activeMachines,
@@ -13,11 +19,10 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { describeRejection, haltedRollouts, needsLiveConfig } from './config-status';
+import { describeRejection, haltedRollouts, needsLiveConfig } from '../observe/config-status';
 import { byHostname } from '../disruption/disruption-safety';
 import { isMachineReady } from '../observe/machine-health';
 import { isChangeInFlight, observeConfigChange, unreadyApiServer } from '../observe/observe-config-change';
-import { waitingFor } from '../upgrades/prepare-component';
 
 /** How long an unhealthy machine keeps an unverified config before a corrected one may replace it. */
 export const SUPERSEDE_AFTER_MS = 2 * 60_000;

@@ -20,10 +20,10 @@ import {
   mayTryConfig,
   needsLiveConfig,
   waitsForReboot,
-} from './config-status';
+} from '../observe/config-status';
 import { awaitsUpgrade } from '../observe/observe-talos-versions';
-import { installStep, whyNotInstall } from '../provision/plan-install';
-import { mayOldEtcdRun } from '../backups/plan-restore';
+import { installStep, whyNotInstall } from '../disruption/plan-install';
+import { mayOldEtcdRun } from '../observe/observe-restore';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;

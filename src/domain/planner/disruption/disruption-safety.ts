@@ -8,10 +8,10 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { hasFreshBackup } from '../backups/backup-conditions';
 import { isLeader, isMachineReady } from '../observe/machine-health';
 import { observeMembership } from '../observe/observe-membership';
-import { isRemediable } from '../remediation/unhealthy-machines';
+import { isRemediable } from '../observe/unhealthy-machines';
+import { hasFreshBackup } from '../observe/observe-backups';
 
 /**
  * Explains why a control-plane machine must not go down now; undefined if it may. `action` is a step name such as

@@ -7,9 +7,9 @@ import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/find-api-server';
-import { upgradeHoldOf } from '../upgrades/hold-upgrades';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/observe-talos-versions';
-import { haltedRollouts, waitsForReboot } from '../config/config-status';
+import { haltedRollouts, waitsForReboot } from '../observe/config-status';
+import { upgradeHoldOf } from '../observe/upgrade-hold';
 
 /** How long a drain may take. After that the machine goes down with its remaining pods. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;

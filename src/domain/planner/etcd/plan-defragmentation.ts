@@ -1,6 +1,6 @@
 /** Defragments a healthy managed etcd when that frees enough space: after a backup, one member at a time. */
 import { DEFAULT_ETCD_QUOTA_BYTES } from '../../tiers/size-tiers';
-import { awaitBackup } from '../backups/plan-backup';
+import { awaitBackup } from '../disruption/await-backup';
 import { whyNotHealthy, whyNotInterrupt } from '../disruption/disruption-safety';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import { type ClusterSnapshot, isInService } from '../model/cluster-snapshot';

@@ -2,7 +2,7 @@
  * Recovers etcd from a NOSPACE alarm: back up, compact, defragment each member, disarm the alarm. The API server cannot
  * compact etcd during the alarm, because its compactor writes a key first.
  */
-import { awaitLastSnapshot } from '../backups/plan-backup';
+import { awaitLastSnapshot } from '../disruption/await-backup';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';

@@ -4,14 +4,13 @@
  */
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
-import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrades';
 import { isMachineReady } from '../observe/machine-health';
 import { talosVersionState } from '../observe/observe-talos-versions';
-import { waitingFor } from '../upgrades/prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
+import { heldReason, describeHold, upgradeHoldOf } from '../observe/upgrade-hold';
 
 /** Bounds of the delay before bootstrap manifests are applied again. The delay equals the time since the first failure. */
 export const SOONEST_AGAIN_MS = 10_000;

@@ -4,29 +4,13 @@
  */
 import { mayAdd } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING } from '../model/cluster-plan';
-import { isInService, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { QUORUM_MESSAGES, refusalOf } from './membership-change';
-import { isVoter, stayingMachines } from '../observe/observe-departures';
+import { isInService, type ClusterSnapshot } from '../model/cluster-snapshot';
+import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
+import { stayingMachines } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
-import { currentRejection, isSettling, mayTryConfig } from '../config/config-status';
-import { isStartupOverdue } from '../remediation/unhealthy-machines';
-import { installStep, whyNotInstall } from '../provision/plan-install';
-
-/** Lists configured machines that are not etcd voters yet, and have not exceeded their startup timeout. */
-export function joiningMachines(snapshot: ClusterSnapshot): readonly MachineView[] {
-  const membership = observeMembership(snapshot);
-  return stayingMachines(snapshot).filter((m) => {
-    const since = m.configAppliedAt;
-    const isOnItsWay = m.history.healthyAt === undefined || isSettling(snapshot, m);
-    return (
-      since !== undefined &&
-      isOnItsWay &&
-      currentRejection(m) === undefined &&
-      !isVoter(membership, m.id) &&
-      !isStartupOverdue(snapshot, m, since)
-    );
-  });
-}
+import { isSettling, mayTryConfig } from '../observe/config-status';
+import { installStep, whyNotInstall } from '../disruption/plan-install';
+import { joiningMachines } from '../observe/joining-machines';
 
 export function planJoins(snapshot: ClusterSnapshot): Decision {
   if (!isInService(snapshot) || !snapshot.cluster.hasSecrets) {

@@ -10,7 +10,7 @@ import {
   check,
 } from '../../../../test/support/a-running-control-plane';
 import { observeDepartures } from '../observe/observe-departures';
-import { RESET_DEADLINE_MS } from '../teardown/plan-machine-teardown';
+import { RESET_DEADLINE_MS } from '../disruption/plan-machine-teardown';
 import { LEAVE_LIMIT_MS, SILENCE_MS } from './plan-machine-removal';
 
 describe('removing a control-plane machine', () => {

@@ -8,7 +8,7 @@ import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan
 import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/machine-health';
-import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membership-change';
+import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import {
   departureUnderWay,
   memberOf,
@@ -16,11 +16,11 @@ import {
   type Departure,
 } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
-import { planMachineTeardown, planRequestTeardown } from '../teardown/plan-machine-teardown';
+import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 import { drainFirst } from '../disruption/plan-drain';
 import { planScaleDown } from './plan-scale-down';
-import { withNodeCleanup } from '../teardown/plan-node-cleanup';
-import { isBootstrapAbandoned } from '../provision/plan-bootstrap';
+import { withNodeCleanup } from '../disruption/plan-node-cleanup';
+import { isBootstrapAbandoned } from '../observe/observe-bootstrap';
 
 /** How long a machine may try to leave etcd by itself before a peer removes its member. */
 export const LEAVE_LIMIT_MS = 2 * 60_000;

@@ -9,7 +9,7 @@ import {
   check,
 } from '../../../../test/support/a-running-control-plane';
 import { STRAY_AFTER_MS, UNSTARTED_AFTER_MS } from './plan-membership-repair';
-import { CHANGE_LIMIT_MS } from './membership-change';
+import { CHANGE_LIMIT_MS } from '../disruption/membership-change';
 
 describe('etcd members without a machine', () => {
   const since = (ms: number): object => ({ strays: [{ memberId: 'x', since: ago(ms) }] });

@@ -9,9 +9,9 @@ import { type Decision, NOTHING } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { hasConfig } from '../observe/machine-health';
-import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from './membership-change';
+import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { knownMemberId, observeMembership } from '../observe/observe-membership';
-import { CONFIG_SETTLE_MS } from '../config/config-status';
+import { CONFIG_SETTLE_MS } from '../observe/config-status';
 
 /** How long an etcd member must be seen without a machine to count as a stray. */
 export const STRAY_AFTER_MS = 60_000;

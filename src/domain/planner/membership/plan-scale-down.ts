@@ -5,29 +5,20 @@
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
-import { scaleDownOrder } from './scale-down-order';
+import { scaleDownOrder } from '../disruption/scale-down-order';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   machinesByRequest,
   type ClusterSnapshot,
-  type MachineRequestView,
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { hasConfig } from '../observe/machine-health';
-import { QUORUM_MESSAGES, refusalOf } from './membership-change';
+import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { isVoter, memberOf } from '../observe/observe-departures';
-
-/** The number of control-plane machines to request: one extra while some have an outdated size. */
-export function wantedRequests(set: MachineSetView, alive: readonly MachineRequestView[]): number {
-  const surge = set.role === 'control-plane' && alive.some((r) => r.outdated) ? 1 : 0;
-  return set.replicas + surge;
-}
-
-export const aliveRequests = (snapshot: ClusterSnapshot, setId: string): readonly MachineRequestView[] =>
-  snapshot.requests.filter((r) => r.setId === setId && r.deprovisionRequestedAt === undefined);
+import { aliveRequests } from '../observe/observe-requests';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
   const set = controlPlaneSet(snapshot);

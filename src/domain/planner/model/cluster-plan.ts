@@ -87,3 +87,8 @@ export interface Decision extends Contribution {
   /** Steps that only record progress and disrupt nothing. They run whichever planner is chosen. */
   readonly followUps?: readonly ClusterStep[];
 }
+
+export const waitingFor = (on: string, message: string): Contribution => ({
+  steps: [],
+  waiting: [{ on, message }],
+});

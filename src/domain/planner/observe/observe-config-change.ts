@@ -6,8 +6,8 @@ import {
   type ConfigChange,
 } from '../../machine/config-change';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { isAvailable } from '../status/available-condition';
 import { isUpgrading } from './observe-talos-versions';
+import { isAvailable } from './is-available';
 
 /** How long a reachable machine may take to become healthy with a new config. */
 export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;

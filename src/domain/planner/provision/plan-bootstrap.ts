@@ -13,37 +13,13 @@ import {
 import { hasConfig } from '../observe/machine-health';
 import { observeDepartures } from '../observe/observe-departures';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { unwipedMachines } from '../backups/plan-restore';
-import { whyKeepData } from '../remediation/last-copy';
-import { LOST_AFTER_MS } from '../remediation/quorum-loss';
+import { unwipedMachines } from '../observe/observe-restore';
+import { awaitsBootstrap } from '../observe/observe-bootstrap';
 
 /** The minimum time between two etcd Bootstrap calls. */
 export const BOOTSTRAP_SETTLE_MS = 2 * 60_000;
 /** The minimum time between two etcd Bootstrap calls during a restore, in which etcd takes longer to start. */
 const RECOVERY_SETTLE_MS = 5 * 60_000;
-
-/** Whether the machine is configured, and its etcd waits to be bootstrapped or to join. */
-export function awaitsBootstrap({ facts }: MachineView): boolean {
-  return (
-    facts?.contact === 'configured' && facts.etcd === undefined && facts.services?.['etcd'] !== undefined
-  );
-}
-
-/**
- * Whether bootstrap produced no etcd: the chosen machine has long been unreachable and holds no data, no machine
- * reports a member, and another machine has found no etcd to join.
- */
-export function isBootstrapAbandoned(snapshot: ClusterSnapshot): boolean {
-  const { cluster, machines, now } = snapshot;
-  const pinned = machines.find(({ id }) => id === cluster.bootstrapMachineId);
-  return (
-    pinned?.history.silentSince !== undefined &&
-    now.getTime() - pinned.history.silentSince.getTime() >= LOST_AFTER_MS &&
-    whyKeepData(snapshot, pinned) === undefined &&
-    machines.every(({ facts }) => facts?.etcd === undefined) &&
-    machines.some(awaitsBootstrap)
-  );
-}
 
 export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   const { cluster } = snapshot;

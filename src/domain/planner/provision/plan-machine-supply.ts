@@ -1,11 +1,10 @@
 /** Supplies machines to each set: one request per replica, or one allocation per listed machine. */
 import { counted } from '../../shared/counted';
-import { scaleDownOrder } from '../membership/scale-down-order';
+import { scaleDownOrder } from '../disruption/scale-down-order';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { withDrain } from '../disruption/plan-drain';
-import { planMachineTeardown } from '../teardown/plan-machine-teardown';
-import { aliveRequests, wantedRequests } from '../membership/plan-scale-down';
-import { withNodeCleanup } from '../teardown/plan-node-cleanup';
+import { planMachineTeardown } from '../disruption/plan-machine-teardown';
+import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 import type { Contribution } from '../model/cluster-plan';
 import {
   unnamedWorkers,
@@ -13,6 +12,7 @@ import {
   type MachineRequestView,
   type MachineSetView,
 } from '../model/cluster-snapshot';
+import { aliveRequests, wantedRequests } from '../observe/observe-requests';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
   const parts = snapshot.sets.map((set) => planSet(snapshot, set));

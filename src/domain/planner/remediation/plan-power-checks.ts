@@ -3,9 +3,8 @@ import { POWER_REQUEST_TTL_MS } from '../../provider/power';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
+import { BRIEF_SILENCE_MS } from '../observe/unhealthy-machines';
 
-/** A machine unreachable for less than this is usually rebooting. */
-export const BRIEF_SILENCE_MS = 2 * 60_000;
 /** The interval between power state checks. It is long enough not to overwrite a power operation that awaits an agent. */
 const CHECK_PERIOD_MS = 2 * POWER_REQUEST_TTL_MS;
 

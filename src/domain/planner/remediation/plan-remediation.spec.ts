@@ -14,7 +14,7 @@ import {
 import { planCluster } from '../plan-cluster';
 import { MIN_HEALTHY_MS, RETRY_PERIOD_MS } from './replacement-rules';
 import { STARTUP_LIMIT_MS } from '../../machine/startup-progress';
-import { UNHEALTHY_LIMIT_MS } from './unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
 
 describe('remediation', () => {
   const dead = (ms: number): SnapshotBuilder =>

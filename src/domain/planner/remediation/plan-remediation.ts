@@ -13,7 +13,6 @@ import type {
   RemediationView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { rebuildSource } from '../backups/backup-conditions';
 import { memberOf } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
 import { planRepair, restartingMachine } from './plan-repair';
@@ -25,7 +24,8 @@ import {
   requestOf,
   type No,
 } from './replacement-rules';
-import { healthProblems, type HealthProblem } from './unhealthy-machines';
+import { healthProblems, type HealthProblem } from '../observe/unhealthy-machines';
+import { rebuildSource } from '../observe/observe-backups';
 
 /** How long a user's request to replace a machine waits for probes that are recent enough to check it. */
 const ANSWER_LIMIT_MS = 60_000;

@@ -2,15 +2,14 @@
 import { confirmedPower } from '../../machine/machine-presence';
 import { REPAIR_ACTIONS, type Repair, type RepairAction } from '../../machine/repair';
 import { mayDisrupt } from '../../quorum/check-membership-change';
-import type { Contribution } from '../model/cluster-plan';
+import { type Contribution, waitingFor } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { holdsLastCopy } from './last-copy';
+import { holdsLastCopy } from '../observe/last-copy';
 import { memberOf } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
-import { awaitLastSnapshot } from '../backups/plan-backup';
-import { waitingFor } from '../upgrades/prepare-component';
-import type { HealthProblem } from './unhealthy-machines';
+import { awaitLastSnapshot } from '../disruption/await-backup';
+import type { HealthProblem } from '../observe/unhealthy-machines';
 
 const MINUTE = 60_000;
 /** How long to wait for a machine to recover after each repair action, before trying the next. */

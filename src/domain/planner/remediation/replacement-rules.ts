@@ -9,16 +9,16 @@ import type {
   MachineView,
   RemediationView,
 } from '../model/cluster-snapshot';
-import { isAvailable } from '../status/available-condition';
-import { rebuildSource } from '../backups/backup-conditions';
-import { whyKeepData } from './last-copy';
-import { QUORUM_MESSAGES, refusalOf } from '../membership/membership-change';
+import { whyKeepData } from '../observe/last-copy';
+import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { departureUnderWay, memberOf } from '../observe/observe-departures';
 import type { Refusal } from '../model/plan';
-import { joiningMachines } from '../membership/plan-joins';
-import { REBUILD_ACTOR } from '../backups/plan-restore';
-import { healthProblems, type HealthProblem } from './unhealthy-machines';
+import { healthProblems, type HealthProblem } from '../observe/unhealthy-machines';
 import { hasConfig } from '../observe/machine-health';
+import { isAvailable } from '../observe/is-available';
+import { rebuildSource } from '../observe/observe-backups';
+import { REBUILD_ACTOR } from '../observe/observe-restore';
+import { joiningMachines } from '../observe/joining-machines';
 
 /** How many times a replacement machine that fails early is itself replaced. */
 export const MAX_RETRIES = 3;

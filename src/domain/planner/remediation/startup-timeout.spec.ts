@@ -1,9 +1,9 @@
 import { ago, living, stepsOf } from '../../../../test/support/a-running-control-plane';
 import type { MachineFacts } from '../../machine/machine-facts';
 import { remember, type Known, type MachineHistory } from '../../machine/machine-history';
-import { joiningMachines } from '../membership/plan-joins';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
+import { joiningMachines } from '../observe/joining-machines';
 
 const minutesAgo = (minutes: number): Date => ago(minutes * 60_000);
 const down: MachineFacts = { contact: 'unreachable' };

@@ -9,12 +9,11 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { heldReason, describeHold, upgradeHoldOf } from '../upgrades/hold-upgrades';
 import { backupConditions } from '../backups/backup-conditions';
 import { caRotationConditions } from '../config/plan-ca-rotation';
 import { availableCondition } from './available-condition';
 import { kubernetesUpgradeCondition } from '../upgrades/kubernetes-condition';
-import { detectQuorumLoss, describeLoss } from '../remediation/quorum-loss';
+import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
 import { machinesCondition, sizeCondition } from './size-conditions';
 import { isMachineReady } from '../observe/machine-health';
 import { discoveryCondition } from '../membership/plan-affiliate-cleanup';
@@ -28,6 +27,7 @@ import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 import { describeNoSpace } from '../etcd/plan-space-recovery';
 import { isOutOfSpace } from '../observe/observe-etcd-space';
+import { heldReason, describeHold, upgradeHoldOf } from '../observe/upgrade-hold';
 
 const draft = (
   type: ConditionType,

@@ -2,7 +2,7 @@ import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../t
 import type { EtcdMemberFact } from '../../machine/machine-facts';
 import { PROVIDER_LIMIT_MS, RESET_LIMIT_MS } from './find-stuck';
 import { planCluster } from '../plan-cluster';
-import { UNHEALTHY_LIMIT_MS } from '../remediation/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../observe/unhealthy-machines';
 
 const word = { by: 'token:ann', at: T0, reason: 'why' };
 const { talosVersion, kubernetesVersion } = A_SPEC;

@@ -3,16 +3,16 @@ import type { ConditionDraft } from '../../shared/condition';
 import { saidAt } from '../../shared/said-at';
 import { activeMachines, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { describeComponentFailure } from '../upgrades/kubernetes-condition';
-import { detectQuorumLoss, describeLoss } from '../remediation/quorum-loss';
-import { QUORUM_MESSAGES } from '../membership/membership-change';
+import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
+import { QUORUM_MESSAGES } from '../disruption/membership-change';
 import { isStuck, observeDepartures } from '../observe/observe-departures';
 import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
-import { isProviderOffline } from '../teardown/plan-machine-teardown';
-import { currentRejection, describeRejection } from '../config/config-status';
+import { isProviderOffline } from '../disruption/plan-machine-teardown';
+import { currentRejection, describeRejection } from '../observe/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
-import { healthProblems } from '../remediation/unhealthy-machines';
+import { healthProblems } from '../observe/unhealthy-machines';
 import type { StuckObject } from '../model/cluster-plan';
 
 /** A machine request counts as stuck after waiting this long for its provider. */

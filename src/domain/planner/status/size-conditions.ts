@@ -10,9 +10,9 @@ import {
 } from '../model/cluster-snapshot';
 import { observeDepartures } from '../observe/observe-departures';
 import { observeMembership } from '../observe/observe-membership';
-import { aliveRequests } from '../membership/plan-scale-down';
-import { healthProblems } from '../remediation/unhealthy-machines';
+import { healthProblems } from '../observe/unhealthy-machines';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
+import { aliveRequests } from '../observe/observe-requests';
 
 const draft = (
   type: ConditionType,

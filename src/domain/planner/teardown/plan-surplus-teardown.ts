@@ -8,8 +8,8 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { withDrain } from '../disruption/plan-drain';
-import { planMachineTeardown, planRequestTeardown } from './plan-machine-teardown';
-import { withNodeCleanup } from './plan-node-cleanup';
+import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
+import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 
 export function planSurplusTeardown(snapshot: ClusterSnapshot): Contribution {
   const controlPlane = controlPlaneSet(snapshot);

@@ -11,7 +11,7 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { isWiped, planMachineTeardown, planRequestTeardown } from './plan-machine-teardown';
+import { isWiped, planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 
 export function planTeardown(
   snapshot: ClusterSnapshot,

@@ -2,29 +2,9 @@
  * Pauses or aborts upgrades and reboots: the current machine finishes, and no other starts. A pause ends on resume;
  * an abort ends on retry or when the target version changes.
  */
-import type { Hold } from '../../shared/hold';
-import { saidAt } from '../../shared/said-at';
 import type { Decision } from '../model/cluster-plan';
-import type { ClusterSnapshot, ClusterView, UpgradeHold } from '../model/cluster-snapshot';
-
-/** Returns the upgrade pause or abort that is in effect. An abort ends when the target versions change. */
-export function upgradeHoldOf({
-  cluster: { upgradeHold: hold, spec },
-}: {
-  readonly cluster: Pick<ClusterView, 'upgradeHold'> & {
-    readonly spec: Pick<ClusterView['spec'], 'talosVersion' | 'kubernetesVersion'>;
-  };
-}): UpgradeHold | undefined {
-  const isSame =
-    hold?.talosVersion === spec.talosVersion && hold.kubernetesVersion === spec.kubernetesVersion;
-  return hold?.kind === 'paused' || isSame ? hold : undefined;
-}
-
-export const heldReason = ({ kind }: UpgradeHold): 'Paused' | 'Aborted' =>
-  kind === 'paused' ? 'Paused' : 'Aborted';
-
-export const describeHold = ({ kind, by, at, reason }: Hold & Pick<UpgradeHold, 'kind'>): string =>
-  `${kind} by ${by} at ${saidAt(at)}: ${reason}`;
+import type { ClusterSnapshot, UpgradeHold } from '../model/cluster-snapshot';
+import { upgradeHoldOf, heldReason, describeHold } from '../observe/upgrade-hold';
 
 /** Wraps an upgrade planner so that it starts nothing while paused or aborted. Work in progress is still tracked. */
 export function unlessHeld(

@@ -3,10 +3,10 @@ import { COMPONENT_NAMES } from '../../kubernetes/components';
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { heldReason, describeHold, upgradeHoldOf } from './hold-upgrades';
 import { observeKubernetes } from '../observe/observe-kubernetes';
 import { whyDropped } from './prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
+import { heldReason, describeHold, upgradeHoldOf } from '../observe/upgrade-hold';
 
 const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft => ({
   type: 'KubernetesUpToDate',

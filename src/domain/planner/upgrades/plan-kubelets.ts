@@ -1,6 +1,6 @@
 /** Upgrades worker kubelets set by set, within each set's parallelism, and never past an API server's version. */
 import { compareVersions, minorOf } from '../../version/parse-version';
-import { joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import { joinContributions, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   activeMachines,
@@ -10,7 +10,7 @@ import {
 } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/machine-health';
 import type { KubernetesRollout, OpenComponent } from '../observe/observe-kubernetes';
-import { changeComponent, pullImages, waitingFor, whyNoConfig } from './prepare-component';
+import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
 
 export function planKubelets(
   snapshot: ClusterSnapshot,

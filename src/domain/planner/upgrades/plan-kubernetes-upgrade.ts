@@ -4,7 +4,13 @@
  * failure halts the upgrade.
  */
 import { COMPONENT_NAMES } from '../../kubernetes/components';
-import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import {
+  type Decision,
+  joinContributions,
+  NOTHING,
+  type Contribution,
+  waitingFor,
+} from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { whyNotHealthy } from '../disruption/disruption-safety';
@@ -17,7 +23,7 @@ import {
 } from '../observe/observe-kubernetes';
 import { observeRollout } from '../observe/observe-talos-versions';
 import { olderServer, planKubelets } from './plan-kubelets';
-import { changeComponent, pullImages, waitingFor, whyNoConfig } from './prepare-component';
+import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
 
 /** How long a Kubernetes component may take to become ready after its upgrade was sent. */
 export const COMPONENT_LIMIT_MS = 10 * 60_000;

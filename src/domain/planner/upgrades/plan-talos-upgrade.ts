@@ -14,7 +14,7 @@ import {
   type SentUpgrade,
 } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { awaitFreshBackup } from '../backups/plan-backup';
+import { awaitFreshBackup } from '../disruption/await-backup';
 import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
 import { isLeader, isMachineReady } from '../observe/machine-health';
 import { observeMembership } from '../observe/observe-membership';
@@ -26,7 +26,7 @@ import {
   talosVersionState,
   type Rollout,
 } from '../observe/observe-talos-versions';
-import { isRemediable } from '../remediation/unhealthy-machines';
+import { isRemediable } from '../observe/unhealthy-machines';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;

@@ -1,11 +1,11 @@
 /** Preconditions for upgrading a Kubernetes component: its images, and a config that the machine accepts. */
 import { COMPONENT_NAMES } from '../../kubernetes/components';
 import { minorsUp } from '../../version/parse-version';
-import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import type { OpenComponent } from '../observe/observe-kubernetes';
-import { currentRejection, waitsForReboot } from '../config/config-status';
+import { currentRejection, waitsForReboot } from '../observe/config-status';
 
 export const PULL_RETRY_MS = 60_000;
 /** The interval between checks for clients of removed Kubernetes APIs. Each check reads a large metrics response. */
@@ -29,11 +29,6 @@ export function whyDropped(
     ? undefined
     : `clients still use ${names.join(', ')}, removed in Kubernetes ${images?.version}`;
 }
-
-export const waitingFor = (on: string, message: string): Contribution => ({
-  steps: [],
-  waiting: [{ on, message }],
-});
 
 /** Plans pulling the images for a Kubernetes upgrade. Undefined once the machine has them. */
 export function pullImages(

@@ -1,7 +1,6 @@
 /** Database writes for repairing, replacing and rebuilding a machine. */
 import type { Repair } from '../../../domain/machine/repair';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
-import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
 import type { PowerAction } from '../../../domain/provider/power';
 import { DomainError } from '../../../domain/shared/errors';
 import { Prisma } from '../../../generated/prisma/client';
@@ -11,6 +10,7 @@ import type { RemediationStart } from '../../../reconcile/cluster/cluster-state.
 import { addRequests } from '../provision/add-machine-requests';
 import { json } from '../clusters/json-columns';
 import { replaceRestore } from '../backups/write-restore';
+import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
 
 type Tx = Prisma.TransactionClient;
 

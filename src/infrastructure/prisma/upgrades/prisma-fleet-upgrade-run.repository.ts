@@ -4,7 +4,6 @@ import type {
   FleetUpgradeState,
   MemberCluster,
 } from '../../../domain/fleet/plan-fleet-upgrade';
-import { describeHold } from '../../../domain/planner/upgrades/hold-upgrades';
 import {
   FleetUpgradeRunRepository,
   type Candidate,
@@ -12,6 +11,7 @@ import {
 } from '../../../modules/fleet-upgrades/fleet-upgrade-run.repository';
 import type { SystemPrisma } from '../prisma-clients';
 import { holdFrom, upgradeHoldFrom } from '../clusters/json-columns';
+import { describeHold } from '../../../domain/planner/observe/upgrade-hold';
 
 interface ClusterRow extends Omit<MemberCluster, 'held'> {
   readonly pause: unknown;

@@ -9,7 +9,7 @@ import { ClusterRepository } from '../cluster.repository';
 import { existing } from '../existing-cluster';
 import { checkSource, restoreOf } from '../restore-source';
 import { RestoreCluster } from './restore-cluster.command';
-import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
+import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
 
 /** Restores an existing cluster: the reconciler wipes its control plane and restores etcd from the backup. */
 @CommandHandler(RestoreCluster)

@@ -15,7 +15,7 @@ import type { StepTools, RestoreTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
 import { bootstrap } from '../provision/execute-bootstrap';
-import { REBUILD_ACTOR } from '../../../domain/planner/backups/plan-restore';
+import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 

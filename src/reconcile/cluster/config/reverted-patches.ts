@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { ConfigRejection } from '../../../domain/planner/model/cluster-snapshot';
-import { isRetried } from '../../../domain/planner/config/config-status';
+import { isRetried } from '../../../domain/planner/observe/config-status';
 import type { ClusterRows, PatchRow } from '../cluster-rows';
 
 export function patchesHash({ patches }: ClusterRows, setId: string): string {

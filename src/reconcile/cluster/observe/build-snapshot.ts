@@ -3,7 +3,7 @@ import { needsGatewayPort } from '../../../domain/cluster/gateway-ports';
 import { machineHostname } from '../../../domain/cluster/machine-hostname';
 import type { MarkKind } from '../../../domain/machine/machine-marks';
 import type { ClusterSnapshot, MachineView } from '../../../domain/planner/model/cluster-snapshot';
-import { isRetried } from '../../../domain/planner/config/config-status';
+import { isRetried } from '../../../domain/planner/observe/config-status';
 import { AVAILABLE } from '../../../domain/planner/status/available-condition';
 import type { Hold } from '../../../domain/shared/hold';
 import {

@@ -1,7 +1,7 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { remember } from '../../../domain/machine/machine-history';
 import { planRemediation } from '../../../domain/planner/remediation/plan-remediation';
-import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/remediation/unhealthy-machines';
+import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/observe/unhealthy-machines';
 import type { ClusterRows } from '../cluster-rows';
 import { probeMachines, type ProbeTerms } from './probe-machines';
 

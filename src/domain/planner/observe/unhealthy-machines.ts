@@ -7,14 +7,15 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { isChangeInFlight } from '../observe/observe-config-change';
-import { isUnhealthyFromKubernetes } from '../observe/observe-kubernetes';
-import { isUpgrading } from '../observe/observe-talos-versions';
-import { currentRejection } from '../config/config-status';
-import { BRIEF_SILENCE_MS } from './plan-power-checks';
+import { isChangeInFlight } from './observe-config-change';
+import { isUnhealthyFromKubernetes } from './observe-kubernetes';
+import { isUpgrading } from './observe-talos-versions';
+import { currentRejection } from './config-status';
 import type { ConditionReason } from '../../shared/condition-names';
-import { isOutOfSpace } from '../observe/observe-etcd-space';
+import { isOutOfSpace } from './observe-etcd-space';
 
+/** A machine unreachable for less than this is usually rebooting. */
+export const BRIEF_SILENCE_MS = 2 * 60_000;
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
 

@@ -6,7 +6,7 @@ import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { step, type GateReason } from '../model/cluster-step';
 import { hasConfig } from '../observe/machine-health';
-import { CONFIG_SETTLE_MS } from '../config/config-status';
+import { CONFIG_SETTLE_MS } from '../observe/config-status';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
 export const RESET_DEADLINE_MS = 5 * 60_000;

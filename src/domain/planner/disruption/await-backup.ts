@@ -3,7 +3,7 @@ import { counted } from '../../shared/counted';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { hasFreshBackup } from './backup-conditions';
+import { hasFreshBackup } from '../observe/observe-backups';
 
 /** How long to wait for a requested backup before requesting it again. */
 const ASK_AGAIN_MS = 10 * 60_000;

@@ -6,7 +6,7 @@ import type { MachineView } from '../model/cluster-snapshot';
 import { LOST_AFTER_MS } from './quorum-loss';
 import { EVIDENCE_MAX_AGE_MS } from './last-copy';
 import { planCluster } from '../plan-cluster';
-import { RELAPSE_MS, REPAIR_WAIT_MS } from './plan-repair';
+import { RELAPSE_MS, REPAIR_WAIT_MS } from '../remediation/plan-repair';
 
 const MINUTE = 60_000;
 const NOW = later(24 * 60 * MINUTE);

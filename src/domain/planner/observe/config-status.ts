@@ -7,7 +7,7 @@ import {
   type ConfigRejection,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { awaitsUpgrade } from '../observe/observe-talos-versions';
+import { awaitsUpgrade } from './observe-talos-versions';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;

@@ -4,8 +4,8 @@
  */
 import { quorumOf, votersOf } from '../../quorum/etcd-membership';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { hasConfig } from '../observe/machine-health';
-import { observeMembership } from '../observe/observe-membership';
+import { hasConfig } from './machine-health';
+import { observeMembership } from './observe-membership';
 
 /** A machine unreachable for longer than this is not expected to return. */
 export const LOST_AFTER_MS = 15 * 60_000;
