@@ -20,29 +20,27 @@ const TrueConditions = many(z.object({ type: text, status: text })).transform((a
   all.flatMap(({ type, status }) => (status === 'True' ? [type] : [])),
 );
 
-export const Nodes = listOf(
-  z
-    .object({
-      metadata: z.object({ name: NodeName, labels: texts }),
-      spec: z
-        .object({ unschedulable: z.boolean().optional(), taints: many(z.object({ effect: text })) })
-        .optional(),
-      status: z
-        .object({ conditions: TrueConditions, nodeInfo: z.object({ osImage: text }).optional() })
-        .optional(),
-    })
-    .transform(
-      ({ metadata, spec, status }): CheckNode => ({
-        name: metadata.name,
-        hasControlPlaneRole: 'node-role.kubernetes.io/control-plane' in metadata.labels,
-        isReady: status?.conditions.includes('Ready') === true,
-        isSchedulable:
-          spec?.unschedulable !== true &&
-          (spec?.taints ?? []).every(({ effect }) => effect === 'PreferNoSchedule'),
-        osImage: status?.nodeInfo?.osImage ?? '',
-      }),
-    ),
-);
+export const Node = z
+  .object({
+    metadata: z.object({ name: NodeName, labels: texts }),
+    spec: z
+      .object({ unschedulable: z.boolean().optional(), taints: many(z.object({ effect: text })) })
+      .optional(),
+    status: z
+      .object({ conditions: TrueConditions, nodeInfo: z.object({ osImage: text }).optional() })
+      .optional(),
+  })
+  .transform(
+    ({ metadata, spec, status }): CheckNode => ({
+      name: metadata.name,
+      hasControlPlaneRole: 'node-role.kubernetes.io/control-plane' in metadata.labels,
+      isReady: status?.conditions.includes('Ready') === true,
+      isSchedulable:
+        spec?.unschedulable !== true &&
+        (spec?.taints ?? []).every(({ effect }) => effect === 'PreferNoSchedule'),
+      osImage: status?.nodeInfo?.osImage ?? '',
+    }),
+  );
 
 /** The ready endpoints in a list of EndpointSlices. */
 export const ReadyEndpoints = listOf(

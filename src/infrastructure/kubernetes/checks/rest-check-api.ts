@@ -23,7 +23,8 @@ import {
   type KubernetesTarget,
 } from '../kubernetes-call';
 import { failureMessage, isSuccess, parseJson } from '../kubernetes-response';
-import { Events, Job, Nodes, Pods, ReadyEndpoints } from './check-objects';
+import { listItems } from '../list-items';
+import { Events, Job, Node, Pods, ReadyEndpoints } from './check-objects';
 
 /** The limit for all calls of one request. Proxies in front of the server often end a request after 30 s. */
 const REQUEST_MS = 22_000;
@@ -64,8 +65,19 @@ export class RestCheckApi implements CheckApi {
     private readonly deadline: number,
   ) {}
 
-  nodes(): Promise<readonly CheckNode[]> {
-    return this.read(Nodes, '/api/v1/nodes?limit=500');
+  async nodes(): Promise<readonly CheckNode[]> {
+    const get = async (path: string): Promise<string> => {
+      const answer = await this.send({ method: 'GET', path });
+      if (!isSuccess(answer.status)) {
+        throw refusal(answer);
+      }
+      return answer.body;
+    };
+    const nodes: CheckNode[] = [];
+    for await (const node of listItems(get, '/api/v1/nodes', Node)) {
+      nodes.push(node);
+    }
+    return nodes;
   }
 
   async serviceEndpoint(): Promise<CheckSettings['endpoint']> {
