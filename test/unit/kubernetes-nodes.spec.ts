@@ -17,6 +17,7 @@ import { bootstrapManifests } from '../../src/simulator/kubernetes/bootstrap-man
 import { fieldAt } from '../../src/simulator/kubernetes/kube-object';
 import { startKubelet, type Kubelet } from '../../src/simulator/kubernetes/kubelet';
 import { startKubernetesApi, type KubernetesApi } from '../../src/simulator/kubernetes/kubernetes-api';
+import { readNetworkAddons } from '../../src/infrastructure/kubernetes/read-network-addons';
 import { MemoryEtcdStore } from '../fakes/memory-etcd-store';
 import { Registry } from '../../src/simulator/kubernetes/registry';
 import { resourceKind } from '../../src/simulator/kubernetes/resource-kinds';
@@ -68,6 +69,18 @@ beforeAll(async () => {
 afterAll(async () => {
   await kubelet.stop();
   await api.close();
+});
+
+test('the simulated API reports flannel and two ready CoreDNS pods', async () => {
+  const target = {
+    host: '127.0.0.1',
+    port: api.port,
+    identity: await identities.kubernetesAdmin(via.secrets),
+  };
+  expect(await readNetworkAddons(target, Date.now() + 30_000)).toEqual({
+    hasFlannel: true,
+    coreDns: { readyPods: 2 },
+  });
 });
 
 const pods = async (): Promise<string[]> =>

@@ -2,6 +2,7 @@ import { until } from '../../support/simulated-cloud';
 import { doc, objectsOf, type TestCluster } from './test-cluster';
 import { konnectivityManifests } from '../../../src/domain/konnectivity/agent-manifests';
 import { toObjects, type KubernetesObject } from '../../../src/domain/manifest/read-manifest';
+import { readNetworkAddons } from '../../../src/infrastructure/kubernetes/read-network-addons';
 import { renewBootstrapObjects } from '../../../src/reconcile/cluster/manifests/renew-bootstrap-objects';
 import type { Renewal } from '../../../src/reconcile/ports/kubernetes-objects';
 import { createManifests } from '../../../src/simulator/control-plane/cluster-manifests';
@@ -81,6 +82,9 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
       await cluster.objects.delete(cluster.via, rendered(13), []);
       expect(await renew(false, true)).toEqual({ kept: [], failures: [] });
       expect(await cluster.get(DAEMON_SET)).toBeUndefined();
+      expect(await readNetworkAddons(await cluster.target(), Date.now() + 30_000)).toEqual({
+        hasFlannel: false,
+      });
     });
 
     test('it is added, follows upgrades of Talos and Kubernetes, and is removed without the Service', async () => {

@@ -25,6 +25,23 @@ test.each([
   expect(probe).toHaveBeenCalledTimes(times);
 });
 
+test('a control plane that was probed just before its first worker got a config is asked about CoreDNS', async () => {
+  const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
+  const facts = { contact: 'configured', kubernetesReady: true };
+  const rows = {
+    cluster: { spec: { features: {} }, state: 'Ready', generation: 1, observedGeneration: 1 },
+    sets: [{ id: 's', role: 'control-plane' }],
+    machines: [
+      { id: 'a', setId: 's', history: {}, facts, factsAt: new Date(NOW.getTime() - 100) },
+      { id: 'w', setId: 'workers', history: {}, factsAt: NOW, configAppliedAt: NOW },
+    ],
+    operations: [],
+  } as unknown as ClusterRows;
+  const tools = { talos: { probe }, nodes: {} } as unknown as Parameters<typeof probeMachines>[0];
+  await probeMachines(tools, rows, { now: () => NOW, secrets: undefined });
+  expect(probe.mock.calls).toMatchObject([[{ role: 'control-plane', hasWorkers: true }]]);
+});
+
 test('members that were probed at different moments of a change are probed again', async () => {
   const members = ['a', 'b'].map((id) => ({ id, hostname: id, isLearner: false }));
   const joined = { id: 'c', hostname: 'c', isLearner: true };

@@ -36,10 +36,13 @@ export async function probeMachines(
     rows.operations.length === 0;
   const roleOf = ({ setId }: MachineRow): MachineView['role'] =>
     rows.sets.find(({ id }) => id === setId)?.role ?? 'worker';
-  const due = rows.machines.filter(
-    (m) => !isHandedOver(rows, m) && isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })),
-  );
   const workers = rows.machines.filter((m) => roleOf(m) === 'worker' && !m.gone);
+  const due = rows.machines.filter(
+    (m) =>
+      !isHandedOver(rows, m) &&
+      (isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })) ||
+        predatesWorkers(m, workers)),
+  );
   const observers = cluster.managed
     ? workers
         .map(({ id }) => id)
@@ -76,6 +79,13 @@ export async function probeMachines(
   ];
   return withNodeReadiness(nodes, withFacts(rows, seen), seen, terms);
 }
+
+/** Whether an API server was last probed before the cluster had workers, and so was not asked about CoreDNS. */
+const predatesWorkers = ({ facts, factsAt }: MachineRow, workers: readonly MachineRow[]): boolean =>
+  facts?.kubernetesReady === true &&
+  facts.networkAddons === undefined &&
+  factsAt !== undefined &&
+  workers.some(({ configAppliedAt }) => configAppliedAt !== undefined && configAppliedAt > factsAt);
 
 /** Whether a machine is probably in maintenance mode: new or reset. False if unreachable, to avoid a second timeout. */
 const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow): boolean =>
