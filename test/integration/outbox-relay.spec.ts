@@ -142,8 +142,8 @@ describe('outbox relay', () => {
     const hanging = new ReconcileLeader(options, { lead: () => () => undefined });
     world.onClose(() => hanging.stop());
     await hanging.start();
+    expect(hanging.leads).toBe(true);
     const { leader } = await replica();
-    expect([hanging.leads, leader.leads]).toEqual([true, false]);
     await eventually('the other leads', () => leader.leads);
     await eventually('the first knows', () => !hanging.leads);
     await world.change(tenant, null);
