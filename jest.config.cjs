@@ -37,7 +37,6 @@ module.exports = {
         '<rootDir>/console/src/**/*.spec.ts',
         '<rootDir>/test/unit/**/*.spec.ts',
         '<rootDir>/test/conformance/**/*.spec.ts',
-        '<rootDir>/test/world/**/*.spec.ts',
       ],
     },
     // Real PostgreSQL (and the queue backend of QUEUE_URL), in process.
@@ -46,6 +45,13 @@ module.exports = {
       ...database,
       displayName: 'integration',
       testMatch: ['<rootDir>/test/integration/**/*.spec.ts', '<rootDir>/test/isolation/**/*.spec.ts'],
+    },
+    // Clusters on simulated machines, and the fault simulation.
+    {
+      ...base,
+      ...database,
+      displayName: 'scenarios',
+      testMatch: ['<rootDir>/test/scenarios/**/*.spec.ts', '<rootDir>/test/world/**/*.spec.ts'],
     },
     // Adapters and generated files against the real programs: kube-apiserver, etcd and talosctl. A missing program fails.
     { ...base, ...database, displayName: 'contract', testMatch: ['<rootDir>/test/contract/**/*.spec.ts'] },

@@ -9,7 +9,7 @@ const USAGE = `npm run test:soak -- [--seed N] [--runs N] [--simulation-only]
 
   --seed             the first seed (default: a new one, which is printed)
   --runs             how many simulation runs (default: 2000); each parser property gets five times as many inputs
-  --simulation-only  skip the parser fuzzing and the kill, service and network tests
+  --simulation-only  skip the parser fuzzing, the benchmark smoke run and the kill, service and network tests
 
 The service tests need pgbouncer, redis-server, haproxy, kubectl, git, openssl and SeaweedFS's weed on PATH.
 The network tests need root and the programs in test/network/README.md.`;
@@ -78,6 +78,7 @@ if (!simulationOnly) {
   // Timers of the in-process servers outlive these tests, and would keep jest running.
   const services = ['--runInBand', '--forceExit', '--selectProjects', 'services'];
   results.push(await runScript(['node_modules/jest/bin/jest.js', ...services]));
+  results.push(await runScript(['bench/run.mjs', '--smoke']));
   results.push(await runScript(['test/network/run.sh'], { NETWORK_TEST_LONG: 'true' }, 'bash'));
 }
 if (results.includes(false)) {

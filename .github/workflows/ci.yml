@@ -1,0 +1,41 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }} (Node ${{ matrix.node }})
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [check, test, scenarios, world, e2e, network]
+        node: [22]
+        include:
+          - { stage: test, node: 20 }
+          - { stage: test, node: 24 }
+    # .ci/run installs Debian packages. The contract and network suites need root, namespaces and IPv6.
+    container:
+      image: node:${{ matrix.node }}-bookworm
+      options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run "$STAGE"
+        env:
+          STAGE: ${{ matrix.stage }}
