@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-const read = (file) => readFileSync(path.resolve(__dirname, '../..', file), 'utf8');
+const read = (file: string): string => readFileSync(path.resolve(__dirname, '../..', file), 'utf8');
 
 describe('the release version', () => {
   const { version } = JSON.parse(read('package.json'));
