@@ -110,7 +110,7 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
       await until('the policy applies', () =>
         cluster.apply(workload('DaemonSet kube-system/coredns-local')).then(
           () => false,
-          (error: Error) => error.message.includes('denied'),
+          (error: unknown) => String(error).includes('denied'),
         ),
       );
       await cluster.objects.delete(
