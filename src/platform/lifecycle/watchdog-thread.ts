@@ -10,6 +10,7 @@ const FATAL = 60;
 /** sysexits' EX_SOFTWARE. */
 const EXIT_CODE = 70;
 const MAX_FRAMES = 20;
+const MAX_STEPS = 20;
 /** Native code cannot be interrupted, so each request to the main thread gets this long. */
 const INTERRUPT_MS = 5_000;
 
@@ -27,19 +28,29 @@ async function untilBlocked({ limitMs, intervalMs, heartbeats }: WatchdogSetting
   }
 }
 
-/** Pauses the main thread and returns its call stack, which has no arguments or other values. */
-function readStack(session: Session): Promise<string[]> {
-  const scripts = new Map<string, string>();
-  const describe = ({ functionName, location }: Debugger.CallFrame): string =>
-    `${functionName || '<anonymous>'} (${scripts.get(location.scriptId) ?? ''}:${location.lineNumber + 1})`;
+function framesAfter(session: Session, command: 'pause' | 'stepInto'): Promise<Debugger.CallFrame[]> {
   return new Promise((resolve) => {
-    session.on('Debugger.scriptParsed', ({ params }) => scripts.set(params.scriptId, params.url));
-    session.once('Debugger.paused', ({ params }) =>
-      resolve(params.callFrames.slice(0, MAX_FRAMES).map(describe)),
-    );
-    session.post('Debugger.enable');
-    session.post('Debugger.pause');
+    session.once('Debugger.paused', ({ params }) => resolve(params.callFrames.slice(0, MAX_FRAMES)));
+    session.post(`Debugger.${command}`);
   });
+}
+
+/**
+ * Pauses the main thread and returns its call stack, which has no arguments or other values. Between two promise
+ * callbacks the stack has only Node's own frames, so it steps on to the next callback.
+ */
+async function readStack(session: Session): Promise<string[]> {
+  const scripts = new Map<string, string>();
+  const urlOf = ({ location }: Debugger.CallFrame): string => scripts.get(location.scriptId) ?? '';
+  session.on('Debugger.scriptParsed', ({ params }) => scripts.set(params.scriptId, params.url));
+  session.post('Debugger.enable');
+  let frames = await framesAfter(session, 'pause');
+  for (let n = 0; n < MAX_STEPS && frames.every((frame) => urlOf(frame).startsWith('node:')); n++) {
+    frames = await framesAfter(session, 'stepInto');
+  }
+  return frames.map(
+    (frame) => `${frame.functionName || '<anonymous>'} (${urlOf(frame)}:${frame.location.lineNumber + 1})`,
+  );
 }
 
 async function watch(settings: WatchdogSettings): Promise<void> {
