@@ -10,7 +10,7 @@ const WATCHDOG = path.resolve(__dirname, '../../../dist/platform/lifecycle/watch
 
 function run(script: string) {
   const start = `require(${JSON.stringify(WATCHDOG)}).startWatchdog(${LIMIT_MS});
-    const work = (ms) => { for (const from = process.cpuUsage(); process.cpuUsage(from).user < ms * 1000; ); };`;
+    const work = (ms) => { const cpu = () => { const { user, system } = process.cpuUsage(); return user + system; }; for (const end = cpu() + ms * 1000; cpu() < end; ); };`;
   const child = spawn(process.execPath, ['-e', `${start}\n${script}`], { timeout: 100_000 });
   const ended = Promise.all([once(child, 'exit'), text(child.stdout)]);
   return { child, ended: ended.then(([[code], log]) => ({ code: code as number | null, log })) };
