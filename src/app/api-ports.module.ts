@@ -78,7 +78,7 @@ import { VersionPolicyRepository } from '../modules/releases/version-policy.repo
 import { VersionRules } from '../modules/releases/version-rules';
 import { StuckRepository } from '../modules/stuck/stuck.repository';
 import { SupportSessionRepository } from '../modules/support/support-session.repository';
-import { InstallationRepository } from '../modules/tenancy/commands/bootstrap-installation/installation.repository';
+import { InstallationRepository } from '../modules/tenancy/installation.repository';
 import { TenantRepository } from '../modules/tenancy/tenant.repository';
 import { TokenRepository } from '../modules/tenancy/token.repository';
 import { ChangeFeed, ChangeSignal } from '../modules/watch/change-feed';

@@ -1,7 +1,7 @@
 import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
-import { BootstrapInstallation } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.command';
-import { BootstrapInstallationHandler } from '../modules/tenancy/commands/bootstrap-installation/bootstrap-installation.handler';
+import { BootstrapInstallation } from '../modules/tenancy/commands/bootstrap-installation.command';
+import { BootstrapInstallationHandler } from '../modules/tenancy/commands/bootstrap-installation.handler';
 import { loadSeed } from '../platform/config/seed-input';
 import { exampleError, exampleSettings } from './example-credentials';
 

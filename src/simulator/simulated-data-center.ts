@@ -21,12 +21,12 @@ import { EngineChooser, type EtcdChoice } from './etcd/choose-engine';
 import type { EtcdEngine, RunningEtcdMember } from './etcd/etcd-engine';
 import { EMPTY_SCHEMATIC, identifySchematic, ImageFactory } from './image-factory/image-factory';
 import type { Fault } from './machine/faults';
-import { KeptDisks } from './machine/kept-disks';
+import { KeptDisks } from './machine/storage/kept-disks';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
 import type { MachineEnvironment } from './machine/machine-world';
 import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
-import { switchPower } from './machine/switch-power';
+import { switchPower } from './machine/lifecycle/switch-power';
 import { bootsLinked } from './link/link-settings';
 import { UnsupportedMachineError } from './control-api/data-center';
 

@@ -5,7 +5,7 @@ import { connect, type AddressInfo } from 'node:net';
 import { AuditTrail } from '../../src/modules/audit/audit-trail';
 import { VerifyAuditHandler } from '../../src/modules/audit/queries/audit.handler';
 import { Authenticator } from '../../src/modules/access/authenticator';
-import { ScrapeClusterHandler } from '../../src/modules/monitoring/prometheus/prometheus.handler';
+import { ScrapeClusterHandler } from '../../src/modules/monitoring/queries/prometheus.handler';
 import { createTestApi, type TestApi } from '../support/api';
 
 let api: TestApi;

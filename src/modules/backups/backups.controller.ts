@@ -17,9 +17,9 @@ import {
   presentSummary,
   summarizeBackups,
 } from './backups.schemas';
-import { CreateBackupDownload } from './create-backup-download.command';
-import { FollowBackupDownload } from './follow-backup-download.command';
-import { ListBackups, SummarizeBackups } from './list-backups.query';
+import { CreateBackupDownload } from './commands/create-backup-download.command';
+import { FollowBackupDownload } from './commands/follow-backup-download.command';
+import { ListBackups, SummarizeBackups } from './queries/list-backups.query';
 
 @Controller()
 export class BackupsController {

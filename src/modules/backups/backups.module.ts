@@ -1,15 +1,12 @@
 import { Module } from '@nestjs/common';
 import { AccessModule } from '../access/access.module';
 import { BackupBucketsController } from './backup-buckets.controller';
-import {
-  GetBackupBucketHandler,
-  RemoveBackupBucketHandler,
-  SetBackupBucketHandler,
-} from './backup-buckets.handler';
+import { RemoveBackupBucketHandler, SetBackupBucketHandler } from './commands/backup-buckets.handler';
+import { GetBackupBucketHandler } from './queries/backup-buckets.handler';
 import { BackupsController } from './backups.controller';
-import { CreateBackupDownloadHandler } from './create-backup-download.handler';
-import { FollowBackupDownloadHandler } from './follow-backup-download.handler';
-import { ListBackupsHandler, SummarizeBackupsHandler } from './list-backups.handler';
+import { CreateBackupDownloadHandler } from './commands/create-backup-download.handler';
+import { FollowBackupDownloadHandler } from './commands/follow-backup-download.handler';
+import { ListBackupsHandler, SummarizeBackupsHandler } from './queries/list-backups.handler';
 
 @Module({
   imports: [AccessModule],

@@ -3,7 +3,7 @@ import { Count, optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { API_PREFIX, declareRoute, type ResponseOf } from '../../platform/http/route';
 import type { BackupRow, BackupSummary } from './backup.repository';
-import type { BackupDownload } from './create-backup-download.command';
+import type { BackupDownload } from './commands/create-backup-download.command';
 
 const Bytes = z.int().min(0);
 

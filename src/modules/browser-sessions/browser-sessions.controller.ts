@@ -11,7 +11,7 @@ import { hashToken, isSupportToken } from '../access/api-token';
 import { Authenticator, type BrowserEntry } from '../access/authenticator';
 import { isFromOurPages, RequestCredentials, type Credential } from '../access/credential';
 import { SessionCookie } from '../access/session-cookie';
-import { CreateLogin } from '../identity/create-login.command';
+import { CreateLogin } from '../identity/commands/create-login.command';
 import { SignIn } from '../identity/sign-in';
 import { invocationOf } from '../tenancy/invocation-of';
 import {
@@ -22,9 +22,9 @@ import {
   presentBrowserSession,
   type SignInLinkView,
 } from './browser-sessions.schemas';
-import { CreateSignInLink } from './create-sign-in-link.command';
-import { EndBrowserSession } from './end-browser-session.command';
-import { OpenBrowserSession } from './open-browser-session.command';
+import { CreateSignInLink } from './commands/create-sign-in-link.command';
+import { EndBrowserSession } from './commands/end-browser-session.command';
+import { OpenBrowserSession } from './commands/open-browser-session.command';
 
 type Shown = z.output<typeof openBrowserSession.body>;
 type View = ResponseOf<typeof openBrowserSession>;

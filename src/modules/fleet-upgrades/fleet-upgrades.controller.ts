@@ -5,14 +5,8 @@ import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { presentDryRun } from '../clusters/dry-run.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
-import {
-  PreviewFleetUpgrade,
-  GetFleetUpgrade,
-  ListFleetUpgradeClusters,
-  ListFleetUpgrades,
-  StartFleetUpgrade,
-  ControlFleetUpgrade,
-} from './fleet-upgrade.command';
+import { StartFleetUpgrade, ControlFleetUpgrade } from './commands/fleet-upgrade.command';
+import { PreviewFleetUpgrade, GetFleetUpgrade, ListFleetUpgradeClusters, ListFleetUpgrades } from './queries/fleet-upgrade.query';
 import {
   abortFleetUpgrade,
   getFleetUpgrade,

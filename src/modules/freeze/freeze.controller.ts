@@ -2,7 +2,8 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import { FreezePlatform, ReadFreeze, UnfreezePlatform } from './freeze.command';
+import { FreezePlatform, UnfreezePlatform } from './commands/freeze.command';
+import { ReadFreeze } from './queries/freeze.query';
 import { freezePlatform, getFreeze, presentFreeze, unfreezePlatform } from './freeze.schemas';
 
 @Controller()

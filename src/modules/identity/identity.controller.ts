@@ -6,7 +6,7 @@ import { Answer } from '../../platform/http/answer';
 import { parsePart } from '../../platform/http/parse-part';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import { CreateLogin } from './create-login.command';
+import { CreateLogin } from './commands/create-login.command';
 import { IdentityProviders } from './identity-providers';
 import {
   beginDeviceLogin,
@@ -20,7 +20,8 @@ import {
   presentBinding,
   redeemLogin,
 } from './identity.schemas';
-import { CreateRoleBinding, DeleteRoleBinding, ListRoleBindings } from './role-bindings.command';
+import { CreateRoleBinding, DeleteRoleBinding } from './commands/role-bindings.command';
+import { ListRoleBindings } from './queries/role-bindings.query';
 import { SignIn, type Granted } from './sign-in';
 
 const to = (url: URL): Answer<undefined> =>

@@ -1,11 +1,8 @@
 import { Module } from '@nestjs/common';
-import { CreateLoginHandler } from './create-login.handler';
+import { CreateLoginHandler } from './commands/create-login.handler';
 import { IdentityController } from './identity.controller';
-import {
-  CreateRoleBindingHandler,
-  DeleteRoleBindingHandler,
-  ListRoleBindingsHandler,
-} from './role-bindings.handler';
+import { CreateRoleBindingHandler, DeleteRoleBindingHandler } from './commands/role-bindings.handler';
+import { ListRoleBindingsHandler } from './queries/role-bindings.handler';
 import { SignIn } from './sign-in';
 
 @Module({

@@ -1,10 +1,7 @@
 import { Module } from '@nestjs/common';
 import { JoinTokensController } from './join-tokens.controller';
-import {
-  CreateMachineJoinTokenHandler,
-  ListMachineJoinTokensHandler,
-  RevokeMachineJoinTokenHandler,
-} from './join-tokens.handlers';
+import { CreateMachineJoinTokenHandler, RevokeMachineJoinTokenHandler } from './commands/join-tokens.handler';
+import { ListMachineJoinTokensHandler } from './queries/join-tokens.handler';
 
 @Module({
   controllers: [JoinTokensController],

@@ -2,7 +2,7 @@ import { Controller } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { type Call, Checked, type ResponseOf, Route } from '../../platform/http/route';
 import { readClusterLogs } from './logs.schemas';
-import { ReadClusterLogs } from './read-logs.query';
+import { ReadClusterLogs } from './queries/read-logs.query';
 
 @Controller()
 export class LogsController {

@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { ControlPlaneAccess } from './control-plane-access';
 import { MonitoringController } from './monitoring.controller';
 import { PrometheusController } from './prometheus/prometheus.controller';
-import { ListPrometheusTargetsHandler, ScrapeClusterHandler } from './prometheus/prometheus.handler';
+import { ListPrometheusTargetsHandler, ScrapeClusterHandler } from './queries/prometheus.handler';
 import { GetClusterMetricsHandler, ListFleetMetricsHandler } from './queries/metrics.handler';
 
 @Module({

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { QuotaController } from './quota.controller';
-import { ReadQuotaHandler, WriteQuotaHandler } from './quota.handler';
+import { WriteQuotaHandler } from './commands/write-quota.handler';
+import { ReadQuotaHandler } from './queries/read-quota.handler';
 
 @Module({ controllers: [QuotaController], providers: [ReadQuotaHandler, WriteQuotaHandler] })
 export class QuotaModule {}

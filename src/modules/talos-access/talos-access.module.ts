@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
-import { IssueTalosconfigHandler } from './issue-talosconfig.handler';
+import { IssueTalosconfigHandler } from './commands/issue-talosconfig.handler';
 import { TalosconfigController } from './talosconfig.controller';
-import { IssueSupportAccessHandler } from './issue-support-access.handler';
+import { IssueSupportAccessHandler } from './commands/issue-support-access.handler';
 import { SupportAccessController } from './support-access.controller';
 
 @Module({

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { BootstrapInstallationHandler } from './commands/bootstrap-installation/bootstrap-installation.handler';
+import { BootstrapInstallationHandler } from './commands/bootstrap-installation.handler';
 import { CreateTenantHandler } from './commands/create-tenant.handler';
 import { CreateTokenHandler } from './commands/create-token.handler';
 import { RevokeTokenHandler } from './commands/revoke-token.handler';

@@ -2,7 +2,7 @@ import { Controller } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { Answer } from '../../platform/http/answer';
 import { type Call, Checked, Route } from '../../platform/http/route';
-import { GetUsage } from './get-usage.query';
+import { GetUsage } from './queries/get-usage.query';
 import {
   exportFleetUsage,
   exportUsage,

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { GetUsageHandler } from './get-usage.handler';
+import { GetUsageHandler } from './queries/get-usage.handler';
 import { UsageController } from './usage.controller';
 
 @Module({ controllers: [UsageController], providers: [GetUsageHandler] })

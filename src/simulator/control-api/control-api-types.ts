@@ -1,5 +1,5 @@
 import type { Fault } from '../machine/faults';
-import type { BackendChoice } from '../machine/kube-backend';
+import type { BackendChoice } from '../machine/backends/kube-backend';
 
 export interface MachineDisk {
   /** The device name without /dev/, such as `nvme0n1`. */

@@ -1,5 +1,5 @@
 import type { ImageFactory } from '../image-factory/image-factory';
-import type { KeptDisks } from '../machine/kept-disks';
+import type { KeptDisks } from '../machine/storage/kept-disks';
 import type {
   SimulatorInfo,
   MachineView,

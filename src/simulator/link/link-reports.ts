@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { finished } from 'node:stream/promises';
 import { EventSinkServiceService } from '../../generated/proto/talos/link/events';
 import type { Machine } from '../machine/machine-world';
-import { statusEvents } from '../machine/status-events';
+import { statusEvents } from '../machine/api/status-events';
 import { call, dial, retry } from './link-calls';
 import { endpointUrl, linkSetting } from './link-settings';
 

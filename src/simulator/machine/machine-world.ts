@@ -7,11 +7,11 @@ import type { MemoryBudget } from '../control-plane/memory-budget';
 import type { ImageFactory } from '../image-factory/image-factory';
 import type { MachineFiles, MachineRecord } from './machine-record';
 import type { Notifier } from './notifier';
-import type { MachineEtcd, MachineKubernetes } from './machine-services';
+import type { MachineEtcd, MachineKubernetes } from './services/machine-services';
 import type { Fault } from './faults';
-import type { BootBlocker } from './boot-blocker';
-import type { KubeBackend } from './kube-backend';
-import type { Apid } from './apid';
+import type { BootBlocker } from './lifecycle/boot-blocker';
+import type { KubeBackend } from './backends/kube-backend';
+import type { Apid } from './api/apid';
 
 export interface MachineEnvironment {
   readonly files: MachineFiles;

@@ -13,10 +13,10 @@ import { keepsKubeletCertificate } from '../../../src/simulator/control-plane/ku
 import { trustedCas } from '../../../src/simulator/control-plane/render-component';
 import type { KubeObject } from '../../../src/simulator/kubernetes/kube-object';
 import { forwardPort } from '../../../src/simulator/link/forward-port';
-import type { Manifests, RunningKubelet } from '../../../src/simulator/machine/kube-backend';
+import type { Manifests, RunningKubelet } from '../../../src/simulator/machine/backends/kube-backend';
 import type { Machine } from '../../../src/simulator/machine/machine-world';
 import { pause } from '../../../src/simulator/machine/notifier';
-import { RealBackend } from '../../../src/simulator/machine/real-backend';
+import { RealBackend } from '../../../src/simulator/machine/backends/real-backend';
 import { QUORATE, SUPPORT } from './hosts';
 import {
   CONTROL_PLANE,

@@ -3,7 +3,7 @@ import {
   type ProviderSeed,
   type TenantSeed,
   type TokenSeed,
-} from '../../../modules/tenancy/commands/bootstrap-installation/installation.repository';
+} from '../../../modules/tenancy/installation.repository';
 import { newId } from '../../../platform/ids';
 import { SystemPrisma } from '../prisma-clients';
 import { PrismaAuditLog } from '../audit/prisma-audit-log';

@@ -6,7 +6,7 @@ import type { FastifyReply } from 'fastify';
 import { onResponseClosed } from '../../../platform/http/client-gone';
 import { acceptsGzip } from '../../../platform/http/compress';
 import { type Call, Checked, Route } from '../../../platform/http/route';
-import { ListPrometheusTargets, ScrapeCluster } from './prometheus.query';
+import { ListPrometheusTargets, ScrapeCluster } from '../queries/prometheus.query';
 import {
   listFleetPrometheusTargets,
   listPrometheusTargets,

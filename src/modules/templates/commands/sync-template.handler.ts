@@ -7,7 +7,7 @@ import { Config } from '../../../platform/config/config';
 import type { BackupRow } from '../../backups/backup.repository';
 import type { OperationKind, OperationRow } from '../../operations/operation.repository';
 import { AuditLog } from '../../tenancy/audit-log';
-import { PLATFORM_TENANT } from '../../tenancy/commands/bootstrap-installation/bootstrap-installation.handler';
+import { PLATFORM_TENANT } from '../../tenancy/commands/bootstrap-installation.handler';
 import { TenantRepository } from '../../tenancy/tenant.repository';
 import type { Invocation } from '../../tenancy/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../tenancy/tenant-unit-of-work';

@@ -1,0 +1,55 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { newId } from '../../../platform/ids';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { BackupBucketRepository, type BackupBucketRow } from '../backup-bucket.repository';
+import { BackupBuckets } from '../backup-buckets';
+import { RemoveBackupBucket, SetBackupBucket } from './backup-buckets.command';
+
+@CommandHandler(SetBackupBucket)
+export class SetBackupBucketHandler implements ICommandHandler<SetBackupBucket> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly rows: BackupBucketRepository,
+    private readonly buckets: BackupBuckets,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, place, secretAccessKey }: SetBackupBucket): Promise<BackupBucketRow> {
+    await this.buckets.probe(place, secretAccessKey);
+    const row = { ...place, id: newId(), since: new Date() };
+    // Store the secret before the bucket row that refers to it.
+    await this.buckets.keepSecret(row.id, secretAccessKey);
+    await this.work.run(invocation.tenantId, async (tx) => {
+      await this.rows.set(tx, row);
+      const entry = { action: 'backup-bucket.set', object: 'backup-bucket', outcome: 'allowed' } as const;
+      await this.audit.append(tx, { ...invocation, ...entry, detail: { ...place } });
+    });
+    await this.buckets.forgetLeft();
+    return row;
+  }
+}
+
+@CommandHandler(RemoveBackupBucket)
+export class RemoveBackupBucketHandler implements ICommandHandler<RemoveBackupBucket> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly rows: BackupBucketRepository,
+    private readonly buckets: BackupBuckets,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation }: RemoveBackupBucket): Promise<void> {
+    await this.work.run(invocation.tenantId, async (tx) => {
+      if (await this.rows.leave(tx, new Date())) {
+        const entry = {
+          action: 'backup-bucket.remove',
+          object: 'backup-bucket',
+          outcome: 'allowed',
+        } as const;
+        await this.audit.append(tx, { ...invocation, ...entry });
+      }
+    });
+    await this.buckets.forgetLeft();
+  }
+}

@@ -1,0 +1,43 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { DomainError } from '../../../domain/shared/errors';
+import { actorOf } from '../../../platform/http/request-context';
+import { hashToken } from '../../access/api-token';
+import { Authenticator } from '../../access/authenticator';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { BackupContents } from '../backup-contents';
+import { BackupRepository } from '../backup.repository';
+import { FollowBackupDownload, type OpenedBackup } from './follow-backup-download.command';
+
+@CommandHandler(FollowBackupDownload)
+export class FollowBackupDownloadHandler implements ICommandHandler<FollowBackupDownload> {
+  constructor(
+    private readonly authenticator: Authenticator,
+    private readonly work: TenantUnitOfWork,
+    private readonly backups: BackupRepository,
+    private readonly contents: BackupContents,
+    private readonly audit: AuditLog,
+  ) {}
+
+  /** The link is consumed before the download starts, so a retry needs a new one. */
+  async execute({ code, requestId }: FollowBackupDownload): Promise<OpenedBackup> {
+    const hash = hashToken(code);
+    const principal = await this.authenticator.followDownload(hash);
+    const { tenantId } = principal;
+    const backup = await this.work.run(tenantId, async (tx) => {
+      const found = await this.backups.followDownload(tx, hash, new Date());
+      if (found === undefined) {
+        throw new DomainError('not-found', 'BACKUP_DOWNLOAD_OVER', '');
+      }
+      await this.audit.append(tx, {
+        ...{ tenantId, actor: actorOf(principal), requestId },
+        action: 'backup.download',
+        object: `backup/${found.id}`,
+        outcome: 'allowed',
+        detail: { cluster: found.clusterName },
+      });
+      return found;
+    });
+    return { backup, content: await this.contents.open(backup) };
+  }
+}

@@ -1,0 +1,16 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { BackupBucketRepository, type BackupBucketRow } from '../backup-bucket.repository';
+import { GetBackupBucket } from './backup-buckets.query';
+
+@QueryHandler(GetBackupBucket)
+export class GetBackupBucketHandler implements IQueryHandler<GetBackupBucket> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly rows: BackupBucketRepository,
+  ) {}
+
+  execute({ tenantId }: GetBackupBucket): Promise<BackupBucketRow | undefined> {
+    return this.work.run(tenantId, (tx) => this.rows.find(tx));
+  }
+}

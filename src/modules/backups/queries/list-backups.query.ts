@@ -1,0 +1,22 @@
+import { Query } from '@nestjs/cqrs';
+import type { Page, PageRequest } from '../../../platform/http/paging';
+import type { BackupRow, BackupSummary } from '../backup.repository';
+
+export class ListBackups extends Query<Page<BackupRow>> {
+  constructor(
+    readonly tenantId: string,
+    readonly cluster: string | undefined,
+    readonly page: PageRequest,
+  ) {
+    super();
+  }
+}
+
+export class SummarizeBackups extends Query<BackupSummary> {
+  constructor(
+    readonly tenantId: string,
+    readonly cluster: string | undefined,
+  ) {
+    super();
+  }
+}

@@ -1,0 +1,43 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { newId } from '../../../platform/ids';
+import { hashToken, newApiToken } from '../../access/api-token';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { BrowserSessionRepository } from '../browser-session.repository';
+import { CreateSignInLink, type SignInLink } from './create-sign-in-link.command';
+
+/** The sign-in link's lifetime: long enough to open it from a terminal. */
+const LINK_MS = 10 * 60_000;
+
+@CommandHandler(CreateSignInLink)
+export class CreateSignInLinkHandler implements ICommandHandler<CreateSignInLink> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly sessions: BrowserSessionRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, tokenId }: CreateSignInLink): Promise<SignInLink> {
+    const code = newApiToken('link');
+    const [id, seenAt] = [newId(), new Date()];
+    const expiresAt = new Date(seenAt.getTime() + LINK_MS);
+    await this.work.run(invocation.tenantId, async (tx) => {
+      await this.sessions.create(tx, {
+        id,
+        tokenId,
+        hash: hashToken(code),
+        openedAt: null,
+        seenAt,
+        expiresAt,
+      });
+      const object = `browser-session/${id}`;
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'sign-in-link.create',
+        object,
+        outcome: 'allowed',
+      });
+    });
+    return { code, expiresAt };
+  }
+}

@@ -1,0 +1,35 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { actorOf } from '../../../platform/http/request-context';
+import { AuditLog } from '../../tenancy/audit-log';
+import { Outbox } from '../../tenancy/outbox';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TokenRepository } from '../../tenancy/token.repository';
+import { BrowserSessionRepository } from '../browser-session.repository';
+import { EndBrowserSession } from './end-browser-session.command';
+
+@CommandHandler(EndBrowserSession)
+export class EndBrowserSessionHandler implements ICommandHandler<EndBrowserSession> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly sessions: BrowserSessionRepository,
+    private readonly tokens: TokenRepository,
+    private readonly outbox: Outbox,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ sessionId, principal, requestId }: EndBrowserSession): Promise<void> {
+    const { tokenId, tenantId } = principal;
+    await this.work.run(tenantId, async (tx) => {
+      await this.sessions.end(tx, sessionId);
+      const token = tokenId === sessionId ? await this.tokens.findById(tx, tokenId) : undefined;
+      if (token !== undefined) {
+        await this.tokens.revoke(tx, token.name, new Date());
+      }
+      // Wakes the watches, so that those of this session close.
+      await this.outbox.append(tx, { kind: 'Token', objectId: tokenId, change: 'updated' });
+      const object = `browser-session/${sessionId}`;
+      const entry = { actor: actorOf(principal), action: 'browser-session.end', object, requestId };
+      await this.audit.append(tx, { ...entry, outcome: 'allowed' });
+    });
+  }
+}

@@ -1,0 +1,46 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { DomainError } from '../../../domain/shared/errors';
+import { actorOf } from '../../../platform/http/request-context';
+import { newId } from '../../../platform/ids';
+import { hashToken, newApiToken } from '../../access/api-token';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { BrowserSessionRepository } from '../browser-session.repository';
+import { OpenBrowserSession, type OpenedBrowserSession } from './open-browser-session.command';
+
+/** The maximum session lifetime, the same as for a login. */
+const LONGEST_MS = 12 * 3_600_000;
+
+@CommandHandler(OpenBrowserSession)
+export class OpenBrowserSessionHandler implements ICommandHandler<OpenBrowserSession> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly sessions: BrowserSessionRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  /** Always generates a new secret, to prevent session fixation. */
+  async execute({ principal, requestId, by }: OpenBrowserSession): Promise<OpenedBrowserSession> {
+    const secret = newApiToken('browser');
+    const { tokenId, tenantId } = principal;
+    const id = by.id ?? newId();
+    const now = new Date();
+    await this.work.run(tenantId, async (tx) => {
+      if (by.link !== undefined && !(await this.sessions.followLink(tx, by.link, now))) {
+        throw new DomainError('unauthenticated', 'SIGN_IN_LINK_INVALID', '');
+      }
+      const expiresAt = new Date(now.getTime() + LONGEST_MS);
+      const times = { openedAt: now, seenAt: now, expiresAt };
+      await this.sessions.create(tx, { id, tokenId, hash: hashToken(secret), ...times });
+      const entry = { actor: actorOf(principal), requestId, outcome: 'allowed' } as const;
+      const detail = { by: by.link !== undefined ? 'link' : by.id !== undefined ? 'login' : 'token' };
+      await this.audit.append(tx, {
+        ...entry,
+        action: 'browser-session.open',
+        object: `browser-session/${id}`,
+        detail,
+      });
+    });
+    return { secret };
+  }
+}

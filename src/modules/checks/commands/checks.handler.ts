@@ -1,0 +1,89 @@
+import { Injectable } from '@nestjs/common';
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import type { RequestContext } from '../../../platform/http/request-context';
+import { newId } from '../../../platform/ids';
+import { ClusterRepository } from '../../clusters/cluster.repository';
+import { refuse, refuseKubeconfig } from '../../clusters/evaluate-cluster-actions';
+import { existing } from '../../clusters/existing-cluster';
+import { ControlPlaneAccess } from '../../monitoring/control-plane-access';
+import { AuditLog } from '../../tenancy/audit-log';
+import { invocationOf } from '../../tenancy/invocation-of';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { CheckApis } from '../check-api';
+import { AdvanceCheck, type ClusterCheck, DeleteCheck, StartCheck } from './checks.command';
+import { beginCheck, type CheckRun, continueCheck } from '../run-check';
+
+/** Connects a step of a check to the caller's cluster, within the cluster's limit of open requests. */
+@Injectable()
+export class CheckRuns {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly access: ControlPlaneAccess,
+    private readonly apis: CheckApis,
+  ) {}
+
+  async step<T>(
+    caller: RequestContext,
+    cluster: string,
+    id: string,
+    step: (run: CheckRun) => Promise<T>,
+  ): Promise<T> {
+    const found = await this.work.run(caller.tenant.id, (tx) => this.clusters.find(tx, cluster));
+    refuse(refuseKubeconfig(existing(found, cluster)));
+    const plane = await this.access.controlPlane(caller, cluster, undefined);
+    const controlPlane = plane.machines.map(({ nodeName }) => nodeName);
+    const end = this.access.beginLiveRead(plane);
+    try {
+      return await step({ api: await this.apis.open(plane), id, controlPlane, now: Date.now() });
+    } finally {
+      end();
+    }
+  }
+}
+
+@CommandHandler(StartCheck)
+export class StartCheckHandler implements ICommandHandler<StartCheck> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly audit: AuditLog,
+    private readonly runs: CheckRuns,
+  ) {}
+
+  /** Writes the audit row first, so that no pod is created without one. */
+  execute({ call }: StartCheck): Promise<ClusterCheck> {
+    const { cluster } = call.params;
+    const id = newId();
+    return this.runs.step(call, cluster, id, async (run) => {
+      await this.work.run(call.tenant.id, (tx) =>
+        this.audit.append(tx, {
+          ...invocationOf(call),
+          action: 'cluster.check',
+          object: `cluster/${cluster}`,
+          outcome: 'allowed',
+          detail: { check: id, ...call.body },
+        }),
+      );
+      return { id, ...(await beginCheck(run, call.body)) };
+    });
+  }
+}
+
+@CommandHandler(AdvanceCheck)
+export class AdvanceCheckHandler implements ICommandHandler<AdvanceCheck> {
+  constructor(private readonly runs: CheckRuns) {}
+
+  async execute({ call }: AdvanceCheck): Promise<ClusterCheck> {
+    const { cluster, check: id } = call.params;
+    return { id, ...(await this.runs.step(call, cluster, id, continueCheck)) };
+  }
+}
+
+@CommandHandler(DeleteCheck)
+export class DeleteCheckHandler implements ICommandHandler<DeleteCheck> {
+  constructor(private readonly runs: CheckRuns) {}
+
+  execute({ call }: DeleteCheck): Promise<void> {
+    return this.runs.step(call, call.params.cluster, call.params.check, ({ api, id }) => api.delete(id));
+  }
+}

@@ -1,0 +1,60 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { TRANSITIONS } from '../../../domain/fleet/plan-fleet-upgrade';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { ClusterChoice } from '../choose-clusters';
+import { StartFleetUpgrade, ControlFleetUpgrade } from './fleet-upgrade.command';
+import { FleetUpgradeRepository, type FleetUpgradeRow } from '../fleet-upgrade.repository';
+
+@CommandHandler(StartFleetUpgrade)
+export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgrade> {
+  constructor(
+    private readonly choice: ClusterChoice,
+    private readonly work: TenantUnitOfWork,
+    private readonly upgrades: FleetUpgradeRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, input }: StartFleetUpgrade): Promise<FleetUpgradeRow> {
+    const members = await this.choice.choose(input);
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const run = { ...input, by: invocation.actor, startedAt: new Date() };
+      const id = await this.upgrades.create(tx, run, members);
+      const { reason, talosVersion, kubernetesVersion } = input;
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'fleet-upgrade.start',
+        object: `fleet-upgrade/${id}`,
+        outcome: 'allowed',
+        detail: { reason, talosVersion, kubernetesVersion, clusters: members.length },
+      });
+      return this.upgrades.get(tx, id);
+    });
+  }
+}
+
+@CommandHandler(ControlFleetUpgrade)
+export class ControlFleetUpgradeHandler implements ICommandHandler<ControlFleetUpgrade> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly upgrades: FleetUpgradeRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, id, turn }: ControlFleetUpgrade): Promise<FleetUpgradeRow> {
+    const { from, to } = TRANSITIONS[turn];
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const before = await this.upgrades.get(tx, id);
+      if (before.state !== to) {
+        await this.upgrades.turn(tx, id, from, to);
+        await this.audit.append(tx, {
+          ...invocation,
+          action: `fleet-upgrade.${turn}`,
+          object: `fleet-upgrade/${id}`,
+          outcome: 'allowed',
+        });
+      }
+      return this.upgrades.get(tx, id);
+    });
+  }
+}

@@ -1,0 +1,72 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { limitOf } from '../../../domain/fleet/plan-fleet-upgrade';
+import type { Consequence } from '../../../domain/preview/list-consequences';
+import { counted } from '../../../domain/shared/counted';
+import { firstFew } from '../../../domain/shared/first-few';
+import type { Page } from '../../../platform/http/paging';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { ClusterChoice } from '../choose-clusters';
+import { PreviewFleetUpgrade, GetFleetUpgrade, ListFleetUpgradeClusters, ListFleetUpgrades } from './fleet-upgrade.query';
+import {
+  FleetUpgradeRepository,
+  type FleetUpgradeClusterRow,
+  type FleetUpgradeRow,
+} from '../fleet-upgrade.repository';
+
+@QueryHandler(PreviewFleetUpgrade)
+export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpgrade> {
+  constructor(private readonly choice: ClusterChoice) {}
+
+  async execute({ input }: PreviewFleetUpgrade): Promise<Consequence[]> {
+    const members = await this.choice.choose(input);
+    const total = members.length;
+    const limits = [...input.stages.map((share) => Math.min(total, limitOf(share, total))), total];
+    return limits.flatMap((limit, index) => {
+      const before = Math.max(0, ...limits.slice(0, index));
+      const some = members.slice(before, limit).map(({ name }) => name);
+      const when = index === 0 ? 'first' : 'then';
+      return some.length === 0
+        ? []
+        : [{ what: `${when} ${counted(some.length, 'cluster')}: ${firstFew(some)}`, destructive: false }];
+    });
+  }
+}
+
+@QueryHandler(GetFleetUpgrade)
+export class GetFleetUpgradeHandler implements IQueryHandler<GetFleetUpgrade> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly upgrades: FleetUpgradeRepository,
+  ) {}
+
+  execute({ tenantId, id }: GetFleetUpgrade): Promise<FleetUpgradeRow> {
+    return this.work.run(tenantId, (tx) => this.upgrades.get(tx, id));
+  }
+}
+
+@QueryHandler(ListFleetUpgrades)
+export class ListFleetUpgradesHandler implements IQueryHandler<ListFleetUpgrades> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly upgrades: FleetUpgradeRepository,
+  ) {}
+
+  execute({ tenantId, page }: ListFleetUpgrades): Promise<Page<FleetUpgradeRow>> {
+    return this.work.run(tenantId, (tx) => this.upgrades.list(tx, page));
+  }
+}
+
+@QueryHandler(ListFleetUpgradeClusters)
+export class ListFleetUpgradeClustersHandler implements IQueryHandler<ListFleetUpgradeClusters> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly upgrades: FleetUpgradeRepository,
+  ) {}
+
+  execute({ tenantId, id, page, state }: ListFleetUpgradeClusters): Promise<Page<FleetUpgradeClusterRow>> {
+    return this.work.run(tenantId, async (tx) => {
+      await this.upgrades.get(tx, id);
+      return this.upgrades.clusters(tx, id, page, state);
+    });
+  }
+}

@@ -1,0 +1,48 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import type { Hold } from '../../../domain/shared/hold';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { FreezeRepository } from '../freeze.repository';
+import { FreezePlatform, UnfreezePlatform } from './freeze.command';
+
+const AUDITED = { object: 'platform', outcome: 'allowed' } as const;
+
+@CommandHandler(FreezePlatform)
+export class FreezePlatformHandler implements ICommandHandler<FreezePlatform> {
+  constructor(
+    private readonly repository: FreezeRepository,
+    private readonly work: TenantUnitOfWork,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, reason }: FreezePlatform): Promise<Hold> {
+    const freeze = { by: invocation.actor, at: new Date(), reason };
+    await this.work.run(invocation.tenantId, async (tx) => {
+      await this.repository.set(tx, freeze);
+      await this.audit.append(tx, {
+        ...invocation,
+        ...AUDITED,
+        action: 'platform.freeze',
+        detail: { reason },
+      });
+    });
+    return freeze;
+  }
+}
+
+@CommandHandler(UnfreezePlatform)
+export class UnfreezePlatformHandler implements ICommandHandler<UnfreezePlatform> {
+  constructor(
+    private readonly repository: FreezeRepository,
+    private readonly work: TenantUnitOfWork,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation }: UnfreezePlatform): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      if (await this.repository.end(tx)) {
+        await this.audit.append(tx, { ...invocation, ...AUDITED, action: 'platform.unfreeze' });
+      }
+    });
+  }
+}

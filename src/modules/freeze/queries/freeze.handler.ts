@@ -1,0 +1,13 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import type { Hold } from '../../../domain/shared/hold';
+import { FreezeRepository } from '../freeze.repository';
+import { ReadFreeze } from './freeze.query';
+
+@QueryHandler(ReadFreeze)
+export class ReadFreezeHandler implements IQueryHandler<ReadFreeze> {
+  constructor(private readonly repository: FreezeRepository) {}
+
+  execute(): Promise<Hold | undefined> {
+    return this.repository.current();
+  }
+}

@@ -1,0 +1,60 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { chooseGrant } from '../../../domain/access/choose-binding';
+import { DomainError } from '../../../domain/shared/errors';
+import { hashToken, newApiToken } from '../../access/api-token';
+import { AuditLog } from '../../tenancy/audit-log';
+import { Outbox } from '../../tenancy/outbox';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { TokenRepository, type TokenRow } from '../../tenancy/token.repository';
+import { CreateLogin } from './create-login.command';
+import { RoleBindingRepository } from '../role-binding.repository';
+
+/** The login lifetime. Logging in again refreshes the user's group memberships. */
+const LOGIN_MS = 12 * 3_600_000;
+
+@CommandHandler(CreateLogin)
+export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tokens: TokenRepository,
+    private readonly bindings: RoleBindingRepository,
+    private readonly outbox: Outbox,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ granted, requestId }: CreateLogin): Promise<{ row: TokenRow; token: string }> {
+    const { id, subject } = granted;
+    const bindingIds = [...granted.bindingIds];
+    const token = newApiToken();
+    const expiresAt = new Date(Date.now() + LOGIN_MS);
+    const row = await this.work.run(granted.tenantId, async (tx) => {
+      const bindings = await this.bindings.inForce(tx, bindingIds);
+      const grant = chooseGrant(bindings, granted.cluster);
+      if (grant === undefined || bindings.length < bindingIds.length) {
+        throw new DomainError('unauthenticated', 'LOGIN_FAILED', '');
+      }
+      const { role, clusters } = grant;
+      const created = await this.tokens.create(tx, {
+        id,
+        name: `login-${id}`,
+        role,
+        hash: hashToken(token),
+        expiresAt,
+        subject,
+        bindingIds,
+        ...(clusters && { clusters }),
+      });
+      await this.outbox.append(tx, { kind: 'Token', objectId: id, change: 'created' });
+      const object = `token/${created.name}`;
+      const detail = {
+        role,
+        groups: bindings.map(({ issuer, group }) => `${issuer}:${group}`),
+        ...(clusters && { clusters: clusters.map(({ name }) => name) }),
+      };
+      const entry = { actor: `user:${subject}`, action: 'login', object, outcome: 'allowed' } as const;
+      await this.audit.append(tx, { ...entry, requestId, detail });
+      return created;
+    });
+    return { row, token };
+  }
+}

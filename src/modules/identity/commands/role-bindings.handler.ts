@@ -1,0 +1,86 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { admitTokenRole } from '../../../domain/access/admit-token';
+import { DomainError } from '../../../domain/shared/errors';
+import { isUuid } from '../../../platform/http/names';
+import { ClusterRepository } from '../../clusters/cluster.repository';
+import { findNamed } from '../../clusters/existing-cluster';
+import { AuditLog } from '../../tenancy/audit-log';
+import { Outbox } from '../../tenancy/outbox';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { IdentityProviders } from '../identity-providers';
+import { RoleBindingRepository, type RoleBindingRow } from '../role-binding.repository';
+import { CreateRoleBinding, DeleteRoleBinding } from './role-bindings.command';
+
+@CommandHandler(CreateRoleBinding)
+export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBinding> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly bindings: RoleBindingRepository,
+    private readonly clusters: ClusterRepository,
+    private readonly providers: IdentityProviders,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, inPlatform, request }: CreateRoleBinding): Promise<RoleBindingRow> {
+    const { issuer, group, role } = request;
+    const realm = inPlatform ? 'platform' : 'tenants';
+    const offered = this.providers.issuers.filter((one) => one.realm === realm).map(({ name }) => name);
+    if (!offered.includes(issuer)) {
+      const known = offered.join(', ') || 'none';
+      throw new DomainError(
+        'not-found',
+        'ISSUER_NOT_FOUND',
+        `there is no issuer ${issuer}; available: ${known}`,
+      );
+    }
+    const maker = inPlatform ? 'platform' : 'tenant';
+    admitTokenRole({ maker, role, forClusters: request.clusters !== undefined });
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const clusters = request.clusters ? await findNamed(this.clusters, tx, request.clusters) : null;
+      const made = { issuer, group, role, clusters, createdBy: invocation.actor, createdAt: new Date() };
+      const created = await this.bindings.create(tx, made);
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'role-binding.create',
+        object: `role-binding/${created.id}`,
+        outcome: 'allowed',
+        detail: {
+          group: `${issuer}:${group}`,
+          role,
+          ...(clusters && { clusters: clusters.map(({ name }) => name) }),
+        },
+      });
+      return created;
+    });
+  }
+}
+
+@CommandHandler(DeleteRoleBinding)
+export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBinding> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly bindings: RoleBindingRepository,
+    private readonly outbox: Outbox,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute({ invocation, id }: DeleteRoleBinding): Promise<void> {
+    await this.work.run(invocation.tenantId, async (tx) => {
+      const found = isUuid(id) ? await this.bindings.find(tx, id) : undefined;
+      if (found === undefined) {
+        throw new DomainError('not-found', 'ROLE_BINDING_NOT_FOUND', `there is no role binding ${id}`);
+      }
+      const ended = await this.bindings.remove(tx, id, new Date());
+      for (const objectId of ended) {
+        await this.outbox.append(tx, { kind: 'Token', objectId, change: 'updated' });
+      }
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'role-binding.delete',
+        object: `role-binding/${id}`,
+        outcome: 'allowed',
+        detail: { group: `${found.issuer}:${found.group}`, role: found.role, logins: ended.length },
+      });
+    });
+  }
+}

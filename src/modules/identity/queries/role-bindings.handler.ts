@@ -1,0 +1,16 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { RoleBindingRepository, type RoleBindingRow } from '../role-binding.repository';
+import { ListRoleBindings } from './role-bindings.query';
+
+@QueryHandler(ListRoleBindings)
+export class ListRoleBindingsHandler implements IQueryHandler<ListRoleBindings> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly bindings: RoleBindingRepository,
+  ) {}
+
+  execute({ tenantId }: ListRoleBindings): Promise<readonly RoleBindingRow[]> {
+    return this.work.run(tenantId, (tx) => this.bindings.list(tx));
+  }
+}

@@ -1,0 +1,116 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { joinConfiguration } from '../../../domain/link/join-configuration';
+import { DomainError } from '../../../domain/shared/errors';
+import { listOffers } from '../../../domain/version/offer-talos';
+import { Config } from '../../../platform/config/config';
+import { newId } from '../../../platform/ids';
+import { LinkKeyRepository } from '../../link/link-keys';
+import { VersionRules } from '../../releases/version-rules';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { BootImages } from '../boot-images';
+import { JoinTokenRepository, type JoinTokenRow } from '../join-token.repository';
+import { CreateMachineJoinToken, RevokeMachineJoinToken, type MachineJoin } from './join-tokens.command';
+import { presentJoinToken } from '../join-tokens.schemas';
+
+const MAX_ACTIVE_TOKENS = 100;
+
+@CommandHandler(CreateMachineJoinToken)
+export class CreateMachineJoinTokenHandler implements ICommandHandler<CreateMachineJoinToken> {
+  constructor(
+    private readonly config: Config,
+    private readonly work: TenantUnitOfWork,
+    private readonly tokens: JoinTokenRepository,
+    private readonly keys: LinkKeyRepository,
+    private readonly images: BootImages,
+    private readonly versions: VersionRules,
+    private readonly audit: AuditLog,
+  ) {}
+
+  async execute(command: CreateMachineJoinToken): Promise<MachineJoin> {
+    const { LINK_URL } = this.config.values;
+    if (LINK_URL === undefined) {
+      throw new DomainError('refused', 'LINK_DISABLED', 'this installation has no SideroLink endpoint');
+    }
+    const keys = await this.keys.load();
+    const row = await this.store(command);
+    const token = keys.token('join', row.id);
+    const join = joinConfiguration(LINK_URL, token, command.options.grpcTunnel);
+    return { ...presentJoinToken(row), token, ...join, ...(await this.imagesFor(command, join.kernelArgs)) };
+  }
+
+  private store({
+    invocation,
+    options: { labels, ttlSeconds },
+  }: CreateMachineJoinToken): Promise<JoinTokenRow> {
+    const expiresAt = new Date(Date.now() + ttlSeconds * 1000);
+    const row = {
+      id: newId(),
+      labels,
+      createdBy: invocation.actor,
+      createdAt: new Date(),
+      expiresAt,
+      revokedAt: null,
+    };
+    return this.work.run(invocation.tenantId, async (tx) => {
+      if ((await this.tokens.create(tx, row)) > MAX_ACTIVE_TOKENS) {
+        throw new DomainError(
+          'limited',
+          'QUOTA_EXCEEDED',
+          `a tenant can have ${MAX_ACTIVE_TOKENS} active join tokens`,
+          { help: 'Revoke one: quorate machine revoke-token ID' },
+        );
+      }
+      await this.audit.append(tx, {
+        ...invocation,
+        action: 'machine-join-token.create',
+        object: `machine-join-token/${row.id}`,
+        outcome: 'allowed',
+        detail: { expiresAt: expiresAt.toISOString() },
+      });
+      return row;
+    });
+  }
+
+  /** The token is useful without images, so a failing Image Factory is only a warning. */
+  private async imagesFor(
+    { invocation: { tenantId }, options }: CreateMachineJoinToken,
+    kernelArgs: readonly string[],
+  ): Promise<Pick<MachineJoin, 'images' | 'warnings'>> {
+    const [newest] = listOffers(undefined, await this.versions.contextFor({ tenantId, managed: false }));
+    const version = options.talosVersion?.replace(/^v/, '') ?? newest?.version;
+    if (!options.images || version === undefined) {
+      return { images: [], warnings: [] };
+    }
+    try {
+      return { images: await this.images.list({ extensions: [], kernelArgs }, version), warnings: [] };
+    } catch (error) {
+      if (!(error instanceof DomainError)) {
+        throw error;
+      }
+      return { images: [], warnings: [`No image links: ${error.message}`] };
+    }
+  }
+}
+
+@CommandHandler(RevokeMachineJoinToken)
+export class RevokeMachineJoinTokenHandler implements ICommandHandler<RevokeMachineJoinToken> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tokens: JoinTokenRepository,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, id }: RevokeMachineJoinToken): Promise<void> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      if (await this.tokens.revoke(tx, id)) {
+        await this.audit.append(tx, {
+          ...invocation,
+          action: 'machine-join-token.revoke',
+          object: `machine-join-token/${id}`,
+          outcome: 'allowed',
+        });
+      }
+    });
+  }
+}

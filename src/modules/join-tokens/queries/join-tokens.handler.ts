@@ -1,0 +1,17 @@
+import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import type { Page } from '../../../platform/http/paging';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { JoinTokenRepository, type JoinTokenRow } from '../join-token.repository';
+import { ListMachineJoinTokens } from './join-tokens.query';
+
+@QueryHandler(ListMachineJoinTokens)
+export class ListMachineJoinTokensHandler implements IQueryHandler<ListMachineJoinTokens> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly tokens: JoinTokenRepository,
+  ) {}
+
+  execute({ tenantId, page }: ListMachineJoinTokens): Promise<Page<JoinTokenRow>> {
+    return this.work.run(tenantId, (tx) => this.tokens.list(tx, page));
+  }
+}

@@ -1,0 +1,53 @@
+import { type IQueryHandler, QueryHandler } from '@nestjs/cqrs';
+import { type LogLine, MAX_LOG_LINES, mergeLogs, parseContainerLog } from '../../../domain/logs/merge-logs';
+import { hideIpAddresses } from '../../../domain/shared/hide-ip-addresses';
+import type { ResponseOf } from '../../../platform/http/route';
+import { ControlPlaneAccess } from '../../monitoring/control-plane-access';
+import type { ControlPlaneMachine } from '../../monitoring/control-planes';
+import { ComponentLogs } from '../component-logs';
+import { readClusterLogs } from '../logs.schemas';
+import { ReadClusterLogs } from './read-logs.query';
+
+@QueryHandler(ReadClusterLogs)
+export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
+  constructor(
+    private readonly access: ControlPlaneAccess,
+    private readonly logs: ComponentLogs,
+  ) {}
+
+  async execute({ call }: ReadClusterLogs): Promise<ResponseOf<typeof readClusterLogs>> {
+    const { component, tail, cursor } = call.query;
+    const plane = await this.access.controlPlane(call, call.params.cluster, call.query.machine);
+    const warnings = plane.machines.length === 0 ? ['The cluster has no running control-plane machine.'] : [];
+    const read = async (machine: ControlPlaneMachine): Promise<[string, LogLine[]]> => {
+      const { hostname } = machine;
+      try {
+        return [
+          hostname,
+          parseContainerLog(
+            hostname,
+            await this.logs.tail(plane, machine, component, cursor === '' ? tail : MAX_LOG_LINES),
+          ),
+        ];
+      } catch {
+        warnings.push(`${hostname}: the machine is unreachable, or ${component} has not started.`);
+        return [hostname, []];
+      }
+    };
+    const end = this.access.beginLiveRead(plane);
+    const logs = await Promise.all(plane.machines.map(read)).finally(end);
+    const { lines, positions, gaps } = mergeLogs(new Map(logs), new Map(new URLSearchParams(cursor)));
+    const shown = cursor === '' ? lines.slice(-tail) : lines;
+    return {
+      lines: plane.managed ? shown.map((line) => ({ ...line, text: hideIpAddresses(line.text) })) : shown,
+      machines: [...positions.keys()],
+      cursor: new URLSearchParams([...positions]).toString(),
+      warnings: [
+        ...warnings.sort(),
+        ...gaps.map(
+          (hostname) => `${hostname}: lines may be missing, because the log restarted or grew too fast.`,
+        ),
+      ],
+    };
+  }
+}

@@ -1,0 +1,105 @@
+import { type IQueryHandler, QueryHandler } from '@nestjs/cqrs';
+import { DomainError } from '../../../domain/shared/errors';
+import { Config } from '../../../platform/config/config';
+import { API_PREFIX } from '../../../platform/http/route';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { ControlPlaneAccess } from '../control-plane-access';
+import {
+  type ControlPlane,
+  ControlPlaneRepository,
+  ControlPlaneScraper,
+  SCRAPED_COMPONENTS,
+} from '../control-planes';
+import { currentSample, FleetMetricsRepository, MetricsRepository } from '../metrics.repository';
+import { summaryText, withoutAddressSeries } from '../prometheus/exposition';
+import { ListPrometheusTargets, ScrapeCluster } from './prometheus.query';
+import type { PrometheusTarget } from '../prometheus/prometheus.schemas';
+
+@QueryHandler(ListPrometheusTargets)
+export class ListPrometheusTargetsHandler implements IQueryHandler<ListPrometheusTargets> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly metrics: MetricsRepository,
+    private readonly fleet: FleetMetricsRepository,
+    private readonly planes: ControlPlaneRepository,
+    private readonly config: Config,
+  ) {}
+
+  async execute({ scope, detail }: ListPrometheusTargets): Promise<PrometheusTarget[]> {
+    const clusters =
+      scope === 'fleet'
+        ? await this.fleet.list(Date.now())
+        : (await this.work.run(scope.id, (tx) => this.metrics.listClusters(tx))).map((one) => ({
+            ...one,
+            tenant: scope.name,
+          }));
+    const planes = detail === 'full' ? await this.planes.find(clusters.map(({ id }) => id)) : [];
+    const machines = new Map(planes.map((plane) => [plane.clusterId, plane.machines]));
+    const { host, protocol } = new URL(this.config.values.PUBLIC_URL);
+    return clusters.flatMap(({ id, tenant, name: cluster }) => {
+      const common = {
+        __scheme__: protocol.slice(0, -1),
+        __metrics_path__: `/${API_PREFIX}/tenants/${tenant}/clusters/${cluster}/prometheus`,
+        tenant,
+        cluster,
+      };
+      // `component` would collide with a label of the API server's own metrics.
+      const components = (machines.get(id) ?? []).flatMap(({ hostname }) =>
+        SCRAPED_COMPONENTS.map((component) => ({
+          __param_component: component,
+          __param_machine: hostname,
+          instance: hostname,
+          quorate_component: component,
+        })),
+      );
+      return [{ instance: cluster, quorate_component: 'summary' }, ...components].map((labels) => ({
+        targets: [host],
+        labels: { ...common, ...labels },
+      }));
+    });
+  }
+}
+
+@QueryHandler(ScrapeCluster)
+export class ScrapeClusterHandler implements IQueryHandler<ScrapeCluster> {
+  constructor(
+    private readonly access: ControlPlaneAccess,
+    private readonly scraper: ControlPlaneScraper,
+    private readonly config: Config,
+  ) {}
+
+  async execute({ call, ended }: ScrapeCluster): Promise<Iterable<Buffer> | AsyncIterable<Buffer>> {
+    const { component, machine: hostname } = call.query;
+    if (component === undefined) {
+      const cluster = await this.access.cluster(call, call.params.cluster);
+      return [
+        Buffer.from(
+          summaryText(
+            currentSample(cluster, Date.now(), this.config.values.MONITORING_INTERVAL_SECONDS * 1000),
+          ),
+        ),
+      ];
+    }
+    const plane = await this.access.controlPlane(call, call.params.cluster, hostname);
+    const [machine] = plane.machines;
+    const unavailable = (cause?: unknown): never => {
+      throw new DomainError(
+        'unavailable',
+        'COMPONENT_UNAVAILABLE',
+        `cannot scrape ${component} on ${hostname ?? ''}`,
+        { cause },
+      );
+    };
+    if (machine === undefined || ended.aborted) {
+      return unavailable();
+    }
+    ended.addEventListener('abort', this.access.beginLiveRead(plane));
+    return encode(await this.scraper.openMetrics(plane, machine, component, ended).catch(unavailable), plane);
+  }
+}
+
+async function* encode(blocks: AsyncIterable<string>, { managed }: ControlPlane): AsyncGenerator<Buffer> {
+  for await (const block of blocks) {
+    yield Buffer.from(managed ? withoutAddressSeries(block) : block, 'latin1');
+  }
+}

@@ -1,0 +1,32 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import type { Breaker } from '../../../domain/fleet/remediation-breaker';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { ReleaseBreakers } from './breaker.command';
+import { BreakerRepository } from '../breaker.repository';
+
+@CommandHandler(ReleaseBreakers)
+export class ReleaseBreakersHandler implements ICommandHandler<ReleaseBreakers> {
+  constructor(
+    private readonly breakers: BreakerRepository,
+    private readonly work: TenantUnitOfWork,
+    private readonly audit: AuditLog,
+  ) {}
+
+  execute({ invocation, reason, id }: ReleaseBreakers): Promise<readonly Breaker[]> {
+    return this.work.run(invocation.tenantId, async (tx) => {
+      const released = await this.breakers.release(tx, id, new Date());
+      if (released.length > 0) {
+        const detail = { reason, scopes: released.map(({ scope }) => scope) };
+        await this.audit.append(tx, {
+          ...invocation,
+          action: 'remediation-breaker.release',
+          object: 'platform',
+          outcome: 'allowed',
+          detail,
+        });
+      }
+      return released;
+    });
+  }
+}

@@ -1,0 +1,44 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { Config } from '../../../platform/config/config';
+import { ClusterRepository } from '../../clusters/cluster.repository';
+import { existing } from '../../clusters/existing-cluster';
+import { AuditLog } from '../../tenancy/audit-log';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { IssueTalosconfig, type IssuedTalosconfig } from './issue-talosconfig.command';
+import { TalosProxyCa } from '../talos-proxy-ca';
+import { proxyTalosconfig } from '../proxy-configs';
+
+@CommandHandler(IssueTalosconfig)
+export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly clusters: ClusterRepository,
+    private readonly audit: AuditLog,
+    private readonly ca: TalosProxyCa,
+    private readonly config: Config,
+  ) {}
+
+  async execute({
+    invocation,
+    tokenId,
+    cluster: name,
+    ttlSeconds,
+  }: IssueTalosconfig): Promise<IssuedTalosconfig> {
+    const { tenantId } = invocation;
+    const cluster = await this.work.run(tenantId, async (tx) => {
+      const found = existing(await this.clusters.find(tx, name), name);
+      const entry = { action: 'talosconfig.create', object: `cluster/${name}`, outcome: 'allowed' } as const;
+      await this.audit.append(tx, { ...invocation, ...entry, detail: { ttlSeconds } });
+      return found;
+    });
+    const expiresAt = new Date(Date.now() + ttlSeconds * 1000);
+    const id = { tenantId, clusterId: cluster.id, tokenId };
+    const talosconfig = proxyTalosconfig({
+      ...(await this.ca.issueCallerCertificate(id, ttlSeconds)),
+      cluster: name,
+      address: this.config.values.TALOS_PROXY_ADDRESS,
+      caPem: await this.ca.caPem(),
+    });
+    return { talosconfig, expiresAt };
+  }
+}

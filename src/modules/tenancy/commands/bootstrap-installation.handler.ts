@@ -1,0 +1,63 @@
+import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { hashToken } from '../../access/api-token';
+import { BootstrapInstallation, type InstallationSeed } from './bootstrap-installation.command';
+import { InstallationRepository } from '../installation.repository';
+
+export const PLATFORM_TENANT = 'platform';
+export const DEMO_TENANT = 'demo';
+
+@CommandHandler(BootstrapInstallation)
+export class BootstrapInstallationHandler implements ICommandHandler<BootstrapInstallation> {
+  constructor(private readonly store: InstallationRepository) {}
+
+  async execute({ seed }: BootstrapInstallation): Promise<readonly string[]> {
+    const platform = await this.store.ensureTenant({
+      name: PLATFORM_TENANT,
+      displayName: 'Platform',
+      kind: 'platform',
+      ...(seed.profile && { profile: seed.profile }),
+    });
+    const hidden = await this.store.ensureProvider(platform, {
+      name: 'embedded',
+      alias: 'default',
+      hidden: true,
+    });
+    const active = {
+      OPERATOR_TOKEN: await this.store.ensureToken(platform, {
+        name: 'operator',
+        role: 'platform-admin',
+        hash: hashToken(seed.operatorToken),
+      }),
+      HIDDEN_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
+        platform,
+        hidden,
+        hashToken(seed.hiddenProviderJoinToken),
+      ),
+      ...(await this.seedDemo(seed)),
+    };
+    return Object.entries(active).flatMap(([setting, isActive]) => (isActive ? [] : [setting]));
+  }
+
+  private async seedDemo({
+    demoToken,
+    demoProviderJoinToken,
+  }: InstallationSeed): Promise<Record<string, boolean>> {
+    if (demoToken === undefined || demoProviderJoinToken === undefined) {
+      return {};
+    }
+    const demo = await this.store.ensureTenant({ name: DEMO_TENANT, displayName: 'Demo', kind: 'tenant' });
+    const provider = await this.store.ensureProvider(demo, { name: 'simulated', alias: null, hidden: false });
+    return {
+      DEMO_TOKEN: await this.store.ensureToken(demo, {
+        name: 'admin',
+        role: 'admin',
+        hash: hashToken(demoToken),
+      }),
+      DEMO_PROVIDER_JOIN_TOKEN: await this.store.ensureJoinToken(
+        demo,
+        provider,
+        hashToken(demoProviderJoinToken),
+      ),
+    };
+  }
+}

@@ -1,0 +1,26 @@
+import { type IQueryHandler, QueryHandler } from '@nestjs/cqrs';
+import { timeOf } from '../../../platform/http/names';
+import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
+import { GetUsage } from './get-usage.query';
+import { UsageRepository } from '../usage.repository';
+import type { UsageReport } from '../usage.schemas';
+
+@QueryHandler(GetUsage)
+export class GetUsageHandler implements IQueryHandler<GetUsage> {
+  constructor(
+    private readonly work: TenantUnitOfWork,
+    private readonly usage: UsageRepository,
+  ) {}
+
+  async execute({ scope, period }: GetUsage): Promise<UsageReport> {
+    const items = await (scope === 'fleet'
+      ? this.usage.ofFleet(period)
+      : this.work.run(scope.id, (tx) => this.usage.ofTenant(tx, period)));
+    const totals = new Map<string, UsageReport['totals'][number]>();
+    for (const { tenant, tier, hours } of items) {
+      const key = `${tenant} ${tier}`;
+      totals.set(key, { tenant, tier, hours: Number((hours + (totals.get(key)?.hours ?? 0)).toFixed(4)) });
+    }
+    return { from: timeOf(period.from), to: timeOf(period.to), items, totals: [...totals.values()] };
+  }
+}

@@ -1,0 +1,156 @@
+import { randomUUID } from 'node:crypto';
+import { status, type Server } from '@grpc/grpc-js';
+import { ContainerDriver } from '../../../generated/proto/talos/common/common';
+import {
+  MachineServiceService,
+  type MachineServiceServer,
+} from '../../../generated/proto/talos/machine/machine';
+import { applyConfiguration } from '../lifecycle/apply-configuration';
+import { etcdCalls } from './etcd-calls';
+import { reportServices } from '../machine-health';
+import { listContainers, readKernelLog, readLog } from './read-log';
+import { resetMachine } from '../lifecycle/reset-machine';
+import { platformOf } from '../lifecycle/running-image';
+import { serverStream, unary } from './serve-call';
+import type { Machine } from '../machine-world';
+import { TalosError } from './talos-error';
+import { pullImage } from '../lifecycle/pull-image';
+import { statusEvents } from './status-events';
+import { upgradeMachine } from '../lifecycle/upgrade-machine';
+import { usageCalls } from './usage-calls';
+
+export function machineService(server: Server, machine: Machine): void {
+  const implementation: MachineServiceServer = {
+    ...etcdCalls(machine),
+    ...usageCalls(machine),
+    ...lifecycleCalls(machine),
+    applyConfiguration: unary(machine, 'ApplyConfiguration', (request) =>
+      applyConfiguration(machine, request),
+    ),
+    imagePull: unary(machine, 'ImagePull', async ({ reference, namespace }) => {
+      await pullImage(machine, reference, { driver: ContainerDriver.CRI, namespace });
+      return { messages: [{ metadata: undefined }] };
+    }),
+    metaWrite: unary(machine, 'MetaWrite', ({ key, value }) => {
+      machine.record.meta = { ...machine.record.meta, [key]: value.toString() };
+      machine.save();
+      return {};
+    }),
+    read: serverStream(machine, 'Read', async ({ path }) => [
+      { metadata: undefined, bytes: readFile(machine, path) },
+    ]),
+    containers: unary(machine, 'Containers', ({ namespace }) => ({
+      messages: [{ metadata: undefined, containers: listContainers(machine, namespace) }],
+    })),
+    logs: serverStream(machine, 'Logs', (request) => readLog(machine, request)),
+    dmesg: serverStream(machine, 'Dmesg', async () => readKernelLog(machine)),
+    events: serverStream(machine, 'Events', async ({ tailEvents }, _caller, gone) =>
+      statusEvents(machine, tailEvents !== 0, gone),
+    ),
+    hostname: unary(machine, 'Hostname', () => ({
+      messages: [{ metadata: undefined, hostname: machine.hostname }],
+    })),
+    serviceList: unary(machine, 'ServiceList', async () => ({
+      messages: [{ metadata: undefined, services: (await reportServices(machine)).map(serviceInfo) }],
+    })),
+    serviceRestart: unary(machine, 'ServiceRestart', ({ id }) => {
+      if (id !== 'kubelet') {
+        throw new TalosError(status.UNKNOWN, `service "${id}" doesn't support restart operation via API`);
+      }
+      machine.changeKubernetes((kube, signal) => kube.restartKubelet(signal));
+      return { messages: [{ metadata: undefined, resp: `Service "${id}" restarted successfully` }] };
+    }),
+    version: unary(machine, 'Version', () => ({ messages: [versionOf(machine)] })),
+  };
+  server.addService(MachineServiceService, implementation);
+}
+
+/** Serves only the boot ID, the one file that Quorate reads. */
+function readFile(machine: Machine, path: string): Buffer {
+  if (path !== '/proc/sys/kernel/random/boot_id') {
+    throw new TalosError(status.NOT_FOUND, `stat ${path}: no such file or directory`);
+  }
+  return Buffer.from(`${machine.bootId}\n`);
+}
+
+function lifecycleCalls(
+  machine: Machine,
+): Pick<MachineServiceServer, 'reboot' | 'reset' | 'shutdown' | 'upgrade'> {
+  const acted = (): { messages: { metadata: undefined; actorId: string }[] } => ({
+    messages: [{ metadata: undefined, actorId: randomUUID() }],
+  });
+  return {
+    reboot: unary(machine, 'Reboot', () => {
+      requireStaying(machine);
+      machine.reboot();
+      return acted();
+    }),
+    shutdown: unary(machine, 'Shutdown', () => {
+      requireStaying(machine);
+      machine.leave(
+        'shutting down',
+        async () => undefined,
+        () => {
+          machine.record.power = 'off';
+          machine.save();
+        },
+      );
+      return acted();
+    }),
+    reset: unary(machine, 'Reset', (request) => {
+      requireStaying(machine);
+      resetMachine(machine, request);
+      return acted();
+    }),
+    upgrade: unary(machine, 'Upgrade', async (request) => {
+      requireStaying(machine);
+      await upgradeMachine(machine, request);
+      return { messages: [{ metadata: undefined, ack: 'Upgrade request received', actorId: randomUUID() }] };
+    }),
+  };
+}
+
+/** Talos would acknowledge the call and then ignore it, which has the same effect. */
+function requireStaying(machine: Machine): void {
+  if (machine.leaving) {
+    throw new TalosError(status.FAILED_PRECONDITION, 'the machine is already shutting down');
+  }
+}
+
+function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number]): {
+  id: string;
+  state: string;
+  events: { events: { msg: string; state: string; ts: Date }[] };
+  health: { unknown: boolean; healthy: boolean; lastMessage: string; lastChange: Date | undefined };
+} {
+  const health = {
+    unknown: false,
+    healthy: report.healthy,
+    lastMessage: report.message,
+    lastChange: report.since,
+  };
+  const { since: ts, message: msg, state } = report;
+  const events = ts === undefined ? [] : [{ msg, state, ts }]; // talosctl crashes without an event list
+  return { id: report.id, state: report.state, events: { events }, health };
+}
+
+function versionOf(machine: Machine): {
+  metadata: undefined;
+  version: { tag: string; sha: string; built: string; goVersion: string; os: string; arch: string };
+  platform: { name: string; mode: string };
+  features: { rbac: boolean };
+} {
+  return {
+    metadata: undefined,
+    version: {
+      tag: `v${machine.talosVersion}`,
+      sha: 'simulated',
+      built: '',
+      goVersion: 'simulated',
+      os: 'linux',
+      arch: 'amd64',
+    },
+    platform: { name: platformOf(machine), mode: 'metal' },
+    features: { rbac: true },
+  };
+}

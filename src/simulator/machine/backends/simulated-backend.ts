@@ -1,0 +1,91 @@
+/** The simulated Kubernetes API as a backend. Its controller manager and scheduler are statuses without a process. */
+import type { NodeConfig } from '../../config/node-config';
+import { extraArgs } from '../../control-plane/extra-args';
+import { StoreOfMembers } from '../../etcd/store-of-members';
+import { bootstrapManifests } from '../../kubernetes/bootstrap-manifests';
+import type { KubeObject } from '../../kubernetes/kube-object';
+import { startKubelet, type Kubelet } from '../../kubernetes/kubelet';
+import { startKubernetesApi, type KubernetesApi } from '../../kubernetes/kubernetes-api';
+import type { SimulatedNode } from '../../kubernetes/node-objects';
+import type {
+  BackendChoice,
+  Container,
+  ContainerRequest,
+  KubeBackend,
+  Manifests,
+  RunningKubelet,
+} from './kube-backend';
+import type { Machine } from '../machine-world';
+
+export class SimulatedBackend implements KubeBackend {
+  constructor(
+    private readonly machine: Machine,
+    readonly choice: Extract<BackendChoice, { kind: 'simulated' }>,
+  ) {}
+
+  async startContainer({ name, config, output }: ContainerRequest): Promise<Container> {
+    const gates = extraArgs(config.cluster, name)['feature-gates']?.join() ?? '';
+    // The simulator has no list of feature gates: the prefix `NoSuch` stands for any unknown one.
+    const unknown = /(?:^|[,:\s])(NoSuch\w*)/.exec(gates)?.[1];
+    if (unknown !== undefined) {
+      throw new Error(`unrecognized feature gate: ${unknown}`);
+    }
+    const api = name === 'kube-apiserver' ? await this.startApi(config) : undefined;
+    output(`${name} v${config.components[name]} is simulated and writes no log`);
+    let exit: (code: number) => void;
+    return {
+      exited: new Promise((resolve) => (exit = resolve)),
+      isReady: () => true,
+      stop: async () => {
+        await api?.close();
+        exit(0);
+      },
+    };
+  }
+
+  startKubelet(first: SimulatedNode): RunningKubelet {
+    const store = new StoreOfMembers(async () =>
+      this.machine
+        .controlPlanes()
+        .flatMap(({ etcd }) => (etcd?.state === 'Running' ? (etcd.member ?? []) : [])),
+    );
+    const start = (node: SimulatedNode): Kubelet =>
+      startKubelet({ store, node, staticPods: node.role === 'control-plane' });
+    let kubelet = start(first);
+    return {
+      update: async (node) => {
+        await kubelet.stop();
+        kubelet = start(node);
+      },
+      readNode: async () => {
+        const item = await store.get(`/registry/nodes/${first.name}`).catch(() => undefined);
+        return item && (JSON.parse(item.value) as KubeObject);
+      },
+      stop: () => kubelet.stop(),
+    };
+  }
+
+  manifests(config: NodeConfig): Manifests {
+    return bootstrapManifests(this.machine.talosMinor, config.components['kube-proxy']);
+  }
+
+  private startApi(config: NodeConfig): Promise<KubernetesApi> {
+    const { etcd, record, hostname } = this.machine;
+    if (etcd?.member === undefined || config.kubernetesCa === undefined) {
+      throw new Error('etcd is not running');
+    }
+    return startKubernetesApi({
+      host: '127.0.0.1',
+      port: record.ports.kubernetes,
+      store: etcd.member.store,
+      clusterName: config.clusterName,
+      kubernetesVersion: config.components['kube-apiserver'],
+      manifests: Object.values(this.manifests(config)).flat(),
+      caCertPem: config.kubernetesCa.crt,
+      caKeyPem: config.kubernetesCa.key,
+      acceptedCas: config.acceptedKubernetesCas,
+      certSans: [config.endpoint.hostname, hostname, ...config.apiServerSans],
+      warning: `this cluster has a simulated Kubernetes API with few resource types and no controllers: ${this.choice.reason}`,
+    });
+  }
+}
