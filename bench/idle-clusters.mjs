@@ -49,7 +49,7 @@ export async function run({ clusters = Number(process.env.BENCH_IDLE_CLUSTERS ??
     const passes = [];
     const idle = new IdleWatch({
       keys: new PgLeaseRepository(pool),
-      queue: { hint: async (due) => void passes.push(...due) },
+      queue: { enqueue: async (due) => void passes.push(...due) },
       log,
       clock: () => now,
     });

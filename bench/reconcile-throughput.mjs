@@ -104,10 +104,10 @@ async function passes(connect, systemUrl, admin, count) {
     [keys, keys.map((_, n) => tenants[n % TENANTS])],
   );
   await worker.start();
-  await timed(() => queue.hint(keys), line.passed);
+  await timed(() => queue.enqueue(keys), line.passed);
   line = finishLine(count);
   await admin.query('UPDATE reconcile_keys SET due_at = now()');
-  const rate = await timed(() => queue.hint(keys), line.passed);
+  const rate = await timed(() => queue.enqueue(keys), line.passed);
   await worker.stop();
   await pool.end();
   return rate;

@@ -226,7 +226,7 @@ export class WorkerModule implements OnModuleInit {
       embeddedDiscovery: new StoredDiscovery(new PrismaAffiliateRepository(this.prisma, now)),
       kubernetes: new RestKubernetesObjects(this.identities),
       schematics: new HttpSchematics(url === undefined ? undefined : { url }),
-      around: {
+      settings: {
         gatewayPort: portOf(KUBE_GATEWAY_ADDRESS),
         clusterPorts: this.config.values.KUBE_GATEWAY_CLUSTER_PORTS,
         discoveryUrl: DISCOVERY_URL,

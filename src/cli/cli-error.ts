@@ -45,10 +45,10 @@ export class CliError extends Error {
 }
 
 /** Ends the command silently with an exit code that is a result, not a failure. */
-export class CliAnswer extends Error {
+export class CliExit extends Error {
   constructor(readonly exitCode: ExitCode) {
     super(nameOfExitCode(exitCode));
-    this.name = 'CliAnswer';
+    this.name = 'CliExit';
   }
 }
 

@@ -1,5 +1,5 @@
 import { CommanderError, type Command } from 'commander';
-import { CliAnswer, CliError } from './cli-error';
+import { CliExit, CliError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { buildProgram } from './program/build-program';
 import type { ProgramContext } from './program/declare-leaf';
@@ -81,7 +81,7 @@ export async function runCli(args: readonly string[], context: ProgramContext): 
     if (error instanceof CommanderError) {
       return reportUsage(context, error, { command, args });
     }
-    if (error instanceof CliAnswer) {
+    if (error instanceof CliExit) {
       return error.exitCode;
     }
     if (error instanceof CliError) {

@@ -3,7 +3,7 @@ import { ServerCredentials, type Server } from '@grpc/grpc-js';
 import { createServer } from 'node:net';
 import { sourceOf } from '../domain/quota/source-of';
 import type { Target } from '../platform/network/machine-dialer';
-import { Places } from '../platform/places';
+import { KeyedSemaphore } from '../platform/keyed-semaphore';
 import { listen, type Listener } from './link/listeners';
 
 /** The limit is high because a whole site, or a load balancer, can share one address. */
@@ -22,7 +22,7 @@ export function listenPublicly(server: Server, { host, port, tls }: PublicPort):
           { cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) },
         ]),
   );
-  const sources = new Places(CONNECTIONS_PER_SOURCE);
+  const sources = new KeyedSemaphore(CONNECTIONS_PER_SOURCE);
   const tcp = createServer((socket) => {
     const release = sources.take(sourceOf(socket.remoteAddress));
     return release === undefined

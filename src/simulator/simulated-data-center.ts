@@ -23,7 +23,7 @@ import { EMPTY_SCHEMATIC, identifySchematic, ImageFactory } from './image-factor
 import type { Fault } from './machine/faults';
 import { KeptDisks } from './machine/storage/kept-disks';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
-import type { MachineEnvironment } from './machine/machine-world';
+import type { MachineEnvironment } from './machine/machine-environment';
 import { Notifier } from './machine/notifier';
 import { SimulatedMachine } from './machine/simulated-machine';
 import { switchPower } from './machine/lifecycle/switch-power';

@@ -1,14 +1,14 @@
 /** A real three-member etcd with a small quota runs out of space, and the real reconciler recovers it. */
 import { until } from '../support/simulated-cloud';
 import { GatewayClient, type Json, toBase64 } from '../../src/simulator/etcd/gateway-client';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 
 jest.setTimeout(3 * LIMIT_MS);
 
 /** The soak test leaves the alarm to the once-a-minute probe, and also restores the backup. */
 const isSoak = process.env['QUORATE_SOAK'] === '1';
 const QUOTA_BYTES = 8 * 2 ** 20;
-let world: ClusterWorld;
+let world: ClusterFixture;
 let id: string;
 let members: GatewayClient[];
 
@@ -45,7 +45,7 @@ async function reconcileNow(): Promise<void> {
 }
 
 beforeAll(async () => {
-  world = await ClusterWorld.start({}, 'real');
+  world = await ClusterFixture.start({}, 'real');
   id = await world.create('full', 'm', 3, 3600);
   await world.patch(id, `cluster: { etcd: { extraArgs: { quota-backend-bytes: "${QUOTA_BYTES}" } } }`);
   await ready();

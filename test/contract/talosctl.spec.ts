@@ -4,7 +4,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { describeRenderedConfigs, minorOf } from '../conformance/rendered-configs';
 import { temporaryDirectory } from '../support/simulated-cloud';
-import { TalosProxyWorld } from '../support/talos-proxy-world';
+import { TalosProxyFixture } from '../support/talos-proxy-fixture';
 
 const version = execFileSync('talosctl', ['version', '--client', '--short'], { encoding: 'utf8' });
 const { dir, remove } = temporaryDirectory();
@@ -34,10 +34,10 @@ describe(`talosctl validate, which knows layouts up to 1.${minorOf(version)}`, (
 });
 
 describe('talosctl through the Talos API proxy', () => {
-  let world: TalosProxyWorld;
+  let world: TalosProxyFixture;
   let talosconfig: string;
   beforeAll(async () => {
-    world = await TalosProxyWorld.start();
+    world = await TalosProxyFixture.start();
     talosconfig = save('talosconfig', await world.talosconfig('acme', 'operator'));
   });
   afterAll(() => world.stop());

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { FakeTerminal } from '../fakes/terminal';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { confirmDevice, logInAs, startIssuer, type TestIssuer } from '../support/oidc-browser';
-import { eventually } from '../support/reconcile-world';
+import { eventually } from '../support/reconcile-fixture';
 
 const PUBLIC_URL = 'http://quorate.test';
 const CALLBACK = `${PUBLIC_URL}/api/v1/auth/callback`;

@@ -2,7 +2,7 @@
 import type { AddressInfo } from 'node:net';
 import { createTestApi, type Answered, type TestApi, managedTemplate } from '../support/api';
 import { EventStream, type ReceivedFrame } from '../support/event-stream';
-import { eventually } from '../support/reconcile-world';
+import { eventually } from '../support/reconcile-fixture';
 
 const REASON = 'etcd of demo answers slowly';
 /** How soon an open stream must end after its access does. */

@@ -1,7 +1,7 @@
 import { Client } from 'pg';
 import { PgChangeSignal } from '../../src/infrastructure/prisma/events/pg-change-signal';
 import { createTestDatabase, type TestDatabase } from '../support/database';
-import { eventually } from '../support/reconcile-world';
+import { eventually } from '../support/reconcile-fixture';
 
 let database: TestDatabase;
 let relay: Client;

@@ -2,14 +2,14 @@
  * Tests a cluster from creation to deletion with the real reconciler, queue, outbox relay and Talos client, on
  * simulated machines. `.ci/run` repeats it on Redis.
  */
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 const affiliates = async (): Promise<number | null> =>
   (await world.sql.query('SELECT FROM discovery_affiliates')).rowCount;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 

@@ -8,7 +8,7 @@ import { PrismaTokenLookupRepository } from '../../src/infrastructure/prisma/acc
 import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile/reconcile-leader';
 import { ReconcilePool } from '../../src/infrastructure/prisma/reconcile/reconcile-pool';
 import { createTestDatabase, type TestDatabase } from '../support/database';
-import { eventually, silent } from '../support/reconcile-world';
+import { eventually, silent } from '../support/reconcile-fixture';
 
 const NOBODY = '00000000-0000-0000-0000-000000000000';
 const UNAVAILABLE = { kind: 'unavailable', code: 'UNAVAILABLE' };

@@ -1,7 +1,7 @@
 /** Tests staged fleet upgrades through the API, across tenants and within each tenant's rules. */
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
-import { eventually } from '../support/reconcile-world';
+import { eventually } from '../support/reconcile-fixture';
 
 const TEMPLATE = (name: string, talos = 'v1.8.2'): string =>
   `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v1.31.1\ntalos:\n  version: ${talos}\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n`;

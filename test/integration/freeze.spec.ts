@@ -1,12 +1,12 @@
 /** Tests a change freeze: tenants' changes are refused with its reason, and no step starts. */
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import {
-  createReconcileWorld,
+  createReconcileFixture,
   FakeReconciler,
   plan,
   step,
-  type ReconcileWorld,
-} from '../support/reconcile-world';
+  type ReconcileFixture,
+} from '../support/reconcile-fixture';
 
 const TEMPLATE =
   'kind: Cluster\nname: shop\nkubernetes:\n  version: v1.31.1\ntalos:\n  version: v1.8.2\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: xs\n';
@@ -75,9 +75,9 @@ describe('over REST', () => {
 });
 
 describe('during a reconcile', () => {
-  let world: ReconcileWorld;
+  let world: ReconcileFixture;
   beforeAll(async () => {
-    world = await createReconcileWorld();
+    world = await createReconcileFixture();
   });
   afterAll(() => world.close());
 

@@ -16,7 +16,7 @@ import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 import { freePort } from '../support/free-port';
-import { eventually } from '../support/reconcile-world';
+import { eventually } from '../support/reconcile-fixture';
 import { HealthRegistry } from '../../src/platform/health/health-registry';
 
 const CLUSTER = newId();

@@ -14,7 +14,7 @@ import { withImages } from '../../src/reconcile/cluster/provision/wanted-image';
 import { findMachine, findSet } from '../../src/reconcile/cluster/step-target';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { managedTemplate } from '../support/api';
-import { booted, createLinkWorld, LINK_URL, type LinkWorld } from '../support/link-world';
+import { booted, createLinkFixture, LINK_URL, type LinkFixture } from '../support/link-fixture';
 
 const AROUND = {
   gatewayPort: 8443,
@@ -23,9 +23,9 @@ const AROUND = {
   linkUrl: LINK_URL,
 };
 
-let world: LinkWorld;
+let world: LinkFixture;
 beforeAll(async () => {
-  world = await createLinkWorld({ IMAGE_FACTORY_URL: 'http://127.0.0.1:1', KEY_POOL_SIZE: '1' });
+  world = await createLinkFixture({ IMAGE_FACTORY_URL: 'http://127.0.0.1:1', KEY_POOL_SIZE: '1' });
 });
 afterAll(() => world.close());
 

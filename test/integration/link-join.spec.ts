@@ -6,18 +6,18 @@ import { WireGuardOverGRPCServiceService } from '../../src/generated/proto/talos
 import { LinkPeers } from '../../src/modules/link/link-peers';
 import {
   booted,
-  createLinkWorld,
+  createLinkFixture,
   FakeWireGuard,
   HARDWARE,
   LINK_URL,
   newKey,
-  type LinkWorld,
-} from '../support/link-world';
+  type LinkFixture,
+} from '../support/link-fixture';
 
-let world: LinkWorld;
+let world: LinkFixture;
 let token: string;
 beforeAll(async () => {
-  world = await createLinkWorld();
+  world = await createLinkFixture();
   ({ token } = await world.token({ labels: { site: 'home' } }));
 });
 afterAll(() => world.close());

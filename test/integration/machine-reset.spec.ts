@@ -10,11 +10,11 @@ import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
 import type { StepTools } from '../../src/reconcile/cluster/step-tools';
 import { resetMachine } from '../../src/reconcile/cluster/teardown/execute-reset';
 import { later } from '../support/a-cluster';
-import { createReconcileWorld, type ReconcileWorld } from '../support/reconcile-world';
+import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
 
-let world: ReconcileWorld;
+let world: ReconcileFixture;
 beforeAll(async () => {
-  world = await createReconcileWorld();
+  world = await createReconcileFixture();
 });
 afterAll(() => world.close());
 

@@ -3,11 +3,11 @@ import type { ClusterRow } from '../../src/reconcile/cluster/cluster-rows';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { newId } from '../../src/platform/ids';
-import { createReconcileWorld, type ReconcileWorld } from '../support/reconcile-world';
+import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
 
-let world: ReconcileWorld;
+let world: ReconcileFixture;
 beforeAll(async () => {
-  world = await createReconcileWorld();
+  world = await createReconcileFixture();
 });
 afterAll(() => world.close());
 

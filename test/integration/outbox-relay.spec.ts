@@ -5,7 +5,12 @@ import {
   type RelayTimes,
 } from '../../src/infrastructure/prisma/events/outbox-relay';
 import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile/reconcile-leader';
-import { createReconcileWorld, eventually, silent, type ReconcileWorld } from '../support/reconcile-world';
+import {
+  createReconcileFixture,
+  eventually,
+  silent,
+  type ReconcileFixture,
+} from '../support/reconcile-fixture';
 
 interface OutboxRow {
   id: string;
@@ -13,10 +18,10 @@ interface OutboxRow {
 }
 
 describe('outbox relay', () => {
-  let world: ReconcileWorld;
+  let world: ReconcileFixture;
   let tenant: string;
   beforeEach(async () => {
-    world = await createReconcileWorld();
+    world = await createReconcileFixture();
     tenant = await world.tenant();
   });
   afterEach(() => world.close());
@@ -40,7 +45,7 @@ describe('outbox relay', () => {
   async function replica(times: Partial<RelayTimes> = {}, hint?: (keys: readonly string[]) => Promise<void>) {
     const hints: { key: string; at: number }[] = [];
     const queue = {
-      hint:
+      enqueue:
         hint ??
         (async (keys: readonly string[]) => {
           hints.push(...keys.map((key) => ({ key, at: performance.now() })));

@@ -12,8 +12,8 @@ import {
   type ProvisionedMachine,
   type Work,
 } from '../../src/agent/sdk/infra-provider';
-import { createProviderWorld, type ProviderWorld, type TestProvider } from '../support/provider-world';
-import { eventually } from '../support/reconcile-world';
+import { createProviderFixture, type ProviderFixture, type TestProvider } from '../support/provider-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
 /** A provider whose machines outlive its agents. It creates one machine per name, however often it is asked. */
 class MemoryProvider implements InfraProvider {
@@ -50,13 +50,13 @@ class MemoryProvider implements InfraProvider {
   }
 }
 
-let world: ProviderWorld;
+let world: ProviderFixture;
 let provider: TestProvider;
 let fleet: MemoryProvider;
 let dir: string;
 const running: Agent[] = [];
 beforeAll(async () => {
-  world = await createProviderWorld();
+  world = await createProviderFixture();
 });
 afterAll(() => world.close());
 beforeEach(async () => {

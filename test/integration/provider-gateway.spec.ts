@@ -6,20 +6,20 @@ import { REQUEST_PHASES } from '../../src/domain/planner/model/cluster-snapshot'
 import { FailureCode } from '../../src/generated/proto/quorate/provider/v1/provider';
 import { newId } from '../../src/platform/ids';
 import {
-  createProviderWorld,
+  createProviderFixture,
   machine,
-  type ProviderWorld,
+  type ProviderFixture,
   type TestAgent,
   type TestProvider,
-} from '../support/provider-world';
-import { eventually } from '../support/reconcile-world';
+} from '../support/provider-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ProviderWorld;
+let world: ProviderFixture;
 let provider: TestProvider;
 let agent: TestAgent;
 let second: TestAgent;
 beforeAll(async () => {
-  world = await createProviderWorld();
+  world = await createProviderFixture();
 });
 afterAll(async () => {
   await world.close();

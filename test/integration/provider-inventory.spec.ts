@@ -4,19 +4,19 @@ import type { Machine } from '../../src/generated/proto/quorate/provider/v1/prov
 import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
 import { newId } from '../../src/platform/ids';
 import {
-  createProviderWorld,
+  createProviderFixture,
   machine,
-  type ProviderWorld,
+  type ProviderFixture,
   type TestAgent,
   type TestProvider,
-} from '../support/provider-world';
+} from '../support/provider-fixture';
 
-let world: ProviderWorld;
+let world: ProviderFixture;
 let provider: TestProvider;
 let agent: TestAgent;
 let known: Machine;
 beforeAll(async () => {
-  world = await createProviderWorld();
+  world = await createProviderFixture();
 });
 afterAll(() => world.close());
 beforeEach(async () => {

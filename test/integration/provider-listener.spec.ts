@@ -5,21 +5,21 @@ import { connect } from 'node:tls';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { newId } from '../../src/platform/ids';
 import {
-  createProviderWorld,
+  createProviderFixture,
   machine,
-  type ProviderWorld,
+  type ProviderFixture,
   type Rpc,
   type TestAgent,
   type TestProvider,
-} from '../support/provider-world';
-import { eventually } from '../support/reconcile-world';
+} from '../support/provider-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ProviderWorld;
+let world: ProviderFixture;
 let provider: TestProvider;
 let agent: TestAgent;
 let pem: string;
 beforeAll(async () => {
-  world = await createProviderWorld();
+  world = await createProviderFixture();
   provider = await world.provider(await world.tenant('tenant'));
   agent = await world.join(provider);
   pem = (await createCertificateRequest('x')).certificateRequestPem;
@@ -190,7 +190,7 @@ describe('polls', () => {
   });
 
   it('survive a renewal of the server certificate, which new connections get', async () => {
-    const own = await createProviderWorld({ renewMs: 50 });
+    const own = await createProviderFixture({ renewMs: 50 });
     try {
       const owner = await own.provider(await own.tenant('tenant'));
       const member = await own.join(owner);
@@ -206,7 +206,7 @@ describe('polls', () => {
   });
 
   it('return empty without an error when the server stops', async () => {
-    const own = await createProviderWorld();
+    const own = await createProviderFixture();
     try {
       const member = await own.join(await own.provider(await own.tenant('tenant')));
       const polled = member.offered(30);

@@ -4,21 +4,21 @@ import { PowerAction, PowerState } from '../../src/generated/proto/quorate/provi
 import { clientOf } from '../../src/infrastructure/prisma/prisma-tenant-unit-of-work';
 import { openGate, syncDeprovisionTerms } from '../../src/infrastructure/prisma/providers/write-deprovision';
 import {
-  createProviderWorld,
-  type ProviderWorld,
+  createProviderFixture,
+  type ProviderFixture,
   type TestAgent,
   type TestProvider,
-} from '../support/provider-world';
+} from '../support/provider-fixture';
 
 const { POWER_STATE_ABSENT: ABSENT, POWER_STATE_RUNNING: RUNNING } = PowerState;
 
-let world: ProviderWorld;
+let world: ProviderFixture;
 let provider: TestProvider;
 let agent: TestAgent;
 let second: TestAgent;
 let requestId: string;
 beforeAll(async () => {
-  world = await createProviderWorld();
+  world = await createProviderFixture();
 });
 afterAll(() => world.close());
 beforeEach(async () => {

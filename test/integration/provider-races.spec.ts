@@ -3,19 +3,19 @@ import { status, type ServiceError } from '@grpc/grpc-js';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { newId } from '../../src/platform/ids';
 import {
-  createProviderWorld,
+  createProviderFixture,
   machine,
-  type ProviderWorld,
+  type ProviderFixture,
   type TestAgent,
   type TestProvider,
-} from '../support/provider-world';
+} from '../support/provider-fixture';
 
-let world: ProviderWorld;
+let world: ProviderFixture;
 let provider: TestProvider;
 let agent: TestAgent;
 let second: TestAgent;
 beforeAll(async () => {
-  world = await createProviderWorld();
+  world = await createProviderFixture();
 });
 afterAll(() => world.close());
 beforeEach(async () => {

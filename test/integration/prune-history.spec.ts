@@ -1,13 +1,13 @@
 import { Client } from 'pg';
 import { HistoryPruner } from '../../src/infrastructure/prisma/events/prune-history';
 import { newId } from '../../src/platform/ids';
-import { createReconcileWorld, type ReconcileWorld } from '../support/reconcile-world';
+import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
 
-let world: ReconcileWorld;
+let world: ReconcileFixture;
 let tenant: string;
 let leader: Client;
 beforeAll(async () => {
-  world = await createReconcileWorld();
+  world = await createReconcileFixture();
   tenant = await world.tenant();
   leader = new Client(world.database.systemUrl);
   await leader.connect();

@@ -6,19 +6,19 @@ import { dueKeys } from '../../src/infrastructure/prisma/reconcile/reconcile-swe
 import { newId } from '../../src/platform/ids';
 import { ReconcileWorker } from '../../src/reconcile/runtime/reconcile-worker';
 import {
-  createReconcileWorld,
+  createReconcileFixture,
   eventually,
   FakeReconciler,
   plan,
   silent,
-  type ReconcileWorld,
-} from '../support/reconcile-world';
+  type ReconcileFixture,
+} from '../support/reconcile-fixture';
 
 describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'PostgreSQL' : 'Redis'}`, () => {
-  let world: ReconcileWorld;
+  let world: ReconcileFixture;
   let sweeper: Client;
   beforeAll(async () => {
-    world = await createReconcileWorld();
+    world = await createReconcileFixture();
     sweeper = new Client(world.database.systemUrl);
     sweeper.on('error', () => undefined);
     await sweeper.connect();
@@ -49,7 +49,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     const { id, key } = await world.cluster(await world.tenant());
     const queue = await world.queue();
     const { reconciler } = await replica(queue);
-    await queue.hint([key]);
+    await queue.enqueue([key]);
     await eventually('the pass', () => reconciler.observed.includes(id));
     await eventually('the release', async () => ((await world.keyRow(key))?.due_in_ms ?? 0) > 60_000);
   });
@@ -63,13 +63,13 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       if (!hinted) {
         hinted = true;
         await makeDue(key);
-        await queue.hint([key]);
-        await queue.hint([key]);
-        await queue.hint([key]);
+        await queue.enqueue([key]);
+        await queue.enqueue([key]);
+        await queue.enqueue([key]);
       }
     };
     await replica(queue, 4, reconciler);
-    await queue.hint([key]);
+    await queue.enqueue([key]);
     await eventually(
       'the second pass',
       async () => reconciler.observed.length >= 2 && ((await world.keyRow(key))?.due_in_ms ?? 0) > 60_000,
@@ -92,7 +92,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       plan({ requeueAfterMs: 60_000 }),
     ];
     await replica(queue, 4, reconciler);
-    await queue.hint([key]);
+    await queue.enqueue([key]);
     await eventually('three wake-ups', () => times.length >= 4);
     for (const [index, time] of times.slice(1, 4).entries()) {
       const waited = time - (times[index] ?? 0);
@@ -101,7 +101,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     }
     await eventually('the release', async () => ((await world.keyRow(key))?.due_in_ms ?? 0) > 10_000);
     await makeDue(key);
-    await queue.hint([key]);
+    await queue.enqueue([key]);
     await eventually('the hinted pass', () => times.length === 5, 5_000);
   });
 
@@ -123,7 +123,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     await replica(two, 4, reconciler);
     for (let round = 0; round < 5; round += 1) {
       await Promise.all(keys.map(makeDue));
-      await Promise.all([one.hint(keys), two.hint(keys)]);
+      await Promise.all([one.enqueue(keys), two.enqueue(keys)]);
     }
     await eventually('all are settled', async () => {
       const rows = await Promise.all(keys.map((key) => world.keyRow(key)));
@@ -136,14 +136,14 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
   test('a restarted worker reconciles the keys of its predecessor without waiting for their leases', async () => {
     const { id, key } = await world.cluster(await world.tenant());
     const name = `q${newId()}`;
-    // One slot: with another it would take the heir's job too.
+    // One slot: with another it would take the successor's job too.
     const dead = await world.queue(1, name);
     const buried = new AbortController();
     await dead.start(async () => {
       await world.leases.acquire(key, 'slot', 60_000);
       await once(buried.signal, 'abort'); // it has the job, and never ends it
     });
-    await dead.hint([key]);
+    await dead.enqueue([key]);
     try {
       await eventually(
         'the job and the lease are taken',
@@ -152,8 +152,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       const queue = await world.queue(4, name);
       const reconciler = new FakeReconciler();
       const loop = world.loop({ reconciler, queue }, { owner: 'slot' });
-      const heir = new ReconcileWorker({ queue, leases: world.leases, loop, log: silent }, 4);
-      await heir.start('slot');
+      const successor = new ReconcileWorker({ queue, leases: world.leases, loop, log: silent }, 4);
+      await successor.start('slot');
       await eventually('the pass', () => reconciler.observed.includes(id), 5_000);
     } finally {
       buried.abort();
@@ -170,7 +170,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     const due = await dueKeys(sweeper);
     expect(due).toContain(key);
     expect(due).not.toContain(held.key);
-    await queue.hint(due);
+    await queue.enqueue(due);
     await eventually('the pass', () => reconciler.observed.includes(id));
   });
 
@@ -205,8 +205,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       }
       inside.delete(id);
     };
-    await queue.hint(crowded.map((cluster) => cluster.key));
-    await queue.hint([guest.key]);
+    await queue.enqueue(crowded.map((cluster) => cluster.key));
+    await queue.enqueue([guest.key]);
     await replica(queue, 4, reconciler, 1_000);
     try {
       // Nothing of the crowd ends, so only a slot that it may not take can run the guest.
@@ -228,7 +228,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     let go = (): void => undefined;
     reconciler.onObserve = () => new Promise<void>((resolve) => (go = resolve));
     const { worker } = await replica(queue, 4, reconciler);
-    await queue.hint([key]);
+    await queue.enqueue([key]);
     await eventually('the pass stands', () => reconciler.observed.length === 1);
     let closed = false;
     const closing = worker.stop().then(() => (closed = true));

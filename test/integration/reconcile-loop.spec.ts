@@ -9,13 +9,13 @@ import { SLOW_RESYNC_MS } from '../../src/reconcile/runtime/backoff';
 import { WATCHED_MS } from '../../src/reconcile/runtime/idle-watch';
 import { FencedOut, type Lease } from '../../src/reconcile/runtime/lease';
 import {
-  createReconcileWorld,
+  createReconcileFixture,
   eventually,
   FakeReconciler,
   plan,
   step,
-  type ReconcileWorld,
-} from '../support/reconcile-world';
+  type ReconcileFixture,
+} from '../support/reconcile-fixture';
 
 interface JournalRow {
   type: string;
@@ -24,10 +24,10 @@ interface JournalRow {
 }
 
 describe('reconcile loop', () => {
-  let world: ReconcileWorld;
+  let world: ReconcileFixture;
   let tenant: string;
   beforeAll(async () => {
-    world = await createReconcileWorld();
+    world = await createReconcileFixture();
     tenant = await world.tenant();
   });
   afterAll(() => world.close());
@@ -108,15 +108,15 @@ describe('reconcile loop', () => {
       throw new Error(dead.is);
     }
     await world.journal.begin(dead.lease, step('ApplyConfig'));
-    const heir = new FakeReconciler();
+    const successor = new FakeReconciler();
     let heirs: Lease | undefined;
-    heir.onObserve = (_id, lease) => {
+    successor.onObserve = (_id, lease) => {
       heirs = lease;
       return Promise.resolve();
     };
     await eventually(
       'the takeover',
-      async () => (await world.loop({ reconciler: heir }).run(key)) === 'settled',
+      async () => (await world.loop({ reconciler: successor }).run(key)) === 'settled',
     );
     expect(heirs?.fence).toBe(dead.lease.fence + 1n);
     expect(await journalOf(id)).toEqual([{ type: 'ApplyConfig', outcome: 'abandoned', error: null }]);
@@ -149,10 +149,10 @@ describe('reconcile loop', () => {
     await expect(world.writes.run(dead.lease, () => Promise.resolve())).rejects.toThrow(FencedOut);
     await expect(world.journal.begin(dead.lease, step('Reset'))).rejects.toThrow(FencedOut);
 
-    const heir = new FakeReconciler();
-    expect(await world.loop({ reconciler: heir }, { owner: 'slot' }).run(mine.key)).toBe('settled');
+    const successor = new FakeReconciler();
+    expect(await world.loop({ reconciler: successor }, { owner: 'slot' }).run(mine.key)).toBe('settled');
     expect(await journalOf(mine.id)).toEqual([{ type: 'ApplyConfig', outcome: 'abandoned', error: null }]);
-    expect(await world.loop({ reconciler: heir }, { owner: 'slot' }).run(others.key)).toBe('busy');
+    expect(await world.loop({ reconciler: successor }, { owner: 'slot' }).run(others.key)).toBe('busy');
     await expect(
       world.leases.release(dead.lease, { dueInMs: 0, failures: 0, lastError: undefined }),
     ).rejects.toThrow(FencedOut);
@@ -180,10 +180,13 @@ describe('reconcile loop', () => {
         (await world.sql('SELECT 1 FROM reconcile_keys WHERE key = $1 AND lease_expires_at < now()', [key]))
           .length === 1,
     );
-    expect((await world.leases.acquire(key, 'heir', 1000)).is).toBe('busy');
+    expect((await world.leases.acquire(key, 'successor', 1000)).is).toBe('busy');
     open();
     await write;
-    expect(await world.leases.acquire(key, 'heir', 1000)).toMatchObject({ is: 'acquired', takenOver: true });
+    expect(await world.leases.acquire(key, 'successor', 1000)).toMatchObject({
+      is: 'acquired',
+      takenOver: true,
+    });
   });
 
   test('the heartbeat keeps the lease of a long reconcile', async () => {
@@ -220,7 +223,7 @@ describe('reconcile loop', () => {
       );
     };
     const queue = {
-      hint: (keys: readonly string[]) => Promise.resolve(void hinted.push(...keys)),
+      enqueue: (keys: readonly string[]) => Promise.resolve(void hinted.push(...keys)),
       wake: () => Promise.resolve(),
     };
     expect(await world.loop({ reconciler, queue }).run(key)).toBe('settled');
@@ -231,7 +234,7 @@ describe('reconcile loop', () => {
   test('a settled object is due again in about an hour, without a timer', async () => {
     const { key } = await world.cluster(tenant);
     let wakes = 0;
-    const queue = { hint: () => Promise.resolve(), wake: () => Promise.resolve(void (wakes += 1)) };
+    const queue = { enqueue: () => Promise.resolve(), wake: () => Promise.resolve(void (wakes += 1)) };
     const loop = world.loop({ reconciler: new FakeReconciler(), queue });
     expect(await loop.run(key)).toBe('settled');
     const row = await world.keyRow(key);

@@ -6,12 +6,12 @@ import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { countStatements } from '../support/count-statements';
 import { EventStream } from '../support/event-stream';
 import {
-  createProviderWorld,
+  createProviderFixture,
   machine,
-  type ProviderWorld,
+  type ProviderFixture,
   type TestAgent,
   type TestProvider,
-} from '../support/provider-world';
+} from '../support/provider-fixture';
 
 /** Authentication, BEGIN, the tenant setting and COMMIT. */
 const OVERHEAD = 4;
@@ -78,11 +78,11 @@ describe('the API', () => {
 });
 
 describe('an agent', () => {
-  let world: ProviderWorld;
+  let world: ProviderFixture;
   let provider: TestProvider;
   let agent: TestAgent;
   beforeAll(async () => {
-    world = await createProviderWorld();
+    world = await createProviderFixture();
     provider = await world.provider(await world.tenant('tenant'));
     agent = await world.join(provider);
   });

@@ -4,8 +4,8 @@ import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/cl
 import { FencedOut, type Lease } from '../../src/reconcile/runtime/lease';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type TestApi } from '../support/api';
-import { createProviderWorld, machine, type ProviderWorld } from '../support/provider-world';
-import { createReconcileWorld, type ReconcileWorld } from '../support/reconcile-world';
+import { createProviderFixture, machine, type ProviderFixture } from '../support/provider-fixture';
+import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
 import { countStatements } from '../support/count-statements';
 
 const TEMPLATE = `kind: Cluster
@@ -39,12 +39,12 @@ describe('statements of a request', () => {
 });
 
 describe('statements of a reconcile pass', () => {
-  let world: ReconcileWorld;
+  let world: ReconcileFixture;
   let store: PrismaClusterStateRepository;
   let lease: Lease;
   let prisma: SystemPrisma;
   beforeAll(async () => {
-    world = await createReconcileWorld();
+    world = await createReconcileFixture();
     prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
     world.onClose(() => prisma.$disconnect());
     store = new PrismaClusterStateRepository(prisma, world.writes);
@@ -111,9 +111,9 @@ describe('statements of a reconcile pass', () => {
 });
 
 describe('statements of an agent', () => {
-  let world: ProviderWorld;
+  let world: ProviderFixture;
   beforeAll(async () => {
-    world = await createProviderWorld();
+    world = await createProviderFixture();
   });
   afterAll(() => world.close());
 

@@ -3,11 +3,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import { compressionAlgorithms, type ServiceError } from '@grpc/grpc-js';
 import { Data } from '../../src/generated/proto/talos/common/common';
-import { say } from '../fakes/foul-machine';
+import { say } from '../fakes/malformed-http2-machine';
 import { ServiceListResponse, VersionResponse } from '../../src/generated/proto/talos/machine/machine';
 import { FUTURE, MACHINE } from '../support/raw-machine';
-import { eventually } from '../support/reconcile-world';
-import { TalosProxyWorld, type MachineName } from '../support/talos-proxy-world';
+import { eventually } from '../support/reconcile-fixture';
+import { TalosProxyFixture, type MachineName } from '../support/talos-proxy-fixture';
 import { contextOf, describe as words, TalosconfigClient, type Sent } from '../support/talosconfig-client';
 
 const fail = (): never => {
@@ -16,11 +16,11 @@ const fail = (): never => {
 const VERSION = `${MACHINE}Version`;
 
 describe('the Talos API proxy', () => {
-  let world: TalosProxyWorld;
+  let world: TalosProxyFixture;
   let talosconfig: string;
   let operator: TalosconfigClient;
   beforeAll(async () => {
-    world = await TalosProxyWorld.start();
+    world = await TalosProxyFixture.start();
     talosconfig = await world.talosconfig('acme', 'operator');
     operator = world.client(talosconfig);
   });

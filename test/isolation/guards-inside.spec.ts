@@ -11,8 +11,8 @@ import { PrismaMachineRequestRepository } from '../../src/infrastructure/prisma/
 import { TalosCallers, type TalosCaller } from '../../src/modules/talos-access/talos-callers';
 import { newId } from '../../src/platform/ids';
 import { createTestApi } from '../support/api';
-import { createProviderWorld, type ProviderWorld } from '../support/provider-world';
-import { TalosProxyWorld } from '../support/talos-proxy-world';
+import { createProviderFixture, type ProviderFixture } from '../support/provider-fixture';
+import { TalosProxyFixture } from '../support/talos-proxy-fixture';
 
 const VERSION = '/machine.MachineService/Version';
 
@@ -84,9 +84,9 @@ describe('in the HTTP API, without its guard', () => {
 });
 
 describe('at the Talos proxy, without its guard', () => {
-  let world: TalosProxyWorld;
+  let world: TalosProxyFixture;
   beforeAll(async () => {
-    world = await TalosProxyWorld.start();
+    world = await TalosProxyFixture.start();
   });
   afterAll(() => world.stop());
 
@@ -115,9 +115,9 @@ describe('at the Talos proxy, without its guard', () => {
 });
 
 describe('at the provider gateway, without its guard', () => {
-  let world: ProviderWorld;
+  let world: ProviderFixture;
   beforeAll(async () => {
-    world = await createProviderWorld();
+    world = await createProviderFixture();
   });
   afterAll(() => world.close());
 

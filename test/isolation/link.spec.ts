@@ -27,19 +27,19 @@ import { managedTemplate, type TestTenant } from '../support/api';
 import {
   booted,
   callRpc,
-  createLinkWorld,
+  createLinkFixture,
   LINK_URL,
   newKey,
   plainClient,
-  type LinkWorld,
-} from '../support/link-world';
+  type LinkFixture,
+} from '../support/link-fixture';
 
 const ANY_PORT = { host: '127.0.0.1', port: 0 };
 /** Both tenants' machines claim it. */
 const UUID = randomUUID();
 
 type Member = Awaited<ReturnType<typeof member>>;
-let world: LinkWorld;
+let world: LinkFixture;
 let reports: MachineReports;
 let acme: Member;
 let globex: Member;
@@ -93,7 +93,7 @@ async function serve(service: TunnelService, source: string): Promise<number> {
 }
 
 beforeAll(async () => {
-  world = await createLinkWorld({ KEY_POOL_SIZE: '1' });
+  world = await createLinkFixture({ KEY_POOL_SIZE: '1' });
   reports = new MachineReports(world.links);
   acme = await member('acme');
   globex = await member('globex');

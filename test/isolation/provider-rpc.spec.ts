@@ -4,14 +4,14 @@ import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-a
 import { agentUri } from '../../src/modules/providers/provider-ca';
 import { newId } from '../../src/platform/ids';
 import {
-  createProviderWorld,
+  createProviderFixture,
   machine,
   RPCS,
-  type ProviderWorld,
+  type ProviderFixture,
   type Rpc,
   type TestAgent,
   type TestProvider,
-} from '../support/provider-world';
+} from '../support/provider-fixture';
 
 /** The calls that name a request; the others can only concern the caller's own provider. */
 const ABOUT_A_REQUEST = [
@@ -26,12 +26,12 @@ const ABOUT_A_REQUEST = [
 const WITH_CERTIFICATE = RPCS.filter((rpc) => rpc !== 'register');
 
 describe('isolation at the provider gateway', () => {
-  let world: ProviderWorld;
+  let world: ProviderFixture;
   let victim: TestProvider;
   let requestId: string;
   let pem: string;
   beforeAll(async () => {
-    world = await createProviderWorld();
+    world = await createProviderFixture();
     victim = await world.provider(await world.tenant('tenant'));
     const owner = await world.join(victim);
     requestId = await world.request(victim, {

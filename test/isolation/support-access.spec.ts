@@ -5,14 +5,14 @@ import { MACHINE } from '../support/raw-machine';
 import { until } from '../support/simulated-cloud';
 import { contextOf, TalosconfigClient } from '../support/talosconfig-client';
 import type { Answered } from '../support/api';
-import { TalosProxyWorld } from '../support/talos-proxy-world';
+import { TalosProxyFixture } from '../support/talos-proxy-fixture';
 
 const VERSION = `${MACHINE}Version`;
 const PODS = '/api/v1/pods';
 /** These machines have no API server, so an admitted request ends with this status. */
 const ADMITTED = 503;
 const reason = 'etcd answers slowly';
-let world: TalosProxyWorld;
+let world: TalosProxyFixture;
 let staff: string;
 let session: { id: string; token: string };
 let talosconfig: string;
@@ -23,7 +23,7 @@ const elevate = (...clusters: string[]): Promise<Answered> =>
   post(`support-sessions/${session.id}:elevate`, staff, { reason, clusters });
 
 beforeAll(async () => {
-  world = await TalosProxyWorld.start();
+  world = await TalosProxyFixture.start();
   await world.api.sql.query('UPDATE machines SET kubernetes_endpoint = talos_endpoint');
   staff = await world.api.token('platform', 'platform-admin');
   session = (await post('support-sessions', staff, { reason, clusters: ['shop', 'other'] }))

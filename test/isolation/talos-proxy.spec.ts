@@ -4,7 +4,7 @@ import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-a
 import { callerUri, TalosProxyCa, type TalosCallerId } from '../../src/modules/talos-access/talos-proxy-ca';
 import { newId } from '../../src/platform/ids';
 import { MACHINE } from '../support/raw-machine';
-import { TalosProxyWorld } from '../support/talos-proxy-world';
+import { TalosProxyFixture } from '../support/talos-proxy-fixture';
 import { TalosconfigClient } from '../support/talosconfig-client';
 
 const VERSION = `${MACHINE}Version`;
@@ -12,11 +12,11 @@ const UNKNOWN =
   'UNAUTHENTICATED: this talosconfig is invalid, expired or revoked. Create a new one: quorate cluster talosconfig NAME.';
 
 describe('isolation at the Talos proxy', () => {
-  let world: TalosProxyWorld;
+  let world: TalosProxyFixture;
   let theirs: string;
   let victim: TalosCallerId;
   beforeAll(async () => {
-    world = await TalosProxyWorld.start();
+    world = await TalosProxyFixture.start();
     const token = await world.api.token('acme', 'admin');
     theirs = await world.talosconfig('globex', 'admin');
     const { rows } = await world.api.sql.query<{ id: string }>(

@@ -13,7 +13,7 @@ import { INTERRUPTED, takeBackup, type BackupTools } from '../../src/reconcile/b
 import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import type { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import type { RestoreDrill } from '../../src/reconcile/ports/restore-drill';
-import { BackupWorld, snapshotWith } from '../support/backup-world';
+import { BackupFixture, snapshotWith } from '../support/backup-fixture';
 import { until } from '../support/simulated-cloud';
 
 const MINUTE = 60_000;
@@ -22,9 +22,9 @@ const DAY = 24 * HOUR;
 const log = { debug: jest.fn(), info: jest.fn(), warn: jest.fn(), error: jest.fn() };
 const calm = new AbortController().signal;
 
-let world: BackupWorld;
+let world: BackupFixture;
 beforeAll(async () => {
-  world = await BackupWorld.start();
+  world = await BackupFixture.start();
 });
 afterAll(() => world.stop());
 beforeEach(() =>
@@ -399,12 +399,12 @@ describe('a stored backup', () => {
 
   test('is kept with its key while a restore needs it', async () => {
     const [id = ''] = await world.addClusters('ancestor', 1);
-    const [heir = ''] = await world.addClusters('heir', 1);
+    const [successor = ''] = await world.addClusters('successor', 1);
     await backUp(id, world.tools());
     const backupId = (await newest(id)) ?? '';
     const restore = { backupId, clusterId: id };
     await world.sql.query('UPDATE clusters SET restore = $2, bootstrapped_at = NULL WHERE id = $1', [
-      heir,
+      successor,
       restore,
     ]);
     await world.repository.retire([backupId], world.now());
@@ -414,7 +414,7 @@ describe('a stored backup', () => {
     await sweep();
     expect(await world.store.list(id)).toEqual([backupId]);
     await world.tools().archive.verify({ clusterId: id, id: backupId }, await world.keys.load(id));
-    await world.sql.query('UPDATE clusters SET restore = NULL WHERE id = $1', [heir]);
+    await world.sql.query('UPDATE clusters SET restore = NULL WHERE id = $1', [successor]);
     await sweep();
     expect(await world.store.list(id)).toEqual([]);
   });

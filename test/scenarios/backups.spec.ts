@@ -1,13 +1,13 @@
 /** Tests scheduled backups, and restoring a cluster from them after its machine is lost. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { ClusterWorld } from '../support/cluster-world';
+import { ClusterFixture } from '../support/cluster-fixture';
 import { until } from '../support/simulated-cloud';
 
 const HOURLY = 3600;
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 });
 afterAll(() => world.stop());
 

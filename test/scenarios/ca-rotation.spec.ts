@@ -4,12 +4,12 @@ import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-c
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { TalosConnection } from '../../src/infrastructure/talos/talos-connection';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 

@@ -1,11 +1,11 @@
 /** Tests config changes on running machines, including rejections and reboots, and operator actions on single machines. */
 import { newId } from '../../src/platform/ids';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 

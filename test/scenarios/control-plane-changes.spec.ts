@@ -1,10 +1,10 @@
 /** Tests resizing a running control plane, and replacing its machines, one etcd membership change at a time. */
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 

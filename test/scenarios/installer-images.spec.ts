@@ -1,11 +1,11 @@
 /** Installs and upgrades machines that need another installer than the ordinary one for bare metal. */
 import { A_SPEC } from '../support/a-cluster';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 

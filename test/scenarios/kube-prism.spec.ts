@@ -11,14 +11,14 @@ import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { loadConfig } from '../../src/platform/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { Metrics } from '../../src/platform/metrics/metrics';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { freePort } from '../support/free-port';
 import { startKubePrism } from '../support/kube-prism';
-import { eventually } from '../support/reconcile-world';
+import { eventually } from '../support/reconcile-fixture';
 
 const now = () => new Date();
 const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now) });
-let world: ClusterWorld;
+let world: ClusterFixture;
 let gateway: TestingModule;
 let sharedPort: number;
 /** The range has one port: `first` gets it, and `second` has the config of a cluster without one. */
@@ -31,7 +31,7 @@ const succeeds = (id: string, kind: string) =>
 beforeAll(async () => {
   sharedPort = await freePort();
   const ownPort = await freePort();
-  world = await ClusterWorld.start({
+  world = await ClusterFixture.start({
     KUBE_GATEWAY_PORT: `${sharedPort}`,
     KUBE_GATEWAY_ADDRESS: `127.0.0.1:${sharedPort}`,
     KUBE_GATEWAY_CLUSTER_PORTS: `${ownPort}-${ownPort}`,

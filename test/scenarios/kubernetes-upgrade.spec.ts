@@ -3,14 +3,14 @@
  * Talos.
  */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
 const OLD = { kubernetesVersion: '1.35.4' };
 const NEW = { kubernetesVersion: '1.36.3' };
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 

@@ -1,20 +1,20 @@
 /** MANAGED_CONFIG_PATCH on a running cluster. */
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
 const MIRROR = 'cache.platform.test';
 const PATCH = `machine: {registries: {mirrors: {registry.k8s.io: {endpoints: ["https://${MIRROR}:5000"]}}}}`;
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 let id: string;
 const talos = new GrpcTalosMachines({ identities: new ClientIdentities(() => new Date()) });
 const succeeds = (kind: string): Promise<unknown> =>
   eventually(kind, async () => (await world.operation(id, kind)) === 'Succeeded', LIMIT_MS);
 
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
   id = await world.create('mirrored', 's', 1);
   await world.addWorker(id, 'spare');
   await succeeds('create');

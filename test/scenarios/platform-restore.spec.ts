@@ -7,13 +7,13 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { Client } from 'pg';
 import { declarePlatform } from '../../src/app/admin/platform-commands';
-import { ClusterWorld } from '../support/cluster-world';
+import { ClusterFixture } from '../support/cluster-fixture';
 import { until } from '../support/simulated-cloud';
 
 const HOURLY = 3600;
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 });
 afterAll(() => world.stop());
 

@@ -1,14 +1,14 @@
 /** A live one-machine control plane keeps its machine, whatever a single signal says. */
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 let id: string;
 let machine: string;
 jest.setTimeout(2 * LIMIT_MS);
 
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
   id = await world.create('alive', 'xs', 1, 3600);
   await eventually('it is backed up', async () => (await world.backups(id)).length > 0, LIMIT_MS);
   await settles();

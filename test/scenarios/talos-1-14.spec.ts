@@ -1,8 +1,8 @@
 /** What Talos 1.14 adds: default documents for new clusters, and system volumes on dedicated partitions. */
 import { newId } from '../../src/platform/ids';
 import { createTestApi } from '../support/api';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
 test('only a cluster created with 1.14 gets its default documents, and later syncs keep them', async () => {
   const api = await createTestApi();
@@ -31,7 +31,7 @@ test('only a cluster created with 1.14 gets its default documents, and later syn
 test(
   'a restore wipes etcd on a dedicated partition',
   async () => {
-    const world = await ClusterWorld.start();
+    const world = await ClusterFixture.start();
     try {
       const id = await world.create('volumes', 's', 1, 3600, undefined, { talosVersion: '1.14.0' });
       await world.sql.query(

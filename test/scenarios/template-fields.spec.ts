@@ -1,12 +1,12 @@
 /** Tests template fields that need work beyond the machine config: images, disks and manifests. */
 import { newId } from '../../src/platform/ids';
 import { A_SPEC } from '../support/a-cluster';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 

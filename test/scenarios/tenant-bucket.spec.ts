@@ -12,7 +12,7 @@ import type { BackupTask } from '../../src/reconcile/backup/backup-schedule.repo
 import { takeBackup } from '../../src/reconcile/backup/take-backup';
 import type { EtcdSnapshots } from '../../src/reconcile/ports/etcd-snapshots';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
-import { BackupWorld } from '../support/backup-world';
+import { BackupFixture } from '../support/backup-fixture';
 import { until } from '../support/simulated-cloud';
 
 const HOUR = 3_600_000;
@@ -133,10 +133,10 @@ describe('without allowed private networks', () => {
 });
 
 describe('in the backup worker', () => {
-  let world: BackupWorld;
+  let world: BackupFixture;
   let buckets: TenantBuckets;
   beforeAll(async () => {
-    world = await BackupWorld.start();
+    world = await BackupFixture.start();
     buckets = new TenantBuckets(world.prisma, world.secrets, new OpenNetworks(['127.0.0.0/8']), 500);
   });
   afterAll(() => world.stop());

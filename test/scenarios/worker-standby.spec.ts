@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { until } from '../support/simulated-cloud';
 
 test('a worker reconciles nothing until the workers of the previous release have stopped', async () => {
-  const world = await ClusterWorld.start();
+  const world = await ClusterFixture.start();
   const oldWorker = new Client({
     connectionString: world.env['DATABASE_SYSTEM_URL'],
     application_name: 'quorate-leader',

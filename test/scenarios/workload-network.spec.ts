@@ -1,18 +1,18 @@
 /** What Quorate does with the networks that machines report: MTU, address clashes and KubeSpan peers. */
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
-import { eventually } from '../support/reconcile-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
+import { eventually } from '../support/reconcile-fixture';
 
 jest.setTimeout(2 * LIMIT_MS);
 
-let world: ClusterWorld;
+let world: ClusterFixture;
 let id: string;
 const talos = new GrpcTalosMachines({ identities: new ClientIdentities(() => new Date()) });
 const explains = (text: string): Promise<unknown> =>
   eventually(text, async () => (await world.explain(id)).includes(text), LIMIT_MS);
 
-async function addWorker(set: string, network: NonNullable<ClusterWorld['hardware']['network']>) {
+async function addWorker(set: string, network: NonNullable<ClusterFixture['hardware']['network']>) {
   world.hardware = { network };
   const setId = await world.addWorker(id, set);
   await world.hint(id);
@@ -27,7 +27,7 @@ async function configOf(role: 'control-plane' | 'worker', name: string): Promise
 }
 
 beforeAll(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
   world.hardware = {
     network: { addresses: ['10.16.0.7/16'], gateway: '10.16.0.1', mtu: 1400, nat: 'platform' },
   };

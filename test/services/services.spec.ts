@@ -18,7 +18,7 @@ import { redisOptions } from '../../src/infrastructure/bullmq/redis-url';
 import { loadConfig } from '../../src/platform/config/config';
 import { dialDirectly } from '../../src/platform/network/machine-dialer';
 import { SupervisedProcess } from '../../src/platform/supervised-process';
-import { ClusterWorld, LIMIT_MS } from '../support/cluster-world';
+import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { until } from '../support/simulated-cloud';
 import { doctor } from '../support/doctor';
 import { freePort } from '../support/free-port';
@@ -28,7 +28,7 @@ jest.setTimeout(300_000);
 const dir = mkdtempSync(path.join(tmpdir(), 'services-'));
 const [CERT, KEY] = [`${dir}/server.crt`, `${dir}/server.key`];
 const programs: SupervisedProcess[] = [];
-let world: ClusterWorld;
+let world: ClusterFixture;
 
 beforeAll(() => {
   chmodSync(dir, 0o755);
@@ -37,7 +37,7 @@ beforeAll(() => {
   execFileSync('openssl', [...request.split(' '), '-out', CERT, '-keyout', KEY], { stdio: 'pipe' });
 });
 beforeEach(async () => {
-  world = await ClusterWorld.start();
+  world = await ClusterFixture.start();
 });
 afterEach(async () => {
   await world.stop();

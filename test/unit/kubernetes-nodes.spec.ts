@@ -21,7 +21,7 @@ import { readNetworkAddons } from '../../src/infrastructure/kubernetes/read-netw
 import { MemoryEtcdStore } from '../fakes/memory-etcd-store';
 import { Registry } from '../../src/simulator/kubernetes/registry';
 import { resourceKind } from '../../src/simulator/kubernetes/resource-kinds';
-import { eventually } from '../support/reconcile-world';
+import { eventually } from '../support/reconcile-fixture';
 
 const identities = new ClientIdentities(() => new Date());
 const nodes = new KubernetesNodes(identities);

@@ -4,7 +4,7 @@
  */
 import { COMPONENTS } from '../../src/domain/kubernetes/components';
 import * as machineEnd from '../../src/domain/planner/disruption/plan-machine-teardown';
-import * as departures from '../../src/domain/planner/observe/observe-departures';
+import * as departures from '../../src/domain/planner/observe/leaving-machines';
 import * as table from '../../src/domain/planner/disruption-table';
 import * as membership from '../../src/domain/planner/observe/observe-membership';
 import * as bootstrap from '../../src/domain/planner/provision/plan-bootstrap';

@@ -6,7 +6,7 @@ import { INCIDENTS, TROUBLES, type IncidentKind } from './incidents';
 import { watchAction } from './invariants';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
 import { startOver } from './support/numbered-ids';
-import { Dice } from './universe/dice';
+import { SeededRandom } from './universe/seeded-random';
 import { Orders } from './universe/orders';
 import { identityOf } from './universe/world-secrets';
 import { T0, World } from './universe/world';
@@ -37,40 +37,40 @@ const LAGS_MS = [5_000, 30_000, 60_000, 60_000] as const;
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 
 export function drawScenario(seed: number): Scenario {
-  const dice = new Dice(seed);
-  const clusters = Array.from({ length: dice.chance(0.5) ? 2 : 1 }, () => ({
-    size: dice.pick(FIRST_SIZES) ?? 'm',
-    workers: dice.chance(0.3) ? 1 : 0,
+  const random = new SeededRandom(seed);
+  const clusters = Array.from({ length: random.chance(0.5) ? 2 : 1 }, () => ({
+    size: random.pick(FIRST_SIZES) ?? 'm',
+    workers: random.chance(0.3) ? 1 : 0,
   }));
-  const troubledMs = dice.pick(TROUBLED_MS) ?? MINUTE;
+  const troubledMs = random.pick(TROUBLED_MS) ?? MINUTE;
   // A few repeated kinds of incident find more bugs than a mix of all.
-  const kinds = Array.from({ length: dice.between(2, 5) }, () => dice.pick(TROUBLES) ?? 'resize');
-  const incidents = Array.from({ length: dice.between(1, 12) }, () => ({
-    at: dice.between(0, troubledMs),
-    kind: dice.pick(kinds) ?? 'resize',
-    luck: dice.roll(),
+  const kinds = Array.from({ length: random.between(2, 5) }, () => random.pick(TROUBLES) ?? 'resize');
+  const incidents = Array.from({ length: random.between(1, 12) }, () => ({
+    at: random.between(0, troubledMs),
+    kind: random.pick(kinds) ?? 'resize',
+    luck: random.roll(),
   }));
-  const lagMs = dice.pick(LAGS_MS) ?? 1_000;
+  const lagMs = random.pick(LAGS_MS) ?? 1_000;
   // Added to the other incidents, because upgrades matter most when combined with them.
-  const upgrades = Array.from({ length: dice.chance(0.3) ? dice.between(1, 4) : 0 }, () => ({
-    at: dice.between(MINUTE, troubledMs),
-    kind: dice.chance(0.7) ? ('changeKubernetes' as const) : ('lateParts' as const),
-    luck: dice.roll(),
+  const upgrades = Array.from({ length: random.chance(0.3) ? random.between(1, 4) : 0 }, () => ({
+    at: random.between(MINUTE, troubledMs),
+    kind: random.chance(0.7) ? ('changeKubernetes' as const) : ('lateParts' as const),
+    luck: random.roll(),
   }));
-  const losses = Array.from({ length: dice.chance(0.1) ? 1 : 0 }, () => ({
-    at: dice.between(10 * MINUTE, 30 * MINUTE),
-    kind: dice.chance(0.7) ? ('loseControlPlane' as const) : ('restore' as const),
-    luck: dice.roll(),
+  const losses = Array.from({ length: random.chance(0.1) ? 1 : 0 }, () => ({
+    at: random.between(10 * MINUTE, 30 * MINUTE),
+    kind: random.chance(0.7) ? ('loseControlPlane' as const) : ('restore' as const),
+    luck: random.roll(),
   }));
-  const rotations = Array.from({ length: dice.chance(0.15) ? dice.between(1, 2) : 0 }, () => ({
-    at: dice.between(2 * MINUTE, troubledMs),
+  const rotations = Array.from({ length: random.chance(0.15) ? random.between(1, 2) : 0 }, () => ({
+    at: random.between(2 * MINUTE, troubledMs),
     kind: 'rotateCa' as const,
-    luck: dice.roll(),
+    luck: random.roll(),
   }));
-  const partial = Array.from({ length: dice.chance(0.3) ? dice.between(1, 3) : 0 }, () => ({
-    at: dice.between(4 * MINUTE, 15 * MINUTE),
-    kind: dice.pick(Object.keys(PARTIAL_FAULTS) as PartialFault[]) ?? 'hangTalosApi',
-    luck: dice.roll(),
+  const partial = Array.from({ length: random.chance(0.3) ? random.between(1, 3) : 0 }, () => ({
+    at: random.between(4 * MINUTE, 15 * MINUTE),
+    kind: random.pick(Object.keys(PARTIAL_FAULTS) as PartialFault[]) ?? 'hangTalosApi',
+    luck: random.roll(),
   }));
   return {
     seed,

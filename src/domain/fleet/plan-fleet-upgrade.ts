@@ -5,7 +5,7 @@
 import { HALTS } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import { counted } from '../shared/counted';
-import { saidAt } from '../shared/said-at';
+import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../version/parse-version';
 
 export const FLEET_UPGRADE_STATES = ['Running', 'Paused', 'Halted', 'Aborted', 'Succeeded'] as const;
@@ -124,7 +124,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   const { number, limit, until } = stageOf(run, members, now);
   const begun = members.length - of('Skipped').length - waiting.length;
   const room = Math.max(0, Math.min(run.atOnce - upgrading.length, limit - begun));
-  const pause = until === undefined ? '' : `; the next stage starts at ${saidAt(until)}`;
+  const pause = until === undefined ? '' : `; the next stage starts at ${formatTime(until)}`;
   return {
     ...stands,
     message: `stage ${number} of ${run.stages.length + 1}: ${progress}${pause}`,

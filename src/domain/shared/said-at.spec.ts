@@ -1,5 +1,5 @@
-import { saidAt } from './said-at';
+import { formatTime } from './format-time';
 
 test('formats a time as ISO 8601 without milliseconds', () => {
-  expect(saidAt(new Date('2026-06-01T12:00:00.123Z'))).toBe('2026-06-01T12:00:00Z');
+  expect(formatTime(new Date('2026-06-01T12:00:00.123Z'))).toBe('2026-06-01T12:00:00Z');
 });

@@ -1,6 +1,6 @@
 /** Admits only this installation's clusters. Any number of unknown IDs costs at most two queries a second. */
 import { DomainError } from '../../domain/shared/errors';
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 import { clusterKeyOf, type AffiliateRepository } from './affiliate.repository';
 import { coalesced } from './coalesced';
@@ -12,7 +12,7 @@ export class KnownClusters {
   readonly refresh = coalesced(REFRESH_PAUSE_MS, () => this.load());
   private keyById = new Map<string, string>();
   private keys = new Set<string>();
-  private readonly waiting = new Places(MAX_WAITING);
+  private readonly waiting = new KeyedSemaphore(MAX_WAITING);
 
   constructor(
     private readonly affiliates: AffiliateRepository,

@@ -3,7 +3,7 @@
  * needs none. The gateway holds no key and sees no plaintext.
  */
 import { createServer, type Server, type Socket } from 'node:net';
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { within } from '../../platform/within';
 import { ClusterListeners } from './cluster-listeners';
 import { EndpointRepository } from './endpoint.repository';
@@ -35,7 +35,7 @@ export interface GatewayOptions {
 export class KubeGateway {
   private server: Server | undefined;
   private readonly open = new Set<Socket>();
-  private readonly perCluster: Places;
+  private readonly perCluster: KeyedSemaphore;
   private readonly clusterListeners: ClusterListeners;
   /** Client connections across all ports. */
   private clients = 0;
@@ -45,7 +45,7 @@ export class KubeGateway {
     private readonly directory: EndpointRepository,
     private readonly options: GatewayOptions,
   ) {
-    this.perCluster = new Places(options.connectionsPerCluster);
+    this.perCluster = new KeyedSemaphore(options.connectionsPerCluster);
     this.clusterListeners = new ClusterListeners({
       loadPorts: () => this.loadRoutes(),
       listen: (port, host) => this.listen(port, host),

@@ -25,7 +25,7 @@ import { CallerRates, linkRefused } from '../../modules/link/link-refusals';
 import type { Peer } from '../../modules/link/link.repository';
 import type { MachineReports } from '../../modules/link/machine-reports';
 import { SOCKET_BUFFER_BYTES, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import type { EndpointRepository } from '../kube/endpoint.repository';
 import { dialFirst, joinSockets } from '../kube/join-sockets';
 import { readKernelLog } from './kernel-log-sink';
@@ -61,7 +61,7 @@ export function startTunnelService(
   parts: TunnelParts,
 ): Promise<Listener> {
   const handle = HANDLERS[service](parts);
-  const connections = new Places(CONNECTIONS[service]);
+  const connections = new KeyedSemaphore(CONNECTIONS[service]);
   const rates = new CallerRates(CONNECTIONS[service] / 4);
   const server = createServer({ highWaterMark: SOCKET_BUFFER_BYTES }, (socket) => {
     const peer = parts.peers.at(socket.remoteAddress);

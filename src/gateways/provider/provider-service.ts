@@ -17,7 +17,7 @@ import type { AgentReports, Held } from '../../modules/providers/agent-reports';
 import type { AgentWork } from '../../modules/providers/agent-work';
 import type { ClaimedRequest } from '../../modules/providers/machine-request.repository';
 import type { AgentCall, ProviderAgent } from '../../modules/providers/provider-agent';
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { toServiceError } from '../grpc-status';
 import { describeOperation, readPowerReport } from './power-messages';
 import {
@@ -66,7 +66,7 @@ const ACTIONS: Readonly<Record<RequestAction, Action>> = {
 
 export function createProviderService(parts: ProviderServiceParts): ProviderServiceServer {
   const { registration, agentWork, reports, power, caPem, closing } = parts;
-  const polls = new Places(POLLS_PER_AGENT);
+  const polls = new KeyedSemaphore(POLLS_PER_AGENT);
   // One listener for all polls: adding a listener to a signal takes time linear in their number.
   const openPolls = new Set<() => void>();
   closing.addEventListener('abort', () => openPolls.forEach((end) => end()));

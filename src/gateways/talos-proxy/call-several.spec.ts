@@ -10,8 +10,8 @@ import {
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { callSeveral } from './call-several';
-import { say, startFoulMachine } from '../../../test/fakes/foul-machine';
-import { GrpcAnswer } from './grpc-answer';
+import { say, startMalformedMachine } from '../../../test/fakes/malformed-http2-machine';
+import { GrpcResponse } from './grpc-response';
 import { frameOf, readMessages, statusTrailers } from './grpc-wire';
 import { nameStreamed } from './merge-answers';
 
@@ -45,7 +45,7 @@ test('a call that reaches its machine after the client has left is closed', asyn
   };
   let isOver = Promise.resolve();
   const proxy = await serve((stream) => {
-    isOver = callSeveral({ answer: new GrpcAnswer(stream), streams: true, targets: [{ name: 'a', open }] });
+    isOver = callSeveral({ answer: new GrpcResponse(stream), streams: true, targets: [{ name: 'a', open }] });
     stream.once('close', () => reached(machine.request(POST, { endStream: false })));
   });
   const call = proxy.request(POST).on('error', () => undefined);
@@ -74,7 +74,7 @@ test('the merged response of several machines is limited in total size', async (
     }),
   );
   const proxy = await serve(
-    (stream) => void callSeveral({ answer: new GrpcAnswer(stream), streams: false, targets }),
+    (stream) => void callSeveral({ answer: new GrpcResponse(stream), streams: false, targets }),
   );
   const call = proxy.request(POST);
   call.end();
@@ -89,7 +89,7 @@ test('the merged response of several machines is limited in total size', async (
 
 test('a machine that resets its stream after responding does not crash the proxy', async () => {
   const said = frameOf(Buffer.from([0x0a, 0]));
-  const foul = await startFoulMachine([
+  const foul = await startMalformedMachine([
     say.headers({ ':status': '200' }),
     say.data(said),
     say.trailers({ 'grpc-status': '0' }),
@@ -100,7 +100,7 @@ test('a machine that resets its stream after responding does not crash the proxy
   const isOver = new Promise((resolve) => machine.once('close', resolve));
   const targets = [{ name: 'a', open: () => Promise.resolve(machine) }];
   const proxy = await serve(
-    (stream) => void callSeveral({ answer: new GrpcAnswer(stream), streams: false, targets }),
+    (stream) => void callSeveral({ answer: new GrpcResponse(stream), streams: false, targets }),
   );
   const call = proxy.request(POST).resume();
   call.end(Buffer.alloc(1000));
@@ -119,9 +119,9 @@ async function streamFrom(body: Buffer) {
     stream.resume().write(body);
   });
   const targets = [{ name: 'a', open: () => Promise.resolve(machine.request(POST, { endStream: false })) }];
-  const answers: GrpcAnswer[] = [];
+  const answers: GrpcResponse[] = [];
   const proxy = await serve((stream) => {
-    const answer = new GrpcAnswer(stream);
+    const answer = new GrpcResponse(stream);
     answers.push(answer);
     calls.push(callSeveral({ answer, streams: true, targets }));
   });
@@ -147,7 +147,7 @@ test('when the client leaves a long log, the call to the machine ends and nothin
   const line = frameOf(Buffer.alloc(20));
   const { call, answers, ended } = await streamFrom(Buffer.concat(Array<Buffer>(100_000).fill(line)));
   await once(call, 'response');
-  const [answer] = answers as [GrpcAnswer];
+  const [answer] = answers as [GrpcResponse];
   const write = jest.spyOn(answer, 'write');
   answer.over.addEventListener('abort', () => write.mockClear());
   await once(call, 'readable');

@@ -1,7 +1,7 @@
 /** Sends one call to several machines and merges the responses. */
 import { status } from '@grpc/grpc-js';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
-import type { GrpcAnswer } from './grpc-answer';
+import type { GrpcResponse } from './grpc-response';
 import { failureIn, frameOf, GrpcFailure, readMessages, statusTrailers } from './grpc-wire';
 import { failureEntry, nameEntry, nameStreamed, streamedFailure } from './merge-answers';
 import type { LinkTokenMask } from './link-token-mask';
@@ -22,7 +22,7 @@ interface Target {
 }
 
 export interface SeveralCalls {
-  readonly answer: GrpcAnswer;
+  readonly answer: GrpcResponse;
   readonly streams: boolean;
   readonly targets: readonly Target[];
 }
@@ -64,7 +64,7 @@ export async function callSeveral({ answer, streams, targets }: SeveralCalls): P
   answer.end(statusTrailers(status.OK));
 }
 
-async function readRequest({ stream }: GrpcAnswer): Promise<Buffer> {
+async function readRequest({ stream }: GrpcResponse): Promise<Buffer> {
   const parts: Buffer[] = [];
   let length = 0;
   for await (const part of stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
@@ -79,7 +79,7 @@ async function readRequest({ stream }: GrpcAnswer): Promise<Buffer> {
 
 /** Yields one machine's messages. Throws if the final status is not OK, or once the client has left. */
 async function* call(
-  answer: GrpcAnswer,
+  answer: GrpcResponse,
   { open, mask }: Omit<Target, 'name'>,
   request: Buffer,
   room: Room,

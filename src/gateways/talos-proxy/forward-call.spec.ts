@@ -11,8 +11,8 @@ import {
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { forwardCall } from './forward-call';
-import { say, startFoulMachine } from '../../../test/fakes/foul-machine';
-import { GrpcAnswer } from './grpc-answer';
+import { say, startMalformedMachine } from '../../../test/fakes/malformed-http2-machine';
+import { GrpcResponse } from './grpc-response';
 
 const POST = { ':method': 'POST' };
 
@@ -43,7 +43,7 @@ beforeAll(async () => {
   [proxy, url] = await listen((stream) => {
     const call = upstream.request(POST, { endStream: false });
     call.on('close', () => left.emit('closed', call));
-    forwardCall(new GrpcAnswer(stream), call);
+    forwardCall(new GrpcResponse(stream), call);
   });
   client = connect(url);
 });
@@ -83,7 +83,7 @@ test('a client disconnect cancels the call even while the machine accepts no dat
   await once(full, 'listening');
   const toMachine = connect(`http://127.0.0.1:${(full.address() as AddressInfo).port}`);
   const [server, url] = await listen((stream) =>
-    forwardCall(new GrpcAnswer(stream), toMachine.request(POST, { endStream: false })),
+    forwardCall(new GrpcResponse(stream), toMachine.request(POST, { endStream: false })),
   );
   const caller = connect(url);
   const call = caller.request(POST).on('error', () => undefined);
@@ -118,10 +118,10 @@ test.each([
   },
   { name: 'an invalid HTTP status', answer: [say.headers({ ':status': '999' })], status: '14' },
 ])('a machine that sends $name still gives the client a gRPC status', async ({ answer, status }) => {
-  const foul = await startFoulMachine(answer);
+  const foul = await startMalformedMachine(answer);
   const toMachine = connect(foul.url);
   const [server, url] = await listen((stream) =>
-    forwardCall(new GrpcAnswer(stream), toMachine.request(POST, { endStream: false })),
+    forwardCall(new GrpcResponse(stream), toMachine.request(POST, { endStream: false })),
   );
   const caller = connect(url);
   const call = caller.request(POST).resume();
@@ -146,7 +146,7 @@ test('a slow client that leaves after the machine has sent everything frees the 
     settings: { initialWindowSize: 1024 * 1024 },
   });
   const forwarded = toMachine.request(POST, { endStream: false });
-  const [server, url] = await listen((stream) => forwardCall(new GrpcAnswer(stream), forwarded));
+  const [server, url] = await listen((stream) => forwardCall(new GrpcResponse(stream), forwarded));
   const caller = connect(url);
   const call = caller.request(POST).on('error', () => undefined);
   call.end();

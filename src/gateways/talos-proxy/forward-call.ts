@@ -6,7 +6,7 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from 'node:http2';
-import type { GrpcAnswer } from './grpc-answer';
+import type { GrpcResponse } from './grpc-response';
 import type { LinkTokenMask } from './link-token-mask';
 
 const { NGHTTP2_CANCEL, NGHTTP2_FLAG_END_STREAM } = constants;
@@ -27,7 +27,7 @@ function pass(from: ClientHttp2Stream, to: ServerHttp2Stream, mask?: LinkTokenMa
   });
 }
 
-export function forwardCall(answer: GrpcAnswer, machine: ClientHttp2Stream, mask?: LinkTokenMask): void {
+export function forwardCall(answer: GrpcResponse, machine: ClientHttp2Stream, mask?: LinkTokenMask): void {
   const client = answer.stream;
   let trailers: IncomingHttpHeaders | undefined;
   let read = false;

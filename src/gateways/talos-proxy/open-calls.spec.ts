@@ -1,11 +1,11 @@
 import { DomainError } from '../../domain/shared/errors';
-import type { GrpcAnswer } from './grpc-answer';
+import type { GrpcResponse } from './grpc-response';
 import { OpenCalls, type OpenCall } from './open-calls';
 
 /** A call that stays open until `end` is called. */
 function call(): OpenCall & { readonly end: () => void } {
   const over = new AbortController();
-  const answer = { over: over.signal } as unknown as GrpcAnswer;
+  const answer = { over: over.signal } as unknown as GrpcResponse;
   const credential = { kind: 'token', token: 't', cluster: 'c' } as const;
   return { credential, answer, expiresAt: Infinity, end: () => over.abort() };
 }

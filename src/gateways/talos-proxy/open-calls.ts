@@ -3,15 +3,15 @@ import { status } from '@grpc/grpc-js';
 import type { Http2Session } from 'node:http2';
 import { DomainError } from '../../domain/shared/errors';
 import type { TalosCredential } from '../../modules/talos-access/talos-callers';
-import { Places } from '../../platform/places';
-import type { GrpcAnswer } from './grpc-answer';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
+import type { GrpcResponse } from './grpc-response';
 
 /** Streams stay open for hours, so their callers are authenticated again this often. */
 const CONFIRM_MS = 2_000;
 
 export interface OpenCall {
   readonly credential: TalosCredential;
-  readonly answer: GrpcAnswer;
+  readonly answer: GrpcResponse;
   readonly expiresAt: number;
 }
 
@@ -19,16 +19,16 @@ export interface OpenCallsOptions {
   readonly perTenant: number;
   /** Rejects once the caller has lost access. */
   readonly confirm: (credential: TalosCredential) => Promise<void>;
-  readonly refuse: (answer: GrpcAnswer, error: unknown) => void;
+  readonly refuse: (answer: GrpcResponse, error: unknown) => void;
 }
 
 export class OpenCalls {
   private readonly open = new Set<OpenCall>();
-  private readonly places: Places;
+  private readonly places: KeyedSemaphore;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly options: OpenCallsOptions) {
-    this.places = new Places(options.perTenant);
+    this.places = new KeyedSemaphore(options.perTenant);
   }
 
   start(): void {

@@ -1,7 +1,7 @@
 /** Limits connections: by time for unauthenticated clients, by count for tenants. `open-calls.ts` limits calls. */
 import type { Http2Session } from 'node:http2';
 import { DomainError } from '../../domain/shared/errors';
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 
 /** Time allowed until the first authenticated call. */
 const UNAUTHENTICATED_MS = 30_000;
@@ -14,10 +14,10 @@ export interface OpenConnectionsOptions {
 export class OpenConnections {
   /** Sessions without an authenticated call yet. */
   private readonly unauthenticated = new Map<Http2Session, NodeJS.Timeout>();
-  private readonly places: Places;
+  private readonly places: KeyedSemaphore;
 
   constructor(private readonly options: OpenConnectionsOptions) {
-    this.places = new Places(options.perTenant);
+    this.places = new KeyedSemaphore(options.perTenant);
   }
 
   /** Closes an unauthenticated session at a fixed deadline, because pings defeat an idle timeout. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { CertificateAuthority } from '../../infrastructure/pki/certificate-authority';
 import { toStandardLabel } from '../../infrastructure/pki/pem-labels';
-import { say } from '../../../test/fakes/foul-machine';
+import { say } from '../../../test/fakes/malformed-http2-machine';
 import { TalosProxy } from './talos-proxy';
 
 test('a stalled client does not block shutdown', async () => {

@@ -20,7 +20,7 @@ import type { TalosMachine } from '../../modules/talos-access/talos-cluster.repo
 import { toServiceError } from '../grpc-status';
 import { callSeveral } from './call-several';
 import { forwardCall } from './forward-call';
-import { GrpcAnswer } from './grpc-answer';
+import { GrpcResponse } from './grpc-response';
 import { GrpcFailure, timeoutOf } from './grpc-wire';
 import type { NodeConnections } from './node-connections';
 import { OpenCalls, type OpenCall } from './open-calls';
@@ -154,7 +154,7 @@ export class TalosProxy {
   private route(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): Promise<void> {
     const { kubernetes } = this.options;
     if (kubernetes === undefined || !isKubernetesRequest(headers)) {
-      return this.serve(new GrpcAnswer(stream), headers);
+      return this.serve(new GrpcResponse(stream), headers);
     }
     const session = stream.session as ServerHttp2Session;
     const credential = readCredential(this.sessions.get(session), headers, Date.now());
@@ -163,7 +163,7 @@ export class TalosProxy {
     );
   }
 
-  private async serve(answer: GrpcAnswer, headers: IncomingHttpHeaders): Promise<void> {
+  private async serve(answer: GrpcResponse, headers: IncomingHttpHeaders): Promise<void> {
     const { session } = answer.stream;
     const visitor = session && this.sessions.get(session as ServerHttp2Session);
     const credential = readCredential(visitor, headers, Date.now());
@@ -217,7 +217,7 @@ export class TalosProxy {
     }
   }
 
-  private refuse(answer: GrpcAnswer, error: unknown): void {
+  private refuse(answer: GrpcResponse, error: unknown): void {
     if (error instanceof GrpcFailure) {
       answer.fail(error.code, error.message);
       return;

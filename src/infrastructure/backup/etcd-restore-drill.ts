@@ -110,7 +110,7 @@ function askForContent(socketPath: string): Promise<DrilledContent | undefined> 
         answer.on('data', (part: string) => (text += part));
         answer.on('error', reject);
         answer.on('end', () =>
-          resolve(answer.statusCode === 200 ? contentOf(JSON.parse(text) as RangeAnswer) : undefined),
+          resolve(answer.statusCode === 200 ? contentOf(JSON.parse(text) as RangeResponse) : undefined),
         );
       },
     );
@@ -121,11 +121,11 @@ function askForContent(socketPath: string): Promise<DrilledContent | undefined> 
 }
 
 /** etcd sends 64-bit numbers as strings, and omits zeros. */
-interface RangeAnswer {
+interface RangeResponse {
   readonly header?: { readonly revision?: string };
   readonly count?: string;
 }
-const contentOf = ({ header, count }: RangeAnswer): DrilledContent => ({
+const contentOf = ({ header, count }: RangeResponse): DrilledContent => ({
   keys: Number(count ?? 0),
   revision: Number(header?.revision ?? 0),
 });

@@ -15,7 +15,7 @@ type HintWorker = Worker<Payload, void, string, IQueueBackend>;
 const ONCE: JobsOptions = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 
 /** With keepLastIfActive, a hint during a reconcile causes exactly one more, right after it. */
-const hintJob = (key: string) => ({
+const reconcileJob = (key: string) => ({
   name: 'hint',
   data: { key },
   opts: { ...ONCE, deduplication: { id: key, keepLastIfActive: true } },
@@ -52,19 +52,19 @@ export class BullmqReconcileQueue extends ReconcileQueue {
     this.queue.on('error', (error) => this.unwell(error));
   }
 
-  async hint(keys: readonly string[]): Promise<void> {
+  async enqueue(keys: readonly string[]): Promise<void> {
     const [key] = keys;
     if (keys.length === 1 && key !== undefined) {
-      const { name, data, opts } = hintJob(key);
+      const { name, data, opts } = reconcileJob(key);
       await this.queue.add(name, data, opts);
     } else if (keys.length > 1) {
-      await this.queue.addBulk(keys.map(hintJob));
+      await this.queue.addBulk(keys.map(reconcileJob));
     }
   }
 
   async forceHint(keys: readonly string[]): Promise<void> {
     await Promise.all(keys.map((key) => this.queue.removeDeduplicationKey(key)));
-    await this.hint(keys);
+    await this.enqueue(keys);
   }
 
   async wake(key: string, at: Date): Promise<void> {

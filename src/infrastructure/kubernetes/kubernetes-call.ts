@@ -10,7 +10,7 @@ export interface KubernetesTarget {
   readonly identity: ClientIdentity;
 }
 
-export interface KubernetesAnswer {
+export interface KubernetesResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -63,7 +63,7 @@ export function callKubernetes(
   target: KubernetesTarget,
   wanted: KubernetesCall,
   deadline: number,
-): Promise<KubernetesAnswer> {
+): Promise<KubernetesResponse> {
   const { method, path, accept = 'application/json', lines, type, body: sent } = wanted;
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(Math.max(1, deadline - Date.now()));

@@ -3,7 +3,7 @@ import { ClusterNodes } from '../../reconcile/ports/cluster-nodes';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
-import { callKubernetes, type KubernetesAnswer, type KubernetesCall } from './kubernetes-call';
+import { callKubernetes, type KubernetesResponse, type KubernetesCall } from './kubernetes-call';
 import { isSuccess, parseResponse, unavailable } from './kubernetes-response';
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
 
@@ -107,7 +107,7 @@ export class KubernetesNodes extends ClusterNodes {
     via: ConfiguredTarget,
     call: KubernetesCall,
     expected: readonly number[] = [],
-  ): Promise<KubernetesAnswer> {
+  ): Promise<KubernetesResponse> {
     const answer = await this.send(via, call);
     if (!isSuccess(answer.status) && !expected.includes(answer.status)) {
       throw unavailable(`returned HTTP ${answer.status}`);
@@ -118,7 +118,7 @@ export class KubernetesNodes extends ClusterNodes {
   private async send(
     { kubernetesEndpoint, secrets }: ConfiguredTarget,
     call: KubernetesCall,
-  ): Promise<KubernetesAnswer> {
+  ): Promise<KubernetesResponse> {
     const identity = await this.identities.kubernetesAdmin(secrets);
     const target = { ...splitEndpoint(kubernetesEndpoint), identity };
     return callKubernetes(target, call, Date.now() + TIMEOUT_MS).catch((error: unknown) => {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { DomainError } from '../../domain/shared/errors';
-import type { KubernetesAnswer } from './kubernetes-call';
+import type { KubernetesResponse } from './kubernetes-call';
 
 export const unavailable = (why: string, cause?: unknown): DomainError =>
   new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', `the Kubernetes API ${why}`, { cause });
@@ -19,7 +19,7 @@ export function parseJson(text: string): unknown {
 const Status = z.object({ message: z.string().min(1) });
 
 /** The message of a failure Status. It is untrusted and may contain IP addresses. */
-export const failureMessage = ({ status, body }: KubernetesAnswer): string =>
+export const failureMessage = ({ status, body }: KubernetesResponse): string =>
   Status.safeParse(parseJson(body)).data?.message ?? `HTTP ${status} ${body}`;
 
 export function parseResponse<T extends z.ZodType>(shape: T, body: string): z.output<T> {

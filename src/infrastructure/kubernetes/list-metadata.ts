@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { KubernetesAnswer, KubernetesCall } from './kubernetes-call';
+import type { KubernetesResponse, KubernetesCall } from './kubernetes-call';
 import { listItems } from './list-items';
 
 export const Metadata = z.object({
@@ -22,7 +22,7 @@ interface Selection {
 
 /** Reads every page of a collection. `send` must throw on an error status. */
 export async function listMetadata(
-  send: (call: KubernetesCall) => Promise<KubernetesAnswer>,
+  send: (call: KubernetesCall) => Promise<KubernetesResponse>,
   collection: string,
   { where = () => true, ...selectors }: Selection = {},
 ): Promise<readonly Listed[]> {

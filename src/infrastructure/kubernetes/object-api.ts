@@ -6,7 +6,7 @@ import { namespaceOf, type ObjectRef } from '../../domain/manifest/read-manifest
 import { DomainError } from '../../domain/shared/errors';
 import {
   callKubernetes,
-  type KubernetesAnswer,
+  type KubernetesResponse,
   type KubernetesCall,
   type KubernetesTarget,
 } from './kubernetes-call';
@@ -76,7 +76,7 @@ export class ObjectApi {
     ref: ObjectRef,
     call: KubernetesCall,
     expected: readonly number[] = [],
-  ): Promise<KubernetesAnswer> {
+  ): Promise<KubernetesResponse> {
     const answer = await callKubernetes(this.target, call, this.deadline).catch((cause: unknown) => {
       const message = `${ref.kind} ${ref.name}: the Kubernetes API is unreachable`;
       throw new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', message, { cause });

@@ -4,7 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { finished } from 'node:stream';
 import { DomainError } from '../../domain/shared/errors';
 import { BODY_LIMIT_BYTES, isTemplateRoute } from '../../platform/http/body-limits';
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { AnonymousRates } from './anonymous-rates';
 import { Authenticator } from './authenticator';
 import { RequestCredentials } from './credential';
@@ -14,7 +14,7 @@ const UPLOADS_PER_TENANT = 4;
 /** Guards run after the body is read. A body that may be large is read only for a known tenant, and only a few at a time. */
 @Injectable()
 export class LargeUploads implements OnModuleInit {
-  private readonly uploads = new Places(UPLOADS_PER_TENANT);
+  private readonly uploads = new KeyedSemaphore(UPLOADS_PER_TENANT);
 
   constructor(
     private readonly host: HttpAdapterHost,

@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { DomainError } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { parsePart } from '../../platform/http/parse-part';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { hashToken, isSupportToken } from '../access/api-token';
@@ -41,7 +41,7 @@ export class BrowserSessionsController {
   ) {}
 
   @Route(openBrowserSession)
-  async open(@Req() request: FastifyRequest): Promise<Answer<View>> {
+  async open(@Req() request: FastifyRequest): Promise<HttpResponse<View>> {
     const shown = parsePart('body', openBrowserSession.body, request.body ?? {}) as Shown;
     // Prevents login CSRF.
     if (!isFromOurPages(request)) {
@@ -52,17 +52,17 @@ export class BrowserSessionsController {
   }
 
   @Route(getBrowserSession)
-  async get(@Req() request: FastifyRequest): Promise<Answer<View | undefined>> {
+  async get(@Req() request: FastifyRequest): Promise<HttpResponse<View | undefined>> {
     const credential = this.credentials.read(request);
     const entry = await this.entryOf(credential);
     if (entry === undefined || typeof credential !== 'object') {
-      return new Answer(undefined, { status: 204 });
+      return new HttpResponse(undefined, { status: 204 });
     }
-    return new Answer(presentBrowserSession(entry, this.credentials.csrfToken(credential.secret)), {});
+    return new HttpResponse(presentBrowserSession(entry, this.credentials.csrfToken(credential.secret)), {});
   }
 
   @Route(endBrowserSession)
-  async end(@Req() request: FastifyRequest): Promise<Answer<undefined>> {
+  async end(@Req() request: FastifyRequest): Promise<HttpResponse<undefined>> {
     const credential = this.credentials.read(request);
     // Signing out inside a support session uses the operator's own identity.
     const entry = await this.entryOf(
@@ -71,7 +71,7 @@ export class BrowserSessionsController {
     if (entry !== undefined) {
       await this.commands.execute(new EndBrowserSession(entry.sessionId, entry.principal, request.id));
     }
-    return new Answer(undefined, { headers: { 'set-cookie': this.cookie.clear() } });
+    return new HttpResponse(undefined, { headers: { 'set-cookie': this.cookie.clear() } });
   }
 
   @Route(createSignInLink)
@@ -133,8 +133,11 @@ export class BrowserSessionsController {
     }
   }
 
-  private async answer(secret: string, headers: Readonly<Record<string, string>>): Promise<Answer<View>> {
+  private async answer(
+    secret: string,
+    headers: Readonly<Record<string, string>>,
+  ): Promise<HttpResponse<View>> {
     const entry = await this.authenticator.enter({ secret, support: undefined });
-    return new Answer(presentBrowserSession(entry, this.credentials.csrfToken(secret)), { headers });
+    return new HttpResponse(presentBrowserSession(entry, this.credentials.csrfToken(secret)), { headers });
   }
 }

@@ -1,7 +1,12 @@
 import { Module } from '@nestjs/common';
 import { MonitoringModule } from '../monitoring/monitoring.module';
 import { ChecksController } from './checks.controller';
-import { AdvanceCheckHandler, CheckRuns, DeleteCheckHandler, StartCheckHandler } from './commands/checks.handler';
+import {
+  AdvanceCheckHandler,
+  CheckRuns,
+  DeleteCheckHandler,
+  StartCheckHandler,
+} from './commands/checks.handler';
 
 @Module({
   imports: [MonitoringModule],

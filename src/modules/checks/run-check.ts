@@ -1,4 +1,4 @@
-/** The steps of a check. Each observes the cluster anew, so any server replica can take the next one. */
+/** The steps of a check. Each observes the cluster again, so any server replica can take the next one. */
 import { attemptSeconds, checkJob, jobName, type CheckSettings } from '../../domain/checks/check-job';
 import { notRun, running, type CheckReport, type Finding } from '../../domain/checks/check-report';
 import { chooseWorkers } from '../../domain/checks/choose-workers';

@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { timeOf } from '../../platform/http/names';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
@@ -23,9 +23,11 @@ export class ClusterBackupController {
   @Route(restoreCluster)
   async restore(
     @Checked() call: Call<typeof restoreCluster>,
-  ): Promise<Answer<ResponseOf<typeof restoreCluster>>> {
+  ): Promise<HttpResponse<ResponseOf<typeof restoreCluster>>> {
     const command = new RestoreCluster(invocationOf(call), call.params.cluster, call.body);
     const operation = await this.commands.execute(command);
-    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
   }
 }

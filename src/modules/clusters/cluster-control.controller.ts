@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
@@ -36,9 +36,11 @@ export class ClusterControlController {
   }
 
   @Route(rotateCa)
-  async rotateCa(@Checked() call: Call<typeof rotateCa>): Promise<Answer<ResponseOf<typeof rotateCa>>> {
+  async rotateCa(@Checked() call: Call<typeof rotateCa>): Promise<HttpResponse<ResponseOf<typeof rotateCa>>> {
     const command = new RotateCa(invocationOf(call), call.params.cluster, call.body);
     const operation = await this.commands.execute(command);
-    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
   }
 }

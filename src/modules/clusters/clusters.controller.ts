@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Answer, etagOf } from '../../platform/http/answer';
+import { HttpResponse, etagOf } from '../../platform/http/http-response';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
@@ -56,20 +56,22 @@ export class ClustersController {
   }
 
   @Route(getCluster)
-  async get(@Checked() call: Call<typeof getCluster>): Promise<Answer<ResponseOf<typeof getCluster>>> {
+  async get(@Checked() call: Call<typeof getCluster>): Promise<HttpResponse<ResponseOf<typeof getCluster>>> {
     const cluster = await this.queries.execute(new GetCluster(call.tenant.id, call.params.cluster));
     refuseOtherVersion(call.ifMatch, cluster.version);
-    return new Answer(presentCluster(cluster, call), { headers: { etag: etagOf(cluster.version) } });
+    return new HttpResponse(presentCluster(cluster, call), { headers: { etag: etagOf(cluster.version) } });
   }
 
   @Route(deleteCluster)
   async delete(
     @Checked() call: Call<typeof deleteCluster>,
-  ): Promise<Answer<ResponseOf<typeof deleteCluster>>> {
+  ): Promise<HttpResponse<ResponseOf<typeof deleteCluster>>> {
     const operation = await this.commands.execute(
       new DeleteCluster(invocationOf(call), call.params.cluster, call.ifMatch),
     );
-    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
   }
 
   @Route(explainCluster)

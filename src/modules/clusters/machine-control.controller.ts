@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import type { RequestContext } from '../../platform/http/request-context';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
@@ -66,10 +66,10 @@ export class MachineControlController {
   @Route(remediateMachine)
   async remediate(
     @Checked() call: Call<typeof remediateMachine>,
-  ): Promise<Answer<ResponseOf<typeof remediateMachine> | DryRunResult>> {
+  ): Promise<HttpResponse<ResponseOf<typeof remediateMachine> | DryRunResult>> {
     const { cluster, machine } = call.params;
     if (call.query.dryRun === 'true') {
-      return new Answer(await this.foresee(call, 'remediate'), { status: 200 });
+      return new HttpResponse(await this.foresee(call, 'remediate'), { status: 200 });
     }
     const command = new ReplaceMachine(
       invocationOf(call),
@@ -79,7 +79,9 @@ export class MachineControlController {
       call.body.reason,
     );
     const operation = await this.commands.execute(command);
-    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
   }
 
   private async foresee(

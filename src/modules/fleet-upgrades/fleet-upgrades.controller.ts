@@ -1,12 +1,17 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { presentDryRun } from '../clusters/dry-run.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
 import { StartFleetUpgrade, ControlFleetUpgrade } from './commands/fleet-upgrade.command';
-import { PreviewFleetUpgrade, GetFleetUpgrade, ListFleetUpgradeClusters, ListFleetUpgrades } from './queries/fleet-upgrade.query';
+import {
+  PreviewFleetUpgrade,
+  GetFleetUpgrade,
+  ListFleetUpgradeClusters,
+  ListFleetUpgrades,
+} from './queries/fleet-upgrade.query';
 import {
   abortFleetUpgrade,
   getFleetUpgrade,
@@ -41,14 +46,14 @@ export class FleetUpgradesController {
   @Route(startFleetUpgrade)
   async start(
     @Checked() call: Call<typeof startFleetUpgrade>,
-  ): Promise<Answer<ResponseOf<typeof startFleetUpgrade>>> {
+  ): Promise<HttpResponse<ResponseOf<typeof startFleetUpgrade>>> {
     const input = toRequest(call.body);
     if (call.query.dryRun === 'true') {
       const foreseen = await this.queries.execute(new PreviewFleetUpgrade(input));
-      return new Answer(presentDryRun(foreseen), { status: 200 });
+      return new HttpResponse(presentDryRun(foreseen), { status: 200 });
     }
     const started = await this.commands.execute(new StartFleetUpgrade(invocationOf(call), input));
-    return new Answer(presentFleetUpgrade(started), {});
+    return new HttpResponse(presentFleetUpgrade(started), {});
   }
 
   @Route(getFleetUpgrade)

@@ -1,7 +1,12 @@
 import { Module } from '@nestjs/common';
 import { ClusterChoice } from './choose-clusters';
 import { StartFleetUpgradeHandler, ControlFleetUpgradeHandler } from './commands/fleet-upgrade.handler';
-import { PreviewFleetUpgradeHandler, GetFleetUpgradeHandler, ListFleetUpgradeClustersHandler, ListFleetUpgradesHandler } from './queries/fleet-upgrade.handler';
+import {
+  PreviewFleetUpgradeHandler,
+  GetFleetUpgradeHandler,
+  ListFleetUpgradeClustersHandler,
+  ListFleetUpgradesHandler,
+} from './queries/fleet-upgrade.handler';
 import { FleetUpgradesController } from './fleet-upgrades.controller';
 import { FleetUpgradeRunner } from './run-fleet-upgrades';
 

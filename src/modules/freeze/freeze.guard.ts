@@ -2,7 +2,7 @@ import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/com
 import type { FastifyRequest } from 'fastify';
 import { isHeldByFreeze } from '../../domain/access/check-freeze';
 import { DomainError } from '../../domain/shared/errors';
-import { saidAt } from '../../domain/shared/said-at';
+import { formatTime } from '../../domain/shared/format-time';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { FreezeRepository } from './freeze.repository';
@@ -25,7 +25,7 @@ export class FreezeGuard implements CanActivate {
     }
     const freeze = await this.repository.current();
     if (freeze !== undefined) {
-      const message = `platform operators froze changes at ${saidAt(freeze.at)}: ${freeze.reason}`;
+      const message = `platform operators froze changes at ${formatTime(freeze.at)}: ${freeze.reason}`;
       throw new DomainError('unavailable', 'PLATFORM_FROZEN', message, { retryAfterMs: ASK_AGAIN_MS });
     }
     return true;

@@ -2,7 +2,7 @@ import { Controller, Req } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { FastifyRequest } from 'fastify';
 import type { z } from 'zod';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { parsePart } from '../../platform/http/parse-part';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
@@ -24,8 +24,8 @@ import { CreateRoleBinding, DeleteRoleBinding } from './commands/role-bindings.c
 import { ListRoleBindings } from './queries/role-bindings.query';
 import { SignIn, type Granted } from './sign-in';
 
-const to = (url: URL): Answer<undefined> =>
-  new Answer(undefined, { status: 302, headers: { location: url.href } });
+const to = (url: URL): HttpResponse<undefined> =>
+  new HttpResponse(undefined, { status: 302, headers: { location: url.href } });
 
 @Controller()
 export class IdentityController {
@@ -42,13 +42,13 @@ export class IdentityController {
   }
 
   @Route(beginLogin)
-  async begin(@Req() request: FastifyRequest): Promise<Answer<undefined>> {
+  async begin(@Req() request: FastifyRequest): Promise<HttpResponse<undefined>> {
     const query = parsePart('query', beginLogin.query, request.query);
     return to(await this.signIn.begin(query as z.output<typeof beginLogin.query>));
   }
 
   @Route(finishLogin)
-  async finish(@Req() request: FastifyRequest): Promise<Answer<undefined>> {
+  async finish(@Req() request: FastifyRequest): Promise<HttpResponse<undefined>> {
     parsePart('query', finishLogin.query, request.query);
     return to(await this.signIn.finish(new URL(request.url, 'http://localhost').searchParams));
   }

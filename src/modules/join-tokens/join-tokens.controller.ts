@@ -3,7 +3,11 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../tenancy/invocation-of';
-import { CreateMachineJoinToken, RevokeMachineJoinToken, type MachineJoin } from './commands/join-tokens.command';
+import {
+  CreateMachineJoinToken,
+  RevokeMachineJoinToken,
+  type MachineJoin,
+} from './commands/join-tokens.command';
 import { ListMachineJoinTokens } from './queries/join-tokens.query';
 import {
   createMachineJoinToken,

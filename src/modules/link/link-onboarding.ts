@@ -1,5 +1,5 @@
 /** Gives connected machines their identity token, and reads the hardware of free ones. */
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import type { LinkKeys } from './link-keys';
 import type { LinkPeers } from './link-peers';
 import type { MaintenanceMachines } from './link-ports';
@@ -16,7 +16,7 @@ interface Attempts {
 export class LinkOnboarding {
   /** Attempts are keyed by WireGuard public key, so that a reboot resets the backoff. */
   private attempts = new Map<string, Attempts>();
-  private readonly calls = new Places(CALLS_PER_TENANT);
+  private readonly calls = new KeyedSemaphore(CALLS_PER_TENANT);
 
   constructor(
     private readonly parts: {

@@ -2,7 +2,7 @@
 import { Injectable } from '@nestjs/common';
 import { DomainError } from '../../domain/shared/errors';
 import type { RequestContext } from '../../platform/http/request-context';
-import { Places } from '../../platform/places';
+import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { existing } from '../clusters/existing-cluster';
 import { TenantUnitOfWork } from '../tenancy/tenant-unit-of-work';
 import { type ControlPlane, ControlPlaneRepository } from './control-planes';
@@ -13,7 +13,7 @@ const LIVE_READS_PER_CLUSTER = 24;
 
 @Injectable()
 export class ControlPlaneAccess {
-  private readonly reads = new Places(LIVE_READS_PER_CLUSTER);
+  private readonly reads = new KeyedSemaphore(LIVE_READS_PER_CLUSTER);
 
   constructor(
     private readonly work: TenantUnitOfWork,

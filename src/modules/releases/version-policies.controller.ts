@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import { DomainError } from '../../domain/shared/errors';
 import { findSizeTier } from '../../domain/tiers/size-tiers';
 import type { PolicyPart } from '../../domain/version/version-policy';
-import { Answer, etagOf } from '../../platform/http/answer';
+import { HttpResponse, etagOf } from '../../platform/http/http-response';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { actorOf, type RequestContext } from '../../platform/http/request-context';
 import { Checked, Route, type Call } from '../../platform/http/route';
@@ -21,7 +21,7 @@ import {
   type PolicyView,
 } from './version-policies.schemas';
 
-type Answered = Promise<Answer<z.output<typeof PolicyView>>>;
+type Answered = Promise<HttpResponse<z.output<typeof PolicyView>>>;
 type Asked = RequestContext & { readonly ifMatch: string | undefined };
 
 @Controller()
@@ -65,7 +65,7 @@ export class VersionPoliciesController {
     const found = await this.queries.execute(new GetVersionPolicy(call.principal.tenantId, named));
     const version = found.row?.version ?? 0;
     refuseOtherVersion(call.ifMatch, version);
-    return new Answer(presentPolicy(found), { headers: { etag: etagOf(version) } });
+    return new HttpResponse(presentPolicy(found), { headers: { etag: etagOf(version) } });
   }
 
   private async write(call: Asked, named: NamedPolicy, policy: PolicyPart): Answered {

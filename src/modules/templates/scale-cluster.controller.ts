@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
 import { invocationOf } from '../tenancy/invocation-of';
@@ -20,14 +20,16 @@ export class ScaleClusterController {
   @Route(scaleCluster)
   async scale(
     @Checked() call: Call<typeof scaleCluster>,
-  ): Promise<Answer<ResponseOf<typeof scaleCluster> | ResponseOf<typeof previewTemplate>>> {
+  ): Promise<HttpResponse<ResponseOf<typeof scaleCluster> | ResponseOf<typeof previewTemplate>>> {
     const { params, body, query } = call;
     if (query.dryRun === 'true') {
       const preview = await this.queries.execute(new PreviewScale(call.tenant.id, params.cluster, body));
-      return new Answer(presentPreview(unlessRefused(preview)), { status: 200 });
+      return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
     const command = new ScaleCluster(invocationOf(call), params.cluster, body, query.previewToken);
     const synced = await this.commands.execute(command);
-    return new Answer(presentSynced(synced), { headers: operationHeaders(call.tenant, synced.operation) });
+    return new HttpResponse(presentSynced(synced), {
+      headers: operationHeaders(call.tenant, synced.operation),
+    });
   }
 }

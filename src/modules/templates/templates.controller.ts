@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation, type OperationView } from '../operations/operations.schemas';
@@ -59,16 +59,18 @@ export class TemplatesController {
   @Route(syncTemplate)
   async sync(
     @Checked() call: Call<typeof syncTemplate>,
-  ): Promise<Answer<ResponseOf<typeof syncTemplate> | ResponseOf<typeof previewTemplate>>> {
+  ): Promise<HttpResponse<ResponseOf<typeof syncTemplate> | ResponseOf<typeof previewTemplate>>> {
     const terms = termsOf(call.query);
     if (call.query.dryRun !== 'false') {
       const preview = await this.queries.execute(new PreviewTemplate(call.tenant.id, call.body, terms));
-      return new Answer(presentPreview(unlessRefused(preview)), { status: 200 });
+      return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
     const synced = await this.commands.execute(
       new SyncTemplate(invocationOf(call), call.body, terms, call.query.previewToken),
     );
-    return new Answer(presentSynced(synced), { headers: operationHeaders(call.tenant, synced.operation) });
+    return new HttpResponse(presentSynced(synced), {
+      headers: operationHeaders(call.tenant, synced.operation),
+    });
   }
 
   @Route(renderTemplate)
@@ -105,11 +107,13 @@ export class TemplatesController {
   }
 
   @Route(deleteTemplate)
-  async delete(@Checked() call: Call<typeof deleteTemplate>): Promise<Answer<OperationView>> {
+  async delete(@Checked() call: Call<typeof deleteTemplate>): Promise<HttpResponse<OperationView>> {
     const { spec } = await this.queries.execute(new CompileTemplate(call.tenant.id, call.body));
     const operation = await this.commands.execute(
       new DeleteCluster(invocationOf(call), spec.name, undefined),
     );
-    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
   }
 }

@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
@@ -41,10 +41,14 @@ export class UpgradesController {
   }
 
   @Route(startUpgrade)
-  async start(@Checked() call: Call<typeof startUpgrade>): Promise<Answer<ResponseOf<typeof startUpgrade>>> {
+  async start(
+    @Checked() call: Call<typeof startUpgrade>,
+  ): Promise<HttpResponse<ResponseOf<typeof startUpgrade>>> {
     const command = new StartUpgrade(invocationOf(call), call.params.cluster, call.body, call.body);
     const synced = await this.commands.execute(command);
-    return new Answer(presentSynced(synced), { headers: operationHeaders(call.tenant, synced.operation) });
+    return new HttpResponse(presentSynced(synced), {
+      headers: operationHeaders(call.tenant, synced.operation),
+    });
   }
 
   @Route(pauseUpgrade)
@@ -69,9 +73,11 @@ export class UpgradesController {
   @Route(retryUpgrade)
   async retryUpgrade(
     @Checked() call: Call<typeof retryUpgrade>,
-  ): Promise<Answer<ResponseOf<typeof retryUpgrade>>> {
+  ): Promise<HttpResponse<ResponseOf<typeof retryUpgrade>>> {
     const operation = await this.commands.execute(new RetryUpgrade(invocationOf(call), call.params.cluster));
-    return new Answer(presentOperation(operation), { headers: operationHeaders(call.tenant, operation) });
+    return new HttpResponse(presentOperation(operation), {
+      headers: operationHeaders(call.tenant, operation),
+    });
   }
 
   private async hold(command: SetUpgradeHold): Promise<ResponseOf<typeof pauseUpgrade>> {

@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
-import { Answer } from '../../platform/http/answer';
+import { HttpResponse } from '../../platform/http/http-response';
 import { type Call, Checked, Route } from '../../platform/http/route';
 import { GetUsage } from './queries/get-usage.query';
 import {
@@ -13,8 +13,8 @@ import {
   type UsageReport,
 } from './usage.schemas';
 
-const asCsv = (report: UsageReport): Answer<string> =>
-  new Answer(usageCsv(report), {
+const asCsv = (report: UsageReport): HttpResponse<string> =>
+  new HttpResponse(usageCsv(report), {
     headers: {
       'content-type': 'text/csv',
       'content-disposition': `attachment; filename="usage-${report.from.slice(0, 10)}.csv"`,
@@ -31,7 +31,7 @@ export class UsageController {
   }
 
   @Route(exportUsage)
-  async export(@Checked() call: Call<typeof exportUsage>): Promise<Answer<string>> {
+  async export(@Checked() call: Call<typeof exportUsage>): Promise<HttpResponse<string>> {
     return asCsv(await this.queries.execute(new GetUsage(call.tenant, periodOf(call.query))));
   }
 
@@ -41,7 +41,7 @@ export class UsageController {
   }
 
   @Route(exportFleetUsage)
-  async exportFleet(@Checked() call: Call<typeof exportFleetUsage>): Promise<Answer<string>> {
+  async exportFleet(@Checked() call: Call<typeof exportFleetUsage>): Promise<HttpResponse<string>> {
     return asCsv(await this.queries.execute(new GetUsage('fleet', periodOf(call.query))));
   }
 }

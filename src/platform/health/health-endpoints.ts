@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import type { Config } from '../config/config';
 import type { HealthRegistry } from './health-registry';
 
-export interface HealthAnswer {
+export interface HealthResponse {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;
@@ -31,7 +31,7 @@ export type HealthPath = (typeof HEALTH_PATHS)[number];
 
 const isHealthPath = (path: string): path is HealthPath => (HEALTH_PATHS as readonly string[]).includes(path);
 
-const json = (status: number, value: unknown): HealthAnswer => ({
+const json = (status: number, value: unknown): HealthResponse => ({
   status,
   contentType: 'application/json; charset=utf-8',
   body: `${JSON.stringify(value)}\n`,
@@ -41,7 +41,7 @@ export async function answerHealth(
   path: HealthPath,
   { health, metrics, mayReadMetrics }: HealthSources,
   authorization: string | undefined,
-): Promise<HealthAnswer> {
+): Promise<HealthResponse> {
   switch (path) {
     case '/healthz':
       return json(200, { status: 'ok' }); // responding at all proves liveness

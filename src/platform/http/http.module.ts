@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { APP_FILTER, APP_INTERCEPTOR } from '@nestjs/core';
-import { AnswerInterceptor } from './answer';
+import { HttpResponseInterceptor } from './http-response';
 import { OpenApiController } from './openapi.controller';
 import { ProblemFilter } from './problem.filter';
 import { RouteRegistry } from './route-registry';
@@ -10,7 +10,7 @@ import { RouteRegistry } from './route-registry';
   providers: [
     RouteRegistry,
     { provide: APP_FILTER, useClass: ProblemFilter },
-    { provide: APP_INTERCEPTOR, useClass: AnswerInterceptor },
+    { provide: APP_INTERCEPTOR, useClass: HttpResponseInterceptor },
   ],
   exports: [RouteRegistry],
 })

@@ -1,5 +1,5 @@
 import { DomainError } from '../../domain/shared/errors';
-import { etagOf } from './answer';
+import { etagOf } from './http-response';
 
 /** Checks If-Match (RFC 9110): `*`, or a list of ETags that includes the current one. */
 export function refuseOtherVersion(ifMatch: string | undefined, version: number): void {

@@ -32,7 +32,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
   ) {}
 
   async observe(id: string, lease: Lease): Promise<ObservedCluster | undefined> {
-    const { store, secrets, around, now } = this.tools;
+    const { store, secrets, settings, now } = this.tools;
     const loaded = await store.load(id);
     if (loaded === undefined) {
       return undefined;
@@ -43,8 +43,8 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     if (seen.length > 0) {
       await store.writeFacts(lease, seen);
     }
-    const rows = withImages(withFacts(loaded, seen), around.imageFactory, around.linkArgs);
-    return { rows, snapshot: buildSnapshot(rows, around, now()) };
+    const rows = withImages(withFacts(loaded, seen), settings.imageFactory, settings.linkArgs);
+    return { rows, snapshot: buildSnapshot(rows, settings, now()) };
   }
 
   plan({ snapshot }: ObservedCluster): ClusterPlan {

@@ -54,7 +54,7 @@ test.each([
       readRunningImage: async () => ({ platform: 'metal', secureBoot: false, schematicId: 'own' }),
       upgrade: async (_target: unknown, { image }: { image: string }) => void images.push(image),
     },
-    around: {
+    settings: {
       gatewayPort: 1,
       clusterPorts: { first: 20_000, last: 20_099 },
       discoveryUrl: 'https://discovery',

@@ -62,8 +62,8 @@ export async function executeStep(
     case 'CreateSecrets':
       return createSecrets(tools, rows);
     case 'AssignGatewayPort': {
-      const { issuer = endpointUrl(cluster, tools.around.gatewayPort) } = cluster;
-      return store.assignGatewayPort(lease, { range: tools.around.clusterPorts, issuer, at: now() });
+      const { issuer = endpointUrl(cluster, tools.settings.gatewayPort) } = cluster;
+      return store.assignGatewayPort(lease, { range: tools.settings.clusterPorts, issuer, at: now() });
     }
     case 'RegisterSchematic':
       return registerSchematic(tools, step, rows, lease);
@@ -207,7 +207,7 @@ export async function executeStep(
 
 /** Registers a schematic. An Image Factory error is recorded, not thrown, so only the work that needs the image waits. */
 async function registerSchematic(
-  { store, schematics, now, around }: StepTools,
+  { store, schematics, now, settings }: StepTools,
   { key, text }: Extract<ClusterStep, { type: 'RegisterSchematic' }>,
   rows: ClusterRows,
   lease: Lease,
@@ -221,6 +221,6 @@ async function registerSchematic(
       return { failure: { at: now(), message: oneLine(error.message) } };
     },
   );
-  const outdated = outdatedSchematics(rows, around.imageFactory);
+  const outdated = outdatedSchematics(rows, settings.imageFactory);
   await store.recordSchematic(lease, rows.cluster.id, { [key]: answer }, outdated);
 }

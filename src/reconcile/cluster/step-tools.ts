@@ -10,7 +10,7 @@ import type { KubernetesObjects } from '../ports/kubernetes-objects';
 import type { Schematics } from '../ports/schematics';
 import type { TalosMachines } from '../ports/talos-machines';
 import type { ClusterStateRepository } from './cluster-state.repository';
-import type { ConfigSurroundings } from './config/machine-config-inputs';
+import type { ConfigSettings } from './config/machine-config-inputs';
 import type { EtcdMaintenance } from '../ports/etcd-maintenance';
 
 export interface RestoreTools {
@@ -33,6 +33,6 @@ export interface StepTools extends RestoreTools {
   readonly embeddedDiscovery?: Discovery;
   readonly schematics: Schematics;
   readonly kubernetes: KubernetesObjects;
-  readonly around: ConfigSurroundings;
+  readonly settings: ConfigSettings;
   readonly now: () => Date;
 }

@@ -16,7 +16,7 @@ function idle() {
       return Promise.resolve(free);
     },
   };
-  const queue = { hint: (more: readonly string[]) => Promise.resolve(void reconciles.push(...more)) };
+  const queue = { enqueue: (more: readonly string[]) => Promise.resolve(void reconciles.push(...more)) };
   const log = { debug() {}, info() {}, warn() {}, error() {} };
   const watch = new IdleWatch({ keys, queue, log, clock: () => now });
   const unhealthy = new Set<string>();

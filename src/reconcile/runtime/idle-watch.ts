@@ -25,7 +25,7 @@ export interface IdleKeys {
 
 interface Parts {
   readonly keys: IdleKeys;
-  readonly queue: Pick<ReconcileQueue, 'hint'>;
+  readonly queue: Pick<ReconcileQueue, 'enqueue'>;
   readonly log: ReconcileLog;
   /** Monotonic time in milliseconds. */
   readonly clock: () => number;
@@ -93,7 +93,7 @@ export class IdleWatch {
       healthy.filter(({ lease }) => !postponed.has(lease.key)).forEach((entry) => this.forget(entry));
       const hinted = await this.postpone(due, 0);
       due.forEach((entry) => this.forget(entry));
-      await this.parts.queue.hint(hinted);
+      await this.parts.queue.enqueue(hinted);
     } catch (error) {
       // Safe to ignore: keys that are not postponed become due and are reconciled.
       this.parts.log.warn({ error: reasonOf(error) }, 'cannot postpone idle reconciles');

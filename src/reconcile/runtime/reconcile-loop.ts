@@ -31,7 +31,7 @@ export interface LoopParts<Snapshot, S extends Step> {
   readonly reconciler: Reconciler<Snapshot, S>;
   readonly leases: LeaseRepository;
   readonly journal: StepJournal;
-  readonly queue: Pick<ReconcileQueue, 'hint' | 'wake'>;
+  readonly queue: Pick<ReconcileQueue, 'enqueue' | 'wake'>;
   readonly metrics: ReconcileMetrics;
   readonly log: ReconcileLog;
   readonly now: () => Date;
@@ -230,7 +230,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
     if (dueInMs <= 0) {
       metrics.hinted('loop', 1);
-      await this.enqueueOrLog(lease.key, queue.hint([lease.key]));
+      await this.enqueueOrLog(lease.key, queue.enqueue([lease.key]));
     } else if (outcome.is !== 'settled') {
       await this.wakeWhenDue(lease.key, dueInMs);
     }

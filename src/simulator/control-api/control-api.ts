@@ -57,7 +57,7 @@ const RemovalQuery = z.object({
   keepDiskSeconds: z.coerce.number().int().nonnegative().default(0),
 });
 
-interface Answer {
+interface ControlResponse {
   readonly code: number;
   readonly body?: unknown;
 }
@@ -96,7 +96,7 @@ async function respond(
   dataCenter: DataCenter,
   token: string,
   request: http.IncomingMessage,
-): Promise<Answer> {
+): Promise<ControlResponse> {
   try {
     const url = new URL(request.url ?? '/', 'http://simulator');
     if (url.pathname === '/healthz') {
@@ -131,7 +131,7 @@ async function route(
   method: string,
   url: URL,
   body: () => Promise<unknown>,
-): Promise<Answer> {
+): Promise<ControlResponse> {
   const [, collection = '', encoded] = url.pathname.split('/');
   if (collection === '' && method === 'GET') {
     return { code: 200, body: dataCenter.info() };
@@ -166,7 +166,7 @@ async function routeMachine(
   ref: string,
   url: URL,
   body: () => Promise<unknown>,
-): Promise<Answer> {
+): Promise<ControlResponse> {
   if (method === 'POST' && url.pathname.split('/')[3] === 'power') {
     await dataCenter.switchPower(ref, PowerBody.parse(await body()).action);
     return routeMachine(dataCenter, 'GET', ref, url, body);
@@ -191,7 +191,7 @@ async function routeMachine(
   }
 }
 
-function problem(code: number, error: string): Answer {
+function problem(code: number, error: string): ControlResponse {
   return { code, body: { error } };
 }
 

@@ -15,7 +15,7 @@ let store: MemoryEtcdStore;
 let api: KubernetesApi;
 let kubelets: Kubelet[];
 
-interface Answer {
+interface ApiResponse {
   readonly code: number;
   readonly body: JsonObject;
 }
@@ -27,7 +27,7 @@ function call(
   path: string,
   body?: JsonObject,
   port = api.port,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   const options = {
     host: '127.0.0.1',
     port,

@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { KMSServiceService } from '../../generated/proto/talos/link/kms';
 import type { NodeConfig } from '../config/node-config';
-import type { Machine } from '../machine/machine-world';
+import type { Machine } from '../machine/machine-environment';
 import { callOnce, dial, retry } from './link-calls';
 import { endpointUrl } from './link-settings';
 

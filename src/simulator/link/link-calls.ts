@@ -1,5 +1,5 @@
 import { Client, credentials, Metadata, type ChannelCredentials, type MethodDefinition } from '@grpc/grpc-js';
-import type { Machine } from '../machine/machine-world';
+import type { Machine } from '../machine/machine-environment';
 import { pause, unlessAborted } from '../machine/notifier';
 
 const TIMEOUT_MS = 10_000;

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { finished } from 'node:stream/promises';
 import { EventSinkServiceService } from '../../generated/proto/talos/link/events';
-import type { Machine } from '../machine/machine-world';
+import type { Machine } from '../machine/machine-environment';
 import { statusEvents } from '../machine/api/status-events';
 import { call, dial, retry } from './link-calls';
 import { endpointUrl, linkSetting } from './link-settings';

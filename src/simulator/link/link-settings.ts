@@ -1,5 +1,5 @@
 /** A machine's SideroLink settings. As in Talos, a config document overrides the kernel argument. */
-import type { Machine } from '../machine/machine-world';
+import type { Machine } from '../machine/machine-environment';
 
 const SOURCES = {
   api: ['siderolink.api', 'SideroLinkConfig', 'apiUrl'],

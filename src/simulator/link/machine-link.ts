@@ -1,7 +1,7 @@
 /** A machine's SideroLink tunnel for one boot. It takes over the network namespace, so a simulator has at most one. */
 import path from 'node:path';
 import { ProvisionServiceService, type ProvisionResponse } from '../../generated/proto/talos/link/link';
-import type { Machine } from '../machine/machine-world';
+import type { Machine } from '../machine/machine-environment';
 import { pause } from '../machine/notifier';
 import { forwardPort } from './forward-port';
 import { startGrpcTransport } from './grpc-transport';

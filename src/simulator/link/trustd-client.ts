@@ -3,7 +3,7 @@ import { credentials, Metadata } from '@grpc/grpc-js';
 import { X509Certificate } from 'node:crypto';
 import { SecurityServiceService } from '../../generated/proto/talos/link/security';
 import type { NodeConfig } from '../config/node-config';
-import type { Machine } from '../machine/machine-world';
+import type { Machine } from '../machine/machine-environment';
 import { apidCertificateRequest, type KeyPairPem } from '../pki/certificates';
 import { callOnce, dial, retry } from './link-calls';
 

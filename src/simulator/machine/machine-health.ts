@@ -1,4 +1,4 @@
-import type { Machine } from './machine-world';
+import type { Machine } from './machine-environment';
 
 export interface ServiceReport {
   readonly id: string;

@@ -16,7 +16,7 @@ import { KubeServices } from './services/kube-services';
 import { lifecycleService } from './api/lifecycle-service';
 import { machineService } from './api/machine-service';
 import type { MachineRecord } from './machine-record';
-import { clusterTopic, type MachineEnvironment, type Stage, type Machine } from './machine-world';
+import { clusterTopic, type MachineEnvironment, type Stage, type Machine } from './machine-environment';
 import { pause } from './notifier';
 import { obtainProxyKeys } from './services/node-certificates';
 import { newNodeId, stableHostname } from './services/node-identity';

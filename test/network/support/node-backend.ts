@@ -14,7 +14,7 @@ import { trustedCas } from '../../../src/simulator/control-plane/render-componen
 import type { KubeObject } from '../../../src/simulator/kubernetes/kube-object';
 import { forwardPort } from '../../../src/simulator/link/forward-port';
 import type { Manifests, RunningKubelet } from '../../../src/simulator/machine/backends/kube-backend';
-import type { Machine } from '../../../src/simulator/machine/machine-world';
+import type { Machine } from '../../../src/simulator/machine/machine-environment';
 import { pause } from '../../../src/simulator/machine/notifier';
 import { RealBackend } from '../../../src/simulator/machine/backends/real-backend';
 import { QUORATE, SUPPORT } from './hosts';

@@ -103,7 +103,7 @@ export class Agent {
     startWithinMs,
   }: DeliveredOperation): Promise<void> {
     const { world, faults } = this;
-    const delayMs = faults.slow ? world.dice.between(10_000, 70_000) : 1_000;
+    const delayMs = faults.slow ? world.random.between(10_000, 70_000) : 1_000;
     await world.clock.sleep(delayMs);
     if (delayMs >= startWithinMs) {
       return;
@@ -139,8 +139,8 @@ export class Agent {
 
   private async make(request: ClaimedRequest, held: Held): Promise<void> {
     const { world, faults, machines } = this;
-    const { clock, dice, center } = world;
-    await clock.sleep(faults.slow ? dice.between(60_000, 240_000) : dice.between(5_000, 20_000));
+    const { clock, random, center } = world;
+    await clock.sleep(faults.slow ? random.between(60_000, 240_000) : random.between(5_000, 20_000));
     if (clock.now < faults.failingUntil) {
       const failure = { code: 'CAPACITY', message: 'no room', retryable: true, retryAfterSeconds: 0 };
       return this.tell(() => this.serverPorts.reports.failure(this.call, held, failure));
@@ -191,9 +191,9 @@ export class Agent {
 
   /** Reports arrive late and twice. */
   private async tell(report: () => Promise<void>): Promise<void> {
-    const { clock, dice } = this.world;
-    if (dice.chance(this.faults.echoes)) {
-      clock.after(dice.between(1_000, 120_000), () => void report().catch(() => undefined));
+    const { clock, random } = this.world;
+    if (random.chance(this.faults.echoes)) {
+      clock.after(random.between(1_000, 120_000), () => void report().catch(() => undefined));
     }
     await report();
   }

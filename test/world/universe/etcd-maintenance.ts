@@ -29,10 +29,10 @@ export class FakeEtcdMaintenance extends EtcdMaintenance {
   }
 
   private async reach({ talosEndpoint }: ConfiguredTarget): Promise<Machine> {
-    const { center, clock, dice, faultRates } = this.world;
+    const { center, clock, random, faultRates } = this.world;
     await clock.sleep(1_000);
     const machine = center.byEndpoint(talosEndpoint);
-    if (machine?.answersPlatform !== true || dice.chance(faultRates.lostAnswers)) {
+    if (machine?.answersPlatform !== true || random.chance(faultRates.lostAnswers)) {
       throw new DomainError('unavailable', 'MACHINE_UNREACHABLE', 'the machine does not answer');
     }
     return machine;

@@ -24,7 +24,7 @@ export class FakeKubernetesApi extends ClusterNodes {
   /** Some pods take their time, or stay. */
   async drain(via: ConfiguredTarget): Promise<readonly string[]> {
     await this.serve(via);
-    return this.world.dice.chance(0.2) ? ['default/slow'] : [];
+    return this.world.random.chance(0.2) ? ['default/slow'] : [];
   }
 
   async uncordon(via: ConfiguredTarget): Promise<void> {
@@ -37,11 +37,11 @@ export class FakeKubernetesApi extends ClusterNodes {
 
   /** Sometimes rejects the object. */
   async renew(via: ConfiguredTarget, [made]: readonly KubernetesObject[]): Promise<Renewal> {
-    const { center, dice } = this.world;
+    const { center, random } = this.world;
     await this.serve(via);
     const machine = center.byEndpoint(via.talosEndpoint);
     const etcd = machine && center.etcdOf(machine);
-    if (etcd === undefined || made === undefined || dice.chance(0.2)) {
+    if (etcd === undefined || made === undefined || random.chance(0.2)) {
       return { kept: [], failures: ['ConfigMap coredns: denied'] };
     }
     etcd.manifests = made.name;

@@ -35,7 +35,7 @@ export interface ServerTools {
   readonly secrets: ClusterSecrets;
   readonly discovery: Discovery;
   readonly backups: NonNullable<StepTools['backups']>;
-  readonly queue: Pick<ReconcileQueue, 'hint' | 'wake'>;
+  readonly queue: Pick<ReconcileQueue, 'enqueue' | 'wake'>;
   readonly crashRates: CrashRates;
   /** Clock skew in milliseconds. */
   readonly skew: number;
@@ -53,7 +53,7 @@ class CheckedReconciler extends ClusterReconciler {
 
   override plan(observed: ObservedCluster): ClusterPlan {
     const plan = super.plan(observed);
-    if (this.world.dice.chance(0.02)) {
+    if (this.world.random.chance(0.02)) {
       const again = super.plan({ ...observed, snapshot: { ...observed.snapshot } });
       if (!isDeepStrictEqual(plan, again)) {
         this.world.break('plansTheSame: one snapshot gave two plans');
@@ -95,7 +95,7 @@ export class Server {
       discovery: this.withCrashes(discovery),
       backups,
       schematics: { register: async (text) => createHash('sha256').update(text).digest('hex') },
-      around: {
+      settings: {
         gatewayPort: 8443,
         clusterPorts: { first: 20_000, last: 20_099 },
         discoveryUrl: 'https://discovery.test',
@@ -111,7 +111,7 @@ export class Server {
         metrics: UNCOUNTED,
         log: { debug: none, info: none, warn: tell, error: tell },
         now,
-        jitter: () => world.dice.roll(),
+        jitter: () => world.random.roll(),
       },
       { ...LOOP_DEFAULTS, owner: actor.name },
     );
@@ -139,14 +139,14 @@ export class Server {
 
   private mayBreak(): Promise<void> | undefined {
     const { world, crashRates, died } = this.tools;
-    const { dice, clock } = world;
-    if (dice.chance(crashRates.deaths)) {
+    const { random, clock } = world;
+    if (random.chance(crashRates.deaths)) {
       this.actor.isAlive = false;
       died();
       return FOR_EVER;
     }
-    if (dice.chance(crashRates.freezes)) {
-      this.actor.frozenUntil = clock.now + dice.between(5_000, 90_000);
+    if (random.chance(crashRates.freezes)) {
+      this.actor.frozenUntil = clock.now + random.between(5_000, 90_000);
       return clock.sleep(0);
     }
     return undefined;

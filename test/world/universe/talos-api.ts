@@ -16,7 +16,7 @@ import {
 } from '../../../src/reconcile/ports/talos-machines';
 import type { Actor, Clock } from './clock';
 import type { DataCenter } from './data-center';
-import type { Dice } from './dice';
+import type { SeededRandom } from './seeded-random';
 import type { Etcd } from './etcd';
 import type { Config, Machine } from './machine';
 import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
@@ -52,7 +52,7 @@ export interface Surroundings {
   readonly clock: Clock;
   readonly center: DataCenter;
   /** Randomness for everything outside the scenario. */
-  readonly dice: Dice;
+  readonly random: SeededRandom;
   readonly faultRates: FaultRates;
   /** Adds a line to the run's log. */
   note(...words: readonly string[]): void;
@@ -104,7 +104,7 @@ export class FakeTalosApi extends TalosMachines {
 
   applyConfig(target: TalosTarget, text: string, mode: ConfigMode): Promise<ConfigVerdict> {
     const { secrets, role } = target;
-    const { clock, dice, faultRates } = this.world;
+    const { clock, random, faultRates } = this.world;
     return this.call(target, 'ApplyConfig', { anonymous: mode === 'maintenance' }, (machine) => {
       const isNew = mode === 'maintenance';
       const needsReboot = !isNew && markOf(machine.config?.text) !== markOf(text);
@@ -117,7 +117,7 @@ export class FakeTalosApi extends TalosMachines {
         machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
       }
       machine.kubernetes.take(text, clock.now, () =>
-        dice.chance(faultRates.lateParts) ? dice.between(2 * MINUTE, 10 * MINUTE) : 10_000,
+        random.chance(faultRates.lateParts) ? random.between(2 * MINUTE, 10 * MINUTE) : 10_000,
       );
       if (isNew || needsReboot) {
         machine.reboot('asked');
@@ -154,7 +154,7 @@ export class FakeTalosApi extends TalosMachines {
     refuseIllegalUpgrade({ observed, target: version, managed });
     const onlyWrites = hasNewServices(observed);
     if (onlyWrites) {
-      await this.world.clock.sleep(this.world.dice.between(1_000, 90_000));
+      await this.world.clock.sleep(this.world.random.between(1_000, 90_000));
       await beforeReboot();
     }
     return this.call(target, 'Upgrade', { version }, (machine, etcd) => {
@@ -165,7 +165,7 @@ export class FakeTalosApi extends TalosMachines {
         }
       }
       machine.reboot('asked');
-      if (!this.world.dice.chance(this.world.faultRates.rollbacks)) {
+      if (!this.world.random.chance(this.world.faultRates.rollbacks)) {
         machine.talosVersion = version;
       }
     });
@@ -223,7 +223,7 @@ export class FakeTalosApi extends TalosMachines {
   /** Lost responses stand in for an unreachable registry. */
   async pullImages(): Promise<void> {
     await this.travel();
-    if (this.world.dice.chance(this.world.faultRates.lostAnswers)) {
+    if (this.world.random.chance(this.world.faultRates.lostAnswers)) {
       throw unavailable('the registry does not answer');
     }
   }
@@ -289,7 +289,7 @@ export class FakeTalosApi extends TalosMachines {
     { anonymous = false, ...detail }: { anonymous?: boolean; memberId?: string; version?: string },
     effect: (machine: Machine, etcd: Etcd | undefined, action: Action) => T,
   ): Promise<T> {
-    const { center, dice, faultRates, clock } = this.world;
+    const { center, random, faultRates, clock } = this.world;
     await this.travel();
     const machine = center.byEndpoint(talosEndpoint);
     const isKnown = anonymous ? machine?.config === undefined : machine?.knows(secrets) === true;
@@ -307,15 +307,15 @@ export class FakeTalosApi extends TalosMachines {
     };
     const result = this.world.do(action, () => effect(machine, center.etcdOf(machine), action));
     await this.travel();
-    if (dice.chance(faultRates.lostAnswers)) {
+    if (random.chance(faultRates.lostAnswers)) {
       throw unavailable('the answer was lost');
     }
     return result;
   }
 
   private travel(): Promise<void> {
-    const { clock, dice, faultRates } = this.world;
-    return clock.sleep(faultRates.slowCalls ? dice.between(10, 6_000) : 10);
+    const { clock, random, faultRates } = this.world;
+    return clock.sleep(faultRates.slowCalls ? random.between(10, 6_000) : 10);
   }
 }
 

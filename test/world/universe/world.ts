@@ -16,7 +16,7 @@ import { Agent, type AgentFaults, type ServerPorts } from './agent';
 import { Backups } from './backups';
 import { Clock, NATURE, type Actor } from './clock';
 import { DataCenter, LOOK_MS } from './data-center';
-import { Dice } from './dice';
+import { SeededRandom } from './seeded-random';
 import { Server, type CrashRates } from './server';
 import type { Action, Surroundings, FaultRates } from './talos-api';
 import { WorldSecrets } from './world-secrets';
@@ -35,11 +35,11 @@ export interface Tenant {
 
 export class World implements Surroundings {
   readonly clock = new Clock(T0);
-  readonly dice: Dice;
+  readonly random: SeededRandom;
   readonly center = new DataCenter(this.clock);
   readonly database = new MemoryDatabase(
     () => this.relay(),
-    () => this.dice.chance(this.faultRates.conflicts),
+    () => this.random.chance(this.faultRates.conflicts),
   );
   readonly backups = new Backups(this.clock, this.center, this.database);
   readonly faultRates: FaultRates = {
@@ -72,7 +72,7 @@ export class World implements Surroundings {
     private readonly watch: (world: World, action: Action) => () => void,
     private readonly oldAgents = false,
   ) {
-    this.dice = new Dice(seed);
+    this.random = new SeededRandom(seed);
     this.tenants = ['acme', 'globex'].map((name) => ({ id: newId(), name, className: `${name}-workers` }));
     this.found();
     this.center.start(() => undefined);
@@ -173,11 +173,11 @@ export class World implements Surroundings {
         discovery: this.discovery,
         backups: this.backups.tools,
         queue: {
-          hint: async (keys) => keys.forEach((key) => this.hint(key)),
+          enqueue: async (keys) => keys.forEach((key) => this.enqueue(key)),
           wake: async (key, at) => this.wake(key, at),
         },
         crashRates: this.crashRates,
-        skew: this.dice.between(-MOST_SKEW_MS, MOST_SKEW_MS),
+        skew: this.random.between(-MOST_SKEW_MS, MOST_SKEW_MS),
         died: () => {
           this.note(actor.name, 'dies');
           this.servers = this.servers.filter((s) => s.actor !== actor);
@@ -230,10 +230,10 @@ export class World implements Surroundings {
     outbox.rows = [];
     for (const key of keys) {
       this.clock.after(
-        this.dice.between(10, 1_000),
+        this.random.between(10, 1_000),
         () => {
           this.leases.markDue(key);
-          this.hint(key);
+          this.enqueue(key);
         },
         NATURE,
       );
@@ -241,12 +241,12 @@ export class World implements Surroundings {
   }
 
   private sweep(): void {
-    this.leases.due().forEach((key) => this.hint(key));
+    this.leases.due().forEach((key) => this.enqueue(key));
     this.clock.after(SWEEP_MS, () => this.sweep(), NATURE);
   }
 
-  private hint(key: string): void {
-    const server = this.dice.pick(this.servers);
+  private enqueue(key: string): void {
+    const server = this.random.pick(this.servers);
     if (server !== undefined) {
       this.clock.after(10, () => void server.loop.run(key).catch(() => undefined), server.actor);
     }
@@ -257,7 +257,7 @@ export class World implements Surroundings {
     if (before !== undefined) {
       before.isOff = true;
     }
-    const lag = this.dice.between(0, 2_000);
+    const lag = this.random.between(0, 2_000);
     const known = this.newsOf(key);
     const wake = this.clock.after(
       at.getTime() - this.clock.now + lag,
@@ -277,7 +277,7 @@ export class World implements Surroundings {
       return;
     }
     if (this.newsOf(key) !== known || this.clock.now >= latest) {
-      this.hint(key);
+      this.enqueue(key);
     } else {
       this.clock.after(LOOK_MS, () => this.unlessUnchanged(key, wake, known, latest), NATURE);
     }

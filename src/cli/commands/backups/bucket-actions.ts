@@ -12,7 +12,7 @@ export interface SetFlags extends SessionFlags {
   readonly secretStdin?: boolean;
 }
 
-interface Answer {
+interface BucketResponse {
   readonly bucket: BackupBucket | null;
 }
 
@@ -20,7 +20,7 @@ const PATH = 'backup-bucket';
 
 export async function show(terminal: Terminal, flags: SessionFlags): Promise<void> {
   const { api, format } = await openSession(terminal, flags);
-  const { bucket } = await api.get<Answer>(api.inTenant(PATH));
+  const { bucket } = await api.get<BucketResponse>(api.inTenant(PATH));
   if (bucket === null) {
     terminal.err('No bucket configured; backups use platform storage\n');
     return printForPrograms(terminal, format, null);
@@ -36,7 +36,7 @@ export async function set(
   const secretAccessKey = await readSecret(terminal, secretStdin === true);
   const { api, format } = await openSession(terminal, flags);
   const body = { endpoint, region, bucket, accessKeyId, secretAccessKey };
-  const answer = await api.put<Answer>(api.inTenant(PATH), body);
+  const answer = await api.put<BucketResponse>(api.inTenant(PATH), body);
   if (answer.bucket !== null) {
     await printOne(terminal, format, answer.bucket, backupBucketShape);
   }

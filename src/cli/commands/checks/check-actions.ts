@@ -1,6 +1,6 @@
 import type { ClusterCheck } from '../../api/api-types';
 import { isTransient } from '../../api/is-transient';
-import { CliAnswer, CliError, usageError } from '../../cli-error';
+import { CliExit, CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { plain } from '../../output/plain-text';
 import { isTable, printOne, type Shape } from '../../output/print-result';
@@ -33,7 +33,7 @@ export async function check(terminal: Terminal, name: string, flags: CheckFlags)
   }
   await printOne(terminal, session.format, report, CHECK, reportText);
   if (report.status !== 'passed') {
-    throw new CliAnswer(EXIT.failed);
+    throw new CliExit(EXIT.failed);
   }
 }
 

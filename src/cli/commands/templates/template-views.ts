@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ExportedTemplate, RenderedTemplate, SyncPreview, Violation } from '../../api/api-types';
 import { violationLine } from '../../api/read-problem';
-import { CliAnswer, CliError, usageError } from '../../cli-error';
+import { CliExit, CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { isTable, printList, printOne, type ListShape, type Shape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
@@ -53,7 +53,7 @@ export async function diff(
     });
   }
   if (flags.exitCode === true && preview.action !== 'none') {
-    throw new CliAnswer(EXIT.different);
+    throw new CliExit(EXIT.different);
   }
 }
 

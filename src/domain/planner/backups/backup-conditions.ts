@@ -2,7 +2,7 @@
 import { evaluateBackupAge, type BackupFreshness } from '../../backup/evaluate-backup-age';
 import { WARN_AFTER_DRILLS } from '../../backup/schedule-inspection';
 import type { ConditionDraft } from '../../shared/condition';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { ConditionReason } from '../../shared/condition-names';
 import { backupAgeOf } from '../observe/observe-backups';
@@ -26,7 +26,7 @@ export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const message =
     newest === undefined
       ? 'no etcd backup exists yet'
-      : `the newest verified etcd backup is from ${saidAt(newest.takenAt)}`;
+      : `the newest verified etcd backup is from ${formatTime(newest.takenAt)}`;
   return [
     { type: 'BackedUp', status: newest === undefined ? 'False' : status, reason, message },
     ...drillConditions(snapshot),

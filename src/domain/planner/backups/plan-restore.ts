@@ -3,11 +3,11 @@
  * one. One machine is then bootstrapped from the snapshot.
  */
 import { confirmedPower } from '../../machine/machine-presence';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { stayingMachines } from '../observe/observe-departures';
+import { stayingMachines } from '../observe/leaving-machines';
 import { nodeNameOf } from '../../machine/reported-names';
 import { unwipedMachines } from '../observe/observe-restore';
 
@@ -26,7 +26,7 @@ export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decisi
   if (lost !== undefined) {
     return awaitFence(lost);
   }
-  const because = `restoring etcd to the backup from ${saidAt(restore.takenAt)}`;
+  const because = `restoring etcd to the backup from ${formatTime(restore.takenAt)}`;
   return { steps: [{ ...step('BeginRestore', name, because, {}), disruptive: true }], waiting: [] };
 }
 
@@ -68,7 +68,7 @@ export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
     followUps: toReset.map((m) =>
       step('ResetMachine', m.hostname, 'etcd must be restored from a backup', { machineId: m.id }),
     ),
-    holds: `etcd is being restored to the backup from ${saidAt(restore.takenAt)}`,
+    holds: `etcd is being restored to the backup from ${formatTime(restore.takenAt)}`,
     waiting: unwiped.map((m) => ({ on: m.hostname, message: 'wiping before the etcd restore' })),
   };
 }

@@ -4,7 +4,7 @@
  * an operator releases it, and a condition shows whether its machines match the records.
  */
 import { compareVersions } from '../../version/parse-version';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import type { ClusterPlan } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { observeMembership } from '../observe/observe-membership';
@@ -85,7 +85,7 @@ export function withholdRecovered(
 ): ClusterPlan {
   const differences = compareWithRecords(snapshot, recovery);
   const agrees = differences.length === 0;
-  const since = `the platform was restored to the backup from ${saidAt(recovery.backupAt)}`;
+  const since = `the platform was restored to the backup from ${formatTime(recovery.backupAt)}`;
   const message = agrees
     ? 'the machines match the restored records; an operator must release the cluster'
     : `the machines do not match the restored records: ${differences.join('; ')}`;

@@ -5,7 +5,7 @@
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import { NOTHING, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
@@ -28,7 +28,7 @@ const ISSUING = 2;
 const RESTART_RETRY_MS = 5_000;
 
 const graceText = (until: Date): string =>
-  `the new CAs start signing at ${saidAt(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
+  `the new CAs start signing at ${formatTime(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
 
 /**
  * Lists machines that lack the current CA rotation phase. Departing ones count, as they must stay reachable for the

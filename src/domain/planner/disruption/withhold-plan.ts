@@ -5,13 +5,13 @@
 import { counted } from '../../shared/counted';
 import type { ClusterPlan } from '../model/cluster-plan';
 import type { Hold } from '../../shared/hold';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import type { Refusal } from '../model/plan';
 
 const HELD_MS = 10_000;
 
 export function withholdPlan(plan: ClusterPlan, { by, at, reason }: Hold): ClusterPlan {
-  const message = `paused by ${by} at ${saidAt(at)}: ${reason}`;
+  const message = `paused by ${by} at ${formatTime(at)}: ${reason}`;
   const held = withhold(plan, message, {
     reason: 'Paused',
     arithmetic: { by, at: at.toISOString(), why: reason },

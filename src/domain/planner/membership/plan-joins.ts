@@ -6,7 +6,7 @@ import { mayAdd } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import { isInService, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { stayingMachines } from '../observe/observe-departures';
+import { stayingMachines } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
 import { isSettling, mayTryConfig } from '../observe/config-status';
 import { installStep, whyNotInstall } from '../disruption/plan-install';

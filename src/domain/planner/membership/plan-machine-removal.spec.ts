@@ -9,7 +9,7 @@ import {
   type Row,
   check,
 } from '../../../../test/support/a-running-control-plane';
-import { observeDepartures } from '../observe/observe-departures';
+import { leavingMachines } from '../observe/leaving-machines';
 import { RESET_DEADLINE_MS } from '../disruption/plan-machine-teardown';
 import { LEAVE_LIMIT_MS, SILENCE_MS } from './plan-machine-removal';
 
@@ -259,7 +259,7 @@ describe('removing a control-plane machine', () => {
 
   test('a machine that awaits its provider does not have to leave an etcd that a restore discards', () => {
     const given = living(1, 'ad').leaving('d', { ...leaving, gateOpenedAt: ago(800) });
-    const isHandedOver = () => observeDepartures(given.build()).map(({ handedOver }) => handedOver);
+    const isHandedOver = () => leavingMachines(given.build()).map(({ handedOver }) => handedOver);
     expect(isHandedOver()).toEqual([false]);
     given.with({ restore: { backupId: 'b', clusterId: 'c', takenAt: T0, formerNodes: [], ...word } });
     expect(isHandedOver()).toEqual([true]);

@@ -9,12 +9,7 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import {
-  departureUnderWay,
-  memberOf,
-  observeDepartures,
-  type Departure,
-} from '../observe/observe-departures';
+import { removalUnderWay, memberOf, leavingMachines, type LeavingMachine } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
 import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 import { drainFirst } from '../disruption/plan-drain';
@@ -29,7 +24,7 @@ export const SILENCE_MS = 30_000;
 
 export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
   const membership = observeMembership(snapshot);
-  const departures = observeDepartures(snapshot);
+  const departures = leavingMachines(snapshot);
   const staying = departures.filter((d) => mayBeMember(snapshot, membership, d));
   const over = departures.filter((d) => !staying.includes(d)).map((d) => planTeardownAfterLeave(snapshot, d));
   const empty = requestsWithoutMachine(snapshot).map((r) => planRequestTeardown(r, false));
@@ -45,7 +40,7 @@ export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
     };
   }
   const next = nextToLeave(snapshot, membership, staying);
-  const moving = departureUnderWay(snapshot, membership);
+  const moving = removalUnderWay(snapshot, membership);
   const holds = moving && `${moving.machine.hostname} is leaving the control plane`;
   return { ...(holds && { holds }), ...next, followUps, waiting: [...waiting, ...next.waiting] };
 }
@@ -54,7 +49,7 @@ export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
 function mayBeMember(
   snapshot: ClusterSnapshot,
   membership: Membership,
-  { machine, handedOver }: Departure,
+  { machine, handedOver }: LeavingMachine,
 ): boolean {
   const { cluster } = snapshot;
   // etcd may exist as soon as the bootstrap call is sent, before its success is recorded.
@@ -75,7 +70,7 @@ function mayBeMember(
 /** Tears down a machine that is no longer an etcd member. */
 function planTeardownAfterLeave(
   snapshot: ClusterSnapshot,
-  { machine, request, requestedAt }: Departure,
+  { machine, request, requestedAt }: LeavingMachine,
 ): Contribution {
   const { id: machineId, hostname, removal } = machine;
   if (removal?.leftAt === undefined && hasConfig(machine) && request?.gateOpenedAt === undefined) {
@@ -99,13 +94,13 @@ function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequ
   );
 }
 
-type Candidate = Departure & { readonly memberId: string; readonly verdict: Verdict };
+type Candidate = LeavingMachine & { readonly memberId: string; readonly verdict: Verdict };
 
 /** Picks the next etcd member to remove without losing quorum. A dead member may have to go before a healthy one. */
 function nextToLeave(
   snapshot: ClusterSnapshot,
   membership: Membership,
-  staying: readonly Departure[],
+  staying: readonly LeavingMachine[],
 ): Decision {
   const [first] = staying;
   if (first === undefined) {

@@ -17,7 +17,7 @@ import {
 import { step, type ClusterStep } from '../model/cluster-step';
 import { hasConfig } from '../observe/machine-health';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { isVoter, memberOf } from '../observe/observe-departures';
+import { isVoter, memberOf } from '../observe/leaving-machines';
 import { aliveRequests } from '../observe/observe-requests';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {

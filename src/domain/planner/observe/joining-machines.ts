@@ -1,5 +1,5 @@
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import { isVoter, stayingMachines } from './observe-departures';
+import { isVoter, stayingMachines } from './leaving-machines';
 import { observeMembership } from './observe-membership';
 import { currentRejection, isSettling } from './config-status';
 import { isStartupOverdue } from './unhealthy-machines';

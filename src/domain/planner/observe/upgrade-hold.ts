@@ -1,6 +1,6 @@
 /** The pause or abort of upgrades that is in effect. */
 import type { Hold } from '../../shared/hold';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import type { ClusterView, UpgradeHold } from '../model/cluster-snapshot';
 
 /** Returns the upgrade pause or abort that is in effect. An abort ends when the target versions change. */
@@ -20,4 +20,4 @@ export const heldReason = ({ kind }: UpgradeHold): 'Paused' | 'Aborted' =>
   kind === 'paused' ? 'Paused' : 'Aborted';
 
 export const describeHold = ({ kind, by, at, reason }: Hold & Pick<UpgradeHold, 'kind'>): string =>
-  `${kind} by ${by} at ${saidAt(at)}: ${reason}`;
+  `${kind} by ${by} at ${formatTime(at)}: ${reason}`;

@@ -11,7 +11,7 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { hasConfig } from '../observe/machine-health';
-import { observeDepartures } from '../observe/observe-departures';
+import { leavingMachines } from '../observe/leaving-machines';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { unwipedMachines } from '../observe/observe-restore';
 import { awaitsBootstrap } from '../observe/observe-bootstrap';
@@ -53,7 +53,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   if (cluster.bootstrapMachineId === undefined || pinned === undefined || pinned.gone || isGivenUp) {
     return pin(machines, cluster.bootstrapMachineId ?? null);
   }
-  const leaving = cluster.bootstrapSentAt === undefined ? findUnwipedDeparture(snapshot) : undefined;
+  const leaving = cluster.bootstrapSentAt === undefined ? findUnwipedLeavingMachine(snapshot) : undefined;
   if (leaving !== undefined) {
     const message =
       'etcd cannot be bootstrapped until this machine is wiped or destroyed, because it could join';
@@ -79,8 +79,8 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
 }
 
 /** Bootstrap waits for departing machines to be wiped: one that kept its config would join etcd and break its quorum. */
-const findUnwipedDeparture = (snapshot: ClusterSnapshot): MachineView | undefined =>
-  observeDepartures(snapshot)
+const findUnwipedLeavingMachine = (snapshot: ClusterSnapshot): MachineView | undefined =>
+  leavingMachines(snapshot)
     .map(({ machine }) => machine)
     .find((machine) => !machine.gone && hasConfig(machine) && machine.facts?.contact !== 'maintenance');
 

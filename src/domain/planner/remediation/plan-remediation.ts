@@ -13,7 +13,7 @@ import type {
   RemediationView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { memberOf } from '../observe/observe-departures';
+import { memberOf } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
 import { planRepair, restartingMachine } from './plan-repair';
 import {

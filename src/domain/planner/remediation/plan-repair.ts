@@ -6,7 +6,7 @@ import { type Contribution, waitingFor } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { holdsLastCopy } from '../observe/last-copy';
-import { memberOf } from '../observe/observe-departures';
+import { memberOf } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
 import { awaitLastSnapshot } from '../disruption/await-backup';
 import type { HealthProblem } from '../observe/unhealthy-machines';

@@ -11,7 +11,7 @@ import type {
 } from '../model/cluster-snapshot';
 import { whyKeepData } from '../observe/last-copy';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { departureUnderWay, memberOf } from '../observe/observe-departures';
+import { removalUnderWay, memberOf } from '../observe/leaving-machines';
 import type { Refusal } from '../model/plan';
 import { healthProblems, type HealthProblem } from '../observe/unhealthy-machines';
 import { hasConfig } from '../observe/machine-health';
@@ -85,7 +85,7 @@ export function refuseReplacement(
   if (open !== undefined) {
     return no('RemediationInProgress', `the replacement of ${open.hostname} is not healthy yet`);
   }
-  const leaving = departureUnderWay(snapshot, membership);
+  const leaving = removalUnderWay(snapshot, membership);
   if (leaving !== undefined) {
     return no('MachineBeingDeleted', `${leaving.machine.hostname} is leaving the control plane`);
   }

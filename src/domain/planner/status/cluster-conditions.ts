@@ -2,7 +2,7 @@
 import { isQuorate, headcount, learnersOf } from '../../quorum/etcd-membership';
 import type { ConditionDraft, ConditionStatus } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import {
   controlPlaneSet,
   activeMachines,
@@ -146,7 +146,7 @@ function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
 function bootstrappedCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { cluster } = snapshot;
   if (cluster.restore !== undefined && cluster.bootstrappedAt === undefined) {
-    const message = `etcd is being restored to the backup from ${saidAt(cluster.restore.takenAt)}`;
+    const message = `etcd is being restored to the backup from ${formatTime(cluster.restore.takenAt)}`;
     return draft('Bootstrapped', 'False', 'Restoring', message);
   }
   if (cluster.bootstrappedAt !== undefined || observeMembership(snapshot).known) {

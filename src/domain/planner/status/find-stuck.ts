@@ -1,11 +1,11 @@
 /** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
 import type { ConditionDraft } from '../../shared/condition';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import { activeMachines, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { describeComponentFailure } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
 import { QUORUM_MESSAGES } from '../disruption/membership-change';
-import { isStuck, observeDepartures } from '../observe/observe-departures';
+import { isStuck, leavingMachines } from '../observe/leaving-machines';
 import { observeKubernetes } from '../observe/observe-kubernetes';
 import { observeMembership } from '../observe/observe-membership';
 import { observeRollout } from '../observe/observe-talos-versions';
@@ -96,7 +96,7 @@ function rebuildAction({ cluster: { name, backup } }: ClusterSnapshot): string {
   const { newest } = backup ?? {};
   return newest === undefined
     ? `Recover the machines if you can. Otherwise run quorate backup list --cluster ${name}, then quorate backup restore`
-    : `Recover the machines if you can. To rebuild, and lose the changes since ${saidAt(newest.takenAt)}: quorate backup restore ${name} ${newest.id} --reason rebuild`;
+    : `Recover the machines if you can. To rebuild, and lose the changes since ${formatTime(newest.takenAt)}: quorate backup restore ${name} ${newest.id} --reason rebuild`;
 }
 
 function restoring({ cluster: { name, restore, deleteRequestedAt }, now }: ClusterSnapshot): Draft[] {
@@ -228,7 +228,7 @@ function resetting({ now, machines, requests }: ClusterSnapshot): Draft[] {
 
 function unsparable(snapshot: ClusterSnapshot): Draft[] {
   const membership = observeMembership(snapshot);
-  return observeDepartures(snapshot)
+  return leavingMachines(snapshot)
     .filter((departure) => !departure.handedOver && isStuck(snapshot, membership, departure))
     .map(({ machine, requestedAt }) => ({
       kind: 'Machine',

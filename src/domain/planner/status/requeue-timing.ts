@@ -2,7 +2,7 @@
 import type { ClusterPlan } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/machine-health';
-import { observeDepartures } from '../observe/observe-departures';
+import { leavingMachines } from '../observe/leaving-machines';
 import { isUpgrading } from '../observe/observe-talos-versions';
 import type { Explain } from '../model/plan';
 import type { ConditionDraft } from '../../shared/condition';
@@ -43,7 +43,7 @@ export function requeueAfter(
     snapshot.machines.some((m) => !m.gone && (!isReady || isBooting(snapshot, m))) ||
     isChanging ||
     isRestarting(snapshot) ||
-    observeDepartures(snapshot).some((departure) => !departure.handedOver);
+    leavingMachines(snapshot).some((departure) => !departure.handedOver);
   return moving ? BOOT_POLL_MS : PROVIDER_POLL_MS;
 }
 

@@ -8,7 +8,7 @@ import {
   type ClusterSnapshot,
   type MachineSetView,
 } from '../model/cluster-snapshot';
-import { observeDepartures } from '../observe/observe-departures';
+import { leavingMachines } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
 import { healthProblems } from '../observe/unhealthy-machines';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
@@ -37,7 +37,7 @@ export function sizeCondition(snapshot: ClusterSnapshot): ConditionDraft {
   if (aliveRequests(snapshot, set.id).some((r) => r.outdated)) {
     return draft(SIZED, 'False', 'Replacing', 'replacing machines with an outdated spec');
   }
-  const leaving = observeDepartures(snapshot).filter((d) => !d.handedOver);
+  const leaving = leavingMachines(snapshot).filter((d) => !d.handedOver);
   return voters > set.replicas || leaving.length > 0 || surplusOf(snapshot, set) > 0
     ? draft(SIZED, 'False', 'ScalingDown', `${message}, ${counted(leaving.length, 'machine')} leaving`)
     : draft(SIZED, 'True', 'AsAsked', message);

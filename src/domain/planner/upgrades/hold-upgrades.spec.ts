@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import { saidAt } from '../../shared/said-at';
+import { formatTime } from '../../shared/format-time';
 import type { SentUpgrade, UpgradeHold } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 
@@ -110,7 +110,7 @@ describe('paused and aborted upgrades', () => {
     });
     expect(explain.waiting).toContainEqual({
       on: 'b',
-      message: `upgrades are paused by token:ann at ${saidAt(T0)}: sale`,
+      message: `upgrades are paused by token:ann at ${formatTime(T0)}: sale`,
     });
   });
 
@@ -122,7 +122,7 @@ describe('paused and aborted upgrades', () => {
       .seen('b', { talosVersion: OLD });
     const { waiting } = planCluster(given.build()).explain;
     expect(waiting.filter(({ on }) => on === 'b').map(({ message }) => message)).toEqual([
-      `upgrades are aborted by token:ann at ${saidAt(T0)}: sale`,
+      `upgrades are aborted by token:ann at ${formatTime(T0)}: sale`,
     ]);
   });
 
@@ -175,7 +175,7 @@ describe('a paused cluster', () => {
       type: 'Paused',
       status: 'True',
       reason: 'PausedOnRequest',
-      message: `paused by token:ann at ${saidAt(T0)}: audit`,
+      message: `paused by token:ann at ${formatTime(T0)}: audit`,
     });
     expect(plan.requeueAfterMs).toBeGreaterThan(0);
   });

@@ -18,7 +18,7 @@ import type { ControlPlaneCredentials } from '../../monitoring/control-plane-cre
 import { execInPod } from '../exec-in-pod';
 import {
   callKubernetes,
-  type KubernetesAnswer,
+  type KubernetesResponse,
   type KubernetesCall,
   type KubernetesTarget,
 } from '../kubernetes-call';
@@ -151,7 +151,7 @@ export class RestCheckApi implements CheckApi {
     return parse(shape, await this.send({ method: 'GET', path }));
   }
 
-  private send(call: KubernetesCall): Promise<KubernetesAnswer> {
+  private send(call: KubernetesCall): Promise<KubernetesResponse> {
     return callKubernetes(this.target, call, this.deadline).catch((cause: unknown) => {
       throw unavailable('did not answer', cause);
     });
@@ -160,10 +160,10 @@ export class RestCheckApi implements CheckApi {
 
 const streamFailure = (error: unknown): StreamResult => ({ error: (error as Error).message });
 
-const refusal = (answer: KubernetesAnswer): DomainError =>
+const refusal = (answer: KubernetesResponse): DomainError =>
   unavailable(`returned an error: ${quote(failureMessage(answer))}`);
 
-function parse<T extends z.ZodType>(shape: T, answer: KubernetesAnswer): z.output<T> {
+function parse<T extends z.ZodType>(shape: T, answer: KubernetesResponse): z.output<T> {
   if (!isSuccess(answer.status)) {
     throw refusal(answer);
   }

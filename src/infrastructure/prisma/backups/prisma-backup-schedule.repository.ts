@@ -3,7 +3,7 @@ import type { KeptBackup } from '../../../domain/backup/retain-backups';
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { MachineFacts } from '../../../domain/machine/machine-facts';
 import { FIRST_READ_MS, WARN_AFTER_DRILLS } from '../../../domain/backup/schedule-inspection';
-import { saidAt } from '../../../domain/shared/said-at';
+import { formatTime } from '../../../domain/shared/format-time';
 import { newId } from '../../../platform/ids';
 import type { BackupName } from '../../../reconcile/backup/backup-archive';
 import {
@@ -183,7 +183,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       });
       if (before !== null && before.broken !== (broken ?? null)) {
         await recountNewest(tx, clusterId);
-        const message = `the backup from ${saidAt(takenAt)} ${broken === undefined ? 'can be read again' : `cannot be restored: ${broken}`}`;
+        const message = `the backup from ${formatTime(takenAt)} ${broken === undefined ? 'can be read again' : `cannot be restored: ${broken}`}`;
         const [type, reason] =
           broken === undefined
             ? (['Normal', 'BackupWhole'] as const)
@@ -223,7 +223,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       const failures = schedule?.drillFailures ?? 0;
       await mergeBackupStatus(tx, clusterId, { drill: { at, failures } });
       if (failures === WARN_AFTER_DRILLS) {
-        const message = `the restore drill of the backup from ${saidAt(takenAt)} failed ${WARN_AFTER_DRILLS} times in a row`;
+        const message = `the restore drill of the backup from ${formatTime(takenAt)} failed ${WARN_AFTER_DRILLS} times in a row`;
         await recordEvent(
           tx,
           { tenantId, id: clusterId },

@@ -1,6 +1,6 @@
 import { Prisma } from '../../../generated/prisma/client';
 import { DomainError } from '../../../domain/shared/errors';
-import { saidAt } from '../../../domain/shared/said-at';
+import { formatTime } from '../../../domain/shared/format-time';
 import type { BackupReason } from '../../../reconcile/backup/backup-schedule.repository';
 import type { ClusterRow, ClusterRows } from '../../../reconcile/cluster/cluster-rows';
 import type { KnownBackup, RestoreRefusal } from '../../../reconcile/cluster/cluster-state.repository';
@@ -129,6 +129,6 @@ export async function restoreOlder(
   await replaceRestore(tx, cluster, { ...restore, backupId, takenAt });
   const manifests = json(manifestsAt(cluster.manifests, takenAt));
   await tx.cluster.update({ where: { id: cluster.id }, data: { manifests } });
-  const message = `the backup from ${saidAt(restore.takenAt)} cannot be restored: ${broken}; using the one from ${saidAt(takenAt)} instead`;
+  const message = `the backup from ${formatTime(restore.takenAt)} cannot be restored: ${broken}; using the one from ${formatTime(takenAt)} instead`;
   await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupBroken', message });
 }

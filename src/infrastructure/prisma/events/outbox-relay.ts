@@ -14,7 +14,7 @@ import type { LeaderDuty } from '../reconcile/reconcile-leader';
 import { dueKeys, insertMissingKeys } from '../reconcile/reconcile-sweep';
 
 export interface RelayParts {
-  readonly queue: Pick<ReconcileQueue, 'hint'>;
+  readonly queue: Pick<ReconcileQueue, 'enqueue'>;
   readonly metrics: ReconcileMetrics;
   readonly log: ReconcileLog;
 }
@@ -115,7 +115,7 @@ class Term {
     const batch = await publishBatch(this.session);
     if (batch.count > 0) {
       this.parts.metrics.outboxLag(batch.lagSeconds);
-      this.hint('relay', batch.keys);
+      this.enqueue('relay', batch.keys);
     }
     return batch.count;
   }
@@ -124,7 +124,7 @@ class Term {
     const now = performance.now();
     if (now >= this.sweepAt) {
       this.sweepAt = now + this.times.sweepEvery;
-      this.hint('sweep', await dueKeys(this.session));
+      this.enqueue('sweep', await dueKeys(this.session));
     }
     if (now >= this.pruneAt) {
       this.pruneAt = now + this.times.pruneEvery;
@@ -134,12 +134,12 @@ class Term {
   }
 
   /** Queues reconciles without waiting, so that a queue outage cannot delay watches. The sweep retries any that are lost. */
-  private hint(source: 'relay' | 'sweep', keys: readonly string[]): void {
+  private enqueue(source: 'relay' | 'sweep', keys: readonly string[]): void {
     if (keys.length === 0) {
       return;
     }
     this.parts.metrics.hinted(source, keys.length);
-    this.parts.queue.hint(keys).catch((error: unknown) => {
+    this.parts.queue.enqueue(keys).catch((error: unknown) => {
       this.parts.log.warn({ keys: keys.length, error: reasonOf(error) }, 'cannot enqueue reconcile hints');
     });
   }

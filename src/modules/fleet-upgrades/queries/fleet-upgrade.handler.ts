@@ -6,7 +6,12 @@ import { firstFew } from '../../../domain/shared/first-few';
 import type { Page } from '../../../platform/http/paging';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterChoice } from '../choose-clusters';
-import { PreviewFleetUpgrade, GetFleetUpgrade, ListFleetUpgradeClusters, ListFleetUpgrades } from './fleet-upgrade.query';
+import {
+  PreviewFleetUpgrade,
+  GetFleetUpgrade,
+  ListFleetUpgradeClusters,
+  ListFleetUpgrades,
+} from './fleet-upgrade.query';
 import {
   FleetUpgradeRepository,
   type FleetUpgradeClusterRow,

@@ -5,7 +5,7 @@ import { isMachineHostname } from '../../../domain/cluster/machine-hostname';
 import { damageOf } from '../../../domain/backup/evaluate-damage';
 import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
-import { saidAt } from '../../../domain/shared/said-at';
+import { formatTime } from '../../../domain/shared/format-time';
 import { bumpRevision } from '../../backup/bump-revision';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
@@ -42,13 +42,13 @@ export async function beginRestore(
     if (broken === undefined || (rows.cluster.bootstrappedAt ?? restore.superseded) === undefined) {
       throw error;
     }
-    const message = `the backup from ${saidAt(restore.takenAt)} cannot be restored: ${broken}; nothing was changed`;
+    const message = `the backup from ${formatTime(restore.takenAt)} cannot be restored: ${broken}; nothing was changed`;
     await store
       .withEvent({ type: 'Warning', reason: 'RestoreRefused', message })
       .refuseRestore(lease, rows.cluster, { broken, message });
     return;
   }
-  const message = `wiping the control plane and restoring etcd to the backup from ${saidAt(restore.takenAt)}`;
+  const message = `wiping the control plane and restoring etcd to the backup from ${formatTime(restore.takenAt)}`;
   await store.withEvent({ type: 'Warning', reason: 'Restoring', message }).beginRestore(lease, rows, now());
 }
 
@@ -175,6 +175,6 @@ export async function endRestore(
     });
   }
   const others = left.length === 0 ? '' : `; not removed: ${firstFew(left)}`;
-  const message = `etcd was restored to the backup from ${saidAt(takenAt)}; writes from then until ${saidAt(begunAt)} are lost${others}`;
+  const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(begunAt)} are lost${others}`;
   await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
 }

@@ -27,7 +27,7 @@ const machine = {
   hostname: 'orders-a',
   history: { schematicId: 'f00d' },
 } as MachineRow;
-const around = {
+const settings = {
   gatewayPort: 6443,
   clusterPorts: { first: 20_000, last: 20_099 },
   discoveryUrl: 'https://discovery.example/',
@@ -40,7 +40,7 @@ function inputOf(role: Role, createdWithTalos: string, over: Partial<ClusterRow>
     ...{ spec: A_SPEC, createdWithTalos, schematics: {}, ...over },
   } as ClusterRow;
   const rows: Partial<ClusterRows> = { cluster, sets: [set], machines: [], patches: [PATCH] };
-  return machineConfigInput(rows as ClusterRows, set, machine, around);
+  return machineConfigInput(rows as ClusterRows, set, machine, settings);
 }
 
 test.each<[string, SecretlessInput, string]>([

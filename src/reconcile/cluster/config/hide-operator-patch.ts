@@ -6,8 +6,8 @@ import type { ClusterRow } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 
 export function withOperatorPatchHidden(tools: StepTools, { managed }: ClusterRow): StepTools {
-  const { talos, around } = tools;
-  const patch = managed ? around.operatorPatch : undefined;
+  const { talos, settings } = tools;
+  const patch = managed ? settings.operatorPatch : undefined;
   if (patch === undefined) {
     return tools;
   }

@@ -5,7 +5,7 @@ import { machineConfigInput } from './machine-config-inputs';
 
 const set = { id: 'cps', name: 'control-planes', role: 'control-plane' } as ClusterRows['sets'][number];
 const machine = { id: 'a', setId: 'cps', hostname: 'a', history: {} } as MachineRow;
-const around = {
+const settings = {
   gatewayPort: 1,
   clusterPorts: { first: 20_000, last: 20_099 },
   discoveryUrl: 'https://discovery',
@@ -19,7 +19,7 @@ function inputOf(patches: readonly Partial<PatchRow>[], row: Partial<MachineRow>
     sets: [set],
     patches,
   } as unknown as ClusterRows;
-  return machineConfigInput(rows, set, { ...machine, ...row }, around);
+  return machineConfigInput(rows, set, { ...machine, ...row }, settings);
 }
 
 it("applies a tenant's patches in template order, however many there are", () => {
@@ -56,6 +56,6 @@ it.each([
 ] as const)('a $role of a cluster with hidden nodes ($hiddenNodes) is hidden: $hidden', (one) => {
   const cluster = { spec: A_SPEC, schematics: {}, hiddenNodes: one.hiddenNodes } as unknown as ClusterRow;
   const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
-  const input = machineConfigInput(rows, { ...set, role: one.role }, machine, around);
+  const input = machineConfigInput(rows, { ...set, role: one.role }, machine, settings);
   expect(input.skipNodeRegistration).toBe(one.hidden);
 });

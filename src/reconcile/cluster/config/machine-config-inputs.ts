@@ -17,7 +17,7 @@ import { etcdQuotaOf } from '../../../domain/tiers/size-tiers';
 import { memoizeText } from '../../../domain/shared/memoize-text';
 import { BoundedCache } from '../../../platform/bounded-cache';
 
-export interface ConfigSurroundings {
+export interface ConfigSettings {
   /** The gateway port that all clusters share, routed by SNI. */
   readonly gatewayPort: number;
   readonly clusterPorts: PortRange;
@@ -46,8 +46,8 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
 export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
   `https://${endpointHost}:${port}`;
 
-const discoveryUrlOf = ({ embeddedDiscovery }: ClusterRow, around: ConfigSurroundings): string =>
-  (embeddedDiscovery ? around.embeddedDiscoveryUrl : undefined) ?? around.discoveryUrl;
+const discoveryUrlOf = ({ embeddedDiscovery }: ClusterRow, settings: ConfigSettings): string =>
+  (embeddedDiscovery ? settings.embeddedDiscoveryUrl : undefined) ?? settings.discoveryUrl;
 
 /**
  * Collects a machine's config inputs. A reverted set uses its last good patches, except on machines that already run
@@ -57,13 +57,13 @@ export function machineConfigInput(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-  around: ConfigSurroundings,
+  settings: ConfigSettings,
 ): SecretlessInput {
-  const input = inputFrom(rows, set, machine, around);
+  const input = inputFrom(rows, set, machine, settings);
   const usesTemplate =
     revertOf(rows, set.id) === undefined ||
     (machine.facts?.contact !== 'maintenance' && machine.configHash === inputHash(input));
-  return usesTemplate ? input : goodInput(rows, set, machine, around);
+  return usesTemplate ? input : goodInput(rows, set, machine, settings);
 }
 
 /** Collects a machine's config inputs with the last good patches instead of the template's. */
@@ -71,19 +71,19 @@ export const goodInput = (
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-  around: ConfigSurroundings,
-): SecretlessInput => inputFrom({ ...rows, patches: goodPatchesOf(rows) }, set, machine, around);
+  settings: ConfigSettings,
+): SecretlessInput => inputFrom({ ...rows, patches: goodPatchesOf(rows) }, set, machine, settings);
 
 function inputFrom(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-  around: ConfigSurroundings,
+  settings: ConfigSettings,
 ): SecretlessInput {
   const { cluster } = rows;
   const own = cluster.spec.machines.find((m) => m.machineId === machine.id);
   const { talosVersion, kubernetesVersion } = cluster.spec;
-  const endpoint = endpointUrl(cluster, around.gatewayPort);
+  const endpoint = endpointUrl(cluster, settings.gatewayPort);
   return {
     clusterName: cluster.name,
     role: set.role,
@@ -100,12 +100,12 @@ function inputFrom(
     // The install disk is chosen when the config is sent, so the config hash uses the default disk as a placeholder.
     installDisk: own?.installDisk ?? DEFAULT_INSTALL_DISK,
     ...(own?.installDiskSelector !== undefined && { installDiskSelector: own.installDiskSelector }),
-    schematicId: schematicIdFor(rows, around.imageFactory, machine),
-    ...(around.imageFactory !== undefined && { imageFactory: around.imageFactory }),
+    schematicId: schematicIdFor(rows, settings.imageFactory, machine),
+    ...(settings.imageFactory !== undefined && { imageFactory: settings.imageFactory }),
     certSANs: [cluster.endpointHost],
-    discoveryEndpoint: discoveryUrlOf(cluster, around),
+    discoveryEndpoint: discoveryUrlOf(cluster, settings),
     skipNodeRegistration: set.role === 'control-plane' && cluster.hiddenNodes,
-    patches: patchesFor(rows, set, machine, around),
+    patches: patchesFor(rows, set, machine, settings),
     ...(cluster.secretsRevision > 0 && { secretsRevision: cluster.secretsRevision }),
   };
 }
@@ -114,7 +114,7 @@ function patchesFor(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-  { linkUrl, operatorPatch }: ConfigSurroundings,
+  { linkUrl, operatorPatch }: ConfigSettings,
 ): WeightedPatch[] {
   const { cluster } = rows;
   const stored = rows.patches

@@ -15,7 +15,7 @@ const toolsFor = (image: RunningImage): StepTools =>
       listDisks: async () =>
         ['/dev/sda', '/dev/sdb'].map((dev_path) => ({ dev_path, size: 1e11, content: 'data', symlinks: [] })),
     },
-    around: { gatewayPort: 443, discoveryUrl: 'https://discovery.test/', linkUrl: 'https://link.test' },
+    settings: { gatewayPort: 443, discoveryUrl: 'https://discovery.test/', linkUrl: 'https://link.test' },
   }) as unknown as StepTools;
 
 function render(

@@ -12,7 +12,7 @@ import { findAddressClash, staticAddresses } from '../../../domain/network/addre
 import type { ClusterSecrets } from '../../ports/cluster-secrets';
 import type { ConfigMode, ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
-import { inputHash, machineConfigInput, type ConfigSurroundings } from './machine-config-inputs';
+import { inputHash, machineConfigInput, type ConfigSettings } from './machine-config-inputs';
 import { readInstallerVariant } from '../provision/prepare-installer';
 import { findSet, targetOf } from '../step-target';
 import { reportedHostname } from '../../../domain/machine/reported-names';
@@ -29,7 +29,7 @@ export interface RenderedConfig {
 interface Tools {
   readonly secrets: ClusterSecrets;
   readonly talos: TalosMachines;
-  readonly around: ConfigSurroundings;
+  readonly settings: ConfigSettings;
 }
 
 export async function renderForMachine(
@@ -39,10 +39,10 @@ export async function renderForMachine(
   mode: ConfigMode,
 ): Promise<RenderedConfig> {
   const target = await targetOf(tools, rows, machine);
-  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.around);
+  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.settings);
   const own = rows.cluster.spec.machines.find((m) => m.machineId === machine.id);
   const keepsHostname = mode !== 'maintenance' && reportedHostname(machine) === machine.hostname;
-  const { linkUrl } = tools.around;
+  const { linkUrl } = tools.settings;
   const complete = {
     ...input,
     ...(await readInstallerVariant(tools.talos, target, machine, mode)),
@@ -61,7 +61,7 @@ export async function renderForMachine(
   const text = renderMachineConfig({ ...complete, patches, installDisk: disk.path });
   const faults = [
     ...validateMachineConfig(text, input.talosVersion).map((f) => `${f.path}: ${f.reason}`),
-    ...(input.role === 'worker' ? patchedAddressFaults(text, machine, rows, tools.around) : []),
+    ...(input.role === 'worker' ? patchedAddressFaults(text, machine, rows, tools.settings) : []),
   ];
   const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path };
   if (hasDiskSelector(text)) {
@@ -78,7 +78,7 @@ function patchedAddressFaults(
   text: string,
   { facts }: MachineRow,
   { cluster, sets, machines }: ClusterRows,
-  { platformNetworks: networks = [] }: ConfigSurroundings,
+  { platformNetworks: networks = [] }: ConfigSettings,
 ): string[] {
   if (!cluster.managed || !/addresses|cidr/.test(text)) {
     return [];

@@ -23,7 +23,7 @@ async function apply(
   const outcome: Outcome = {};
   const tools = {
     now: () => new Date(minute * 60_000),
-    around: {},
+    settings: {},
     secrets: { load: async () => ({}) },
     store: {
       recordManifest: async (...args: [Lease, string, string, ManifestRecord]) => {

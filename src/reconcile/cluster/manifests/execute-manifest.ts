@@ -17,7 +17,7 @@ import type { ClusterRows, ManifestRecord } from '../cluster-rows';
 import type { ClusterStateRepository } from '../cluster-state.repository';
 import { hashOf, manifestsOf, yamlVersionOf } from './manifest-records';
 import { findMachine, targetOf } from '../step-target';
-import type { ConfigSurroundings } from '../config/machine-config-inputs';
+import type { ConfigSettings } from '../config/machine-config-inputs';
 import { setImmediate } from 'node:timers/promises';
 import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import { Report } from '../../../domain/yaml/report';
@@ -26,7 +26,7 @@ interface Tools {
   readonly store: ClusterStateRepository;
   readonly secrets: ClusterSecrets;
   readonly kubernetes: KubernetesObjects;
-  readonly around: ConfigSurroundings;
+  readonly settings: ConfigSettings;
   readonly now: () => Date;
 }
 
@@ -40,7 +40,7 @@ export async function applyManifest(
 ): Promise<void> {
   const { store, kubernetes, now } = tools;
   const { id, manifests } = rows.cluster;
-  const wanted = manifestsOf(rows.cluster, tools.around);
+  const wanted = manifestsOf(rows.cluster, tools.settings);
   const manifest = wanted.find((one) => one.name === name);
   if (manifest === undefined) {
     return;
@@ -89,7 +89,7 @@ export async function removeManifest(
 ): Promise<void> {
   const { store, kubernetes, now } = tools;
   const { id, manifests } = rows.cluster;
-  const wanted = manifestsOf(rows.cluster, tools.around);
+  const wanted = manifestsOf(rows.cluster, tools.settings);
   const record = manifests[name];
   const refs = record?.mode === 'full' ? record.objects : [];
   const failure = await failureOf(async () =>

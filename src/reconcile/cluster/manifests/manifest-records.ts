@@ -4,7 +4,7 @@ import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/manifest-view';
 import type { ClusterRow, ManifestRecord } from '../cluster-rows';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
-import type { ConfigSurroundings } from '../config/machine-config-inputs';
+import type { ConfigSettings } from '../config/machine-config-inputs';
 import { konnectivityManifests } from '../../../domain/konnectivity/agent-manifests';
 import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
 
@@ -14,8 +14,8 @@ export const hashOf = (content: string): string => createHash('sha256').update(c
 export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string): YamlVersion =>
   (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
 
-export function manifestsOf(cluster: ClusterRow, around: ConfigSurroundings): readonly ManifestSpec[] {
-  const { spec, endpointHost, gatewayPort = around.gatewayPort, hiddenNodes } = cluster;
+export function manifestsOf(cluster: ClusterRow, settings: ConfigSettings): readonly ManifestSpec[] {
+  const { spec, endpointHost, gatewayPort = settings.gatewayPort, hiddenNodes } = cluster;
   const platform = usesKonnectivity(cluster)
     ? konnectivityManifests(`${endpointHost}:${gatewayPort}`, hiddenNodes)
     : [];

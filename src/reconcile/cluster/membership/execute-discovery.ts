@@ -10,10 +10,10 @@ import type { StepTools } from '../step-tools';
 const UNAVAILABLE = 'the discovery service is unreachable; stale records expire within 30 minutes';
 
 export const discoveryOf = (
-  { discovery, embeddedDiscovery = discovery, around }: StepTools,
+  { discovery, embeddedDiscovery = discovery, settings }: StepTools,
   { cluster }: ClusterRows,
 ): StepTools['discovery'] =>
-  cluster.embeddedDiscovery && around.embeddedDiscoveryUrl !== undefined ? embeddedDiscovery : discovery;
+  cluster.embeddedDiscovery && settings.embeddedDiscoveryUrl !== undefined ? embeddedDiscovery : discovery;
 
 export async function checkAffiliates(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<void> {
   const { secrets, store, now } = tools;

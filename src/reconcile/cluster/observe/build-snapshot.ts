@@ -10,7 +10,7 @@ import {
   goodInput,
   inputHash,
   machineConfigInput,
-  type ConfigSurroundings,
+  type ConfigSettings,
 } from '../config/machine-config-inputs';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
@@ -19,12 +19,12 @@ import { revertOf } from '../config/reverted-patches';
 import { unregistered, wantedImage } from '../provision/wanted-image';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 
-export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now: Date): ClusterSnapshot {
+export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: Date): ClusterSnapshot {
   const { cluster, sets, requests } = rows;
   return {
     now,
-    ...(around.startupLimitMs !== undefined && { startupLimitMs: around.startupLimitMs }),
-    ...(around.platformNetworks && { platformNetworks: around.platformNetworks }),
+    ...(settings.startupLimitMs !== undefined && { startupLimitMs: settings.startupLimitMs }),
+    ...(settings.platformNetworks && { platformNetworks: settings.platformNetworks }),
     cluster: {
       id: cluster.id,
       name: cluster.name,
@@ -38,7 +38,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       ...(usesKonnectivity(cluster) && { konnectivity: true }),
       strays: cluster.strays,
       ...availableSince(cluster),
-      ...(needsGatewayPort(cluster, around.clusterPorts, now) && { needsGatewayPort: true }),
+      ...(needsGatewayPort(cluster, settings.clusterPorts, now) && { needsGatewayPort: true }),
       ...(cluster.deleteRequestedAt && { deleteRequestedAt: cluster.deleteRequestedAt }),
       ...(cluster.teardownStartedAt && { teardownStartedAt: cluster.teardownStartedAt }),
       ...(cluster.bootstrapMachineId !== undefined && { bootstrapMachineId: cluster.bootstrapMachineId }),
@@ -63,7 +63,7 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
       return revert === undefined ? set : { ...set, revert };
     }),
     requests,
-    machines: rows.machines.flatMap((machine) => viewOf(rows, machine, around)),
+    machines: rows.machines.flatMap((machine) => viewOf(rows, machine, settings)),
     wanted: sets.flatMap((set) =>
       set.wantedMachineIds.map((machineId) => ({
         machineId,
@@ -72,8 +72,8 @@ export function buildSnapshot(rows: ClusterRows, around: ConfigSurroundings, now
         availability: rows.named.find((n) => n.machineId === machineId)?.availability ?? ('absent' as const),
       })),
     ),
-    unregistered: unregistered(rows, around.imageFactory),
-    manifests: viewManifests(manifestsOf(cluster, around), cluster.manifests),
+    unregistered: unregistered(rows, settings.imageFactory),
+    manifests: viewManifests(manifestsOf(cluster, settings), cluster.manifests),
     remediations: rows.remediations,
     affiliatesCleaned: cluster.affiliatesCleaned,
   };
@@ -88,13 +88,13 @@ function wasReady(cluster: ClusterRow): boolean {
   return ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'].includes(cluster.state);
 }
 
-function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundings): MachineView[] {
+function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings): MachineView[] {
   const set = rows.sets.find((s) => s.id === machine.setId);
   if (set === undefined) {
     return [];
   }
-  const desiredConfigHash = inputHash(machineConfigInput(rows, set, machine, around));
-  const { wanted, missing } = wantedImage(rows.cluster, around.imageFactory, set.name, machine);
+  const desiredConfigHash = inputHash(machineConfigInput(rows, set, machine, settings));
+  const { wanted, missing } = wantedImage(rows.cluster, settings.imageFactory, set.name, machine);
   const marked = (kind: MarkKind): Hold | undefined =>
     rows.marks.find((m) => m.machineId === (machine.requestId ?? machine.id) && m.kind === kind);
   const [lock, kept, replacementAsked] = [marked('lock'), marked('keep'), marked('replace')];
@@ -113,7 +113,7 @@ function viewOf(rows: ClusterRows, machine: MachineRow, around: ConfigSurroundin
       ...(replacementAsked && { replacementAsked }),
       desiredConfigHash,
       ...(configRejection?.rolledBack && {
-        goodConfigHash: inputHash(goodInput(rows, set, machine, around)),
+        goodConfigHash: inputHash(goodInput(rows, set, machine, settings)),
       }),
       ...(wanted !== undefined && { wantedSchematic: wanted }),
       ...(missing && { awaitsImage: true }),

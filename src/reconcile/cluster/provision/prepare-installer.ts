@@ -39,9 +39,9 @@ export async function registerOwnSchematic(
   mode: ConfigMode,
   lease: Lease,
 ): Promise<void> {
-  const { talos, schematics, store, around } = tools;
-  const id = schematicIdFor(rows, around.imageFactory, machine);
-  if (around.imageFactory === undefined || id === PLAIN_SCHEMATIC || id !== machine.history.schematicId) {
+  const { talos, schematics, store, settings } = tools;
+  const id = schematicIdFor(rows, settings.imageFactory, machine);
+  if (settings.imageFactory === undefined || id === PLAIN_SCHEMATIC || id !== machine.history.schematicId) {
     return;
   }
   const { schematicText } = await talos.readRunningImage(await targetOf(tools, rows, machine), mode);

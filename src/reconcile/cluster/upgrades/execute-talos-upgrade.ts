@@ -22,7 +22,7 @@ export async function upgradeTalos(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { store, talos, now, around } = tools;
+  const { store, talos, now, settings } = tools;
   const { machineId, from, to, bootId, forfeitLeadership, schematicId } = step;
   const machine = findMachine(rows, machineId);
   const target = await targetOf(tools, rows, machine);
@@ -44,7 +44,7 @@ export async function upgradeTalos(
   await store
     .withEvent(normal('UpgradeStarted', `${machine.hostname}: ${what}`))
     .recordUpgradeSent(lease, machineId, { ...sent, sentAt: now() });
-  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, around);
+  const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, settings);
   const beforeReboot = async (): Promise<void> => {
     await requireQuorumBeforeReboot(tools, rows, machine);
     await handOver();
@@ -80,12 +80,12 @@ async function requireQuorumBeforeReboot(
   if (findSet(rows, setId).role !== 'control-plane') {
     return;
   }
-  const { around, now, secrets } = tools;
+  const { settings, now, secrets } = tools;
   const seen = await probeMachines(tools, rows, {
     now,
     secrets: await secrets.load(rows.cluster.id, rows.cluster.secretsRevision),
   });
-  const snapshot = buildSnapshot(withFacts(rows, seen), around, now());
+  const snapshot = buildSnapshot(withFacts(rows, seen), settings, now());
   const [machine] = snapshot.machines.filter((m) => m.id === id);
   const what = { action: 'UpgradeTalos', what: 'the upgrade' };
   const refusal = machine && whyNotInterrupt(snapshot, machine, what);

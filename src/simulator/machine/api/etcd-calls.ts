@@ -7,7 +7,7 @@ import {
   EtcdMemberAlarm_AlarmType,
 } from '../../../generated/proto/talos/machine/machine';
 import { clientStream, serverStream, unary } from './serve-call';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { failedPrecondition, TalosError, unimplemented } from './talos-error';
 import type { MachineEtcd } from '../services/machine-services';
 import type { EtcdAlarmInfo, EtcdMemberInfo } from '../../etcd/etcd-engine';

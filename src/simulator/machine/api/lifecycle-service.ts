@@ -10,7 +10,7 @@ import {
 } from '../../../generated/proto/talos/machine/lifecycle';
 import { pullImage } from '../lifecycle/pull-image';
 import { serverStream } from './serve-call';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { unimplemented } from './talos-error';
 import { writeTalos } from '../lifecycle/upgrade-machine';
 

@@ -12,7 +12,7 @@ import { listContainers, readKernelLog, readLog } from './read-log';
 import { resetMachine } from '../lifecycle/reset-machine';
 import { platformOf } from '../lifecycle/running-image';
 import { serverStream, unary } from './serve-call';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { TalosError } from './talos-error';
 import { pullImage } from '../lifecycle/pull-image';
 import { statusEvents } from './status-events';

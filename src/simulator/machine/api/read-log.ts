@@ -3,7 +3,7 @@ import { status } from '@grpc/grpc-js';
 import type { Data } from '../../../generated/proto/talos/common/common';
 import type { ContainerInfo, LogsRequest } from '../../../generated/proto/talos/machine/machine';
 import { reportServices } from '../machine-health';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { TalosError } from './talos-error';
 
 /** Talos reads a log file in chunks of this size, wherever its lines end. */

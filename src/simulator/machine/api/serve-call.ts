@@ -9,7 +9,7 @@ import {
 import { EtcdMembershipError } from '../../etcd/etcd-engine';
 import { EtcdUnavailableError } from '../../etcd/etcd-store';
 import { authorizeCall, callerOf, type Caller } from './authorize-call';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { TalosError } from './talos-error';
 
 const DEFAULT_DELAY_MS = 3_000;

@@ -2,7 +2,7 @@
 import type { Event } from '../../../generated/proto/talos/machine/machine';
 import { machineStatus } from '../resources/cosi-specs';
 import { pause } from '../notifier';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 const POLL_MS = 200;
 

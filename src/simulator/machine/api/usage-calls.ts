@@ -2,7 +2,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { CPUStat, type MachineServiceServer } from '../../../generated/proto/talos/machine/machine';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { unary } from './serve-call';
 
 const TALOS = { cpuShare: 0.02, memoryBytes: 256 * 2 ** 20, diskBytes: 2 ** 30 };

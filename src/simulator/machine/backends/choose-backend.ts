@@ -6,7 +6,7 @@ import { status } from '@grpc/grpc-js';
 import type { NodeConfig } from '../../config/node-config';
 import type { RunningEtcdMember } from '../../etcd/etcd-engine';
 import type { BackendChoice } from './kube-backend';
-import { clusterTopic, type MachineEnvironment, type Machine } from '../machine-world';
+import { clusterTopic, type MachineEnvironment, type Machine } from '../machine-environment';
 import { pause, unlessAborted } from '../notifier';
 import { TalosError } from '../api/talos-error';
 

@@ -11,7 +11,7 @@ import type { SimulatedNode } from '../../kubernetes/node-objects';
 import { SupervisedProcess } from '../../../platform/supervised-process';
 import type { Container, ContainerRequest, KubeBackend, Manifests, RunningKubelet } from './kube-backend';
 import { pause, unlessAborted } from '../notifier';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 const PROBE_MS = 250;
 /** In older Talos the API server has no probes, so its pod is Ready as soon as the process runs. */

@@ -15,7 +15,7 @@ import type {
   Manifests,
   RunningKubelet,
 } from './kube-backend';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 export class SimulatedBackend implements KubeBackend {
   constructor(

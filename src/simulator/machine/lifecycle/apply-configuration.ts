@@ -6,7 +6,7 @@ import {
   type ApplyConfigurationRequest,
   type ApplyConfigurationResponse,
 } from '../../../generated/proto/talos/machine/machine';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { failedPrecondition, invalidArgument, unimplemented } from '../api/talos-error';
 
 const ONE_MIB = 1 << 20;

@@ -3,7 +3,7 @@ import { versionOfImage, type NodeConfig } from '../../config/node-config';
 import { reserveMemory } from '../backends/choose-backend';
 import { findInstallDisk } from '../storage/disks';
 import { pullInstaller } from './pull-installer';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 /** Talos accepts a config whose disk is missing. The install then fails, and the reboot loses the unsaved config. */
 export function installMachine(machine: Machine, config: NodeConfig): void {

@@ -3,7 +3,7 @@ import { versionOfInstaller } from '../../config/check-installer';
 import { versionOfImage } from '../../config/node-config';
 import { pause } from '../notifier';
 import { pullInstaller } from './pull-installer';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { TalosError } from '../api/talos-error';
 import {
   ContainerDriver,

@@ -1,6 +1,6 @@
 /** Pulls an installer. A factory image needs a registered schematic. */
 import { EMPTY_SCHEMATIC, schematicOfImage } from '../../image-factory/image-factory';
-import type { MachineEnvironment } from '../machine-world';
+import type { MachineEnvironment } from '../machine-environment';
 import { TalosError } from '../api/talos-error';
 import { status } from '@grpc/grpc-js';
 

@@ -6,7 +6,7 @@ import {
   ResetRequest_WipeMode as WipeMode,
   type ResetRequest,
 } from '../../../generated/proto/talos/machine/machine';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { systemVolumes } from '../storage/system-volumes';
 import { TalosError } from '../api/talos-error';
 

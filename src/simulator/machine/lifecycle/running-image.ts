@@ -1,6 +1,6 @@
 /** What a machine's image decides: its platform, its schematic, and whether the hardware can boot it. */
 import { overlayOf } from '../../image-factory/image-factory';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 type Booted = Pick<Machine, 'record' | 'world' | 'schematicId'>;
 

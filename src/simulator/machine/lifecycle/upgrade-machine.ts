@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import type { UpgradeRequest } from '../../../generated/proto/talos/machine/machine';
 import { findInstallerFault, versionOfInstaller } from '../../config/check-installer';
 import { pullInstaller } from './pull-installer';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { failedPrecondition, invalidArgument, TalosError } from '../api/talos-error';
 import { imageKey } from './pull-image';
 import type { ContainerdInstance } from '../../../generated/proto/talos/common/common';

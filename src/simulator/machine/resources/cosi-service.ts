@@ -6,7 +6,7 @@ import { isAdmin, type Caller } from '../api/authorize-call';
 import { RESOURCE_TYPES } from './cosi-specs';
 import type { ResourceType, ResourceView } from './resource-definitions';
 import { serverStream, unary } from '../api/serve-call';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import { TalosError } from '../api/talos-error';
 
 export function cosiService(server: Server, machine: Machine): void {

@@ -4,7 +4,7 @@ import { discoveredVolumes, diskViews, systemDiskOf } from '../storage/disks';
 import { unmetConditions } from '../machine-health';
 import { NETWORK_RESOURCES } from './network-resources';
 import { defineResource, type ResourceView, type ResourceType } from './resource-definitions';
-import type { Machine, Stage } from '../machine-world';
+import type { Machine, Stage } from '../machine-environment';
 import { platformOf, schematicTextOf } from '../lifecycle/running-image';
 import { systemVolumes } from '../storage/system-volumes';
 

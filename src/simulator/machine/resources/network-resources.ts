@@ -2,7 +2,7 @@
  * The network that a machine reports. It listens on loopback, which Talos leaves out, so it has addresses only if the
  * request that created it named some. No packet uses them.
  */
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import type { ResourceType, ResourceView } from './resource-definitions';
 
 const LINK = 'eth0';

@@ -1,6 +1,6 @@
 /** The resource definitions that `talosctl get` reads first: types, aliases and print columns. */
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 export function defineResource([type, { namespace, columns = {} }]: [string, ResourceType]): ResourceView {
   const [plural = '', ...domain] = type.split('.');

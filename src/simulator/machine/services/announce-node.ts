@@ -1,4 +1,4 @@
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 export function announceNode({ config, record, hostname, talosVersion, world }: Machine): void {
   if (config === undefined || record.nodeId === undefined) {

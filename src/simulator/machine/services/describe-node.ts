@@ -1,7 +1,7 @@
 import type { NodeConfig } from '../../config/node-config';
 import { fieldAt, listAt, textAt, type KubeObject } from '../../kubernetes/kube-object';
 import { isNodeReady, type SimulatedNode, type Taint } from '../../kubernetes/node-objects';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 import type { StaticPodSpec } from '../resources/static-pod-specs';
 import type { NodeState } from './machine-services';
 

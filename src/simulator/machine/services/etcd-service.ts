@@ -6,7 +6,7 @@ import { status } from '@grpc/grpc-js';
 import type { NodeConfig } from '../../config/node-config';
 import { EtcdMembershipError, type EtcdSeat, type RunningEtcdMember } from '../../etcd/etcd-engine';
 import { checkSnapshotHash } from './check-snapshot-hash';
-import { clusterTopic, type MachineEnvironment, type Machine } from '../machine-world';
+import { clusterTopic, type MachineEnvironment, type Machine } from '../machine-environment';
 import { pause } from '../notifier';
 import { failedPrecondition, TalosError, unavailable } from '../api/talos-error';
 import type { EtcdState } from './machine-services';

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import { decodePem, type NodeConfig } from '../../config/node-config';
 import { issueServingCertificate } from '../../pki/kubernetes-certificates';
-import type { Machine } from '../machine-world';
+import type { Machine } from '../machine-environment';
 
 /** Listens until the signal aborts. */
 export async function openEtcdTlsPort(

@@ -8,7 +8,7 @@ import { chooseBackend } from '../backends/choose-backend';
 import { describeNode, nodeStateOf } from './describe-node';
 import type { NodeState } from './machine-services';
 import type { KubeBackend, Manifests, RunningKubelet } from '../backends/kube-backend';
-import { clusterTopic, type MachineEnvironment, type Machine } from '../machine-world';
+import { clusterTopic, type MachineEnvironment, type Machine } from '../machine-environment';
 import { pause } from '../notifier';
 import { RealBackend } from '../backends/real-backend';
 import { SimulatedBackend } from '../backends/simulated-backend';

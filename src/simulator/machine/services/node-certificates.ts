@@ -2,7 +2,7 @@
 import type { NodeConfig } from '../../config/node-config';
 import { apidCertificate, type Issuer } from '../../pki/certificates';
 import type { ProxyKeys } from '../api/apid';
-import { clusterTopic, type Machine } from '../machine-world';
+import { clusterTopic, type Machine } from '../machine-environment';
 import { requestCertificate } from '../../link/trustd-client';
 
 /** On a worker, waits until a control plane of its cluster is up. */

@@ -84,7 +84,7 @@ export const plainClient = (port: number) =>
     'grpc.use_local_subchannel_pool': 1,
   });
 
-export async function createLinkWorld(environment: Record<string, string> = {}) {
+export async function createLinkFixture(environment: Record<string, string> = {}) {
   const api = await createTestApi({ LINK_URL, ...environment });
   const { app } = api;
   const clock = { aheadMs: 0, now: () => new Date(Date.now() + clock.aheadMs) };
@@ -163,4 +163,4 @@ export async function createLinkWorld(environment: Record<string, string> = {}) 
   };
 }
 
-export type LinkWorld = Awaited<ReturnType<typeof createLinkWorld>>;
+export type LinkFixture = Awaited<ReturnType<typeof createLinkFixture>>;

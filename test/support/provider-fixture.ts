@@ -126,7 +126,7 @@ async function keepTimeElsewhere(adminUrl: string): Promise<void> {
   await admin.end();
 }
 
-export async function createProviderWorld(options: { renewMs?: number } = {}) {
+export async function createProviderFixture(options: { renewMs?: number } = {}) {
   const database = await createTestDatabase();
   await keepTimeElsewhere(database.adminUrl);
   const admin = new Pool({ connectionString: database.adminUrl, max: 4 });
@@ -319,4 +319,4 @@ export async function createProviderWorld(options: { renewMs?: number } = {}) {
   };
 }
 
-export type ProviderWorld = Awaited<ReturnType<typeof createProviderWorld>>;
+export type ProviderFixture = Awaited<ReturnType<typeof createProviderFixture>>;

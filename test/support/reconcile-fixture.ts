@@ -105,7 +105,7 @@ export interface KeyRow {
   due_in_ms: number;
 }
 
-export async function createReconcileWorld() {
+export async function createReconcileFixture() {
   const database = await createTestDatabase();
   const admin = new Pool({ connectionString: database.adminUrl, max: 4 });
   admin.on('error', () => undefined);
@@ -186,7 +186,7 @@ export async function createReconcileWorld() {
       options: Partial<LoopOptions> = {},
     ) {
       names += 1;
-      const queue = { hint: () => Promise.resolve(), wake: () => Promise.resolve() };
+      const queue = { enqueue: () => Promise.resolve(), wake: () => Promise.resolve() };
       return new ReconcileLoop<string, Step>(
         { leases, journal, queue, metrics, log: silent, now: () => new Date(), jitter: () => 0.5, ...parts },
         { ...LOOP_DEFAULTS, owner: `owner-${names}`, ...options },
@@ -204,4 +204,4 @@ export async function createReconcileWorld() {
   return world;
 }
 
-export type ReconcileWorld = Awaited<ReturnType<typeof createReconcileWorld>>;
+export type ReconcileFixture = Awaited<ReturnType<typeof createReconcileFixture>>;

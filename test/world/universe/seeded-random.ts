@@ -1,5 +1,5 @@
 /** A seeded random number generator (mulberry32). */
-export class Dice {
+export class SeededRandom {
   private state: number;
 
   constructor(seed: number) {

@@ -4,7 +4,7 @@ import { statusTrailers } from './grpc-wire';
 const GRPC = { ':status': 200, 'content-type': 'application/grpc' } as const;
 
 /** The response to one call. Headers and status are sent once; later attempts to end it are ignored. */
-export class GrpcAnswer {
+export class GrpcResponse {
   private readonly ended = new AbortController();
   private trailers: OutgoingHttpHeaders | undefined;
 

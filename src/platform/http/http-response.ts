@@ -3,7 +3,7 @@ import type { FastifyReply } from 'fastify';
 import { map, type Observable } from 'rxjs';
 
 /** A response that needs its own status or headers. */
-export class Answer<T> {
+export class HttpResponse<T> {
   constructor(
     readonly body: T,
     readonly options: { readonly status?: number; readonly headers?: Readonly<Record<string, string>> },
@@ -15,12 +15,12 @@ export function etagOf(version: number): string {
 }
 
 @Injectable()
-export class AnswerInterceptor implements NestInterceptor {
+export class HttpResponseInterceptor implements NestInterceptor {
   intercept(context: ExecutionContext, next: CallHandler): Observable<unknown> {
     const reply = context.switchToHttp().getResponse<FastifyReply>();
     return next.handle().pipe(
       map((value: unknown) => {
-        if (!(value instanceof Answer)) {
+        if (!(value instanceof HttpResponse)) {
           return value;
         }
         for (const [name, content] of Object.entries(value.options.headers ?? {})) {

@@ -34,7 +34,7 @@ const MACHINES = {
 } as const satisfies Readonly<Record<string, Placed>>;
 export type MachineName = keyof typeof MACHINES;
 
-export class TalosProxyWorld {
+export class TalosProxyFixture {
   private readonly clients: TalosconfigClient[] = [];
 
   private constructor(
@@ -44,7 +44,7 @@ export class TalosProxyWorld {
     readonly ids: Readonly<Record<string, string>>,
   ) {}
 
-  static async start(): Promise<TalosProxyWorld> {
+  static async start(): Promise<TalosProxyFixture> {
     const port = await freePort();
     const environment = { TALOS_PROXY_ADDRESS: `127.0.0.1:${port}`, TALOS_PROXY_PORT: String(port) };
     const api = await createTestApi(environment);
@@ -60,7 +60,7 @@ export class TalosProxyWorld {
       machines[hostname] = machine;
       ids[hostname] = await addMachine(api, ids[placed.cluster] ?? '', hostname, placed, machine.endpoint);
     }
-    return new TalosProxyWorld(api, proxy, machines as Record<MachineName, RawMachine>, ids);
+    return new TalosProxyFixture(api, proxy, machines as Record<MachineName, RawMachine>, ids);
   }
 
   async talosconfig(tenant: TestTenant, role: AccessRole, cluster = 'shop', token?: string): Promise<string> {

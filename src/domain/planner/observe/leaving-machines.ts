@@ -11,7 +11,7 @@ import {
 } from '../model/cluster-snapshot';
 import { observeMembership } from './observe-membership';
 
-export interface Departure {
+export interface LeavingMachine {
   readonly machine: MachineView;
   /** The machine's request; absent if the template listed the machine by ID. */
   readonly request?: MachineRequestView;
@@ -21,11 +21,11 @@ export interface Departure {
 }
 
 /** Control-plane machines being removed, oldest request first. */
-export const observeDepartures = oncePer((snapshot: ClusterSnapshot): readonly Departure[] => {
+export const leavingMachines = oncePer((snapshot: ClusterSnapshot): readonly LeavingMachine[] => {
   const requests = new Map(snapshot.requests.map((r) => [r.id, r]));
   return snapshot.machines
     .filter((m) => m.role === 'control-plane')
-    .flatMap((machine): Departure[] => {
+    .flatMap((machine): LeavingMachine[] => {
       const request = requests.get(machine.requestId ?? '');
       const requestedAt = request?.deprovisionRequestedAt ?? machine.removal?.requestedAt;
       if (requestedAt === undefined) {
@@ -55,7 +55,11 @@ function hasJoinedLate(snapshot: ClusterSnapshot, { id, gone, facts }: MachineVi
  * Whether a machine's removal would break quorum because another etcd voter is down. Such a removal must not block that
  * voter's repair, or the two would deadlock.
  */
-export function isStuck(snapshot: ClusterSnapshot, membership: Membership, { machine }: Departure): boolean {
+export function isStuck(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  { machine }: LeavingMachine,
+): boolean {
   const member = memberOf(membership, machine.id);
   if (member === undefined) {
     return false;
@@ -71,7 +75,7 @@ export function isStuck(snapshot: ClusterSnapshot, membership: Membership, { mac
 const awaitsOnlyReset = (
   snapshot: ClusterSnapshot,
   membership: Membership,
-  { machine }: Departure,
+  { machine }: LeavingMachine,
 ): boolean =>
   membership.known &&
   headcount(membership.members).n < (controlPlaneSet(snapshot)?.replicas ?? 0) &&
@@ -80,8 +84,11 @@ const awaitsOnlyReset = (
   machine.facts?.contact === 'unreachable';
 
 /** Finds a control-plane machine removal that still blocks other disruptions. */
-export function departureUnderWay(snapshot: ClusterSnapshot, membership: Membership): Departure | undefined {
-  return observeDepartures(snapshot).find(
+export function removalUnderWay(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+): LeavingMachine | undefined {
+  return leavingMachines(snapshot).find(
     (d) => !d.handedOver && !isStuck(snapshot, membership, d) && !awaitsOnlyReset(snapshot, membership, d),
   );
 }

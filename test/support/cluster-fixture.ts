@@ -56,7 +56,7 @@ async function startWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
   return worker;
 }
 
-export class ClusterWorld {
+export class ClusterFixture {
   /** Disks for new machines. */
   disks: Parameters<SimulatedDataCenter['put']>[1]['disks'];
   /** The boot image and firmware of new machines. */
@@ -88,7 +88,7 @@ export class ClusterWorld {
   static async start(
     settings: Readonly<Record<string, string>> = {},
     etcd: 'modelled' | 'real' = 'modelled',
-  ): Promise<ClusterWorld> {
+  ): Promise<ClusterFixture> {
     const database = await createTestDatabase();
     const sql = new Client(database.adminUrl);
     await sql.connect();
@@ -122,7 +122,7 @@ export class ClusterWorld {
       ...queueBackend(),
       ...settings,
     };
-    const world = new ClusterWorld(database, sql, dir, cloud, env, await startWorker(env));
+    const world = new ClusterFixture(database, sql, dir, cloud, env, await startWorker(env));
     world.startProvider();
     return world;
   }
@@ -134,7 +134,7 @@ export class ClusterWorld {
   }
 
   /** Replaces the platform and its database, which `fill` populates. The machines keep running. */
-  async replacePlatform(fill: (env: ClusterWorld['env']) => Promise<void>): Promise<void> {
+  async replacePlatform(fill: (env: ClusterFixture['env']) => Promise<void>): Promise<void> {
     await this.stopPlatform();
     this.database = await createTestDatabase();
     this.env = { ...this.env, ...loginsOf(this.database) };

@@ -31,7 +31,7 @@ export function snapshotWith(key: string): Buffer {
 }
 const SNAPSHOT = snapshotWith('/registry/namespaces/kube-system');
 
-export class BackupWorld {
+export class BackupFixture {
   readonly store: BackupStore;
   readonly keys: BackupKeys;
   readonly secrets: PrismaSecretRepository;
@@ -50,7 +50,7 @@ export class BackupWorld {
     this.repository = new PrismaBackupScheduleRepository(prisma);
   }
 
-  static async start(): Promise<BackupWorld> {
+  static async start(): Promise<BackupFixture> {
     const database = await createTestDatabase();
     const sql = new Client(database.adminUrl);
     await sql.connect();
@@ -59,7 +59,7 @@ export class BackupWorld {
       [PLATFORM],
     );
     const prisma = new SystemPrisma({ url: database.systemUrl, poolSize: 4 });
-    return new BackupWorld(database, sql, prisma, mkdtempSync(join(tmpdir(), 'backup-world-')));
+    return new BackupFixture(database, sql, prisma, mkdtempSync(join(tmpdir(), 'backup-world-')));
   }
 
   async stop(): Promise<void> {

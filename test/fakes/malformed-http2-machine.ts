@@ -1,4 +1,4 @@
-/** A machine that speaks HTTP/2 as no library lets its users: a tenant's machine may run any program. */
+/** A machine that sends malformed HTTP/2, as a tenant's machine may run any program. */
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
@@ -39,7 +39,7 @@ export const say = {
   reset: (code: number) => (id: number) => frame(RST_STREAM, 0, id, Buffer.from([0, 0, 0, code])),
 };
 
-export async function startFoulMachine(
+export async function startMalformedMachine(
   answer: readonly ((id: number) => Buffer)[],
 ): Promise<{ readonly url: string; readonly server: Server }> {
   const server = createServer((socket: Socket) => {

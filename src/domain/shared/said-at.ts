@@ -1,2 +1,0 @@
-/** Formats a time for messages: `2026-06-01T12:00:00Z`. */
-export const saidAt = (at: Date): string => at.toISOString().replace(/\.\d+/, '');
