@@ -11,7 +11,12 @@ import { A_SPEC } from '../../../../test/support/a-cluster';
 import { fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
 import { renderMachineConfig } from '../../../domain/machine-config/render/render-machine-config';
 import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
-import { inputHash, machineConfigInput, type SecretlessInput } from './machine-config-inputs';
+import {
+  inputHash,
+  machineConfigInput,
+  type ConfigSettings,
+  type SecretlessInput,
+} from './machine-config-inputs';
 
 type Role = 'control-plane' | 'worker';
 
@@ -33,14 +38,20 @@ const settings = {
   discoveryUrl: 'https://discovery.example/',
 };
 
-function inputOf(role: Role, createdWithTalos: string, over: Partial<ClusterRow> = {}): SecretlessInput {
+function inputOf(
+  role: Role,
+  createdWithTalos: string,
+  over: Partial<ClusterRow> = {},
+  more: Partial<ConfigSettings> = {},
+): SecretlessInput {
   const set = { id: 'set', name: 'set', role } as ClusterRows['sets'][number];
   const cluster = {
     ...{ name: 'orders', endpointHost: 'orders.example', managed: true, hiddenNodes: false },
     ...{ spec: A_SPEC, createdWithTalos, schematics: {}, ...over },
   } as ClusterRow;
   const rows: Partial<ClusterRows> = { cluster, sets: [set], machines: [], patches: [PATCH] };
-  return machineConfigInput(rows as ClusterRows, set, machine, settings);
+  const linked = more.linkUrl !== undefined;
+  return machineConfigInput(rows as ClusterRows, set, { ...machine, linked }, { ...settings, ...more });
 }
 
 test.each<[string, SecretlessInput, string]>([
@@ -66,6 +77,28 @@ test.each<[string, SecretlessInput, string]>([
     'c1bd978ef5325dd7fbbd8881fd1c5f8c73b717cbe226509da7571d0ab386a555',
   ],
 ])('a %s keeps the config hash of the previous release', (_what, input, hash) => {
+  expect(inputHash(input)).toBe(hash);
+});
+
+const OPERATOR_PATCH: PatchRow = { name: 'operator', weight: 700, origin: 'managed', content: 'debug: true' };
+
+test.each<[Role, boolean, string]>([
+  ['control-plane', true, '382c843cfed33ef8d3b234cb49ccafdc981c68a5f0ac91cd1c7d287b40722f04'],
+  ['control-plane', false, '3f6d16b77e4aec13e1fda5193b63b09162c19b90cb66bc9f5c5f2a6569122ff5'],
+  ['worker', true, '4d28ed8cba8e3cb0c8f19ed4ef44b378d86ea26435e9c357888eaa395c547820'],
+  ['worker', false, 'ee9d0a504fee4746e45625b382630daceaddcd578a72e6a17e72cb2203597425'],
+])('a linked %s (managed: %s) with every platform patch keeps its config hash', (role, managed, hash) => {
+  const spec = {
+    ...A_SPEC,
+    features: { ...A_SPEC.features, diskEncryption: true, konnectivity: true },
+    controlPlane: { ...A_SPEC.controlPlane, source: { kind: 'managed', size: 'xl' } },
+  } as ClusterRow['spec'];
+  const input = inputOf(
+    role,
+    '1.13.9',
+    { spec, managed },
+    { linkUrl: 'https://link.example', operatorPatch: OPERATOR_PATCH },
+  );
   expect(inputHash(input)).toBe(hash);
 });
 
