@@ -2,7 +2,8 @@
  * Checks whether a snapshot may be restored. Refuses one that is broken, from another cluster without consent, from a newer
  * etcd, or from an incompatible Kubernetes.
  */
-import { compareVersions, minorOf, minorsUp } from '../version/parse-version';
+import { minorOf, minorsUp } from '../version/parse-version';
+import { talosHas } from '../version/talos-capabilities';
 
 export interface RestoreQuestion {
   readonly backup: {
@@ -37,15 +38,8 @@ export interface RestoreRefusal {
 
 export const CHOOSE_BACKUP = 'List the backups with their cluster IDs: quorate backup list -o yaml.';
 
-/** The etcd minor of each Talos version. An older etcd cannot open newer data. */
-const ETCD_SINCE: readonly (readonly [string, string])[] = [
-  ['1.14.0', '3.7'],
-  ['1.11.0', '3.6'],
-  ['0.0.0', '3.5'],
-];
-
-export const etcdMinorOf = (talosVersion: string): string =>
-  ETCD_SINCE.find(([since]) => compareVersions(talosVersion.replace(/-.*/, ''), since) >= 0)?.[1] ?? '3.5';
+const etcdMinorOf = (talosVersion: string): string =>
+  talosHas('etcd37', talosVersion) ? '3.7' : talosHas('etcd36', talosVersion) ? '3.6' : '3.5';
 
 export function refuseRestore({ backup, target, foreignNamed }: RestoreQuestion): RestoreRefusal | undefined {
   const refuse = (

@@ -2,7 +2,6 @@
  * Finds the changed config fields that need a reboot. Sources: `CanApplyImmediate` in Talos 1.13 for v1alpha1, and the
  * services that Talos 1.14 starts only at boot for the other documents.
  */
-import { minorsUp } from '../version/parse-version';
 import { isMap, isV1Alpha1, type ConfigMap, type ConfigValue } from './config-document';
 
 const LIVE_TOP = ['debug', 'cluster'];
@@ -18,9 +17,6 @@ const LIVE_FEATURES = [
   'imageCache',
   'nodeAddressSortAlgorithm',
 ];
-
-/** From 1.14 Talos accepts every change without a reboot, although some fields still take effect only at boot. */
-export const rebootsByItself = (talosVersion: string): boolean => (minorsUp('1.14', talosVersion) ?? 0) < 0;
 
 /** Lists the changed config fields that need a reboot, as sorted paths such as `machine.files`. */
 export function fieldsThatReboot(before: readonly ConfigMap[], after: readonly ConfigMap[]): string[] {

@@ -11,6 +11,7 @@ import { findWrongValues } from './find-wrong-values';
 import { ANY, MACHINE_CONFIG_FIELDS, type FieldTree } from './machine-config-fields';
 import { asMapping, looksLikeJsonPatch, readJsonPatch, type WrittenOperation } from './read-json-patch';
 import { reservedFor, type PatchTarget } from './reserved-fields';
+import { talosHas } from '../version/talos-capabilities';
 
 export interface PatchContext extends PatchTarget {
   /** The template's Talos version without `v`, if it is valid. */
@@ -24,9 +25,6 @@ export interface PatchContext extends PatchTarget {
 }
 
 const FIRST_MINOR_WITH_GAPS = `1.${FIRST_CONTRACT_WITH_GAPS}`;
-
-/** From this Talos minor on, configs have several documents and do not support JSON6902. */
-const FIRST_MINOR_OF_DOCUMENTS = '1.12';
 
 type Fault = { readonly code: string; readonly reason: string; readonly remedy: string };
 
@@ -68,8 +66,7 @@ class PatchChecker {
 
   checkJsonPatch(items: readonly YamlNode[], at: Place): void {
     const { talosVersion, mayExist } = this.context;
-    const hasDocuments =
-      talosVersion === undefined || compareVersions(minorOf(talosVersion), FIRST_MINOR_OF_DOCUMENTS) >= 0;
+    const hasDocuments = talosVersion === undefined || talosHas('multiDocumentConfig', talosVersion);
     if (hasDocuments && mayExist !== true) {
       return this.refuse(at, '', JSON_PATCH_OF_DOCUMENTS);
     }

@@ -3,8 +3,8 @@
  * tenant patches. Source: Talos configuration reference.
  */
 import type { WeightedPatch } from '../machine-config/machine-config-input';
-import { minorsUp } from '../version/parse-version';
 import { DEFAULT_ETCD_QUOTA_BYTES } from '../tiers/size-tiers';
+import { talosHas } from '../version/talos-capabilities';
 
 export interface ManagedPatchesInput {
   readonly role: 'control-plane' | 'worker';
@@ -15,14 +15,15 @@ export interface ManagedPatchesInput {
 
 export const MANAGED_PATCH_WEIGHT = 900;
 
-const KUBESPAN_DOCUMENT_SINCE = '1.13';
-
 export function managedPatches({
   role,
   contractVersion,
   etcdQuotaBytes,
 }: ManagedPatchesInput): WeightedPatch[] {
-  const kubeSpan = patch('managed-kubespan', kubeSpanContent(contractVersion));
+  const kubeSpan = patch(
+    'managed-kubespan',
+    talosHas('kubeSpanDocument', contractVersion) ? KUBESPAN_DOCUMENT : KUBESPAN_FIELD,
+  );
   return role === 'worker'
     ? [kubeSpan]
     : [kubeSpan, patch('managed-metrics', METRICS), ...quotaPatches(etcdQuotaBytes)];
@@ -45,11 +46,6 @@ const patch = (name: string, content: string): WeightedPatch => ({
   origin: 'managed',
   content,
 });
-
-function kubeSpanContent(contractVersion: string): string {
-  const since = minorsUp(KUBESPAN_DOCUMENT_SINCE, contractVersion);
-  return since === undefined || since >= 0 ? KUBESPAN_DOCUMENT : KUBESPAN_FIELD;
-}
 
 const KUBESPAN_DOCUMENT = `apiVersion: v1alpha1
 kind: KubeSpanConfig

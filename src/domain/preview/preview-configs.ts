@@ -1,19 +1,15 @@
-/**
- * Previews a spec change for each machine group: the redacted config diff and its impact. The only platform patch included
- * is konnectivity, which a template can enable.
- */
-import type { ClusterSpec } from '../cluster/cluster-spec';
+/** Previews a spec change for each machine group: the redacted config diff and its impact. */
+import { isManaged, type ClusterSpec } from '../cluster/cluster-spec';
 import { isKnownContract } from '../machine-config/talos-contract';
 import {
   counterpartsIn,
   listConfigTargets,
   settled,
-  withPatch,
+  withPatches,
   type ConfigTarget,
 } from '../template/config-targets';
 import { ConfigDiffer } from './config-differ';
-import { usesKonnectivity } from '../konnectivity/konnectivity';
-import { KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
+import { platformPatches } from '../patch/platform-patches';
 import type { ConfigMap } from '../machine-config/config-document';
 
 export type ConfigEffect = 'install' | 'none' | 'live' | 'reboot' | 'remove';
@@ -53,13 +49,22 @@ export function previewConfigs({
   const olds = before === undefined ? [] : listConfigTargets(before, contractVersion);
   const news = listConfigTargets(after, contractVersion);
   const [oldOf, newOf] = [counterpartsIn(olds), counterpartsIn(news)];
-  const configOf = ({ set, top }: ConfigTarget, spec: ClusterSpec): ConfigMap[] =>
-    settled(
-      set.role === 'control-plane' && usesKonnectivity({ spec, konnectivityDefault })
-        ? withPatch(top, KONNECTIVITY_PATCH.content)
-        : top,
+  const configOf = ({ set: { role }, top }: ConfigTarget, spec: ClusterSpec): ConfigMap[] => {
+    const patches = platformPatches({
+      spec,
+      role,
+      managed: isManaged(spec),
+      contractVersion,
+      konnectivityDefault,
+    });
+    return settled(
+      withPatches(
+        top,
+        patches.filter(({ visible }) => visible),
+      ),
       spec,
     );
+  };
   const differ = new ConfigDiffer();
   const compare = (
     { set, machine, machines, path }: ConfigTarget,

@@ -9,10 +9,11 @@ import { setPath } from '../cluster/set-path';
 import { applyPatch } from '../machine-config/merge/apply-patch';
 import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-document';
 import { placeholderDocuments } from '../machine-config/render/placeholder-documents';
-import { isKnownContract, talosContract } from '../machine-config/talos-contract';
+import { isKnownContract } from '../machine-config/talos-contract';
 import { DomainError, type Violation } from '../shared/errors';
 import type { ImageVerdict } from './check-image-fields';
 import { combineSchematic } from './schematic';
+import { talosHas } from '../version/talos-capabilities';
 
 interface Target {
   /** The template path that sets the kernel arguments. */
@@ -50,10 +51,9 @@ export function checkKernelArgs(
 }
 
 function violation(path: string, talosVersion: string, exists: boolean): Violation {
-  const patch =
-    talosContract(talosVersion) >= 12
-      ? 'Set machine.install.grubUseUKICmdline to true in a patch.'
-      : 'List the same arguments under machine.install.extraKernelArgs in a patch.';
+  const patch = talosHas('grubUsesImageKernelArgs', talosVersion)
+    ? 'Set machine.install.grubUseUKICmdline to true in a patch.'
+    : 'List the same arguments under machine.install.extraKernelArgs in a patch.';
   const order = ' Sync the patch and wait for it to be applied before you change kernelArgs.';
   const reason = 'Machines that boot with GRUB ignore kernelArgs with their current install settings.';
   return { path, code: 'KERNEL_ARGS_IGNORED', reason, remedy: exists ? patch + order : patch };
@@ -92,7 +92,9 @@ function reachesGrub(config: ConfigMap, args: readonly string[], talosVersion: s
   const extra = valueAt(config, 'machine.install.extraKernelArgs');
   return (
     valueAt(config, 'machine.install.grubUseUKICmdline') === true ||
-    (talosContract(talosVersion) < 13 && Array.isArray(extra) && args.every((arg) => extra.includes(arg)))
+    (!talosHas('upgradeIgnoresExtraKernelArgs', talosVersion) &&
+      Array.isArray(extra) &&
+      args.every((arg) => extra.includes(arg)))
   );
 }
 

@@ -1,3 +1,4 @@
+import { KNOWN_MINORS } from '../machine-config/talos-contract';
 import { checkResults } from './check-results';
 import { parseTemplate } from './parse-template';
 
@@ -138,4 +139,8 @@ test.each([
     violations: [],
     warnings: [{ path }],
   });
+});
+
+test.each(KNOWN_MINORS)('a template with konnectivity on Talos %s has no violations', (minor) => {
+  expect(judged(`${HEAD(`${minor}.0`)}features: {konnectivity: true}\n${MANAGED}`)).toEqual([]);
 });

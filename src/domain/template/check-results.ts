@@ -1,11 +1,11 @@
 /** Checks the configs that a template would render, and reports each problem at the patch that caused it. */
 import { isManaged, type ClusterSpec } from '../cluster/cluster-spec';
 import { identityOf, isMap, type ConfigMap, type ConfigValue } from '../machine-config/config-document';
-import { isKnownContract, talosContract } from '../machine-config/talos-contract';
+import { isKnownContract } from '../machine-config/talos-contract';
 import { admitDocuments } from '../machine-config/validate/admit-documents';
 import type { Finding } from '../machine-config/validate/config-rules';
 import { validateDocuments } from '../machine-config/validate/validate-machine-config';
-import { managedPatches } from '../patch/managed-patches';
+import { platformPatches } from '../patch/platform-patches';
 import type { Violation } from '../shared/errors';
 import { inMib, MIB } from '../yaml/yaml-limits';
 import type { Place } from '../yaml/yaml-tree';
@@ -16,10 +16,11 @@ import {
   layersOf,
   listConfigTargets,
   settled,
-  withPatch,
+  withPatches,
   type ConfigTarget,
   type Layer,
 } from './config-targets';
+import { talosHas } from '../version/talos-capabilities';
 
 export interface ResultContext {
   readonly locate: (path: string) => Place | undefined;
@@ -29,6 +30,7 @@ export interface ResultContext {
   readonly before?: ClusterSpec | undefined;
   /** The cluster is running, so its network settings are immutable. */
   readonly isRunning?: boolean;
+  readonly konnectivityDefault?: boolean | undefined;
 }
 
 export interface ResultVerdict {
@@ -43,7 +45,7 @@ const MAX_FINDINGS = 200;
 const BASE_BYTES = 32 * 1024;
 
 export function checkResults(spec: ClusterSpec, context: ResultContext): ResultVerdict {
-  const { contractVersion = spec.talosVersion, before, locate } = context;
+  const { contractVersion = spec.talosVersion, before, locate, konnectivityDefault = false } = context;
   // The version checks report unknown Talos versions.
   if (![contractVersion, spec.talosVersion].every(isKnownContract)) {
     return { violations: [], warnings: [] };
@@ -53,15 +55,20 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
   const [inspect, inspectStored] = [inspector(spec, targets), inspector(before ?? spec, stored)];
   const [storedOf, checkNetwork] = [counterpartsIn(stored), networkChanges(stored)];
   const [violations, warnings] = [new Blame(spec, locate), new Blame(spec, locate)];
+  const withPlatform = ({ set: { role }, top }: ConfigTarget, of: ClusterSpec): Layer =>
+    withPatches(
+      top,
+      platformPatches({ spec: of, role, managed: isManaged(of), contractVersion, konnectivityDefault }),
+    );
   for (const target of targets.filter(isUsed)) {
-    const hidden = isManaged(spec) ? managedPatches({ role: target.set.role, contractVersion }) : [];
-    const whole = {
-      ...target,
-      top: hidden.reduce((layer, { content }) => withPatch(layer, content), target.top),
-    };
+    const whole = { ...target, top: withPlatform(target, spec) };
     const old = storedOf(target);
     const found = inspect(whole.top);
-    const known = new Set(old === undefined || found.length === 0 ? [] : inspectStored(old.top).map(keyOf));
+    const known = new Set(
+      old === undefined || found.length === 0
+        ? []
+        : inspectStored(withPlatform(old, before ?? spec)).map(keyOf),
+    );
     violations.addFailedPatches(whole);
     violations.add(
       whole,
@@ -105,9 +112,8 @@ function inspector(spec: ClusterSpec, targets: readonly ConfigTarget[]): Inspect
   };
 }
 
-/** Before 1.13, a machine in maintenance mode has gRPC's default message limit. */
 function checkSize({ characters }: Layer, { talosVersion }: ClusterSpec): Finding[] {
-  const limit = (talosContract(talosVersion) < 13 ? 4 : 32) * MIB;
+  const limit = (talosHas('largeConfigs', talosVersion) ? 32 : 4) * MIB;
   const reason = `makes the config about ${inMib(characters + BASE_BYTES)}; a new machine accepts at most ${inMib(limit)}`;
   return characters + BASE_BYTES > limit
     ? [

@@ -32,7 +32,7 @@ export interface ConfigTarget {
   readonly top: Layer;
 }
 
-export function withPatch(below: Layer, content: string, path?: string): Layer {
+function withPatch(below: Layer, content: string, path?: string): Layer {
   const layer = { path, below, characters: below.characters + content.length };
   try {
     const patch = readPatch(content);
@@ -48,6 +48,9 @@ export function withPatch(below: Layer, content: string, path?: string): Layer {
     return { ...layer, documents: below.documents, error };
   }
 }
+
+export const withPatches = (below: Layer, patches: readonly { readonly content: string }[]): Layer =>
+  patches.reduce((layer, { content }) => withPatch(layer, content), below);
 
 /** Lists the layers, base config first. */
 export function layersOf(top: Layer): Layer[] {

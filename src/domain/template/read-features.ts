@@ -1,13 +1,12 @@
 /** `features` of the Cluster document, with the defaults of a managed and of an unmanaged cluster. */
 import type { ClusterFeatures } from '../cluster/cluster-spec';
-import { compareVersions } from '../version/parse-version';
 import { openFields, type Fields } from '../yaml/fields';
 import { readSeconds } from './read-seconds';
 import type { TemplateContext } from './template-context';
 import { FEATURE_FIELDS } from './template-fields';
+import { talosHas } from '../version/talos-capabilities';
 
 const HOUR = 3600;
-const ENCRYPTION_SINCE = '1.5.0';
 
 /** Managed control planes are backed up hourly unless the template says otherwise. */
 export const defaultBackupSeconds = (managed: boolean): number => (managed ? HOUR : 0);
@@ -53,7 +52,7 @@ function readKonnectivity(
 }
 
 function checkEncryption(fields: Fields, talosVersion: string): void {
-  if (compareVersions(talosVersion, ENCRYPTION_SINCE) < 0) {
+  if (!talosHas('diskEncryption', talosVersion)) {
     const reason = `Disk encryption requires Talos 1.5 or newer; the template uses ${talosVersion}.`;
     fields.refuse(
       'diskEncryption',

@@ -4,8 +4,8 @@ import { pipeline, type Readable } from 'node:stream';
 import { checkServerIdentity, connect } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { dialMachine, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
-import { minorsUp } from '../../domain/version/parse-version';
 import { type ClientIdentity, contextOf } from '../talos/talos-connection';
+import { talosHas } from '../../domain/version/talos-capabilities';
 
 export interface ComponentTarget extends Target {
   /** A name that Talos puts into the component's certificate on every machine. */
@@ -59,7 +59,7 @@ export function etcdAt(
   if (clientPort === undefined) {
     throw new Error('the etcd client port is unknown');
   }
-  const hasHttpPort = clientPort === ETCD_CLIENT_PORT && (minorsUp('1.14', talosVersion) ?? -1) >= 0;
+  const hasHttpPort = clientPort === ETCD_CLIENT_PORT && talosHas('etcdHttpPort', talosVersion);
   return {
     host: splitEndpoint(talosEndpoint).host,
     port: hasHttpPort ? ETCD_HTTP_PORT : clientPort,

@@ -2,6 +2,7 @@ import { randomBytes, randomInt } from 'node:crypto';
 import type { Authorities, SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { talosContract } from '../../domain/machine-config/talos-contract';
 import { CertificateAuthority } from './certificate-authority';
+import { talosHas } from '../../domain/version/talos-capabilities';
 
 const TOKEN_ALPHABET = '0123456789abcdefghijklmnopqrstuvwxyz';
 const SECRET_BYTES = 32;
@@ -40,7 +41,9 @@ const secret = (): string => randomBytes(SECRET_BYTES).toString('base64');
 /** Generates the opaque cluster ID. Up to Talos 1.13 it is URL-safe base64 with padding. */
 function clusterId(talosVersion: string): string {
   const id = secret();
-  return talosContract(talosVersion) <= 13 ? id.replaceAll('+', '-').replaceAll('/', '_') : id;
+  return talosHas('standardBase64ClusterId', talosContract(talosVersion))
+    ? id
+    : id.replaceAll('+', '-').replaceAll('/', '_');
 }
 
 /** Generates a uniformly random token in kubeadm's format. */

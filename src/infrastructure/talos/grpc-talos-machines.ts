@@ -24,12 +24,13 @@ import { listDedicatedVolumes } from './list-dedicated-volumes';
 import { listDisks } from './list-disks';
 import { applyConfig, readConfig } from './machine-config-calls';
 import { probeMachine } from './probe-machine';
-import { hasNewServices, pullFailure, pullImage } from './pull-image';
+import { pullFailure, pullImage } from './pull-image';
 import { readLog } from './read-log';
 import { readRunningImage } from './read-running-image';
 import { verifyMachine } from './verify-machine';
 import { TalosConnection, unary } from './talos-connection';
 import { closeConnections, withConnection } from './shared-connections';
+import { talosHas } from '../../domain/version/talos-capabilities';
 
 export interface GrpcTalosMachinesOptions {
   readonly identities: ClientIdentities;
@@ -107,7 +108,7 @@ export class GrpcTalosMachines extends TalosMachines {
     const { observed } = call;
     try {
       await this.withIdentity(target, async (connection) => {
-        if (!hasNewServices(observed)) {
+        if (!talosHas('lifecycleService', observed)) {
           return upgradeAtOnce(connection, { observed, image }, deadline);
         }
         await writeTalos(connection, { observed, image }, deadline);

@@ -2,7 +2,7 @@
 import { status } from '@grpc/grpc-js';
 import { isScalar, parseAllDocuments } from 'yaml';
 import { parseConfigDocuments } from '../../domain/machine-config/config-document';
-import { fieldsThatReboot, rebootsByItself } from '../../domain/machine-config/reboot-fields';
+import { fieldsThatReboot } from '../../domain/machine-config/reboot-fields';
 import {
   ApplyConfigurationRequest_Mode as Mode,
   MachineServiceService,
@@ -14,6 +14,7 @@ import { talosVersion } from './gather-machine-facts';
 import { reboot } from './install-talos';
 import { readResourceYaml } from './read-resource';
 import { unary, type TalosConnection } from './talos-connection';
+import { talosHas } from '../../domain/version/talos-capabilities';
 
 export async function readConfig(connection: TalosConnection, deadline: number): Promise<string> {
   const yaml = await readResourceYaml(
@@ -66,7 +67,7 @@ async function unnoticedBootFields(
   deadline: number,
 ): Promise<readonly string[]> {
   const { talosVersion: version = '' } = await talosVersion(connection, deadline);
-  return rebootsByItself(version)
+  return !talosHas('appliesWithoutReboot', version)
     ? []
     : fieldsThatReboot(
         parseConfigDocuments(await readConfig(connection, deadline)),

@@ -1,18 +1,12 @@
 /** Pulls an image on a machine: by MachineService up to Talos 1.12, by ImageService later. */
 import { status } from '@grpc/grpc-js';
-import semver from 'semver';
 import { DomainError } from '../../domain/shared/errors';
 import { ContainerDriver, ContainerdNamespace } from '../../generated/proto/talos/common/common';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import type { MachineImage } from '../../reconcile/ports/talos-machines';
 import { isServiceError, messageOf } from './call-failures';
 import { collect, unary, type TalosConnection } from './talos-connection';
-
-/** The first Talos with ImageService and LifecycleService. The older calls are removed in 1.18. */
-const SERVICES_SINCE = '1.13.0';
-
-export const hasNewServices = (talosVersion: string): boolean =>
-  semver.valid(talosVersion) !== null && semver.gte(talosVersion, SERVICES_SINCE);
+import { talosHas } from '../../domain/version/talos-capabilities';
 
 export const NAMESPACES = {
   system: { driver: ContainerDriver.CONTAINERD, namespace: ContainerdNamespace.NS_SYSTEM },
@@ -28,7 +22,7 @@ export async function pullImage(
   deadline: number,
 ): Promise<string> {
   const containerd = NAMESPACES[namespace];
-  if (!hasNewServices(talosVersion)) {
+  if (!talosHas('lifecycleService', talosVersion)) {
     const request = { namespace: containerd.namespace, reference: image };
     await unary(machine, MachineServiceService.imagePull, request, deadline);
     return image;

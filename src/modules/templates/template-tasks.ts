@@ -51,7 +51,13 @@ async function review({ source, spec, catalogue, stored, withDiffs }: ReviewInpu
   const locate = (path: string): Place | undefined => (parsed ??= parse(source)).locate(path);
   const placed = (found: readonly Violation[]): Violation[] =>
     found.map((one) => ({ ...nearestPlace(locate, one.path), ...one }));
-  const configs = checkResults(spec, { locate, contractVersion, before, isRunning: bootstrappedAt !== null });
+  const configs = checkResults(spec, {
+    locate,
+    contractVersion,
+    before,
+    isRunning: bootstrappedAt !== null,
+    konnectivityDefault,
+  });
   const kernelArgs = checkKernelArgs(spec, contractVersion, before);
   const etcd =
     before === undefined

@@ -4,7 +4,6 @@ import type { MachineFacts } from '../../../src/domain/machine/machine-facts';
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { refuseIllegalUpgrade } from '../../../src/domain/version/check-upgrade-call';
-import { hasNewServices } from '../../../src/infrastructure/talos/pull-image';
 import {
   TalosMachines,
   type ConfigMode,
@@ -21,6 +20,7 @@ import type { Etcd } from './etcd';
 import type { Config, Machine } from './machine';
 import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
 import { aDisk } from '../../support/a-disk';
+import { talosHas } from '../../../src/domain/version/talos-capabilities';
 
 export const ACTIONS = [
   'ApplyConfig',
@@ -152,7 +152,7 @@ export class FakeTalosApi extends TalosMachines {
     { observed, target: version, managed, beforeReboot }: TalosUpgrade,
   ): Promise<void> {
     refuseIllegalUpgrade({ observed, target: version, managed });
-    const onlyWrites = hasNewServices(observed);
+    const onlyWrites = talosHas('lifecycleService', observed);
     if (onlyWrites) {
       await this.world.clock.sleep(this.world.random.between(1_000, 90_000));
       await beforeReboot();

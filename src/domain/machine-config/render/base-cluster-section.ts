@@ -4,6 +4,7 @@ import type { ConfigMap } from '../config-document';
 import type { MachineConfigBase } from '../machine-config-input';
 import { acceptedCas, base64Pem, keyPair } from './pem-fields';
 import type { TalosContract } from '../talos-contract';
+import { talosHas } from '../../version/talos-capabilities';
 
 export function baseClusterSection(input: MachineConfigBase, contract: TalosContract): ConfigMap {
   const { secrets } = input;
@@ -51,11 +52,11 @@ function apiServer(
   image: string,
   contract: TalosContract,
 ): ConfigMap {
-  const names = contract <= 11 ? [hostOf(endpoint), ...certSANs] : certSANs;
+  const names = talosHas('endpointInCertificate', contract) ? certSANs : [hostOf(endpoint), ...certSANs];
   return {
     image,
     ...(names.length > 0 ? { certSANs: [...new Set(names)] } : {}),
-    ...(contract <= 11 ? { disablePodSecurityPolicy: true } : {}),
+    ...(talosHas('implicitSecurityDefaults', contract) ? {} : { disablePodSecurityPolicy: true }),
     admissionControl: [{ name: 'PodSecurity', configuration: podSecurity() }],
     auditPolicy: { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'Metadata' }] },
   };

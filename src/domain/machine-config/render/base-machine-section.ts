@@ -4,6 +4,7 @@ import type { ConfigMap } from '../config-document';
 import type { MachineConfigBase } from '../machine-config-input';
 import { acceptedCas, base64Pem, keyPair } from './pem-fields';
 import type { TalosContract } from '../talos-contract';
+import { talosHas } from '../../version/talos-capabilities';
 
 const KUBE_PRISM_PORT = 7445;
 
@@ -42,12 +43,11 @@ function kubelet({
   };
 }
 
-/** Since Talos 1.12 the hostname is a separate document. 1.12 still needs a `machine.network` section; 1.13 does not. */
 function network({ hostname }: MachineConfigBase, contract: TalosContract): ConfigMap {
-  if (contract <= 11) {
+  if (!talosHas('multiDocumentConfig', contract)) {
     return { network: { hostname } };
   }
-  return contract === 12 ? { network: {} } : {};
+  return talosHas('optionalNetworkSection', contract) ? {} : { network: {} };
 }
 
 function install(input: MachineConfigBase, contract: TalosContract): ConfigMap {
@@ -55,14 +55,15 @@ function install(input: MachineConfigBase, contract: TalosContract): ConfigMap {
     disk: input.installDisk,
     image: installerImage(input),
     wipe: false,
-    ...(contract >= 12 ? { grubUseUKICmdline: true } : {}),
+    ...(talosHas('grubUsesImageKernelArgs', contract) ? { grubUseUKICmdline: true } : {}),
   };
 }
 
 function features(contract: TalosContract): ConfigMap {
   return {
-    // Since Talos 1.12, RBAC, stable hostnames and key usage checks are always on.
-    ...(contract <= 11 ? { rbac: true, stableHostname: true, apidCheckExtKeyUsage: true } : {}),
+    ...(talosHas('implicitSecurityDefaults', contract)
+      ? {}
+      : { rbac: true, stableHostname: true, apidCheckExtKeyUsage: true }),
     diskQuotaSupport: true,
     kubePrism: { enabled: true, port: KUBE_PRISM_PORT },
     hostDNS: { enabled: true, forwardKubeDNSToHost: true },

@@ -1,8 +1,6 @@
 /** Builds the name of the Talos installer image for a version. */
 import { talosContract } from '../talos-contract';
-
-/** The first Talos 1.x minor version whose installer image name includes the platform. */
-const NAMES_PLATFORM = 10;
+import { talosHas } from '../../version/talos-capabilities';
 
 export const PUBLIC_IMAGE_FACTORY = 'factory.talos.dev';
 
@@ -31,7 +29,7 @@ export function installerImage({
   secureBoot = false,
 }: Installer): string {
   const name = platform === EQUINIX.platform ? EQUINIX.alias : platform;
-  const prefix = talosContract(talosVersion) >= NAMES_PLATFORM ? `${name}-` : '';
+  const prefix = talosHas('installerNamesPlatform', talosContract(talosVersion)) ? `${name}-` : '';
   const repository = `${prefix}installer${secureBoot ? '-secureboot' : ''}`;
   return `${imageFactory}/${repository}/${schematicId}:v${talosVersion}`;
 }

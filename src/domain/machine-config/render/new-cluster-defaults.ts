@@ -2,14 +2,14 @@
  * Config documents that `talosctl gen config` adds from Talos 1.14. They are stored as a patch when a cluster is
  * created: in the base config they would also change the machines of 1.14 clusters that were created without them.
  */
-import { minorsUp } from '../../version/parse-version';
 import { printConfigDocuments } from '../config-document';
 import type { WeightedPatch } from '../machine-config-input';
+import { talosHas } from '../../version/talos-capabilities';
 
 const apiVersion = 'v1alpha1';
 
 export function newClusterDefaults(talosVersion: string): WeightedPatch[] {
-  if ((minorsUp('1.14', talosVersion) ?? -1) < 0) {
+  if (!talosHas('hardenedDefaults', talosVersion)) {
     return [];
   }
   const content = printConfigDocuments([

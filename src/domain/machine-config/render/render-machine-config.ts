@@ -13,6 +13,7 @@ import { installerImage } from './installer-image';
 import type { MachineConfigBase, MachineConfigInput, WeightedPatch } from '../machine-config-input';
 import { mergeDocuments } from '../merge/strategic-merge';
 import { talosContract } from '../talos-contract';
+import { talosHas } from '../../version/talos-capabilities';
 
 /** Renders a machine config; equal inputs give equal YAML. Throws DomainError `invalid`, naming any patch that fails. */
 export function renderMachineConfig(input: MachineConfigInput): string {
@@ -90,7 +91,7 @@ export function baseDocuments(input: MachineConfigBase): ConfigMap[] {
   };
   // Omit the hostname's `auto` field: Talos refuses it together with a fixed hostname.
   const hostname = { apiVersion: 'v1alpha1', kind: 'HostnameConfig', hostname: input.hostname };
-  return contract >= 12 ? [v1alpha1, hostname] : [v1alpha1];
+  return talosHas('multiDocumentConfig', contract) ? [v1alpha1, hostname] : [v1alpha1];
 }
 
 /** Drops the base HostnameConfig if a patch sets the hostname in v1alpha1, as was usual before Talos 1.12. */

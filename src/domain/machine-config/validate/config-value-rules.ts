@@ -4,13 +4,14 @@ import type { Finding } from './config-rules';
 import { checkNetworkValues } from './network-value-rules';
 import { checkNodeValues } from './node-value-rules';
 import type { TalosContract } from '../talos-contract';
+import { talosHas } from '../../version/talos-capabilities';
 
 export function checkValues(document: ConfigMap, contract: TalosContract): Finding[] {
   const type = valueAt(document, 'machine.type');
   return [
     ...checkInlineManifests(document),
     ...checkRegistries(document),
-    ...(contract >= 13 ? checkHostDns(document) : []),
+    ...(talosHas('validatesHostDns', contract) ? checkHostDns(document) : []),
     ...checkLogging(document),
     ...checkInterfaces(document),
     ...checkKubeletConfig(document),

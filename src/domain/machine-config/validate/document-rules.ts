@@ -19,6 +19,7 @@ import {
   type FieldRule,
 } from './field-rule';
 import { ADDRESS, bytesOf, CIDR, NOT_NEGATIVE, SUBNET_FILTER, WIREGUARD_KEY } from './value-formats';
+import { talosHas } from '../../version/talos-capabilities';
 
 const UINT32 = between(0, 2 ** 32 - 1);
 const cel = (subject: Parameters<typeof celError>[1]): Check<ConfigValue> =>
@@ -40,7 +41,8 @@ const VOLUME_RULES: readonly FieldRule[] = [
   [
     '*:provisioning.maxSize',
     (size, { contract }) =>
-      ((contract < 13 && textIn(size).startsWith('-')) || (contract < 12 && textIn(size).includes('%'))) &&
+      ((!talosHas('negativeVolumeSize', contract) && textIn(size).startsWith('-')) ||
+        (!talosHas('percentVolumeSize', contract) && textIn(size).includes('%'))) &&
       'needs Talos 1.12 for a percentage, and 1.13 for a negative size',
   ],
   ['*:provisioning.diskSelector.match', cel('disk'), CEL_REMEDY],

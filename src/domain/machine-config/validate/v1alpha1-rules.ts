@@ -17,6 +17,7 @@ import {
   type RuleContext,
 } from './field-rule';
 import { BASE64, bytesOf, CIDR, SUBNET_FILTER, URL_WITH_HOST } from './value-formats';
+import { talosHas } from '../../version/talos-capabilities';
 
 const COMPONENTS = 'cluster.apiServer|controllerManager|scheduler';
 const MAPPING: Check<ConfigValue> = (value) => !isMap(value) && 'must be a mapping';
@@ -51,7 +52,7 @@ export const V1ALPHA1_RULES: readonly FieldRule[] = [
   [
     'machine|cluster.kubelet|apiServer|controllerManager|scheduler|proxy|etcd.extraArgs.*',
     (value: ConfigValue, { contract }: RuleContext): string | false =>
-      contract < 13 && Array.isArray(value) && 'can be a list only from Talos 1.13',
+      !talosHas('listsInExtraArgs', contract) && Array.isArray(value) && 'can be a list only from Talos 1.13',
     'Join the values with commas.',
   ],
   [

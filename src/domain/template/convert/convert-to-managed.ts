@@ -1,6 +1,6 @@
 /** Rewrites a template for a managed control plane. It edits the YAML in place, so comments and order survive. */
 import { Document, isMap, isSeq, Pair, type YAMLMap } from 'yaml';
-import { isKnownContract, talosContract } from '../../machine-config/talos-contract';
+import { isKnownContract } from '../../machine-config/talos-contract';
 import type { Violation } from '../../shared/errors';
 import { SIZE_TIERS } from '../../tiers/size-tiers';
 import { Report } from '../../yaml/report';
@@ -13,6 +13,7 @@ import { dedupeExemptions } from './dedupe-exemptions';
 import { createNode, itemsAt, parseEditable, printEditable, setItems, textOfNode } from './editable-yaml';
 import { moveKernelArgs } from './move-kernel-args';
 import { patchesOf } from './patch-entry';
+import { talosHas } from '../../version/talos-capabilities';
 
 export interface ManagedOptions {
   readonly provider?: string | undefined;
@@ -115,7 +116,7 @@ class TemplateConverter {
 
   private convertKernelArgs(): void {
     const version = textOfNode(this.ofKind('Cluster')[0]?.getIn(['talos', 'version'])).replace(/^v/, '');
-    if (!isKnownContract(version) || talosContract(version) < 12) {
+    if (!isKnownContract(version) || !talosHas('grubUsesImageKernelArgs', version)) {
       return;
     }
     const machines = new Map(this.ofKind('Machine').map((one) => [nameOf(one).toLowerCase(), one]));

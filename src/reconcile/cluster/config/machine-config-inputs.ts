@@ -3,17 +3,14 @@ import { createHash } from 'node:crypto';
 import type { PortRange } from '../../../domain/cluster/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
-import { managedPatches } from '../../../domain/patch/managed-patches';
+import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import { sortKeys } from '../../../domain/shared/sort-keys';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
 import { goodPatchesOf, revertOf } from './reverted-patches';
 import { schematicIdFor } from '../provision/wanted-image';
-import { LINKED_WORKER_ENDPOINT, linkPatches } from '../../../domain/link/join-configuration';
-import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
-import { KONNECTIVITY_PATCH } from '../../../domain/konnectivity/server-patch';
-import { etcdQuotaOf } from '../../../domain/tiers/size-tiers';
+import { LINKED_WORKER_ENDPOINT } from '../../../domain/link/join-configuration';
 import { memoizeText } from '../../../domain/shared/memoize-text';
 import { BoundedCache } from '../../../platform/bounded-cache';
 
@@ -124,27 +121,15 @@ function patchesFor(
         (p.machineId === undefined || p.machineId === machine.id),
     )
     .map(({ name, weight, origin, content }) => ({ name, weight, origin, content }));
-  const managed = cluster.managed
-    ? managedPatches({
-        role: set.role,
-        contractVersion: cluster.createdWithTalos,
-        etcdQuotaBytes: etcdQuotaOf(cluster.spec.controlPlane.source),
-      })
-    : [];
-  const link =
-    machine.linked && linkUrl !== undefined
-      ? linkPatches(linkUrl, set.role, cluster.spec.features.diskEncryption)
-      : [];
-  const konnectivity = set.role === 'control-plane' && usesKonnectivity(cluster) ? [KONNECTIVITY_PATCH] : [];
-  const operator = cluster.managed && set.role === 'control-plane' && operatorPatch ? [operatorPatch] : [];
-  return [...stored, ...operator, ...managed, ...konnectivity, ...link].sort(
-    (a, b) => a.weight - b.weight || byName(a, b),
-  );
+  const platform = platformPatches({
+    ...cluster,
+    role: set.role,
+    contractVersion: cluster.createdWithTalos,
+    linkUrl: machine.linked ? linkUrl : undefined,
+    operatorPatch,
+  });
+  return [...stored, ...platform].sort(inPatchOrder);
 }
-
-/** Sorts patches of equal weight by name. Tenant patches keep their template order. */
-const byName = (a: WeightedPatch, b: WeightedPatch): number =>
-  a.origin === 'tenant' || a.name === b.name ? 0 : a.name < b.name ? -1 : 1;
 
 /**
  * Hashes a machine config's inputs, with secrets represented by their revision. Patch names and field order are

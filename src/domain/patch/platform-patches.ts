@@ -1,0 +1,43 @@
+/** The patches that the platform adds to a template's. Applying, validating and previewing all take them from here. */
+import type { ClusterSpec } from '../cluster/cluster-spec';
+import { usesKonnectivity } from '../konnectivity/konnectivity';
+import { KONNECTIVITY_PATCH } from '../konnectivity/server-patch';
+import { linkPatches } from '../link/join-configuration';
+import type { WeightedPatch } from '../machine-config/machine-config-input';
+import { etcdQuotaOf } from '../tiers/size-tiers';
+import { managedPatches } from './managed-patches';
+
+export interface PlatformPatchesInput {
+  readonly spec: ClusterSpec;
+  readonly role: 'control-plane' | 'worker';
+  readonly managed: boolean;
+  /** The Talos version at cluster creation, without `v`. */
+  readonly contractVersion: string;
+  readonly konnectivityDefault: boolean;
+  /** Set for a machine that connects through the link. A template alone does not say which machines do. */
+  readonly linkUrl?: string | undefined;
+  /** Checked when the server starts, and not with templates, because an error could quote it to a tenant. */
+  readonly operatorPatch?: WeightedPatch | undefined;
+}
+
+export interface PlatformPatch extends WeightedPatch {
+  /** Previews show the patch to the tenant. */
+  readonly visible?: true;
+}
+
+/** Lists the patches in the order in which they are applied. */
+export function platformPatches(input: PlatformPatchesInput): PlatformPatch[] {
+  const { spec, role, managed, contractVersion, linkUrl, operatorPatch } = input;
+  const isControlPlane = role === 'control-plane';
+  const etcdQuotaBytes = etcdQuotaOf(spec.controlPlane.source);
+  return [
+    ...(managed && isControlPlane && operatorPatch !== undefined ? [operatorPatch] : []),
+    ...(managed ? managedPatches({ role, contractVersion, etcdQuotaBytes }) : []),
+    ...(isControlPlane && usesKonnectivity(input) ? [{ ...KONNECTIVITY_PATCH, visible: true as const }] : []),
+    ...(linkUrl === undefined ? [] : linkPatches(linkUrl, role, spec.features.diskEncryption)),
+  ].sort(inPatchOrder);
+}
+
+/** Orders patches by weight, then by name. A tenant's patches keep their template order. */
+export const inPatchOrder = (a: WeightedPatch, b: WeightedPatch): number =>
+  a.weight - b.weight || (a.origin === 'tenant' || a.name === b.name ? 0 : a.name < b.name ? -1 : 1);

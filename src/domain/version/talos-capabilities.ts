@@ -1,0 +1,48 @@
+/**
+ * What each Talos minor version can do, from its source and release notes. The config's layout follows the version that
+ * the cluster was created with; everything else follows the version that a machine runs. The document kinds and fields of
+ * each minor version are listed in `machine-config`.
+ */
+import type { TalosContract } from '../machine-config/talos-contract';
+import { compareVersions, minorOf, readVersion } from './parse-version';
+
+/** The first version with each capability. A minor version includes its prereleases; a full version does not. */
+const SINCE = {
+  diskEncryption: '1.5.0',
+  installerNamesPlatform: '1.10',
+  /** An older etcd cannot open the data of a newer one. */
+  etcd36: '1.11',
+  /** Configs have several documents, the hostname among them, and so cannot take JSON6902 patches. */
+  multiDocumentConfig: '1.12',
+  /** RBAC, stable hostnames and key usage checks are always on, and PodSecurityPolicy is gone. */
+  implicitSecurityDefaults: '1.12',
+  endpointInCertificate: '1.12',
+  grubUsesImageKernelArgs: '1.12',
+  percentVolumeSize: '1.12',
+  negativeVolumeSize: '1.13',
+  optionalNetworkSection: '1.13',
+  kubeSpanDocument: '1.13',
+  listsInExtraArgs: '1.13',
+  validatesHostDns: '1.13',
+  /** Maintenance mode accepts configs above gRPC's default message limit. */
+  largeConfigs: '1.13',
+  upgradeIgnoresExtraKernelArgs: '1.13',
+  /** ImageService and LifecycleService. The calls that they replace are removed in 1.18. */
+  lifecycleService: '1.13.0',
+  /** Every change is accepted without a reboot, although some fields still take effect only at boot. */
+  appliesWithoutReboot: '1.14',
+  hardenedDefaults: '1.14',
+  standardBase64ClusterId: '1.14',
+  etcdHttpPort: '1.14',
+  etcd37: '1.14',
+} as const;
+
+export type TalosCapability = keyof typeof SINCE;
+
+/** Returns false for text that is not a version. */
+export function talosHas(capability: TalosCapability, talos: string | TalosContract): boolean {
+  const version = readVersion(typeof talos === 'number' ? `1.${talos}` : talos)?.text;
+  const since = SINCE[capability];
+  const isExact = readVersion(since)?.full === true;
+  return version !== undefined && compareVersions(isExact ? version : minorOf(version), since) >= 0;
+}
