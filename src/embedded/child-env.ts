@@ -99,6 +99,7 @@ export function simulatorEnv({ ports, secrets, dir }: Omit<Installation, 'databa
     SIMULATOR_HOST: LOOPBACK.host,
     SIMULATOR_PORT: String(ports.simulator),
     SIMULATOR_DISCOVERY_PORT: String(ports.discovery),
+    SIMULATOR_RESERVED_PORTS: `${ports.http}-${ports.dialer},${ports.clusters}`,
     SIMULATOR_TOKEN: secrets.simulatorToken,
     SIMULATOR_STATE_DIR: path.join(dir, 'simulator'),
   });

@@ -9,3 +9,14 @@ test('simulators on one host never choose the same port, even before it is bound
   choosers.forEach((chooser) => chooser.close());
   expect(new Set(ports).size).toBe(400);
 });
+
+test('ports that the installation reserves are never chosen', async () => {
+  const reserved = Array.from({ length: 160 }, (_, index) => ({
+    first: 16_000 + index * 100,
+    last: 16_089 + index * 100,
+  }));
+  const chooser = new PortChooser(reserved);
+  const chosen = await Promise.all(Array.from({ length: 10 }, () => chooser.chooseForMachine()));
+  chooser.close();
+  expect(chosen.flatMap((one) => Object.values(one)).filter((port) => port % 100 < 90)).toEqual([]);
+});

@@ -2,6 +2,11 @@ import { createServer, type Server } from 'node:net';
 import { randomInt } from 'node:crypto';
 import type { MachinePorts } from './machine/machine-record';
 
+export interface PortRange {
+  readonly first: number;
+  readonly last: number;
+}
+
 const LOWEST = 16_000;
 const HIGHEST = 31_999;
 const ATTEMPTS = 2_000;
@@ -15,6 +20,13 @@ export class PortChooser {
   private begun: Promise<void> | undefined;
   private held: Server | undefined;
 
+  /** @param reserved ports that other programs bind later, such as the gateway's port for each cluster. */
+  constructor(private readonly reserved: readonly PortRange[] = []) {}
+
+  private isReserved(port: number): boolean {
+    return this.reserved.some(({ first, last }) => port >= first && port <= last);
+  }
+
   /**
    * Machines bind some ports late, so other simulators could take them. Each simulator therefore reserves a block by holding
    * its first port.
@@ -22,7 +34,7 @@ export class PortChooser {
   private async begin(): Promise<void> {
     for (let attempt = 0; attempt < PARTS && this.held === undefined; attempt += 1) {
       const first = LOWEST + randomInt(PARTS) * PART;
-      this.held = await listen(first);
+      this.held = this.isReserved(first) ? undefined : await listen(first);
       if (this.held !== undefined) {
         this.held.unref();
         this.next = first + 1;
@@ -64,7 +76,7 @@ export class PortChooser {
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
       const port = this.next;
       this.next = port >= HIGHEST ? LOWEST : port + 1;
-      if (this.taken.has(port)) {
+      if (this.taken.has(port) || this.isReserved(port)) {
         continue;
       }
       this.taken.add(port);

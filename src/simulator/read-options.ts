@@ -1,4 +1,5 @@
 import { readBinarySettings } from './binaries/binary-settings';
+import type { PortRange } from './choose-ports';
 import { ETCD_CHOICES, type EtcdChoice } from './etcd/choose-engine';
 import type { DataCenterOptions } from './simulated-data-center';
 import type { Environment } from '../platform/supervised-process';
@@ -9,6 +10,16 @@ function port(env: Environment, name: string): number {
     throw new Error(`${name} is not a port`);
   }
   return value;
+}
+
+function reservedPorts({ SIMULATOR_RESERVED_PORTS: text }: Environment): PortRange[] {
+  return (text ? text.split(',') : []).map((range) => {
+    const [, first, last] = /^(\d+)-(\d+)$/.exec(range.trim()) ?? [];
+    if (first === undefined) {
+      throw new Error('SIMULATOR_RESERVED_PORTS must be port ranges, such as 20000-20007,20100-20199');
+    }
+    return { first: Number(first), last: Number(last) };
+  });
 }
 
 function discoveryUrl(env: Environment): string | undefined {
@@ -49,6 +60,7 @@ export function readOptions(env: Environment): DataCenterOptions {
     token: SIMULATOR_TOKEN,
     ...(SIMULATOR_HOST === undefined ? {} : { host: SIMULATOR_HOST }),
     port: port(env, 'SIMULATOR_PORT'),
+    reservedPorts: reservedPorts(env),
     discoveryUrl: discoveryUrl(env),
     etcd,
     ...(ETCD_BIN === undefined ? {} : { etcdBinary: ETCD_BIN }),

@@ -15,7 +15,7 @@ import type {
   RemovalTerms,
   SimulatorInfo,
 } from './control-api/control-api-types';
-import { PortChooser } from './choose-ports';
+import { PortChooser, type PortRange } from './choose-ports';
 import { DiscoveryClients } from './discovery/discovery-clients';
 import { EngineChooser, type EtcdChoice } from './etcd/choose-engine';
 import type { EtcdEngine, RunningEtcdMember } from './etcd/etcd-engine';
@@ -39,6 +39,8 @@ export interface DataCenterOptions {
   readonly host?: string;
   /** The control API port; 0 or absent picks a free one. */
   readonly port?: number;
+  /** Ports that no machine gets. */
+  readonly reservedPorts?: readonly PortRange[];
   /** The only discovery service that machines connect to. */
   readonly discoveryUrl?: string | undefined;
   readonly etcd?: EtcdChoice;
@@ -75,7 +77,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   readonly backendFor: MachineEnvironment['backendFor'];
   readonly binaries: BinaryResolver;
   readonly memory: MemoryBudget;
-  readonly ports = new PortChooser();
+  readonly ports: PortChooser;
   private readonly warnings = new Set<string>();
   private readonly machines = new Map<string, SimulatedMachine>();
   /** Avoids searching all machines on each call between peers. A reset changes a machine's node ID. */
@@ -86,6 +88,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
 
   constructor(private readonly options: DataCenterOptions) {
     mkdirSync(options.stateDir, { recursive: true, mode: 0o700 });
+    this.ports = new PortChooser(options.reservedPorts);
     this.files = new MachineFiles(path.join(options.stateDir, 'machines'));
     this.keptDisks = new KeptDisks(path.join(options.stateDir, 'kept-disks'));
     this.imageFactory = new ImageFactory(path.join(options.stateDir, 'schematics.json'));

@@ -17,7 +17,9 @@ import { Child } from './child';
 import { findBinaries } from './find-binaries';
 import { supervisePostgres } from './supervise-postgres';
 
-const READY_MS = 60_000;
+/** Generous, because a loaded host starts the server slowly. A server that exits is reported at once. */
+const READY_MS = 10 * 60_000;
+const PROGRESS_MS = 30_000;
 
 export class Supervisor {
   private readonly logs: string;
@@ -158,6 +160,7 @@ export class Supervisor {
 
   private async waitUntilReady(server: Child, url: string): Promise<void> {
     const deadline = Date.now() + READY_MS;
+    let reportAt = Date.now() + PROGRESS_MS;
     while (Date.now() < deadline) {
       this.throwIfStopping();
       if (server.pid === undefined) {
@@ -166,6 +169,10 @@ export class Supervisor {
       const response = await fetch(`${url}/readyz`).catch(() => undefined);
       if (response?.ok) {
         return;
+      }
+      if (Date.now() >= reportAt) {
+        reportAt += PROGRESS_MS;
+        log(`still waiting for the server; log: ${server.logFile}`);
       }
       await sleep(100);
     }
