@@ -40,6 +40,7 @@ features:
   enableWorkloadProxy: false
   useEmbeddedDiscoveryService: false
   enableNodeAuditSkip: false
+  deletionProtection: false # true refuses requests to delete the cluster
   backupConfiguration:
     interval: 1h # 1h to 24h, 0 for off; managed control planes are backed up hourly by default
 systemExtensions: [] # added to machine images; a set overrides this list, and a Machine overrides its set

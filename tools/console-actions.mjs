@@ -45,6 +45,8 @@ const COMMANDS = {
   pauseUpgrade: 'cluster pause-upgrade',
   planUpgrade: 'cluster plan-upgrade',
   previewTemplate: 'template diff',
+  protectCluster: 'cluster protect',
+  unprotectCluster: 'cluster unprotect',
   putBackupBucket: 'backup bucket set',
   putInstallationVersionPolicy: 'release policy',
   putQuota: 'tenant quota',

@@ -647,6 +647,16 @@ describe('templates and clusters', () => {
     ]);
   });
 
+  test('a token with 10 minutes left that asks for a 24-hour kubeconfig gets one that ends with the token', async () => {
+    const ends = new Date(Date.now() + 600_000);
+    const token = await api.token('acme', 'operator', ends);
+    const { body } = await api.send('POST', 'tenants/acme/clusters/ready/kubeconfig', {
+      token,
+      body: { ttlSeconds: 86_400 },
+    });
+    expect(Math.abs(Date.parse(body.expiresAt) - ends.getTime())).toBeLessThan(60_000);
+  });
+
   test('a cluster reports its explanation, its machines and whether a template is in sync', async () => {
     await sync(managed('told'));
     const {

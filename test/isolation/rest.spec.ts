@@ -52,6 +52,8 @@ const BODIES: Readonly<Record<string, object>> = {
   talosconfig: {},
   '{cluster}:pause': { reason: 'made-by-the-walk' },
   '{cluster}:resume': {},
+  '{cluster}:protect': {},
+  '{cluster}:unprotect': {},
   '{cluster}:scale': { size: 'm' },
   '{cluster}:back-up': {},
   '{backup}:download': {},

@@ -33,6 +33,7 @@ const CLUSTER = {
   endpoint: 'shop.example',
   createdAt: '2026-06-01T11:00:00.000Z',
   deleteRequestedAt: null,
+  deletionProtection: false,
   pause: null,
 };
 const MACHINE = {

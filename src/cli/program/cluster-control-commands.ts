@@ -28,6 +28,18 @@ export function declareClusterControlCommands(cluster: Command, { terminal }: Pr
     run: ([name = ''], flags: SessionFlags) => load().resume(terminal, name, flags),
   });
   leaf(cluster, {
+    usage: 'protect <name>',
+    about: 'Protect a cluster from deletion',
+    examples: ['quorate cluster protect shop'],
+    run: ([name = ''], flags: SessionFlags) => load().setProtection(terminal, name, flags, 'protect'),
+  });
+  leaf(cluster, {
+    usage: 'unprotect <name>',
+    about: 'Allow a protected cluster to be deleted again',
+    examples: ['quorate cluster unprotect shop'],
+    run: ([name = ''], flags: SessionFlags) => load().setProtection(terminal, name, flags, 'unprotect'),
+  });
+  leaf(cluster, {
     usage: 'rotate-ca <name>',
     about: 'Rotate the cluster CAs, invalidating all existing kubeconfigs',
     examples: [

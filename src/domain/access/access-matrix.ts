@@ -103,6 +103,8 @@ export const ACCESS_MATRIX = [
   // A check creates pods in the cluster.
   { resource: 'cluster', verb: 'check', reach: clusterOperators },
   { resource: 'cluster', verb: 'delete', reach: clusterOperators },
+  { resource: 'cluster', verb: 'protect', reach: clusterOperators },
+  { resource: 'cluster', verb: 'unprotect', reach: clusterOperators },
   { resource: 'cluster-machine', verb: 'list', reach: readers },
   { resource: 'cluster-machine', verb: 'lock', reach: handlers, managed: {} },
   { resource: 'cluster-machine', verb: 'unlock', reach: handlers, managed: {} },

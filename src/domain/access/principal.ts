@@ -11,6 +11,8 @@ export interface Principal {
   readonly tenantName: string;
   readonly role: AccessRole;
   readonly isPlatform: boolean;
+  /** When the token expires; absent if it never does. */
+  readonly expiresAt?: Date;
   /** The support session, if the caller is an operator using one. */
   readonly support?: SupportGrant;
   /** Limits the token to these clusters; absent for the whole tenant. */
@@ -22,6 +24,10 @@ export interface NamedCluster {
   readonly id: string;
   readonly name: string;
 }
+
+/** Shortens a credential's lifetime so that it does not outlive the caller's token. */
+export const lifetimeFor = ({ expiresAt }: Principal, seconds: number, now: Date): number =>
+  Math.min(seconds, Math.max(1, Math.floor(((expiresAt?.getTime() ?? Infinity) - now.getTime()) / 1000)));
 
 /** The caller's role on one cluster. A support session may be elevated on some clusters only. */
 export const roleOn = ({ role, support }: Principal, cluster: ClusterRef): AccessRole =>

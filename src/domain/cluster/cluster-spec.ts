@@ -67,6 +67,8 @@ export interface ClusterFeatures {
   readonly disablePublicDiscoveryService?: boolean;
   /** If absent, the default from the cluster's creation applies. */
   readonly konnectivity?: boolean;
+  /** If absent, the template leaves the protection as it is. */
+  readonly deletionProtection?: boolean;
   readonly enableNodeAuditSkip: boolean;
   /** 0 disables scheduled backups. */
   readonly backupIntervalSeconds: number;

@@ -131,13 +131,15 @@ const printStrategy = (strategy: RollingStrategy | undefined): Fields | undefine
   strategy && { type: 'Rolling', rolling: { maxParallelism: strategy.maxParallelism } };
 
 function printFeatures(spec: ClusterSpec): Fields | undefined {
-  const { backupIntervalSeconds, disablePublicDiscoveryService, konnectivity, ...flags } = spec.features;
+  const { backupIntervalSeconds, disablePublicDiscoveryService, konnectivity, deletionProtection, ...flags } =
+    spec.features;
   const backup = backupIntervalSeconds === defaultBackupSeconds(isManaged(spec));
   return unlessEmpty(
     withoutAbsent({
       ...onlyTrue(flags),
       disablePublicDiscoveryService,
       konnectivity,
+      deletionProtection,
       backupConfiguration: backup ? undefined : { interval: printSeconds(backupIntervalSeconds) },
     }),
   );

@@ -20,6 +20,7 @@ export function readFeatures(
   const spot = cluster.get('features');
   const fields = spot && openFields(spot, FEATURE_FIELDS, context.report);
   const disablePublicDiscoveryService = fields?.flag('disablePublicDiscoveryService');
+  const deletionProtection = fields?.flag('deletionProtection');
   const diskEncryption = fields?.flag('diskEncryption') ?? false;
   if (fields !== undefined && diskEncryption && talosVersion !== undefined) {
     checkEncryption(fields, talosVersion);
@@ -30,6 +31,7 @@ export function readFeatures(
     useEmbeddedDiscoveryService: fields?.flag('useEmbeddedDiscoveryService') ?? false,
     ...(disablePublicDiscoveryService !== undefined && { disablePublicDiscoveryService }),
     ...readKonnectivity(fields, context),
+    ...(deletionProtection !== undefined && { deletionProtection }),
     enableNodeAuditSkip: fields?.flag('enableNodeAuditSkip') ?? false,
     backupIntervalSeconds: fields === undefined ? backupDefault : readBackupInterval(fields, backupDefault),
   };

@@ -76,6 +76,7 @@ export const FEATURE_FIELDS: Known = {
       'useEmbeddedDiscoveryService',
       'disablePublicDiscoveryService',
       'konnectivity',
+      'deletionProtection',
     ],
     ...['enableNodeAuditSkip', 'backupConfiguration', 'managedControlPlanes'],
   ],

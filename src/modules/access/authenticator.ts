@@ -92,7 +92,7 @@ export class Authenticator {
     if (stored.lastUsedAt === null || now - stored.lastUsedAt.getTime() > TOUCH_EVERY_MS) {
       await this.tokens.touch(stored.principal.tokenId, new Date(now));
     }
-    return stored.principal;
+    return { ...stored.principal, ...(stored.expiresAt !== null && { expiresAt: stored.expiresAt }) };
   }
 }
 

@@ -5,10 +5,17 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
-import { pauseCluster, resumeCluster, rotateCa } from './cluster-control.schemas';
+import {
+  pauseCluster,
+  protectCluster,
+  resumeCluster,
+  rotateCa,
+  unprotectCluster,
+} from './cluster-control.schemas';
 import { presentCluster } from './clusters.schemas';
 import { RotateCa } from './commands/rotate-ca.command';
 import { SetClusterPause } from './commands/set-cluster-pause.command';
+import { SetDeletionProtection } from './commands/set-deletion-protection.command';
 import { presentDryRun } from './dry-run.schemas';
 import { PreviewResume } from './queries/preview-change.query';
 
@@ -32,6 +39,20 @@ export class ClusterControlController {
       return presentDryRun(await this.queries.execute(query));
     }
     const command = new SetClusterPause(invocationOf(call), call.params.cluster, undefined);
+    return presentCluster(await this.commands.execute(command), call);
+  }
+
+  @Route(protectCluster)
+  async protect(@Checked() call: Call<typeof protectCluster>): Promise<ResponseOf<typeof protectCluster>> {
+    const command = new SetDeletionProtection(invocationOf(call), call.params.cluster, true);
+    return presentCluster(await this.commands.execute(command), call);
+  }
+
+  @Route(unprotectCluster)
+  async unprotect(
+    @Checked() call: Call<typeof unprotectCluster>,
+  ): Promise<ResponseOf<typeof unprotectCluster>> {
+    const command = new SetDeletionProtection(invocationOf(call), call.params.cluster, false);
     return presentCluster(await this.commands.execute(command), call);
   }
 

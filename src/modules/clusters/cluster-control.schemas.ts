@@ -65,3 +65,29 @@ export const resumeCluster = declareRoute({
   status: 200,
   response: z.union([ClusterView, DryRunView]),
 });
+
+export const protectCluster = declareRoute({
+  id: 'protectCluster',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}:protect',
+  tag: 'Clusters',
+  summary: 'Protects a cluster from deletion',
+  description: 'Every other change is still accepted.',
+  access: { resource: 'cluster', verb: 'protect' },
+  params: ClusterParams,
+  status: 200,
+  response: ClusterView,
+});
+
+export const unprotectCluster = declareRoute({
+  id: 'unprotectCluster',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}:unprotect',
+  tag: 'Clusters',
+  summary: 'Allows a cluster to be deleted again',
+  description: 'If its template sets features.deletionProtection, the next sync protects it again.',
+  access: { resource: 'cluster', verb: 'unprotect' },
+  params: ClusterParams,
+  status: 200,
+  response: ClusterView,
+});

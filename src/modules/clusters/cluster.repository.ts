@@ -28,6 +28,7 @@ export interface ClusterOverview {
   readonly conditions: readonly Condition[];
   readonly endpointHost: string;
   readonly deleteRequestedAt: Date | null;
+  readonly deletionProtection: boolean;
   readonly pause: StoredHold | null;
   readonly upgradeHold: StoredUpgradeHold | null;
   /** The range of Kubernetes versions that the cluster's machines run; null before their first config. */
@@ -108,6 +109,7 @@ export interface SpecWrite {
   readonly patches: readonly TenantPatchDraft[];
   /** Whether the cluster uses embedded discovery. Once enabled, it stays enabled. */
   readonly embeddedDiscovery?: boolean;
+  readonly deletionProtection?: boolean;
 }
 
 export type NewCluster = SpecWrite & {
@@ -190,6 +192,7 @@ export abstract class ClusterRepository {
   abstract observedTalosVersions(tx: TenantTx, clusterId: string): Promise<readonly string[]>;
   abstract restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow>;
   abstract rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow>;
+  abstract setDeletionProtection(tx: TenantTx, id: string, deletionProtection: boolean): Promise<ClusterRow>;
   abstract setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow>;
   abstract setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow>;
   /** Lets a halted upgrade continue, by clearing its earlier failures and any abort. */

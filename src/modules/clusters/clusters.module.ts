@@ -12,6 +12,7 @@ import { ReplaceMachineHandler } from './commands/replace-machine.handler';
 import { RestoreClusterHandler } from './commands/restore-cluster.handler';
 import { RotateCaHandler } from './commands/rotate-ca.handler';
 import { SetClusterPauseHandler } from './commands/set-cluster-pause.handler';
+import { SetDeletionProtectionHandler } from './commands/set-deletion-protection.handler';
 import { MachineControlController } from './machine-control.controller';
 import {
   ExplainClusterHandler,
@@ -40,6 +41,7 @@ import { PreviewMachineEndHandler, PreviewResumeHandler } from './queries/previe
     MarkMachineHandler,
     ReplaceMachineHandler,
     SetClusterPauseHandler,
+    SetDeletionProtectionHandler,
     CountClustersHandler,
     ListClustersHandler,
     GetClusterHandler,

@@ -73,6 +73,7 @@ export const ClusterView = z
     createdAt: Time,
     updatedAt: Time,
     deleteRequestedAt: Time.nullable(),
+    deletionProtection: z.boolean().describe('Requests to delete the cluster are refused.'),
     pause: HoldView.nullable().describe('No actions are taken until the cluster is resumed.'),
     ...actionsOf(CLUSTER_ACTIONS),
   })
@@ -103,6 +104,7 @@ export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterVie
     createdAt: timeOf(row.createdAt),
     updatedAt: timeOf(row.updatedAt),
     deleteRequestedAt: optionalTimeOf(row.deleteRequestedAt),
+    deletionProtection: row.deletionProtection,
     pause: presentHold(row.pause),
     ...evaluateClusterActions(row, viewer),
   };
@@ -277,7 +279,9 @@ export const createKubeconfig = declareRoute({
   summary: 'Issues a short-lived kubeconfig; the request is audited',
   access: { resource: 'kubeconfig', verb: 'create' },
   params: ClusterParams,
-  body: z.strictObject({ ttlSeconds: z.int().min(60).max(86_400).default(3600) }),
+  body: z.strictObject({
+    ttlSeconds: z.int().min(60).max(86_400).default(3600).describe('Shortened if the token expires sooner.'),
+  }),
   status: 201,
   secret: true,
   response: z.strictObject({ kubeconfig: z.string(), expiresAt: Time }).meta({ id: 'Kubeconfig' }),

@@ -70,6 +70,7 @@ test.each([
       'abort-upgrade': 'CLUSTER_DELETING',
       'retry-upgrade': 'NOTHING_TO_RETRY',
       scale: 'CLUSTER_DELETING',
+      protect: 'CLUSTER_DELETING',
       'rotate-ca': 'CLUSTER_DELETING',
       check: 'CLUSTER_DELETING',
       kubeconfig: 'CLUSTER_DELETING',

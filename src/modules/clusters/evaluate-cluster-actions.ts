@@ -81,10 +81,16 @@ export function refuseReplacement({ name, state }: ClusterMachineRow): Refusal |
     : undefined;
 }
 
-function refuseScale({ name, deleteRequestedAt }: ClusterOverview): Refusal | undefined {
+export function refuseWhileDeleting({ name, deleteRequestedAt }: ClusterOverview): Refusal | undefined {
   return deleteRequestedAt === null
     ? undefined
     : { code: 'CLUSTER_DELETING', reason: `cluster ${name} is being deleted` };
+}
+
+export function refuseDeletion({ name, deletionProtection }: ClusterOverview): Refusal | undefined {
+  return deletionProtection
+    ? { code: 'CLUSTER_PROTECTED', reason: `cluster ${name} is protected from deletion` }
+    : undefined;
 }
 
 /** A CA rotation is refused during other disruptions, because each of its phases waits for all machines. */
@@ -109,7 +115,7 @@ export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined 
 }
 
 const ofCluster = {
-  scale: refuseScale,
+  scale: refuseWhileDeleting,
   'rotate-ca': refuseCaRotation,
   pause: () => undefined,
   resume: () => undefined,
@@ -117,7 +123,9 @@ const ofCluster = {
   'resume-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'resumed'),
   'abort-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'aborted'),
   'retry-upgrade': refuseUpgradeRetry,
-  delete: () => undefined,
+  delete: refuseDeletion,
+  protect: refuseWhileDeleting,
+  unprotect: () => undefined,
   check: refuseKubeconfig,
 } as const;
 export const CLUSTER_ACTIONS = [

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { isManaged, type ClusterSpec } from '../../domain/cluster/cluster-spec';
+import { withActualProtection } from '../../domain/cluster/deletion-protection';
 import { diffClusterSpec } from '../../domain/cluster/diff-cluster-spec';
 import { listMachineSets } from '../../domain/cluster/list-machine-sets';
 import {
@@ -211,7 +212,7 @@ export class SyncPlanner {
       immutable.map((violation) => ({ ...compiled.locate(violation.path), ...violation })),
       changeRefused,
     );
-    const changes = diffClusterSpec(before, spec);
+    const changes = diffClusterSpec(withActualProtection(existing), spec);
     if (changes.length === 0) {
       return { spec, existing, action: 'none', changes, warnings };
     }

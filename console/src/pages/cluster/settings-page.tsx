@@ -28,6 +28,16 @@ export function SettingsPage() {
         <RotateButton context={context} />
       </Row>
       <Row
+        title="Deletion protection"
+        text={
+          context.found.deletionProtection
+            ? 'On: requests to delete the cluster are refused. Every other change is accepted.'
+            : 'Off: anyone with the operator role can delete the cluster.'
+        }
+      >
+        <ProtectButton context={context} />
+      </Row>
+      <Row
         title="Delete"
         text="Remove all machines, workers first. Backups are kept for 30 days and can be restored to a new cluster."
       >
@@ -99,6 +109,27 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
         </ConfirmDialog>
       )}
     </>
+  );
+}
+
+function ProtectButton({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
+  const options = { params: { path: { tenant, cluster } } };
+  const change = useTenantMutation(tenant, () =>
+    unwrap(
+      found.deletionProtection
+        ? api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:unprotect', options)
+        : api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:protect', options),
+    ),
+  );
+  return (
+    <ActionButton
+      variant="default"
+      loading={change.isPending}
+      refused={refusalOf(found, found.deletionProtection ? 'unprotect' : 'protect')}
+      onClick={() => change.mutate()}
+    >
+      {found.deletionProtection ? 'Unprotect' : 'Protect'}
+    </ActionButton>
   );
 }
 

@@ -40,6 +40,18 @@ export async function resume(
   await printOne(terminal, session.format, cluster, shape, () => `${name}: resumed\n`);
 }
 
+export async function setProtection(
+  terminal: Terminal,
+  name: string,
+  flags: SessionFlags,
+  verb: 'protect' | 'unprotect',
+): Promise<void> {
+  const session = await openSession(terminal, flags);
+  const cluster = await session.api.post<Cluster>(clusterPath(session, name, `:${verb}`), {});
+  const text = `${name}: ${cluster.deletionProtection ? 'protected' : 'no longer protected'} from deletion\n`;
+  await printOne(terminal, session.format, cluster, clusterShape(session.now), () => text);
+}
+
 export async function rotateCa(
   terminal: Terminal,
   name: string,

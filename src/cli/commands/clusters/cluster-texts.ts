@@ -68,6 +68,7 @@ export function clusterStatusText(status: ClusterStatus, now: number): string {
   const { name, state, managed, size, talosVersion, kubernetesVersion, operation, pause } = status;
   const lines = [
     `${name}: ${state}  (${managed ? `managed ${size ?? ''}` : 'own machines'}, Talos ${talosVersion}, Kubernetes ${kubernetesVersion})`,
+    ...(status.deletionProtection ? ['Protected from deletion'] : []),
     ...(pause === null ? [] : [`Paused ${holdText(pause, now)}`]),
     'Conditions',
     ...conditionLines(status.conditions.filter(({ type }) => type !== 'Paused')),

@@ -82,6 +82,7 @@ export class PrismaClusterRepository extends ClusterRepository {
       hiddenNodes,
       konnectivityDefault,
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
+      ...(write.deletionProtection && { deletionProtection: true }),
       createdWithTalos: spec.talosVersion,
       endpointHost,
       ...(restore && { restore: { ...restore, formerNodes: [...restore.formerNodes] } }),
@@ -102,6 +103,7 @@ export class PrismaClusterRepository extends ClusterRepository {
       spec: json(write.spec),
       templateText: write.templateText,
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
+      ...(write.deletionProtection !== undefined && { deletionProtection: write.deletionProtection }),
       unprotectedUpgrade: write.unprotectedUpgrade,
       upgradeHold: stored(write.upgradeHold),
       generation: { increment: 1 },
@@ -217,6 +219,10 @@ export class PrismaClusterRepository extends ClusterRepository {
 
   rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {
     return change(tx, id, { caRotation: { ...rotation } });
+  }
+
+  setDeletionProtection(tx: TenantTx, id: string, deletionProtection: boolean): Promise<ClusterRow> {
+    return change(tx, id, { deletionProtection });
   }
 
   setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow> {

@@ -5,6 +5,7 @@ import { AuditLog } from '../../tenancy/audit-log';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
+import { refuse, refuseDeletion } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
 import { DeleteCluster } from './delete-cluster.command';
 
@@ -26,6 +27,7 @@ export class DeleteClusterHandler implements ICommandHandler<DeleteCluster> {
         // If an operator ended the delete operation manually, start a new one that tracks the same deletion.
         return running ?? this.operations.start(tx, cluster, 'delete', invocation.actor);
       }
+      refuse(refuseDeletion(cluster));
       refuseOtherVersion(etag, cluster.version);
       const marked = await this.clusters.requestDelete(tx, cluster.id, new Date());
       const operation = await this.operations.start(tx, marked, 'delete', invocation.actor);

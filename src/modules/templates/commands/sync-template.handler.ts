@@ -1,5 +1,6 @@
 import { CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { isManaged, type ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import { protectionAfterSync } from '../../../domain/cluster/deletion-protection';
 import { managedDefaults, type ManagedDefaults } from '../../../domain/cluster/installation-profile';
 import { listMachineSets } from '../../../domain/cluster/list-machine-sets';
 import { listTenantPatches } from '../../../domain/cluster/list-tenant-patches';
@@ -70,6 +71,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       spec,
       templateText,
       embeddedDiscovery,
+      deletionProtection: protectionAfterSync(existing, spec),
       sets: listMachineSets(spec),
       patches: listTenantPatches(spec),
     };

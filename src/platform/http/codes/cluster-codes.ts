@@ -86,6 +86,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Wait until its delete operation has succeeded, then use the name again.',
   },
+  CLUSTER_PROTECTED: {
+    status: 409,
+    title: 'The cluster is protected from deletion',
+    help: 'To delete it, first run: quorate cluster unprotect NAME.',
+  },
   CHECK_NOT_FOUND: {
     status: 404,
     title: 'Check not found',
