@@ -50,8 +50,8 @@ function inputOf(
     ...{ spec: A_SPEC, createdWithTalos, schematics: {}, ...over },
   } as ClusterRow;
   const rows: Partial<ClusterRows> = { cluster, sets: [set], machines: [], patches: [PATCH] };
-  const linked = more.linkUrl !== undefined;
-  return machineConfigInput(rows as ClusterRows, set, { ...machine, linked }, { ...settings, ...more });
+  const link = more.linkUrl === undefined ? {} : { linked: true as const };
+  return machineConfigInput(rows as ClusterRows, set, { ...machine, ...link }, { ...settings, ...more });
 }
 
 test.each<[string, SecretlessInput, string]>([
