@@ -1,4 +1,5 @@
-import { Global, Inject, Module, type Abstract, type OnModuleInit, type Provider } from '@nestjs/common';
+import { Global, Module, type Abstract, type Provider } from '@nestjs/common';
+import { CqrsModule } from '@nestjs/cqrs';
 import type { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
 import { HttpExtensionCatalogue } from '../infrastructure/image-factory/http-extension-catalogue';
 import { BundleKubeconfigIssuer } from '../infrastructure/kubernetes/bundle-kubeconfig-issuer';
@@ -85,7 +86,6 @@ import { ChangeFeed, ChangeSignal } from '../modules/watch/change-feed';
 import { Config, sessionUrls } from '../platform/config/config';
 import { DerivedKeys } from '../platform/http/derived-keys';
 import { PageTokens } from '../platform/http/paging';
-import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
 import {
@@ -234,20 +234,5 @@ const httpProviders: Provider[] = [
 const all = [...inTenant, ...acrossTenants, ...watch, ...httpProviders];
 
 @Global()
-@Module({ providers: all, exports: all })
-export class ApiPortsModule implements OnModuleInit {
-  constructor(
-    @Inject(Lifecycle) private readonly lifecycle: Lifecycle,
-    @Inject(PgChangeSignal) private readonly signal: PgChangeSignal,
-  ) {}
-
-  onModuleInit(): void {
-    const { signal } = this;
-    this.lifecycle.register({
-      name: 'watch signal',
-      stage: 'gateways',
-      start: () => signal.start(),
-      stop: () => signal.stop(),
-    });
-  }
-}
+@Module({ imports: [CqrsModule.forRoot()], providers: all, exports: all })
+export class ApiPortsModule {}

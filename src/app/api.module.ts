@@ -1,7 +1,7 @@
 /** The api role: REST, OpenAPI and the watch. */
 import { Module } from '@nestjs/common';
 import { APP_INTERCEPTOR } from '@nestjs/core';
-import { CqrsModule } from '@nestjs/cqrs';
+import { PgChangeSignal } from '../infrastructure/prisma/events/pg-change-signal';
 import { AccessModule } from '../modules/access/access.module';
 import { AuditModule } from '../modules/audit/audit.module';
 import { BackupsModule } from '../modules/backups/backups.module';
@@ -28,6 +28,7 @@ import { TalosAccessModule } from '../modules/talos-access/talos-access.module';
 import { TenancyModule } from '../modules/tenancy/tenancy.module';
 import { WatchModule } from '../modules/watch/watch.module';
 import { HttpModule } from '../platform/http/http.module';
+import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { ApiPortsModule } from './api-ports.module';
 import { TemplatesModule } from '../modules/templates/templates.module';
 import { UpgradesModule } from '../modules/upgrades/upgrades.module';
@@ -39,7 +40,6 @@ import { MonitoringPortsModule } from './monitoring-ports.module';
 
 @Module({
   imports: [
-    CqrsModule.forRoot(),
     ApiPortsModule,
     HttpModule,
     AccessModule,
@@ -76,4 +76,13 @@ import { MonitoringPortsModule } from './monitoring-ports.module';
   ],
   providers: [{ provide: APP_INTERCEPTOR, useClass: IdempotencyInterceptor }],
 })
-export class ApiModule {}
+export class ApiModule {
+  constructor(lifecycle: Lifecycle, signal: PgChangeSignal) {
+    lifecycle.register({
+      name: 'watch signal',
+      stage: 'gateways',
+      start: () => signal.start(),
+      stop: () => signal.stop(),
+    });
+  }
+}

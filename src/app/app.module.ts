@@ -1,8 +1,9 @@
 /** The composition root: starts the configured roles on the shared platform module. */
-import { Module, type DynamicModule } from '@nestjs/common';
+import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import type { Config } from '../platform/config/config';
 import type { Metrics } from '../platform/metrics/metrics';
 import { ApiModule } from './api.module';
+import { FleetUpgradeWorkerModule } from './fleet-upgrade-worker.module';
 import { KubeGatewayModule } from './kube-gateway.module';
 import { PlatformModule } from './platform.module';
 import { ProvidersRoleModule } from './providers.module';
@@ -14,7 +15,7 @@ import { DiscoveryModule } from './discovery.module';
 const ROLE_MODULES = {
   api: ApiModule,
   providers: ProvidersRoleModule,
-  worker: WorkerModule,
+  worker: [WorkerModule, FleetUpgradeWorkerModule],
   'kube-gateway': KubeGatewayModule,
   'talos-proxy': TalosProxyModule,
   link: LinkModule,
@@ -24,7 +25,9 @@ const ROLE_MODULES = {
 @Module({})
 export class AppModule {
   static forRoles(config: Config, metrics: Metrics): DynamicModule {
-    const roles = config.values.ROLES.filter((role) => config.has(role)).map((role) => ROLE_MODULES[role]);
+    const roles = config.values.ROLES.filter((role) => config.has(role)).flatMap(
+      (role): Type | readonly Type[] => ROLE_MODULES[role],
+    );
     return { module: AppModule, imports: [PlatformModule.withConfig(config, metrics), ...roles] };
   }
 }

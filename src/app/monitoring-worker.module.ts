@@ -1,22 +1,19 @@
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { BullmqCollectionQueue } from '../infrastructure/bullmq/bullmq-collection-queue';
-import { connectQueues } from '../infrastructure/bullmq/queue-connection';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
 import { PrismaCollectionRepository } from '../infrastructure/prisma/monitoring/prisma-collection.repository';
 import { PrismaControlPlaneRepository } from '../infrastructure/prisma/monitoring/prisma-control-plane.repository';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { MetricsCollector } from '../modules/monitoring/metrics-collector';
-import { Config, sessionUrls } from '../platform/config/config';
+import { Config } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { createJsonLogger } from '../platform/logging/json-logger';
 import { Metrics } from '../platform/metrics/metrics';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { reasonOf } from '../reconcile/runtime/reason-of';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
-
-/** Collection has its own connections, so that it cannot starve the reconcile queue. */
-const QUEUE_POOL = 3;
+import { connectQueue } from './jobs.module';
 
 @Module({})
 export class MonitoringWorkerModule implements OnModuleInit {
@@ -37,12 +34,7 @@ export class MonitoringWorkerModule implements OnModuleInit {
     const results = this.metrics.counter('monitoring_scrapes_total', 'Control-plane scrapes by result.', [
       'result',
     ]);
-    const connection = await connectQueues({
-      queueUrl: values.QUEUE_URL,
-      systemUrl: sessionUrls(values).system,
-      poolSize: QUEUE_POOL,
-    });
-    const queue = new BullmqCollectionQueue(connection, onError);
+    const queue = new BullmqCollectionQueue(await connectQueue(this.config), onError);
     const scraper = new MachineScraper(new ControlPlaneCredentials(this.secrets, this.identities));
     const collector = new MetricsCollector({
       repository: new PrismaCollectionRepository(this.prisma),

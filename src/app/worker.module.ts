@@ -1,6 +1,5 @@
 /** The worker role: reconciles clusters, relays the outbox and enqueues due work. */
-import { Inject, Module, type OnModuleInit, type Provider } from '@nestjs/common';
-import { connectQueues, type QueueConnection } from '../infrastructure/bullmq/queue-connection';
+import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/render/installer-image';
 import { BullmqReconcileQueue } from '../infrastructure/bullmq/bullmq-reconcile-queue';
 import { GrpcDiscovery } from '../infrastructure/discovery/grpc-discovery';
@@ -27,17 +26,13 @@ import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
 import { exposeFleet } from '../modules/fleet/fleet-gauges';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
-import { Config, sessionUrls } from '../platform/config/config';
+import { Config, type ConfigValues, sessionUrls } from '../platform/config/config';
 import { HealthRegistry } from '../platform/health/health-registry';
 import { newId } from '../platform/ids';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
-import { createJsonLogger, type JsonLogger } from '../platform/logging/json-logger';
 import { Metrics } from '../platform/metrics/metrics';
-import type { BackupTools } from '../reconcile/backup/take-backup';
-import { backupPart, makeBackups, makePlatformArchive, platformBackupPart } from './backup-parts';
 import { ClusterReconciler } from '../reconcile/cluster/cluster-reconciler';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { LOOP_DEFAULTS, ReconcileLoop } from '../reconcile/runtime/reconcile-loop';
 import { IdleWatch } from '../reconcile/runtime/idle-watch';
 import { ReconcileWorker } from '../reconcile/runtime/reconcile-worker';
@@ -49,198 +44,220 @@ import { linkKernelArgs } from '../domain/link/join-configuration';
 import { TalosEtcdMaintenance } from '../infrastructure/talos/talos-etcd-maintenance';
 import { MonitoringWorkerModule } from './monitoring-worker.module';
 import { BurstLimit, EVENT_LOOP } from '../reconcile/runtime/burst-limit';
+import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
+import { pruneOutbox } from '../infrastructure/prisma/events/outbox-relay-statements';
+import { HistoryPruner } from '../infrastructure/prisma/events/prune-history';
+import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
+import { dueKeys } from '../infrastructure/prisma/reconcile/reconcile-sweep';
+import type { StepTools } from '../reconcile/cluster/step-tools';
+import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
+import { BACKUP_TOOLS, BackupWorkerModule } from './backup-worker.module';
+import { connectQueue, JobsModule } from './jobs.module';
+import { provide } from './provide';
 
-const QUEUES = Symbol('queue connection');
 const now = (): Date => new Date();
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
-const providers: Provider[] = [
+const providers = [
+  HistoryPruner,
+  provide(
+    ReconcilePool,
+    [Config],
+    ({ values }) => new ReconcilePool({ url: sessionUrls(values).system, poolSize: values.DATABASE_POOL }),
+  ),
+  provide(BullmqReconcileQueue, [Config, ReconcileLog], async (config, log) => {
+    const { DATABASE_POOL, WORKER_CONCURRENCY } = config.values;
+    const connection = await connectQueue(config, DATABASE_POOL);
+    return new BullmqReconcileQueue(connection, { concurrency: WORKER_CONCURRENCY * 2, log });
+  }),
+  provide(PgLeaseRepository, [ReconcilePool], (pool) => new PgLeaseRepository(pool)),
+  provide(PgStepJournal, [ReconcilePool], (pool) => new PgStepJournal(pool)),
+  provide(WorkerStandby, [ReconcilePool, ReconcileLog], (pool, log) => new WorkerStandby(pool, log)),
+  provide(GrpcTalosMachines, [ClientIdentities], (identities) => new GrpcTalosMachines({ identities })),
+  provide(
+    ClusterReconciler,
+    [Config, SystemPrisma, ClusterSecrets, ClientIdentities, GrpcTalosMachines, BACKUP_TOOLS],
+    ({ values }, prisma, secrets, identities, talos, backups) => {
+      const { DISCOVERY_URL, IMAGE_FACTORY_URL: url } = values;
+      const tools = {
+        store: new PrismaClusterStateRepository(prisma, new PrismaFencedWrites(prisma)),
+        secrets,
+        talos,
+        etcd: new TalosEtcdMaintenance(identities),
+        nodes: new KubernetesNodes(identities),
+        discovery: new GrpcDiscovery({ url: DISCOVERY_URL }),
+        embeddedDiscovery: new StoredDiscovery(new PrismaAffiliateRepository(prisma, now)),
+        kubernetes: new RestKubernetesObjects(identities),
+        schematics: new HttpSchematics(url === undefined ? undefined : { url }),
+        settings: reconcileSettings(values),
+        now,
+        ...(backups && { backups }),
+      };
+      return new ClusterReconciler(tools, new GrpcMachineWatches(identities));
+    },
+  ),
+  provide(
+    IdleWatch,
+    [PgLeaseRepository, BullmqReconcileQueue, ReconcileLog],
+    (keys, queue, log) => new IdleWatch({ keys, queue, log, clock: () => performance.now() }),
+  ),
+  provide(
+    ReconcileWorker,
+    [
+      Config,
+      ClusterReconciler,
+      PgLeaseRepository,
+      PgStepJournal,
+      BullmqReconcileQueue,
+      IdleWatch,
+      Metrics,
+      ReconcileLog,
+    ],
+    ({ values }, reconciler, leases, journal, queue, idle, metrics, log) => {
+      const loop = new ReconcileLoop(
+        { reconciler, leases, journal, queue, metrics, log, now, jitter: Math.random, idle },
+        { owner: values.WORKER_NAME ?? newId(), ...LOOP_DEFAULTS },
+      );
+      const bursts = new BurstLimit(EVENT_LOOP);
+      return new ReconcileWorker({ queue, leases, loop, log, bursts }, values.WORKER_CONCURRENCY);
+    },
+  ),
+  provide(
+    OutboxRelay,
+    [BullmqReconcileQueue, Metrics, ReconcileLog],
+    (queue, metrics, log) => new OutboxRelay({ queue, metrics, log }),
+  ),
+  provide(
+    ReconcileLeader,
+    [Config, OutboxRelay, ReconcileLog],
+    ({ values }, relay, log) => new ReconcileLeader({ url: sessionUrls(values).system, log }, relay),
+  ),
+  provide(PrismaFleetRepository, [SystemPrisma], (prisma) => new PrismaFleetRepository(prisma)),
+  provide(PrismaBreakerRepository, [SystemPrisma], (prisma) => new PrismaBreakerRepository(prisma)),
+  provide(
+    BreakerMonitor,
+    [PrismaBreakerRepository, ReconcileLog],
+    (breakers, log) =>
+      new BreakerMonitor(breakers, (error) =>
+        log.warn({ error: reasonOf(error) }, 'cannot refresh the remediation circuit breakers'),
+      ),
+  ),
   {
-    provide: QUEUES,
-    inject: [Config],
-    useFactory: ({ values }: Config) =>
-      connectQueues({
-        queueUrl: values.QUEUE_URL,
-        systemUrl: sessionUrls(values).system,
-        poolSize: values.DATABASE_POOL,
-      }),
-  },
-  {
-    provide: ReconcilePool,
-    inject: [Config],
-    useFactory: ({ values }: Config) =>
-      new ReconcilePool({ url: sessionUrls(values).system, poolSize: values.DATABASE_POOL }),
-  },
-  {
-    provide: GrpcTalosMachines,
-    inject: [ClientIdentities],
-    useFactory: (identities: ClientIdentities) => new GrpcTalosMachines({ identities }),
+    provide: RefreshReleases,
+    inject: [Config, SystemPrisma],
+    useFactory: ({ values: { IMAGE_FACTORY_URL: url } }: Config, prisma: SystemPrisma) => {
+      const parts = { feed: new PrismaReleaseFeed(prisma), now, jitter: Math.random };
+      return url === undefined
+        ? undefined
+        : new RefreshReleases({ ...parts, url, factory: new HttpImageFactory({ url }) });
+    },
   },
 ];
 
-@Module({ imports: [MonitoringWorkerModule], providers })
+@Module({ imports: [JobsModule, BackupWorkerModule, MonitoringWorkerModule], providers })
 export class WorkerModule implements OnModuleInit {
-  private readonly log: JsonLogger;
-
   constructor(
-    @Inject(Config) private readonly config: Config,
-    @Inject(Lifecycle) private readonly lifecycle: Lifecycle,
-    @Inject(HealthRegistry) private readonly health: HealthRegistry,
-    @Inject(Metrics) private readonly metrics: Metrics,
-    @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
-    @Inject(ClusterSecrets) private readonly secrets: ClusterSecrets,
-    @Inject(SecretRepository) private readonly secretStore: SecretRepository,
-    @Inject(QUEUES) private readonly queues: QueueConnection,
-    @Inject(ReconcilePool) private readonly pool: ReconcilePool,
-    @Inject(ClientIdentities) private readonly identities: ClientIdentities,
-    @Inject(GrpcTalosMachines) private readonly talos: GrpcTalosMachines,
-    @Inject(RsaKeyPool) private readonly keys: RsaKeyPool,
-  ) {
-    this.log = createJsonLogger({ level: config.values.LOG_LEVEL });
-  }
+    private readonly config: Config,
+    private readonly lifecycle: Lifecycle,
+    private readonly health: HealthRegistry,
+    private readonly metrics: Metrics,
+    private readonly keys: RsaKeyPool,
+    private readonly pool: ReconcilePool,
+    private readonly queue: BullmqReconcileQueue,
+    private readonly talos: GrpcTalosMachines,
+    private readonly leader: ReconcileLeader,
+    private readonly standby: WorkerStandby,
+    private readonly worker: ReconcileWorker,
+    private readonly idle: IdleWatch,
+    private readonly breakers: BreakerMonitor,
+    private readonly jobs: PeriodicJobs,
+    private readonly exclusive: ExclusiveRuns,
+    private readonly history: HistoryPruner,
+    private readonly fleet: PrismaFleetRepository,
+    private readonly breakerStore: PrismaBreakerRepository,
+    @Inject(RefreshReleases) private readonly releases: RefreshReleases | undefined,
+  ) {}
 
   onModuleInit(): void {
-    const { WORKER_CONCURRENCY: concurrency, WORKER_NAME: name } = this.config.values;
-    const url = sessionUrls(this.config.values).system;
-    const { log, metrics } = this;
-    const queue = new BullmqReconcileQueue(this.queues, { concurrency: concurrency * 2, log });
-    const leases = new PgLeaseRepository(this.pool);
-    const backups = makeBackups({
-      config: this.config,
-      prisma: this.prisma,
-      secrets: this.secrets,
-      secretStore: this.secretStore,
-    });
-    if (backups === undefined) {
-      log.warn({}, 'etcd backups are disabled: set BACKUP_DIR or BACKUP_BUCKET');
-    } else {
-      this.lifecycle.register(backupPart(backups, this.config.values.BACKUP_DRILLS, log, metrics));
-    }
-    const archive = makePlatformArchive(this.config.values);
-    if (archive !== undefined) {
-      this.lifecycle.register(platformBackupPart(this.config, archive, log, metrics));
-    }
-    const idle = new IdleWatch({ keys: leases, queue, log, clock: () => performance.now() });
-    const loop = new ReconcileLoop(
-      {
-        reconciler: this.reconciler(backups),
-        leases,
-        journal: new PgStepJournal(this.pool),
-        queue,
-        metrics,
-        log,
-        now,
-        jitter: Math.random,
-        idle,
-      },
-      { owner: name ?? newId(), ...LOOP_DEFAULTS },
-    );
-    const standby = new WorkerStandby(this.pool, log);
-    const worker = new ReconcileWorker(
-      { queue, leases, loop, log, bursts: new BurstLimit(EVENT_LOOP) },
-      concurrency,
-    );
-    const leader = new ReconcileLeader({ url, log }, new OutboxRelay({ queue, metrics, log }));
+    this.registerParts();
+    this.registerJobs();
+    const { metrics, keys } = this;
     metrics.readGauge(
       'service_account_keys_ready',
       'Pregenerated service-account keys available.',
-      () => this.keys.available,
+      () => keys.available,
     );
-    exposeFleet(metrics, new PrismaFleetRepository(this.prisma));
-    this.health.register('queue', () => queue.ping());
-    this.lifecycle.register({
+    exposeFleet(metrics, this.fleet);
+    exposeBreakers(metrics, this.breakerStore);
+    this.health.register('queue', () => this.queue.ping());
+  }
+
+  private registerJobs(): void {
+    const { jobs, releases } = this;
+    jobs.register('sweep', async () => {
+      const keys = await dueKeys(this.pool);
+      this.metrics.hinted('sweep', keys.length);
+      await this.queue.enqueue(keys);
+    });
+    jobs.register('prune', () =>
+      this.exclusive.run('prune', async (session) => {
+        await pruneOutbox(session);
+        await this.history.prune(session);
+      }),
+    );
+    if (releases !== undefined) {
+      jobs.register('releases', (signal) => releases.runIfDue(signal));
+    }
+  }
+
+  private registerParts(): void {
+    const { lifecycle, leader, breakers } = this;
+    lifecycle.register({
       name: 'relay',
       stage: 'relay',
       start: () => leader.start(),
       stop: () => leader.stop(),
     });
-    this.lifecycle.register({
+    lifecycle.register({
       name: 'reconciler',
       stage: 'workers',
       start: async () => {
         this.keys.start();
-        await standby.start(() => worker.start(name));
-        idle.start();
+        await this.standby.start(() => this.worker.start(this.config.values.WORKER_NAME));
+        this.idle.start();
+        // Do not wait for the next tick: this may be the first worker after an outage.
+        await this.jobs.run('sweep');
       },
       stop: async () => {
-        await standby.stop();
-        await idle.stop();
-        await worker.stop();
+        await this.standby.stop();
+        await this.idle.stop();
+        await this.worker.stop();
         this.talos.close();
       },
     });
-    this.registerReleases();
-    this.registerBreakers();
-    this.lifecycle.register({
-      name: 'reconcile connections',
-      stage: 'database',
-      stop: () => this.pool.end(),
-    });
-  }
-
-  private registerBreakers(): void {
-    const breakers = new PrismaBreakerRepository(this.prisma);
-    const monitor = new BreakerMonitor(breakers, (error) =>
-      this.log.warn({ error: reasonOf(error) }, 'cannot refresh the remediation circuit breakers'),
-    );
-    exposeBreakers(this.metrics, breakers);
-    this.lifecycle.register({
+    lifecycle.register({
       name: 'circuit breakers',
       stage: 'workers',
-      start: async () => monitor.start(),
-      stop: () => monitor.stop(),
+      start: async () => breakers.start(),
+      stop: () => breakers.stop(),
     });
+    lifecycle.register({ name: 'reconcile connections', stage: 'database', stop: () => this.pool.end() });
   }
+}
 
-  private registerReleases(): void {
-    const { IMAGE_FACTORY_URL: url } = this.config.values;
-    if (url === undefined) {
-      return;
-    }
-    const feed = new PrismaReleaseFeed(this.prisma);
-    const refresh = new RefreshReleases({
-      url,
-      factory: new HttpImageFactory({ url }),
-      feed,
-      now,
-      jitter: Math.random,
-    });
-    this.lifecycle.register({
-      name: 'release refresh',
-      stage: 'workers',
-      start: async () => refresh.start(),
-      stop: () => refresh.stop(),
-    });
-  }
-
-  private reconciler(backups: BackupTools | undefined): ClusterReconciler {
-    const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, LINK_URL, IMAGE_FACTORY_URL: url } = this.config.values;
-    const imageFactory = url === undefined ? PUBLIC_IMAGE_FACTORY : new URL(url).host;
-    const tools = {
-      store: new PrismaClusterStateRepository(this.prisma, new PrismaFencedWrites(this.prisma)),
-      secrets: this.secrets,
-      talos: this.talos,
-      etcd: new TalosEtcdMaintenance(this.identities),
-      nodes: new KubernetesNodes(this.identities),
-      discovery: new GrpcDiscovery({ url: DISCOVERY_URL }),
-      embeddedDiscovery: new StoredDiscovery(new PrismaAffiliateRepository(this.prisma, now)),
-      kubernetes: new RestKubernetesObjects(this.identities),
-      schematics: new HttpSchematics(url === undefined ? undefined : { url }),
-      settings: {
-        gatewayPort: portOf(KUBE_GATEWAY_ADDRESS),
-        clusterPorts: this.config.values.KUBE_GATEWAY_CLUSTER_PORTS,
-        discoveryUrl: DISCOVERY_URL,
-        embeddedDiscoveryUrl: this.config.values.EMBEDDED_DISCOVERY_URL,
-        linkUrl: LINK_URL,
-        platformNetworks: this.config.values.PLATFORM_NETWORKS,
-        operatorPatch: this.config.values.MANAGED_CONFIG_PATCH,
-        startupLimitMs: this.config.values.MACHINE_STARTUP_MINUTES * 60_000,
-        ...(LINK_URL !== undefined && url !== undefined && { linkArgs: linkKernelArgs(LINK_URL) }),
-        ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),
-      },
-      now,
-      ...(backups && { backups }),
-    };
-    return new ClusterReconciler(tools, new GrpcMachineWatches(this.identities));
-  }
+function reconcileSettings(values: ConfigValues): StepTools['settings'] {
+  const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, LINK_URL, IMAGE_FACTORY_URL: url } = values;
+  const imageFactory = url === undefined ? PUBLIC_IMAGE_FACTORY : new URL(url).host;
+  return {
+    gatewayPort: portOf(KUBE_GATEWAY_ADDRESS),
+    clusterPorts: values.KUBE_GATEWAY_CLUSTER_PORTS,
+    discoveryUrl: DISCOVERY_URL,
+    embeddedDiscoveryUrl: values.EMBEDDED_DISCOVERY_URL,
+    linkUrl: LINK_URL,
+    platformNetworks: values.PLATFORM_NETWORKS,
+    operatorPatch: values.MANAGED_CONFIG_PATCH,
+    startupLimitMs: values.MACHINE_STARTUP_MINUTES * 60_000,
+    ...(LINK_URL !== undefined && url !== undefined && { linkArgs: linkKernelArgs(LINK_URL) }),
+    ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),
+  };
 }

@@ -333,16 +333,4 @@ describe('the release refresh from the Image Factory', () => {
     expect(await replica().runIfDue()).toBe(true);
     expect(await known('1.13.10')).toMatchObject({ withdrawn: { use: '1.13.9' }, discovered: true });
   });
-
-  test('runs in the background after start', async () => {
-    later(70);
-    const before = asked;
-    const running = replica();
-    running.start();
-    while (asked === before) {
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-    await running.stop();
-    expect(asked).toBe(before + 1);
-  });
 });

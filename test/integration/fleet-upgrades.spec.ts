@@ -1,4 +1,5 @@
 /** Tests staged fleet upgrades through the API, across tenants and within each tenant's rules. */
+import { ModuleRef } from '@nestjs/core';
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-fixture';
@@ -8,6 +9,7 @@ const TEMPLATE = (name: string, talos = 'v1.8.2'): string =>
 const CLUSTERS = ['acme/one', 'acme/two', 'globex/one', 'globex/two'] as const;
 
 let api: TestApi;
+let runner: FleetUpgradeRunner;
 let staff: string;
 let order: string[];
 
@@ -43,7 +45,6 @@ const read = async (id: string): Promise<Answered['body']> =>
   (await api.send('GET', `fleet/upgrades/${id}`, { token: staff })).body;
 
 async function until(what: string, id: string, isSo: (run: Answered['body']) => boolean): Promise<void> {
-  const runner = api.app.get(FleetUpgradeRunner);
   await eventually(what, async () => {
     await runner.poll(new Date());
     return isSo(await read(id));
@@ -57,6 +58,7 @@ const has =
 
 beforeAll(async () => {
   api = await createTestApi();
+  runner = await api.app.get(ModuleRef).create(FleetUpgradeRunner);
   staff = await api.token('platform', 'platform-admin');
   for (const path of CLUSTERS) {
     const [tenant, name] = path.split('/') as ['acme' | 'globex', string];
@@ -126,7 +128,7 @@ test('a failed canary halts the fleet upgrade until it is resumed', async () => 
 
   await settle('RolledBack', 'Upgrading');
   await until('it halts', run.id, ({ state }) => state === 'Halted');
-  await api.app.get(FleetUpgradeRunner).poll(new Date());
+  await runner.poll(new Date());
   expect((await read(run.id)).message).toBe(`0 of 4 clusters upgraded; ${order[0]}: RolledBack in words`);
   await settle();
   expect((await ask(`/${run.id}:resume`)).body.state).toBe('Running');

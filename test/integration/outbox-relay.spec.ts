@@ -4,7 +4,9 @@ import {
   RELAY_TIMES,
   type RelayTimes,
 } from '../../src/infrastructure/prisma/events/outbox-relay';
+import { pruneOutbox } from '../../src/infrastructure/prisma/events/outbox-relay-statements';
 import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile/reconcile-leader';
+import { dueKeys } from '../../src/infrastructure/prisma/reconcile/reconcile-sweep';
 import {
   createReconcileFixture,
   eventually,
@@ -79,8 +81,9 @@ describe('outbox relay', () => {
 
   test('a commit is enqueued in a median of under 50 ms without polling', async () => {
     const { key } = await world.cluster(tenant);
-    const { hints } = await replica({ pollFirst: 60_000, pollLast: 60_000, sweepEvery: 60_000 });
-    await eventually('the first sweep', () => hints.length > 0);
+    const { hints } = await replica({ pollFirst: 60_000, pollLast: 60_000 });
+    await world.change(tenant, key);
+    await eventually('the first hint', () => hints.length > 0);
     const took: number[] = [];
     for (let n = 0; n < 20; n += 1) {
       const before = hints.length;
@@ -190,8 +193,7 @@ describe('outbox relay', () => {
 
   test('a change during a reconcile leaves the key due after the lease is released', async () => {
     const { key } = await world.cluster(tenant);
-    const { hints } = await replica();
-    await eventually('the sweep', () => hints.length > 0);
+    await replica();
     const taken = await world.leases.acquire(key, 'me', 60_000);
     if (taken.is !== 'acquired') {
       throw new Error(taken.is);
@@ -203,21 +205,13 @@ describe('outbox relay', () => {
     ).toBeLessThanOrEqual(0);
   });
 
-  test('a queue outage delays no watch, and the sweep enqueues the key later', async () => {
+  test('a queue outage delays no watch, and leaves the key due for the sweep', async () => {
     const { key } = await world.cluster(tenant);
-    let away = true;
-    const heard: string[] = [];
-    await replica({ sweepEvery: 100 }, (keys) => {
-      if (away) {
-        return Promise.reject(new Error('no queue'));
-      }
-      heard.push(...keys);
-      return Promise.resolve();
-    });
+    await world.sql(`UPDATE reconcile_keys SET due_at = now() + interval '1 hour'`);
+    await replica({}, () => Promise.reject(new Error('no queue')));
     await world.change(tenant, key);
     await published(1);
-    away = false;
-    await eventually('the sweep', () => heard.includes(key));
+    expect(await dueKeys(await session())).toEqual([key]);
   });
 
   test('old rows are pruned, and the last pruned sequence number is recorded', async () => {
@@ -225,10 +219,11 @@ describe('outbox relay', () => {
       `INSERT INTO outbox (tenant_id, kind, object_id, change) SELECT $1, 'Cluster', $1, 'updated' FROM generate_series(1, 10)`,
       [tenant],
     );
-    await replica({ pruneEvery: 50, pollFirst: 20, pollLast: 20 });
+    await replica();
     await published(10);
     await world.sql(`UPDATE outbox SET published_at = now() - interval '2 hours' WHERE seq <= 7`);
-    await eventually('the pruning', async () => (await rows()).length === 3);
+    await pruneOutbox(await session());
+    expect(await rows()).toHaveLength(3);
     const app = new Client(world.database.appUrl);
     await app.connect();
     const { rows: told } = await app.query<{ last_value: string }>(

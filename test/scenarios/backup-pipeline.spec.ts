@@ -2,6 +2,7 @@
  * Interrupts a backup at every point: no broken backup is ever listed, and the next one succeeds. Also tests later
  * stages.
  */
+import { JobIntervals } from '../../src/infrastructure/bullmq/periodic-jobs';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
@@ -126,6 +127,7 @@ async function backUp(
 const sweep = async (store = world.store): Promise<void> => {
   const worker = new BackupWorker({ ...world.tools(store), log, ended: () => undefined });
   await worker.poll().finally(() => worker.stop());
+  await worker.deleteExpired();
 };
 
 test('backups continue after a failure in a store that denies deletes', async () => {
@@ -228,7 +230,7 @@ test('a store that hangs for one tenant does not delay the backups of others', a
   while (ended < others.length && world.now().getTime() - start.getTime() < HOUR) {
     await worker.poll();
     await until('those of others have ended', async () => began > 0 && began === ended);
-    world.pass(BACKUP_WORKER_DEFAULTS.everyMs);
+    world.pass(new JobIntervals().backups);
   }
   expect(hanging).toHaveLength(BACKUP_WORKER_DEFAULTS.limits.perTenant);
   expect(ended).toBe(others.length);

@@ -39,7 +39,7 @@ export class BackupFixture {
   private time = Date.now();
 
   private constructor(
-    private readonly database: TestDatabase,
+    readonly database: TestDatabase,
     readonly sql: Client,
     readonly prisma: SystemPrisma,
     readonly dir: string,

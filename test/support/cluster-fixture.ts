@@ -1,21 +1,16 @@
 /** The real reconciler, queue, relay and Talos client against simulated machines; the provider is a loop over the request table. */
-import { Test, type TestingModule } from '@nestjs/testing';
+import type { TestingModule } from '@nestjs/testing';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from 'pg';
-import { PlatformModule } from '../../src/app/platform.module';
-import { WorkerModule } from '../../src/app/worker.module';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import type { ClusterSpec } from '../../src/domain/cluster/cluster-spec';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
-import { loadConfig } from '../../src/platform/config/config';
 import { newId } from '../../src/platform/ids';
-import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
-import { Metrics } from '../../src/platform/metrics/metrics';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import { A_SPEC } from './a-cluster';
@@ -23,6 +18,7 @@ import { createTestDatabase, type TestDatabase } from './database';
 import { queueBackend } from './queue-backend';
 import { DiscoveryModule } from '../../src/app/discovery.module';
 import { freePort } from './free-port';
+import { startWorker, stopWorker } from './worker';
 
 /** Generous, because other suites compete for CPU. */
 export const LIMIT_MS = 180_000;
@@ -47,14 +43,7 @@ const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
   DATABASE_OWNER_URL: adminUrl,
 });
 
-async function startWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
-  const worker = await Test.createTestingModule({
-    imports: [PlatformModule.withConfig(loadConfig(env), new Metrics()), WorkerModule, DiscoveryModule],
-  }).compile();
-  await worker.init();
-  await worker.get(Lifecycle).start();
-  return worker;
-}
+const WITH_DISCOVERY = { modules: [DiscoveryModule] };
 
 export class ClusterFixture {
   /** Disks for new machines. */
@@ -100,7 +89,7 @@ export class ClusterFixture {
       `INSERT INTO providers (id, tenant_id, name, alias, hidden, supports_power) VALUES ($1, $2, 'metal', 'default', true, true)`,
       [PROVIDER, PLATFORM],
     );
-    const dir = mkdtempSync(join(tmpdir(), 'cluster-world-'));
+    const dir = mkdtempSync(join(tmpdir(), 'cluster-fixture-'));
     const cloud = new SimulatedDataCenter({
       stateDir: dir,
       token: 't',
@@ -122,7 +111,7 @@ export class ClusterFixture {
       ...queueBackend(),
       ...settings,
     };
-    const world = new ClusterFixture(database, sql, dir, cloud, env, await startWorker(env));
+    const world = new ClusterFixture(database, sql, dir, cloud, env, await startWorker(env, WITH_DISCOVERY));
     world.startProvider();
     return world;
   }
@@ -141,26 +130,21 @@ export class ClusterFixture {
     await fill(this.env);
     this.connection = new Client(this.database.adminUrl);
     await this.connection.connect();
-    this.worker = await startWorker(this.env);
+    this.worker = await startWorker(this.env, WITH_DISCOVERY);
     this.startProvider();
   }
 
   /** Restarts the worker, as in a platform upgrade. */
   async restartWorker(meanwhile?: () => Promise<void>): Promise<void> {
-    await this.stopWorker();
+    await stopWorker(this.worker);
     await meanwhile?.();
-    this.worker = await startWorker(this.env);
-  }
-
-  private async stopWorker(): Promise<void> {
-    await this.worker.get(Lifecycle).stop();
-    await this.worker.close();
+    this.worker = await startWorker(this.env, WITH_DISCOVERY);
   }
 
   private async stopPlatform(): Promise<void> {
     clearInterval(this.provider);
     await this.busy;
-    await this.stopWorker();
+    await stopWorker(this.worker);
     await this.sql.end();
     await this.database.drop();
   }

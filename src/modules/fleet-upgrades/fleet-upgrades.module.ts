@@ -8,13 +8,11 @@ import {
   ListFleetUpgradesHandler,
 } from './queries/fleet-upgrade.handler';
 import { FleetUpgradesController } from './fleet-upgrades.controller';
-import { FleetUpgradeRunner } from './run-fleet-upgrades';
 
 @Module({
   controllers: [FleetUpgradesController],
   providers: [
     ClusterChoice,
-    FleetUpgradeRunner,
     StartFleetUpgradeHandler,
     PreviewFleetUpgradeHandler,
     ControlFleetUpgradeHandler,

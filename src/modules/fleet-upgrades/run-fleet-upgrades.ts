@@ -1,14 +1,12 @@
-import { Injectable, Logger, type OnModuleInit } from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
 import { planFleetUpgrade, type MemberChange } from '../../domain/fleet/plan-fleet-upgrade';
 import { DomainError } from '../../domain/shared/errors';
-import { Lifecycle } from '../../platform/lifecycle/lifecycle';
 import { StartUpgrade } from '../upgrades/commands/start-upgrade.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
 import { NO_TERMS, whyRefused } from './choose-clusters';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
 
-const EVERY_MS = 5_000;
 /** When a claim expires, another replica takes over from the one that crashed. */
 const CLAIM_MS = 60_000;
 
@@ -20,60 +18,35 @@ const FAULT = 'could not start the upgrade; see the worker log';
  * from the clusters' state.
  */
 @Injectable()
-export class FleetUpgradeRunner implements OnModuleInit {
+export class FleetUpgradeRunner {
   private readonly logger = new Logger(FleetUpgradeRunner.name);
-  private timer: NodeJS.Timeout | undefined;
-  private isStopped = false;
-  private polling: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly lifecycle: Lifecycle,
     private readonly commands: CommandBus,
     private readonly repository: FleetUpgradeRunRepository,
     private readonly freezes: FreezeRepository,
   ) {}
 
-  onModuleInit(): void {
-    this.lifecycle.register({
-      name: 'fleet upgrades',
-      stage: 'workers',
-      start: async () => this.start(),
-      stop: () => this.stop(),
-    });
-  }
-
-  private start(): void {
-    this.polling = this.poll(new Date())
-      .catch((error: unknown) => this.logger.warn(`cannot reconcile fleet upgrades: ${String(error)}`))
-      .finally(() => {
-        if (!this.isStopped) {
-          this.timer = setTimeout(() => this.start(), EVERY_MS);
-        }
-      });
-  }
-
-  private async stop(): Promise<void> {
-    this.isStopped = true;
-    clearTimeout(this.timer);
-    await this.polling;
-  }
-
-  async poll(now: Date): Promise<void> {
+  async poll(now: Date, signal?: AbortSignal): Promise<void> {
     const run = await this.repository.claim(now, new Date(now.getTime() + CLAIM_MS));
     if (run === undefined) {
       return;
     }
     const plan = planFleetUpgrade(run, now);
     const isFrozen = plan.begin.length > 0 && (await this.freezes.current()) !== undefined;
-    const begun = isFrozen ? [] : await this.begin(run, plan.begin);
+    const begun = isFrozen ? [] : await this.begin(run, plan.begin, signal);
     const others = plan.changes.filter((c) => !begun.some(({ clusterId }) => clusterId === c.clusterId));
     await this.repository.record(run, { ...plan, changes: [...others, ...begun] }, now);
   }
 
-  private async begin(run: ClaimedFleetUpgrade, clusterIds: readonly string[]): Promise<MemberChange[]> {
+  private async begin(
+    run: ClaimedFleetUpgrade,
+    clusterIds: readonly string[],
+    signal?: AbortSignal,
+  ): Promise<MemberChange[]> {
     const changes: MemberChange[] = [];
     for (const { clusterId, tenantId, cluster } of await this.repository.locate(clusterIds)) {
-      if (this.isStopped) {
+      if (signal?.aborted === true) {
         break;
       }
       // The tenant's audit log shows the operator.

@@ -24,44 +24,21 @@ const FIRST_RETRY_MS = 5 * MINUTE_MS;
 /** Refreshes releases from an Image Factory every hour, from one replica. */
 export class RefreshReleases {
   private readonly logger = new Logger(RefreshReleases.name);
-  private readonly ending = new AbortController();
-  private timer: NodeJS.Timeout | undefined;
-  private running: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: RefreshReleasesOptions) {}
 
-  start(): void {
-    this.running = this.runIfDue().finally(() => {
-      if (!this.ending.signal.aborted) {
-        this.timer = setTimeout(() => this.start(), MINUTE_MS);
-      }
-    });
-  }
-
-  async stop(): Promise<void> {
-    this.ending.abort();
-    clearTimeout(this.timer);
-    await this.running;
-  }
-
-  /** Returns whether the Image Factory was queried. Never throws. */
-  async runIfDue(): Promise<boolean> {
+  /** Returns whether the Image Factory was queried. */
+  async runIfDue(signal: AbortSignal = new AbortController().signal): Promise<boolean> {
     const { url, feed, now } = this.options;
-    try {
-      const claim = await feed.claim(url, now(), after(now(), CLAIM_MS));
-      if (claim !== undefined) {
-        await this.run(claim.failures);
-      }
-      return claim !== undefined;
-    } catch (error) {
-      this.logger.warn(`failed to refresh the release catalog: ${messageOf(error)}`);
-      return false;
+    const claim = await feed.claim(url, now(), after(now(), CLAIM_MS));
+    if (claim !== undefined) {
+      await this.run(claim.failures, signal);
     }
+    return claim !== undefined;
   }
 
-  private async run(failures: number): Promise<void> {
+  private async run(failures: number, signal: AbortSignal): Promise<void> {
     const { url, factory, feed, now, jitter } = this.options;
-    const { signal } = this.ending;
     const versions = await factory.listVersions(signal).catch(async (error: unknown) => {
       if (signal.aborted) {
         return; // The claim expires, and another replica retries.

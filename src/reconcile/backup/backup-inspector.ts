@@ -7,8 +7,6 @@ import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { StoredBackup } from './backup-schedule.repository';
 import type { BackupTools } from './take-backup';
 
-const POLL_MS = 60_000;
-
 export type InspectionOutcome = 'whole' | 'broken' | 'unread' | 'restores' | 'does-not-restore';
 
 export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | 'archive' | 'keys' | 'now'> {
@@ -19,35 +17,18 @@ export interface BackupInspectorParts extends Pick<BackupTools, 'repository' | '
 }
 
 export class BackupInspector {
-  private readonly ending = new AbortController();
-  private timer: NodeJS.Timeout | undefined;
-  private polling: Promise<void> = Promise.resolve();
-
   constructor(private readonly parts: BackupInspectorParts) {}
 
-  start(): void {
-    this.timer = setTimeout(() => {
-      this.polling = this.poll()
-        .catch((error: unknown) =>
-          this.parts.log.warn({ error: reasonOf(error) }, 'cannot check stored backups'),
-        )
-        .finally(() => (this.ending.signal.aborted ? undefined : this.start()));
-    }, POLL_MS);
-  }
-
-  async stop(): Promise<void> {
-    this.ending.abort();
-    clearTimeout(this.timer);
-    await this.polling;
-  }
-
   /** Runs all due verifications and restore drills. */
-  async poll(): Promise<void> {
-    const { signal } = this.ending;
-    while (!signal.aborted && (await this.readOne())) {
+  async poll(signal: AbortSignal = new AbortController().signal): Promise<void> {
+    while (!signal.aborted && (await this.readOne(signal))) {
       // Repeat until no verification is due.
     }
-    while (!signal.aborted && this.parts.drill !== undefined && (await this.drillOne(this.parts.drill))) {
+    while (
+      !signal.aborted &&
+      this.parts.drill !== undefined &&
+      (await this.drillOne(this.parts.drill, signal))
+    ) {
       // Repeat until no drill is due.
     }
   }
@@ -56,20 +37,20 @@ export class BackupInspector {
     return new Date(this.parts.now().getTime() + ms);
   }
 
-  private async readOne(): Promise<boolean> {
+  private async readOne(signal: AbortSignal): Promise<boolean> {
     const { repository, archive, keys, now, ended } = this.parts;
     const backup = await repository.claimReading(now(), this.later(AGAIN_MS));
     if (backup === undefined) {
       return false;
     }
     try {
-      const sha256 = await archive.verify(backup, await keys.load(backup.clusterId), this.ending.signal);
+      const sha256 = await archive.verify(backup, await keys.load(backup.clusterId), signal);
       const broken = sha256 === backup.sha256 ? undefined : 'checksum mismatch';
       await repository.endReading(backup, now(), this.later(READ_EVERY_MS), broken);
       ended(broken === undefined ? 'whole' : 'broken');
     } catch (error) {
       const broken = damageOf(error);
-      if (this.ending.signal.aborted) {
+      if (signal.aborted) {
         return false;
       }
       if (broken === undefined) {
@@ -83,7 +64,7 @@ export class BackupInspector {
   }
 
   /** A failed drill is reported but does not mark the backup broken: it is intact, and may be the only copy. */
-  private async drillOne(drill: RestoreDrill): Promise<boolean> {
+  private async drillOne(drill: RestoreDrill, signal: AbortSignal): Promise<boolean> {
     const { repository, now, ended, log } = this.parts;
     const backup = await repository.claimDrill(now(), this.later(AGAIN_MS));
     if (backup === undefined) {
@@ -92,11 +73,11 @@ export class BackupInspector {
     const store = { isUnavailable: false };
     try {
       const snapshot = this.read(backup, () => (store.isUnavailable = true));
-      const found = await drill.run(snapshot, this.ending.signal);
+      const found = await drill.run(snapshot, signal);
       await repository.endDrill(backup, now(), this.later(DRILL_EVERY_MS), found);
       ended('restores');
     } catch (error) {
-      if (this.ending.signal.aborted) {
+      if (signal.aborted) {
         return false;
       }
       if (store.isUnavailable) {

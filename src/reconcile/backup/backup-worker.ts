@@ -14,7 +14,6 @@ export interface BackupWorkerOptions {
   readonly limits: BackupLimits;
   /** Separate slots for tenant buckets, which may hang. */
   readonly tenantBucketLimits: BackupLimits;
-  readonly everyMs: number;
   /** The claim duration, after which another worker takes over. Renewed three times per period. */
   readonly claimMs: number;
   /** Timeout of one backup. */
@@ -27,7 +26,6 @@ const DELETED_AGAIN_MS = 3_600_000;
 export const BACKUP_WORKER_DEFAULTS: BackupWorkerOptions = {
   limits: { total: 4, perTenant: 2 },
   tenantBucketLimits: { total: 8, perTenant: 1 },
-  everyMs: 5_000,
   claimMs: 60_000,
   limitMs: 30 * 60_000,
 };
@@ -40,8 +38,6 @@ export interface BackupWorkerParts extends BackupTools {
 export class BackupWorker {
   private readonly ending = new AbortController();
   private readonly running = new Map<string, { tenantId: string; external: boolean; done: Promise<void> }>();
-  private timer: NodeJS.Timeout | undefined;
-  private polling: Promise<void> = Promise.resolve();
   private claiming: Promise<void> = Promise.resolve();
   /** More backups are due than there are slots, so a freed slot is refilled without waiting for a poll. */
   private hasBacklog = false;
@@ -51,20 +47,8 @@ export class BackupWorker {
     private readonly options: BackupWorkerOptions = BACKUP_WORKER_DEFAULTS,
   ) {}
 
-  start(): void {
-    this.polling = this.poll()
-      .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'cannot list due backups'))
-      .finally(() => {
-        if (!this.ending.signal.aborted) {
-          this.timer = setTimeout(() => this.start(), this.options.everyMs);
-        }
-      });
-  }
-
   async stop(): Promise<void> {
     this.ending.abort(INTERRUPTED);
-    clearTimeout(this.timer);
-    await this.polling;
     await this.claiming;
     this.hasBacklog = false;
     await Promise.all([...this.running.values()].map(({ done }) => done));
@@ -75,7 +59,6 @@ export class BackupWorker {
     const { repository, now } = this.parts;
     await repository.keepSchedules(now());
     await this.fillSlots('poll');
-    await this.sweep();
   }
 
   /** Calls are serialized, so that two never take the same slot. */
@@ -147,7 +130,7 @@ export class BackupWorker {
   }
 
   /** Deletes each backup's stored object before its database row, so that none is left untracked. */
-  private async sweep(): Promise<void> {
+  async deleteExpired(signal?: AbortSignal): Promise<void> {
     const { repository, archive, keys, now, log } = this.parts;
     const goneBefore = new Date(now().getTime() - KEPT_AFTER_DELETION_MS);
     for (const clusterId of await repository.listForgotten(goneBefore)) {
@@ -160,13 +143,13 @@ export class BackupWorker {
       await repository.forgetCluster(clusterId);
     }
     const again = new Date(now().getTime() + DELETED_AGAIN_MS);
-    const retired = await repository.listRetired(now());
-    for (const name of retired) {
+    let retired = await repository.listRetired(now());
+    for (let [name] = retired; name !== undefined && signal?.aborted !== true; [name] = retired) {
       await repository.retire([name.id], again);
       try {
         await archive.delete(name);
       } catch (error) {
-        // Postpone the cluster's other deletions too, and stop: a hanging store must not delay due backups.
+        // Postpone the cluster's other deletions too, and stop: the store may be down for all clusters.
         const others = retired.filter(({ clusterId }) => clusterId === name.clusterId);
         await repository.retire(
           others.map(({ id }) => id),
@@ -179,6 +162,7 @@ export class BackupWorker {
         return;
       }
       await repository.forget(name.id);
+      retired = retired.length > 1 ? retired.slice(1) : await repository.listRetired(now());
     }
   }
 }

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { Readable } from 'node:stream';
 import { DirectoryBackupStore } from '../../infrastructure/backup/directory-backup-store';
 import { WrappingKey } from '../../infrastructure/secrets/envelope';
 import { newId } from '../../platform/ids';
@@ -28,11 +29,8 @@ test('a backup dated in the future does not block later backups', async () => {
   const worker = new PlatformBackupWorker({
     archive,
     records: { export: rows },
-    log: { debug() {}, info() {}, warn() {}, error() {} },
     now: () => new Date(now),
     newId: () => idAt(now),
-    seen: () => undefined,
-    jitter: () => 0.5,
   });
   const taken = async (): Promise<number> => {
     await worker.poll();
@@ -45,4 +43,20 @@ test('a backup dated in the future does not block later backups', async () => {
   expect(await taken()).toBe(2);
   now += HOUR_MS;
   expect(await taken()).toBe(3);
+});
+
+test('a worker that runs no backup itself reports the age of the one that another worker took', async () => {
+  const store = new DirectoryBackupStore(path.join(dir, 'shared'));
+  const archive = new PlatformArchive(store, [new WrappingKey(randomBytes(32))]);
+  let now = Date.now();
+  const records = { export: () => Readable.from([Buffer.from('tenants {}\n')]) };
+  const parts = { archive, records, now: () => new Date(now), newId: () => idAt(now) };
+  const observer = new PlatformBackupWorker(parts);
+  await new PlatformBackupWorker(parts).poll();
+  now += 90_000;
+  expect(observer.ageSeconds()).toBe(-1);
+  while (observer.ageSeconds() < 0) {
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  }
+  expect(observer.ageSeconds()).toBe(90);
 });

@@ -2,11 +2,9 @@
 import { DEFAULT_RETENTION, expiredBackups } from '../../domain/backup/retain-backups';
 import { PLATFORM_BACKUP_INTERVAL_MS } from '../../domain/backup/schedule-backup';
 import type { PlatformRecords } from '../ports/platform-records';
-import { reasonOf } from '../runtime/reason-of';
-import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { PlatformArchive } from './platform-archive';
 
-const POLL_MS = 5 * 60_000;
+const LIST_EVERY_MS = 5 * 60_000;
 
 export interface PlatformBackupParts {
   readonly records: PlatformRecords;
@@ -31,59 +29,43 @@ export async function backUpPlatform(
   return id;
 }
 
-export interface PlatformBackupWorkerParts extends PlatformBackupParts {
-  readonly log: ReconcileLog;
-  /** Receives the time of the newest backup from any worker. */
-  readonly seen: (newest: Date) => void;
-  /** Jitter from 0 to 1, to spread the polls of workers that start together. */
-  readonly jitter: () => number;
-}
-
 export class PlatformBackupWorker {
-  private timer: NodeJS.Timeout | undefined;
-  private polling: Promise<void> = Promise.resolve();
-  private readonly ending = new AbortController();
+  private newest: Date | undefined;
+  private listedAt = -Infinity;
 
-  constructor(private readonly parts: PlatformBackupWorkerParts) {}
+  constructor(private readonly parts: PlatformBackupParts) {}
 
-  start(): void {
-    this.scheduleCheck(POLL_MS * 0.1 * this.parts.jitter());
-  }
-
-  async stop(): Promise<void> {
-    this.ending.abort();
-    clearTimeout(this.timer);
-    await this.polling;
-  }
-
-  /** Takes a backup if the store has no recent one. A duplicate from another worker soon expires. */
-  async poll(): Promise<void> {
-    const { archive, now, seen } = this.parts;
-    const known = await archive.list();
-    // Ignore future timestamps, which come from a wrong clock.
-    const newest = known.find(({ takenAt }) => takenAt <= now());
-    if (newest !== undefined && now().getTime() - newest.takenAt.getTime() < PLATFORM_BACKUP_INTERVAL_MS) {
-      seen(newest.takenAt);
+  /** Takes a backup if the store has no recent one. The caller keeps other workers from doing the same. */
+  async poll(signal?: AbortSignal): Promise<void> {
+    const { archive, now } = this.parts;
+    const known = await this.list();
+    const takenAt = now();
+    if (takenAt.getTime() - (this.newest?.getTime() ?? 0) < PLATFORM_BACKUP_INTERVAL_MS) {
       return;
     }
-    const takenAt = now();
-    await backUpPlatform(this.parts, this.ending.signal);
-    seen(takenAt);
+    await backUpPlatform(this.parts, signal);
+    this.newest = takenAt;
     const kept = known.map((backup) => ({ ...backup, verified: false }));
     for (const id of expiredBackups(kept, DEFAULT_RETENTION)) {
       await archive.delete(id);
     }
   }
 
-  private scheduleCheck(ms: number): void {
-    this.timer = setTimeout(() => {
-      this.polling = this.poll()
-        .catch((error: unknown) => this.parts.log.warn({ error: reasonOf(error) }, 'platform backup failed'))
-        .finally(() =>
-          this.ending.signal.aborted
-            ? undefined
-            : this.scheduleCheck(POLL_MS * (0.9 + 0.2 * this.parts.jitter())),
-        );
-    }, ms);
+  /** Returns -1 if no backup is known. Other workers take backups too, so an old listing is renewed in the background. */
+  ageSeconds(): number {
+    const now = this.parts.now().getTime();
+    if (now - this.listedAt >= LIST_EVERY_MS) {
+      this.list().catch(() => undefined);
+    }
+    return this.newest === undefined ? -1 : (now - this.newest.getTime()) / 1000;
+  }
+
+  private async list(): ReturnType<PlatformArchive['list']> {
+    const { archive, now } = this.parts;
+    this.listedAt = now().getTime();
+    const known = await archive.list();
+    // Ignore future timestamps, which come from a wrong clock.
+    this.newest = known.find(({ takenAt }) => takenAt <= now())?.takenAt;
+    return known;
   }
 }

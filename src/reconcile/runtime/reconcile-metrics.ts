@@ -20,9 +20,9 @@ export abstract class ReconcileMetrics {
 }
 
 /** The logger that the runtime uses. Messages are constant strings; variable data goes into `facts`. */
-export interface ReconcileLog {
-  debug(facts: object, message: string): void;
-  info(facts: object, message: string): void;
-  warn(facts: object, message: string): void;
-  error(facts: object, message: string): void;
+export abstract class ReconcileLog {
+  abstract debug(facts: object, message: string): void;
+  abstract info(facts: object, message: string): void;
+  abstract warn(facts: object, message: string): void;
+  abstract error(facts: object, message: string): void;
 }

@@ -12,6 +12,9 @@ import { nodeNameOf } from '../../../domain/machine/reported-names';
 
 type Tx = Prisma.TransactionClient;
 
+/** Notifies the workers of a requested backup, so that it starts at once. */
+export const BACKUP_CHANNEL = 'quorate_backups';
+
 export async function askForBackup(
   tx: Tx,
   { id: clusterId, tenantId, name: clusterName }: Pick<ClusterRow, 'id' | 'tenantId' | 'name'>,
@@ -26,7 +29,7 @@ export async function askForBackup(
   });
   await tx.$executeRaw`
     UPDATE clusters SET backup = coalesce(backup, '{"failures": 0}') || jsonb_build_object('askedAt', ${at.toISOString()}::text)
-    WHERE id = ${clusterId}::uuid`;
+    WHERE id = ${clusterId}::uuid RETURNING pg_notify(${BACKUP_CHANNEL}, '')`;
 }
 
 /** Updates a cluster's restore record. Throws `stale` if another restore was requested since the step was planned. */

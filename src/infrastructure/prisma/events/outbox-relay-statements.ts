@@ -2,6 +2,7 @@ import type { Client } from 'pg';
 
 export const BATCH = 500;
 const PRUNE_BATCH = 2_000;
+const KEPT_MS = 3_600_000;
 /** The most tenant IDs in one PostgreSQL notification, which is limited to 8000 bytes. An empty one means all tenants. */
 const MAX_NOTIFIED = 200;
 
@@ -68,9 +69,9 @@ const PRUNE = `
   told AS MATERIALIZED (SELECT setval('outbox_pruned_seq', max(seq)) AS seq FROM old HAVING count(*) > 0)
   DELETE FROM outbox USING old, told WHERE outbox.id = old.id AND told.seq IS NOT NULL`;
 
-export async function pruneOutbox(session: Client, keepMs: number): Promise<void> {
+export async function pruneOutbox(session: Client): Promise<void> {
   for (;;) {
-    const { rowCount } = await session.query(PRUNE, [keepMs]);
+    const { rowCount } = await session.query(PRUNE, [KEPT_MS]);
     if ((rowCount ?? 0) < PRUNE_BATCH) {
       return;
     }

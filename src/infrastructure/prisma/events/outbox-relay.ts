@@ -8,10 +8,9 @@ import type { Client } from 'pg';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog, ReconcileMetrics } from '../../../reconcile/runtime/reconcile-metrics';
 import type { ReconcileQueue } from '../../../reconcile/runtime/reconcile-queue';
-import { pruneOutbox, publishBatch, BATCH } from './outbox-relay-statements';
-import { HistoryPruner } from './prune-history';
+import { publishBatch, BATCH } from './outbox-relay-statements';
 import type { LeaderDuty } from '../reconcile/reconcile-leader';
-import { dueKeys, insertMissingKeys } from '../reconcile/reconcile-sweep';
+import { insertMissingKeys } from '../reconcile/reconcile-sweep';
 
 export interface RelayParts {
   readonly queue: Pick<ReconcileQueue, 'enqueue'>;
@@ -20,18 +19,12 @@ export interface RelayParts {
 }
 
 export interface RelayTimes {
-  readonly sweepEvery: number;
-  readonly pruneEvery: number;
-  readonly keepPublished: number;
   /** The initial and the maximum interval at which the outbox is polled when no notification arrives. */
   readonly pollFirst: number;
   readonly pollLast: number;
 }
 
 export const RELAY_TIMES: RelayTimes = {
-  sweepEvery: 10_000,
-  pruneEvery: 60_000,
-  keepPublished: 3_600_000,
   pollFirst: 1_000,
   pollLast: 5_000,
 };
@@ -57,9 +50,6 @@ class Term {
   private over = false;
   private wakeUp: () => void = () => undefined;
   private notified = false;
-  private sweepAt = 0;
-  private pruneAt = 0;
-  private readonly history = new HistoryPruner();
 
   constructor(
     private readonly session: Client,
@@ -79,7 +69,6 @@ class Term {
           begun = true;
         }
         const published = await this.publish();
-        await this.chores();
         pollMs = published > 0 ? this.times.pollFirst : Math.min(pollMs * 2, this.times.pollLast);
         if (published < BATCH) {
           await Promise.all([this.pause(pollMs), sleep(published > 0 ? BATCH_GAP_MS : 0)]);
@@ -115,30 +104,17 @@ class Term {
     const batch = await publishBatch(this.session);
     if (batch.count > 0) {
       this.parts.metrics.outboxLag(batch.lagSeconds);
-      this.enqueue('relay', batch.keys);
+      this.enqueue(batch.keys);
     }
     return batch.count;
   }
 
-  private async chores(): Promise<void> {
-    const now = performance.now();
-    if (now >= this.sweepAt) {
-      this.sweepAt = now + this.times.sweepEvery;
-      this.enqueue('sweep', await dueKeys(this.session));
-    }
-    if (now >= this.pruneAt) {
-      this.pruneAt = now + this.times.pruneEvery;
-      await pruneOutbox(this.session, this.times.keepPublished);
-      await this.history.prune(this.session);
-    }
-  }
-
   /** Queues reconciles without waiting, so that a queue outage cannot delay watches. The sweep retries any that are lost. */
-  private enqueue(source: 'relay' | 'sweep', keys: readonly string[]): void {
+  private enqueue(keys: readonly string[]): void {
     if (keys.length === 0) {
       return;
     }
-    this.parts.metrics.hinted(source, keys.length);
+    this.parts.metrics.hinted('relay', keys.length);
     this.parts.queue.enqueue(keys).catch((error: unknown) => {
       this.parts.log.warn({ keys: keys.length, error: reasonOf(error) }, 'cannot enqueue reconcile hints');
     });
@@ -148,7 +124,7 @@ class Term {
   private async pause(forMs: number): Promise<void> {
     if (!this.notified && !this.over) {
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, Math.min(forMs, Math.max(1, this.sweepAt - performance.now())));
+        const timer = setTimeout(resolve, forMs);
         this.wakeUp = () => {
           clearTimeout(timer);
           resolve();

@@ -1,7 +1,4 @@
-/**
- * Deletes old operations, events and expired login tokens. Handles a few clusters at a time, because it shares the
- * leader's database session with the outbox relay.
- */
+/** Deletes old operations, events and expired login tokens, for a few clusters at a time. */
 import type { Client } from 'pg';
 
 const CLUSTERS = 20;

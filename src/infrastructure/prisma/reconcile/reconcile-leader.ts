@@ -24,7 +24,7 @@ export interface LeaderOptions {
 
 const LOCK = `SELECT pg_try_advisory_lock(hashtextextended('quorate:relay', 0)) AS mine`;
 
-/** A live leader's session is never idle this long: the outbox relay and the sweep run a statement every few seconds. */
+/** A live leader's session is never idle this long: the outbox relay runs a statement every few seconds. */
 const SILENT_MS = 30_000;
 
 export class ReconcileLeader {
@@ -63,7 +63,7 @@ export class ReconcileLeader {
       const session = this.session ?? (await this.connect());
       const { rows } = await session.query<{ mine: boolean }>(LOCK);
       if (rows[0]?.mine === true) {
-        this.options.log.info({}, 'elected leader for the outbox relay and the sweep');
+        this.options.log.info({}, 'elected leader for the outbox relay');
         this.resign = this.duty.lead(session);
         return;
       }

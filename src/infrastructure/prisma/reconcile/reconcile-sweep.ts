@@ -1,4 +1,4 @@
-/** Finds overdue reconciles in PostgreSQL, so that a lost queue message loses no work. Only the leader runs it. */
+/** Finds overdue reconciles in PostgreSQL, so that a lost queue message loses no work. */
 import type { Client, Pool } from 'pg';
 
 const SWEEP_BATCH = 500;

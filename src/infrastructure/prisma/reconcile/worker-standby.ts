@@ -3,7 +3,7 @@
  * configs and undo each other's rollouts.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Pool } from 'pg';
+import type { Client, Pool } from 'pg';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
 
@@ -17,6 +17,9 @@ const OLDER_SESSIONS = ['quorate-leader', 'quorate-leader-2'];
 
 const OLDER_WORKERS = `
   SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY($1)`;
+export const hasOlderWorkers = async (session: Client | Pool): Promise<boolean> =>
+  (await session.query(OLDER_WORKERS, [OLDER_SESSIONS])).rowCount !== 0;
+
 const POLL_MS = 1_000;
 /** How many polls in a row must find no worker of an older release. One that loses its session reconnects after 2 s. */
 const CONFIRMATIONS = 5;
@@ -59,7 +62,7 @@ export class WorkerStandby {
 
   private async noOlderWorkers(): Promise<boolean> {
     try {
-      return (await this.pool.query(OLDER_WORKERS, [OLDER_SESSIONS])).rowCount === 0;
+      return !(await hasOlderWorkers(this.pool));
     } catch (error) {
       this.log.warn({ error: reasonOf(error) }, 'cannot check for workers of the previous release');
       return false;

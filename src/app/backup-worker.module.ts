@@ -1,0 +1,134 @@
+/** The worker's backup jobs. Without a backup store, the providers that need one are undefined. */
+import os from 'node:os';
+import { Inject, Module, type OnModuleInit } from '@nestjs/common';
+import { removeAbandonedDrills } from '../infrastructure/backup/drill-directory';
+import { EtcdRestoreDrill } from '../infrastructure/backup/etcd-restore-drill';
+import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
+import { BACKUP_CHANNEL } from '../infrastructure/prisma/backups/write-restore';
+import { PgNotifications } from '../infrastructure/prisma/pg-notifications';
+import { PgPlatformRecords } from '../infrastructure/prisma/platform-backups/export-platform-records';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
+import { Config, sessionUrls } from '../platform/config/config';
+import { newId } from '../platform/ids';
+import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { Metrics } from '../platform/metrics/metrics';
+import { BackupInspector } from '../reconcile/backup/backup-inspector';
+import { BackupWorker } from '../reconcile/backup/backup-worker';
+import { PlatformBackupWorker } from '../reconcile/backup/platform-backups';
+import type { BackupTools } from '../reconcile/backup/take-backup';
+import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+import { SecretRepository } from '../reconcile/ports/secret.repository';
+import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
+import { makeBackups, makePlatformArchive } from './backup-parts';
+import { JobsModule } from './jobs.module';
+import { provide, tokenOf } from './provide';
+
+export const BACKUP_TOOLS = tokenOf<BackupTools | undefined>('backup tools');
+
+const providers = [
+  provide(BACKUP_TOOLS, [Config, SystemPrisma, ClusterSecrets, SecretRepository], makeBackups),
+  { provide: BackupWorker, inject: [BACKUP_TOOLS, ReconcileLog, Metrics], useFactory: makeWorker },
+  {
+    provide: BackupInspector,
+    inject: [BACKUP_TOOLS, ReconcileLog, Metrics, Config],
+    useFactory: makeInspector,
+  },
+  { provide: PlatformBackupWorker, inject: [Config], useFactory: makePlatformWorker },
+  provide(
+    PgNotifications,
+    [Config],
+    ({ values }) => new PgNotifications(sessionUrls(values).system, BACKUP_CHANNEL),
+  ),
+];
+
+@Module({ imports: [JobsModule], providers, exports: [BACKUP_TOOLS] })
+export class BackupWorkerModule implements OnModuleInit {
+  constructor(
+    private readonly lifecycle: Lifecycle,
+    private readonly jobs: PeriodicJobs,
+    private readonly exclusive: ExclusiveRuns,
+    private readonly requests: PgNotifications,
+    private readonly metrics: Metrics,
+    private readonly log: ReconcileLog,
+    @Inject(BackupWorker) private readonly worker: BackupWorker | undefined,
+    @Inject(BackupInspector) private readonly inspector: BackupInspector | undefined,
+    @Inject(PlatformBackupWorker) private readonly platform: PlatformBackupWorker | undefined,
+  ) {}
+
+  onModuleInit(): void {
+    const { jobs, requests, worker, inspector, platform } = this;
+    if (worker === undefined || inspector === undefined || platform === undefined) {
+      return this.log.warn({}, 'etcd backups are disabled: set BACKUP_DIR or BACKUP_BUCKET');
+    }
+    jobs.register('backups', () => worker.poll());
+    jobs.register('backupCleanup', (signal) => worker.deleteExpired(signal));
+    jobs.register('backupInspection', (signal) => inspector.poll(signal));
+    jobs.register('platformBackups', (signal) =>
+      this.exclusive.run('platform-backups', () => platform.poll(signal)),
+    );
+    requests.subscribe('', () => void jobs.run('backups'));
+    this.metrics.readGauge(
+      'platform_backup_age_seconds',
+      'Age of the newest platform database backup; -1 if none is known.',
+      () => platform.ageSeconds(),
+    );
+    this.lifecycle.register({
+      name: 'backups',
+      stage: 'workers',
+      start: () => requests.start(),
+      stop: () => worker.stop().finally(() => requests.stop()),
+    });
+  }
+}
+
+function makeWorker(
+  tools: BackupTools | undefined,
+  log: ReconcileLog,
+  metrics: Metrics,
+): BackupWorker | undefined {
+  if (tools === undefined) {
+    return undefined;
+  }
+  const taken = metrics.counter('backups_total', 'etcd backups by outcome.', ['outcome']);
+  const seconds = metrics.histogram('backup_duration_seconds', 'Duration of an etcd backup.');
+  return new BackupWorker({
+    ...tools,
+    log,
+    ended: (outcome, duration) => {
+      taken.inc({ outcome });
+      seconds.observe(duration);
+    },
+  });
+}
+
+function makeInspector(
+  tools: BackupTools | undefined,
+  log: ReconcileLog,
+  metrics: Metrics,
+  { values }: Config,
+): BackupInspector | undefined {
+  if (tools === undefined) {
+    return undefined;
+  }
+  const seen = metrics.counter('backup_inspections_total', 'Integrity checks of stored etcd backups.', [
+    'outcome',
+  ]);
+  void removeAbandonedDrills(os.tmpdir());
+  const drill = values.BACKUP_DRILLS ? EtcdRestoreDrill.find() : undefined;
+  if (drill === undefined) {
+    log.info({}, 'restore drills are disabled: they need BACKUP_DRILLS, and etcd and etcdutl on the PATH');
+  }
+  return new BackupInspector({
+    ...tools,
+    log,
+    ...(drill && { drill }),
+    ended: (outcome) => seen.inc({ outcome }),
+  });
+}
+
+function makePlatformWorker({ values }: Config): PlatformBackupWorker | undefined {
+  const archive = makePlatformArchive(values);
+  const records = new PgPlatformRecords(sessionUrls(values).system);
+  return archive && new PlatformBackupWorker({ records, archive, now: () => new Date(), newId });
+}

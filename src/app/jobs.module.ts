@@ -1,0 +1,37 @@
+/** The worker's periodic jobs. Other modules register theirs in `onModuleInit`. */
+import { Module } from '@nestjs/common';
+import { JobIntervals, PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
+import { connectQueues, type QueueConnection } from '../infrastructure/bullmq/queue-connection';
+import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
+import { Config, sessionUrls } from '../platform/config/config';
+import { Lifecycle } from '../platform/lifecycle/lifecycle';
+import { createJsonLogger } from '../platform/logging/json-logger';
+import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
+import { provide } from './provide';
+
+/** Each queue has its own connections, so that no other can starve the reconcile queue. */
+export const connectQueue = ({ values }: Config, poolSize = 3): Promise<QueueConnection> =>
+  connectQueues({ queueUrl: values.QUEUE_URL, systemUrl: sessionUrls(values).system, poolSize });
+
+const providers = [
+  JobIntervals,
+  provide(ReconcileLog, [Config], ({ values }) => createJsonLogger({ level: values.LOG_LEVEL })),
+  provide(ExclusiveRuns, [Config], ({ values }) => new ExclusiveRuns(sessionUrls(values).system)),
+  provide(
+    PeriodicJobs,
+    [Config, JobIntervals, ReconcileLog],
+    async (config, intervals, log) => new PeriodicJobs(await connectQueue(config), intervals, log),
+  ),
+];
+
+@Module({ providers, exports: providers })
+export class JobsModule {
+  constructor(lifecycle: Lifecycle, jobs: PeriodicJobs) {
+    lifecycle.register({
+      name: 'jobs',
+      stage: 'workers',
+      start: () => jobs.start(),
+      stop: () => jobs.stop(),
+    });
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Runs periodic work from BullMQ job schedulers, each tick on one worker. A tick carries no data: the job finds and claims
+ * its due work in PostgreSQL, so ticks may be lost or repeated.
+ */
+import { Queue, Worker, type IQueueBackend, type Job } from 'bullmq';
+import { reasonOf } from '../../reconcile/runtime/reason-of';
+import type { ReconcileLog } from '../../reconcile/runtime/reconcile-metrics';
+import type { QueueConnection } from './queue-connection';
+
+/** How often each job looks for due work, in milliseconds. */
+export class JobIntervals {
+  sweep = 10_000;
+  prune = 60_000;
+  backups = 5_000;
+  backupCleanup = 15_000;
+  backupInspection = 60_000;
+  platformBackups = 300_000;
+  releases = 60_000;
+  fleetUpgrades = 5_000;
+  /** How often each worker checks that the schedulers still exist. */
+  schedulerCheck = 10_000;
+}
+
+export type JobName = Exclude<keyof JobIntervals, 'schedulerCheck'>;
+
+interface PeriodicJob {
+  /** The signal aborts when the worker stops. */
+  readonly work: (signal: AbortSignal) => Promise<unknown>;
+  running?: Promise<void> | undefined;
+  runAgain?: boolean;
+  startedAt?: number;
+}
+
+const NAME = 'periodic';
+const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
+
+export class PeriodicJobs {
+  private readonly jobs = new Map<JobName, PeriodicJob>();
+  private readonly stopping = new AbortController();
+  private readonly queue: Queue<object, void, JobName, object, void, JobName, IQueueBackend>;
+  private worker: Worker<object, void, JobName, IQueueBackend> | undefined;
+  private timer: NodeJS.Timeout | undefined;
+  private checking: Promise<void> | undefined;
+
+  constructor(
+    private readonly connection: QueueConnection,
+    private readonly intervals: JobIntervals,
+    private readonly log: ReconcileLog,
+  ) {
+    this.queue = new Queue(NAME, { connection: connection.producer }, connection.backend);
+    this.queue.on('error', this.report);
+  }
+
+  /** Call before `start`. */
+  register(name: JobName, work: PeriodicJob['work']): void {
+    this.jobs.set(name, { work });
+  }
+
+  async start(): Promise<void> {
+    const options = { connection: this.connection.worker, concurrency: this.jobs.size + 1, drainDelay: 30 };
+    const tick = ({ name }: Job<object, void, JobName>): Promise<void> => this.run(name);
+    this.worker = new Worker(NAME, tick, options, this.connection.backend);
+    this.worker.on('error', this.report);
+    await this.worker.waitUntilReady();
+    await this.keepSchedulers(true);
+    this.timer = setInterval(() => {
+      this.checking ??= this.keepSchedulers(false).finally(() => (this.checking = undefined));
+    }, this.intervals.schedulerCheck);
+  }
+
+  async stop(): Promise<void> {
+    this.stopping.abort();
+    clearInterval(this.timer);
+    await this.checking;
+    await Promise.all([...this.jobs.values()].flatMap(({ running }) => running ?? []));
+    await this.worker?.close();
+    await this.queue.close();
+    await this.connection.close();
+  }
+
+  /** Runs a job in this process now, or once more after its current run. Never rejects. */
+  async run(name: JobName): Promise<void> {
+    const job = this.jobs.get(name);
+    if (job !== undefined && !this.stopping.signal.aborted) {
+      job.runAgain = true;
+      await (job.running === undefined ? (job.running = this.drain(name, job)) : undefined);
+    }
+  }
+
+  private async drain(name: JobName, job: PeriodicJob): Promise<void> {
+    const { signal } = this.stopping;
+    while (job.runAgain === true && !signal.aborted) {
+      job.runAgain = false;
+      job.startedAt = performance.now();
+      await job.work(signal).catch((error: unknown) => {
+        this.log.warn({ job: name, error: reasonOf(error) }, 'periodic job failed');
+      });
+    }
+    job.running = undefined;
+  }
+
+  /** Recreates schedulers that a flush removed or whose next tick was lost. Without a queue, runs due jobs directly. */
+  private async keepSchedulers(isStarting: boolean): Promise<void> {
+    try {
+      const stored = await this.queue.getJobSchedulers();
+      const overdue = Date.now() - this.intervals.schedulerCheck;
+      for (const name of this.jobs.keys()) {
+        const every = this.intervals[name];
+        const found = stored.find(({ key }) => key === name);
+        if (isStarting && found !== undefined && found.every !== every) {
+          // An upsert would keep the old offset, which can delay the ticks by the old interval.
+          await this.queue.removeJobScheduler(name);
+        }
+        if (isStarting || (found?.next ?? 0) < overdue) {
+          await this.queue.upsertJobScheduler(name, { every }, { opts: ONCE });
+        }
+      }
+    } catch (error) {
+      this.report(error);
+      for (const [name, { startedAt = -Infinity }] of this.jobs) {
+        if (performance.now() - startedAt >= this.intervals[name]) {
+          void this.run(name);
+        }
+      }
+    }
+  }
+
+  private readonly report = (error: unknown): void =>
+    this.log.warn({ queue: NAME, error: reasonOf(error) }, 'queue connection error');
+}
