@@ -18,6 +18,10 @@ const base = {
   transformIgnorePatterns: [`/node_modules/(?!(${esm.join('|')})/)`],
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.data/'],
 };
+const sharedModules = {
+  testEnvironment: '<rootDir>/test/support/jest/shared-environment.cjs',
+  runtime: '<rootDir>/test/support/jest/shared-runtime.cjs',
+};
 const database = {
   globalSetup: '<rootDir>/test/support/global-setup.mjs',
   globalTeardown: '<rootDir>/test/support/global-teardown.mjs',
@@ -31,6 +35,7 @@ module.exports = {
     // Pure rules and single parts: no database, no processes.
     {
       ...base,
+      ...sharedModules,
       displayName: 'unit',
       testMatch: [
         '<rootDir>/src/**/*.spec.ts',
@@ -43,6 +48,7 @@ module.exports = {
     {
       ...base,
       ...database,
+      ...sharedModules,
       displayName: 'integration',
       testMatch: ['<rootDir>/test/integration/**/*.spec.ts', '<rootDir>/test/isolation/**/*.spec.ts'],
     },
@@ -50,6 +56,7 @@ module.exports = {
     {
       ...base,
       ...database,
+      ...sharedModules,
       displayName: 'scenarios',
       testMatch: ['<rootDir>/test/scenarios/**/*.spec.ts', '<rootDir>/test/world/**/*.spec.ts'],
     },

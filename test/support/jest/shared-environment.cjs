@@ -1,0 +1,49 @@
+// One global object for all suites of a worker, so that they can share loaded modules (see shared-runtime.cjs).
+// It is an ordinary global object: Jest's own is a proxy, which slows down every use of `Object` or `Math`.
+const vm = require('node:vm');
+const { ModernFakeTimers } = require('@jest/fake-timers');
+const { ModuleMocker } = require('jest-mock');
+const { installCommonGlobals } = require('jest-util');
+
+function createGlobal() {
+  const global = vm.createContext(vm.constants.DONT_CONTEXTIFY);
+  for (const name of Object.getOwnPropertyNames(globalThis).filter((one) => !(one in global))) {
+    // Lazy, because reading some of Node's globals prints a warning.
+    const set = (value) => Object.defineProperty(global, name, { value, configurable: true, writable: true })[name];
+    Object.defineProperty(global, name, { configurable: true, get: () => set(globalThis[name]), set });
+  }
+  Object.assign(global, { global, ArrayBuffer, Uint8Array });
+  for (const name of ['dispose', 'asyncDispose']) global.Symbol[name] ??= Symbol[name];
+  global.Error.stackTraceLimit = 100;
+  return installCommonGlobals(global, {}, 'off');
+}
+
+const global = createGlobal();
+const { exit, env } = global.process;
+
+module.exports = class SharedEnvironment {
+  global = global;
+  moduleMocker = new ModuleMocker(global);
+  fakeTimers = null;
+
+  constructor({ projectConfig }) {
+    this.fakeTimersModern = new ModernFakeTimers({ config: projectConfig, global });
+    Object.assign(global.process, { exit, env: { ...env } });
+  }
+
+  async setup() {}
+
+  /** Removes what Jest keeps on the global object for one suite. */
+  async teardown() {
+    this.fakeTimersModern.dispose();
+    for (const name of ['EVENT_HANDLERS', 'TEST_TIMEOUT_SYMBOL']) global[Symbol.for(name)] = undefined;
+  }
+
+  exportConditions() {
+    return ['node', 'node-addons'];
+  }
+
+  getVmContext() {
+    return global;
+  }
+};
