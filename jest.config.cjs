@@ -1,3 +1,5 @@
+const { availableParallelism } = require('node:os');
+
 // Jest 30 can require() ES modules only from Node 24.9 on: compile the ESM-only packages to CommonJS instead.
 const esm = [
   '@nestjs',
@@ -27,8 +29,9 @@ const database = {
   globalTeardown: '<rootDir>/test/support/global-teardown.mjs',
 };
 module.exports = {
-  // Jest reserves one core by default, which is half of a two-core machine.
-  maxWorkers: '100%',
+  // More workers than cores, because many suites spend most of their time waiting.
+  maxWorkers: availableParallelism() + 1,
+  testSequencer: '<rootDir>/test/support/jest/slowest-first.cjs',
   // Long, so that only hung tests time out on a busy machine. Jest ignores this setting in projects.
   testTimeout: 120_000,
   projects: [

@@ -1,14 +1,16 @@
 /** Drives the console in a real browser. Any browser error fails the test. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { chromium, type Browser, type BrowserContext, type Page } from 'playwright-core';
 
-const CHROMIUM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
+/** The headless shell is the same engine without the browser's own interface, and needs much less CPU. */
+const CHROMIUM =
+  process.env['CHROMIUM'] ?? ['/usr/bin/chromium-headless-shell'].find(existsSync) ?? '/usr/bin/chromium';
 const WAIT_MS = 20_000;
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 
 export const launch = (): Promise<Browser> =>
   // Chromium's sandbox needs a user namespace, which containers often lack.
-  chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
+  chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox', '--disable-gpu'] });
 
 export interface Visitor {
   readonly page: Page;

@@ -9,7 +9,8 @@ function createGlobal() {
   const global = vm.createContext(vm.constants.DONT_CONTEXTIFY);
   for (const name of Object.getOwnPropertyNames(globalThis).filter((one) => !(one in global))) {
     // Lazy, because reading some of Node's globals prints a warning.
-    const set = (value) => Object.defineProperty(global, name, { value, configurable: true, writable: true })[name];
+    const set = (value) =>
+      Object.defineProperty(global, name, { value, configurable: true, writable: true })[name];
     Object.defineProperty(global, name, { configurable: true, get: () => set(globalThis[name]), set });
   }
   Object.assign(global, { global, ArrayBuffer, Uint8Array });
