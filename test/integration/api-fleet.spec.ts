@@ -1,4 +1,6 @@
 /** Tests the operators' fleet overview: its counts, and the lists behind them. */
+import { readClusterRecords } from '../../src/infrastructure/prisma/clusters/read-cluster-records';
+import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import { FLEET_ORDERS, FleetRepository } from '../../src/modules/fleet/fleet.repository';
 import { exposeFleet } from '../../src/modules/fleet/fleet-gauges';
 import { newId } from '../../src/platform/ids';
@@ -113,6 +115,46 @@ test.each([
   { query: 'talosVersion=1.8.3', found: [] },
 ])('clusters?$query returns the matching clusters', async ({ query, found }) => {
   expect(await names(query)).toEqual(found);
+});
+
+test.each([
+  { change: 'managed = false', isListed: false },
+  { change: `state = 'Provisioning'`, isListed: false },
+  { change: `state = 'Upgrading'`, isListed: false },
+  { change: `restore = '{"by": "token:ann"}'`, isListed: false },
+  { change: `restore = '{"by": "platform"}'`, isListed: true },
+])('a one-machine cluster without quorum and with $change pages: $isListed', async ({ change, isListed }) => {
+  const update = (set: string) => api.sql.query(`UPDATE clusters SET ${set} WHERE name = 'halved'`);
+  await update(change);
+  const found = await names('signal=inquorate');
+  await update(`managed = true, state = 'Degraded', restore = NULL`);
+  expect(found).toEqual(isListed ? ['acme/halved'] : []);
+});
+
+test.each([
+  { waits: ['NotMachineFault'], found: [] },
+  { waits: ['NotMachineFault', 'NotLost'], found: ['acme/well'] },
+])('a cluster that waits for $waits raises the stuck signal for $found', async ({ waits, found }) => {
+  const update = (stuck: object) =>
+    api.sql.query(`UPDATE clusters SET stuck = $1 WHERE name = 'well'`, [JSON.stringify(stuck)]);
+  await update(waits.map((waitsFor) => ({ waitsFor, since: SINCE })));
+  const listed = await names('signal=stuck');
+  await update([]);
+  expect(listed).toEqual(found);
+});
+
+test.each([
+  { lease: '1 minute', running: [{ startedAt: new Date(SINCE) }] },
+  { lease: '-1 minute', running: [] },
+])('a backup whose claim ends in $lease is running: $running', async ({ lease, running }) => {
+  const { rows } = await api.sql.query<{ id: string }>(
+    `INSERT INTO backup_schedules (cluster_id, tenant_id, cluster_name, started_at, claimed_until)
+     SELECT id, tenant_id, name, $1, now() + $2::interval FROM clusters WHERE name = 'well'
+     ON CONFLICT (cluster_id) DO UPDATE SET claimed_until = EXCLUDED.claimed_until RETURNING cluster_id AS id`,
+    [SINCE, lease],
+  );
+  const records = await readClusterRecords(api.app.get(SystemPrisma), rows[0]?.id ?? '');
+  expect(records?.runningBackups).toEqual(running);
 });
 
 test.each(FLEET_ORDERS)(

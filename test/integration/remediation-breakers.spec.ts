@@ -12,6 +12,27 @@ afterAll(() => api.close());
 
 const refresh = () => api.app.get(BreakerRepository).refresh(new Date());
 
+const JUST_BEFORE = `now() - interval '70 seconds'`;
+
+test.each([
+  ['just got a config', `UPDATE machines SET config_applied_at = ${JUST_BEFORE}`],
+  ['were just rebooted by a repair', `UPDATE machines SET repair = jsonb_build_object('at', ${JUST_BEFORE})`],
+  ['did not return from an upgrade', `UPDATE machines SET upgrade = '{"failure": "UpgradeTimedOut"}'`],
+  [
+    'are being restored',
+    `INSERT INTO clusters (id, tenant_id, name, spec, template_text, managed, created_with_talos, endpoint_host, restore)
+     SELECT cluster_id, tenant_id, provider_machine_ref, '{}', '', true, '1.13.9', provider_machine_ref, '{}' FROM machines`,
+  ],
+])('unreachable machines that %s open no breaker', async (_, change) => {
+  await api.sql.query(change);
+  await refresh();
+  const open = await api.app.get(BreakerRepository).listOpen();
+  await api.sql.query(
+    'DELETE FROM clusters; UPDATE machines SET config_applied_at = NULL, repair = NULL, upgrade = NULL',
+  );
+  expect(open).toEqual([]);
+});
+
 test('workers agree on the open breakers, and only an operator sees and releases them', async () => {
   const [operator, tenant] = [
     await api.token('platform', 'platform-admin'),

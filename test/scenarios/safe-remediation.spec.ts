@@ -38,7 +38,8 @@ async function hang(): Promise<void> {
   await explains('Degraded');
   await world.restartWorker(async () => {
     await world.sql.query(
-      `UPDATE machines SET history = history || jsonb_build_object('unhealthySince', now() - interval '20 minutes')`,
+      `UPDATE machines SET history = jsonb_set(history, '{outages,machine,since}', to_jsonb(now() - interval '20 minutes'))
+         || jsonb_build_object('unhealthySince', now() - interval '20 minutes')`,
     );
   });
 }
@@ -81,4 +82,19 @@ test('a rebuild is cancelled when the machine returns before its provider remove
     (await world.events(id, 'ConfigApplied')).filter((text) => text.includes('installing')),
   ).toHaveLength(1);
   expect(await world.disruptions(id)).toEqual(['Remediate']);
+});
+
+test('a cluster that is deleted during a brief silence is backed up before its machine is wiped', async () => {
+  world.reportsAbsent = false;
+  await world.sql.query('UPDATE machines SET gone_at = NULL');
+  await world.sql.query(`UPDATE machine_requests SET power_state = 'running'`);
+  await world.cloud.setFault(machine, { kind: 'unreachable' });
+  await world.delete(id);
+  await explains('waiting for an etcd member to back up');
+
+  await world.cloud.setFault(machine, { kind: 'none' });
+  await world.hint(id);
+  await eventually('it is deleted', async () => (await world.state(id)) === undefined, LIMIT_MS);
+  expect((await world.backups(id))[0]).toMatchObject({ reason: 'deletion' });
+  expect(await world.events(id, 'BackupSkipped')).toEqual([]);
 });

@@ -2,6 +2,7 @@
 import type { ClusterSpec, MachineSource } from '../../src/domain/cluster/cluster-spec';
 import { allAt } from '../../src/domain/kubernetes/components';
 import type { EtcdFacts, EtcdMemberFact, MachineFacts } from '../../src/domain/machine/machine-facts';
+import { failingKinds, OUTAGE_LIMIT_MS, OUTAGE_PROBES } from '../../src/domain/machine/machine-outages';
 import type {
   ClusterSnapshot,
   ClusterView,
@@ -244,11 +245,13 @@ export class SnapshotBuilder {
       .filter((m) => m.facts?.etcd !== undefined)
       .map((m) => ({ id: m.id, hostname: m.hostname, isLearner: false }));
     const members = [...answering, ...this.otherMembers];
-    const machines = this.machines.map((m) =>
-      m.facts?.etcd === undefined || m.facts.etcd.members.length > 0
-        ? m
-        : { ...m, facts: { ...m.facts, etcd: { ...m.facts.etcd, members } } },
-    );
+    const machines = this.machines
+      .map((m) => withOutages(m, this.now))
+      .map((m) =>
+        m.facts?.etcd === undefined || m.facts.etcd.members.length > 0
+          ? m
+          : { ...m, facts: { ...m.facts, etcd: { ...m.facts.etcd, members } } },
+      );
     const { now, sets, requests, wanted, remediations, affiliatesCleaned } = this;
     const { talosVersion, kubernetesVersion } = this.cluster.spec;
     const bootstrapManifests = { talosVersion, kubernetesVersion, at: now, kept: [] };
@@ -261,6 +264,20 @@ export class SnapshotBuilder {
     };
     return { cluster, now, sets, requests, machines, wanted, ...rest };
   }
+}
+
+/** Gives a machine the outages that probes would have recorded had it been in its state since it became unhealthy. */
+function withOutages(machine: MachineView, now: Date): MachineView {
+  const { facts, role, history, configAppliedAt, firstSeenAt } = machine;
+  if (facts === undefined || history.outages !== undefined) {
+    return machine;
+  }
+  const startedAt = history.healthyAt === undefined ? (configAppliedAt ?? firstSeenAt) : now;
+  const since = history.silentSince ?? history.unhealthySince ?? startedAt;
+  const isConfirmed = now.getTime() - since.getTime() >= OUTAGE_LIMIT_MS;
+  const outage = { since, probes: OUTAGE_PROBES, ...(isConfirmed && { confirmed: true }) };
+  const outages = Object.fromEntries(failingKinds(facts, role).map((kind) => [kind, outage]));
+  return { ...machine, history: { ...history, outages } };
 }
 
 /** Workers run neither etcd nor the Kubernetes API. */

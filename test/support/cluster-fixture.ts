@@ -106,6 +106,7 @@ export class ClusterFixture {
       IMAGE_FACTORY_URL: cloud.info().imageFactory,
       LOG_LEVEL: 'silent',
       KEY_POOL_SIZE: '1',
+      MACHINE_OUTAGE_SECONDS: '1',
       BACKUP_DIR: join(dir, 'backups'),
       BACKUP_DRILLS: 'false',
       ...queueBackend(),

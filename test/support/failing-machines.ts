@@ -10,5 +10,6 @@ export const failingMachinesSql = (count: number): string => `
   )
   INSERT INTO machines (id, tenant_id, provider_id, request_id, cluster_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, facts, history)
   SELECT id, tenant_id, provider_id, id, cluster_id, name, '', '', '{"contact": "unreachable"}',
-         jsonb_build_object('healthyAt', now() - interval '1 hour', 'unhealthySince', now() - interval '1 minute')
+         jsonb_build_object('healthyAt', now() - interval '1 hour', 'unhealthySince', now() - interval '1 minute',
+           'outages', jsonb_build_object('talos', jsonb_build_object('since', now() - interval '1 minute', 'probes', 2)))
   FROM requests`;

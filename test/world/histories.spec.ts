@@ -6,6 +6,20 @@ import { REGRESSION_SCENARIOS } from './regression-scenarios';
 const RUNS = 100;
 const LIMIT_MS = 600_000;
 
+/** Mutants that show that a particular invariant can fail. */
+const CAUGHT_BY = {
+  hungApiIsLoss: 'keepsAcknowledgedWrites',
+  inventoryIsProof: 'actsOnlyOnLastingFaults',
+  oneProbeIsSilence: 'actsOnlyOnLastingFaults',
+  slowApiIsDown: 'keepsServingMachine',
+  missingNodeIsFault: 'ignoresTenantSignals',
+  silenceSkipsFinalBackup: 'backsUpBeforeDeletion',
+  repairInterruptsBackup: 'waitsForRunningBackup',
+  voterLeavesFirst: 'keepsVoterUntilReplaced',
+  anyEtcdIsRestored: 'reportsRestoresTruly',
+  restoreAlwaysAdvised: 'advisesNoRestoreWhileServing',
+};
+
 /** In a separate process: Jest's promises are twice as slow, and the simulation replaces `Date`. */
 function run(...words: readonly string[]): string {
   const main = path.join(__dirname, 'main.cjs');
@@ -19,8 +33,9 @@ test(
     const output = run('--histories', `${RUNS}`, '--mutants');
     expect(output).toMatch(new RegExp(`^${RUNS + REGRESSION_SCENARIOS.length} passed, 0 failed$`, 'm'));
     expect(output).not.toContain(' survived ');
-    expect(output).toMatch(/^mutant hungApiIsLoss caught .*keepsAcknowledgedWrites/m);
-    expect(output).toMatch(/^mutant inventoryIsProof caught .*keepsAcknowledgedWrites/m);
+    for (const [mutant, invariant] of Object.entries(CAUGHT_BY)) {
+      expect(output).toMatch(new RegExp(`^mutant ${mutant} caught by seed \\d+: ${invariant}:`, 'm'));
+    }
   },
   LIMIT_MS,
 );

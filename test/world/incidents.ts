@@ -5,6 +5,7 @@
 import type { Machine } from './universe/machine';
 import { patched, sized, withWorkers } from './universe/orders';
 import type { LivingCluster, IncidentTarget } from './incident-target';
+import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
@@ -71,6 +72,7 @@ const toProvider =
 
 export const INCIDENTS = {
   ...PARTIAL_FAULTS,
+  ...MISLEADING_FAULTS,
   resize: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => sized(spec, of(SIZES, luck) ?? 'm')),
   ),
@@ -205,5 +207,6 @@ export type IncidentKind = keyof typeof INCIDENTS;
 export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
     !(kind in PARTIAL_FAULTS) &&
+    !(kind in MISLEADING_FAULTS) &&
     !['changeKubernetes', 'lateParts', 'loseControlPlane', 'restore', 'rotateCa', 'badConfig'].includes(kind),
 );

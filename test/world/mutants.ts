@@ -27,6 +27,11 @@ import * as departure from '../../src/reconcile/cluster/membership/execute-depar
 import * as presence from '../../src/domain/machine/machine-presence';
 import * as lastCopy from '../../src/domain/planner/observe/last-copy';
 import * as backups from '../../src/domain/planner/observe/observe-backups';
+import * as health from '../../src/domain/machine/evaluate-machine-health';
+import type { MachineFacts } from '../../src/domain/machine/machine-facts';
+import * as outages from '../../src/domain/machine/machine-outages';
+import * as awaitBackup from '../../src/domain/planner/disruption/await-backup';
+import * as availability from '../../src/domain/planner/observe/is-available';
 import * as repair from '../../src/domain/planner/remediation/plan-repair';
 
 interface Change {
@@ -91,10 +96,55 @@ const rebuildsWhen = (isLost: (machine: MachineView) => boolean): readonly Chang
   { module: repair, by: { planRepair: () => undefined } },
 ];
 
+const { hasOutage } = outages;
+const { awaitFinalBackup } = awaitBackup;
+
+/** One failed probe confirms an outage of this kind. */
+const confirmsAtOnce = (hasty: outages.OutageKind): readonly Change[] => [
+  {
+    module: outages,
+    by: {
+      hasOutage: (machine: MachineView, kind: outages.OutageKind) =>
+        kind === hasty ? machine.history.outages?.[kind] !== undefined : hasOutage(machine, kind),
+    },
+  },
+];
+
 export const MUTANTS = {
+  oneProbeIsSilence: confirmsAtOnce('silence'),
+  slowApiIsDown: confirmsAtOnce('kubernetes'),
+  missingNodeIsFault: [
+    { module: health, by: { hasMachineFault: () => true } },
+    {
+      module: outages,
+      by: { failingKinds: (facts: MachineFacts) => (facts.ready === true ? [] : ['machine']) },
+    },
+  ],
+  silenceSkipsFinalBackup: [
+    {
+      module: awaitBackup,
+      by: {
+        awaitFinalBackup: (snapshot: ClusterSnapshot) =>
+          snapshot.machines.some(({ facts }) => facts?.etcd !== undefined)
+            ? awaitFinalBackup(snapshot)
+            : { skippedBackup: 'mutant' },
+      },
+    },
+  ],
+  repairInterruptsBackup: [{ module: awaitBackup, by: { awaitRunningBackup: () => undefined } }],
+  voterLeavesFirst: [
+    {
+      module: table,
+      by: { DISRUPTIONS: DISRUPTIONS.filter(({ name }) => name !== 'Replacement') },
+    },
+    { module: departures, by: { awaitsReplacement: () => false } },
+  ],
+  anyEtcdIsRestored: [{ module: restore, by: { isRestoredEtcd: () => true } }],
+  restoreAlwaysAdvised: [{ module: availability, by: { mayServe: () => false } }],
   hungApiIsLoss: rebuildsWhen(({ facts }) => facts?.contact === 'unreachable'),
   inventoryIsProof: [
     ...rebuildsWhen(({ gone }) => gone),
+    { module: availability, by: { mayServe: () => true } },
     { module: presence, by: { isGone: (m: presence.Presence) => m.destroyed ?? m.unlisted ?? false } },
   ],
   quorumOffByOne: [

@@ -9,6 +9,23 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
     clusters: [{ size: 'xs', workers: 0 }],
     incidents: [{ at: 400_000, kind, luck: 0.0006 }],
   })),
+  // One probe, a provider's word or a tenant's webhook was enough to skip a backup, or to restart or replace a machine.
+  ...(
+    [
+      ['xs', 'silenceDuringDeletion', 0.0006],
+      ['xs', 'providerDeniesMachine', 0.0006],
+      ['xs', 'providerDeniesMachine', 0.0009],
+      ['m', 'blockNode', 0.0006],
+      ['xs', 'slowMachine', 0.0006],
+      ['m', 'replaceWithoutProvider', 0.0006],
+      ['m', 'hangDuringBackup', 0.0006],
+    ] as const
+  ).map(([size, kind, luck]) => ({
+    seed: 1,
+    lagMs: 5_000,
+    clusters: [{ size, workers: 0 }],
+    incidents: [{ at: 960_000, kind, luck }],
+  })),
   // Without power operations, a live machine is still kept and a lost one is still rebuilt.
   ...(['hangTalosApi', 'emptyInventory', 'isolatePlatform', 'loseControlPlane'] as const).map((kind) => ({
     seed: 2,

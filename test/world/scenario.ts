@@ -4,6 +4,7 @@ import type { Condition } from '../../src/domain/shared/condition';
 import type { Row } from './database/match-row';
 import { INCIDENTS, TROUBLES, type IncidentKind } from './incidents';
 import { watchAction } from './invariants';
+import { MISLEADING_FAULTS, type MisleadingFault } from './misleading-faults';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
 import { startOver } from './support/numbered-ids';
 import { SeededRandom } from './universe/seeded-random';
@@ -72,11 +73,18 @@ export function drawScenario(seed: number): Scenario {
     kind: random.pick(Object.keys(PARTIAL_FAULTS) as PartialFault[]) ?? 'hangTalosApi',
     luck: random.roll(),
   }));
+  const misleading = Array.from({ length: random.chance(0.3) ? random.between(1, 2) : 0 }, () => ({
+    at: random.between(6 * MINUTE, 20 * MINUTE),
+    kind: random.pick(Object.keys(MISLEADING_FAULTS) as MisleadingFault[]) ?? 'blockNode',
+    luck: random.roll(),
+  }));
   return {
     seed,
     lagMs,
     clusters,
-    incidents: [...incidents, ...upgrades, ...losses, ...rotations, ...partial].sort((a, b) => a.at - b.at),
+    incidents: [...incidents, ...upgrades, ...losses, ...rotations, ...partial, ...misleading].sort(
+      (a, b) => a.at - b.at,
+    ),
   };
 }
 
@@ -108,7 +116,11 @@ export class Simulation {
     const { world, orders, scenario } = this;
     const { clock } = world;
     // Only a cluster with scheduled backups is ever rebuilt while its machine exists.
-    const backupIntervalSeconds = scenario.incidents.some(({ kind }) => kind in PARTIAL_FAULTS) ? 3600 : 0;
+    const backupIntervalSeconds = scenario.incidents.some(
+      ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS,
+    )
+      ? 3600
+      : 0;
     scenario.clusters.forEach(({ size, workers }, index) => {
       const tenant = world.tenants[index % world.tenants.length];
       if (tenant !== undefined) {

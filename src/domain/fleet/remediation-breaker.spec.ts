@@ -1,11 +1,16 @@
 import { later, T0 } from '../../../test/support/a-cluster';
 import {
   COOL_DOWN_MS,
+  DISTURBANCE_MS,
   MIN_FAILING_CLUSTERS,
+  MIN_FAILURE_MS,
   nextBreakers,
   type MachineFailure,
   type MachineGroup,
 } from './remediation-breaker';
+
+const FAILED_AT = later(-MIN_FAILURE_MS);
+const before = (ms: number): Date => new Date(FAILED_AT.getTime() - ms);
 
 const group = (
   failing: number,
@@ -16,8 +21,10 @@ const group = (
   ...{ providerId: 'metal', providerName: 'platform/metal', failureDomain: null, ofPlatform: true, machines },
   failures: Array.from({ length: failing }, (_, index) => ({
     clusterId: `c${index}`,
-    since: T0,
+    since: FAILED_AT,
     isReachable: false,
+    isPlanned: false,
+    disturbedAt: [],
     ...failure,
   })),
   ...more,
@@ -47,6 +54,22 @@ test.each<[string, MachineGroup[], string[]]>([
     [group(9, 9, {}, { isReachable: true })],
     [],
   ],
+  [
+    'every machine for a few seconds opens no breaker',
+    [group(4, 4, {}, { since: later(1 - MIN_FAILURE_MS) })],
+    [],
+  ],
+  ['machines under a restore or an upgrade opens no breaker', [group(3, 4, {}, { isPlanned: true })], []],
+  [
+    'machines that just got a config or a reboot opens no breaker',
+    [group(3, 4, {}, { disturbedAt: [before(1000)] })],
+    [],
+  ],
+  [
+    'machines that were configured earlier and power-cycled later opens the breakers',
+    [group(3, 4, {}, { disturbedAt: [before(DISTURBANCE_MS), T0] })],
+    ['installation', 'metal'],
+  ],
 ])('a failure of %s', (_, groups, ids) => {
   expect(nextBreakers(groups, [], T0).map(({ id }) => id)).toEqual(ids);
 });
@@ -62,8 +85,10 @@ test('a breaker closes by itself after the cool-down', () => {
 test('a released breaker opens again only for new failures', () => {
   const released = open.map((breaker) => ({ ...breaker, releasedAt: later(1) }));
   expect(nextBreakers([group(5, 5)], released, later(3))).toEqual(released);
-  expect(nextBreakers([group(5, 5, {}, { since: later(2) })], released, later(3))[0]).toMatchObject({
-    openedAt: later(3),
+  expect(
+    nextBreakers([group(5, 5, {}, { since: later(2) })], released, later(MIN_FAILURE_MS + 2))[0],
+  ).toMatchObject({
+    openedAt: later(MIN_FAILURE_MS + 2),
     releasedAt: null,
   });
 });

@@ -8,6 +8,11 @@ const MIN_FAILING_SHARE = 0.3;
 /** How long a breaker stays open after an outage, so that machines can become healthy. */
 export const COOL_DOWN_MS = 10 * 60_000;
 
+/** How long a machine must fail before it counts. It is shorter than the outage that any repair needs. */
+export const MIN_FAILURE_MS = 30_000;
+/** A failure that begins this soon after a machine got a config or a repair is attributed to that step. */
+export const DISTURBANCE_MS = 5 * 60_000;
+
 export interface Placement {
   readonly providerId: string;
   readonly failureDomain: string | null;
@@ -18,6 +23,10 @@ export interface MachineFailure {
   readonly since: Date;
   /** The machine is unhealthy, but its Talos API answers and its provider lists it. */
   readonly isReachable: boolean;
+  /** The machine is being upgraded or rebooted into a config, or wiped for a restore. */
+  readonly isPlanned: boolean;
+  /** When the machine last got a config, and when it was last repaired. */
+  readonly disturbedAt: readonly Date[];
 }
 
 /** The machines of one provider and failure domain that were healthy once and should be running. */
@@ -61,7 +70,11 @@ export function nextBreakers(
   known: readonly Breaker[],
   now: Date,
 ): readonly Breaker[] {
-  return scopesOf(groups).flatMap(
+  const unexplained = groups.map((group) => ({
+    ...group,
+    failures: group.failures.filter((one) => isFailure(one, now)),
+  }));
+  return scopesOf(unexplained).flatMap(
     (scope) =>
       advance(
         scope,
@@ -69,6 +82,12 @@ export function nextBreakers(
         now,
       ) ?? [],
   );
+}
+
+/** Downtime that Quorate caused is not a failure: a tenant can order it for all of its machines at once. */
+function isFailure({ since, isPlanned, disturbedAt }: MachineFailure, now: Date): boolean {
+  const follows = (at: Date): boolean => since >= at && since.getTime() - at.getTime() < DISTURBANCE_MS;
+  return !isPlanned && !disturbedAt.some(follows) && now.getTime() - since.getTime() >= MIN_FAILURE_MS;
 }
 
 function advance({ failures, ...scope }: Scope, known: Breaker | undefined, now: Date): Breaker | undefined {

@@ -71,6 +71,20 @@ export function evaluateMachineHealth(facts: MachineFacts, role: MachineRole): H
     : verdict(worst.status, worst.reason, worst.message);
 }
 
+/** The checks that the cluster's users can make fail through Kubernetes: with a webhook, RBAC or a deleted Node or CNI. */
+const TENANT_CONTROLLED: readonly ConditionType[] = ['StaticPodsReady', 'NodeReady', 'TalosReady'];
+
+/** Whether the machine itself is at fault: Talos, its services, its etcd member or its API server. */
+export function hasMachineFault(facts: MachineFacts, role: MachineRole): boolean {
+  return (
+    evaluateMachineConditions(facts, role).some(
+      ({ type, status }) => status === 'False' && !TENANT_CONTROLLED.includes(type),
+    ) ||
+    facts.services?.['cri']?.healthy === false ||
+    facts.kubernetesReady === false
+  );
+}
+
 function evaluateContact({ contact, answeredBy }: MachineFacts): HealthVerdict {
   switch (contact) {
     case 'configured':

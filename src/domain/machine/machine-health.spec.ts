@@ -3,7 +3,13 @@ import type { EtcdFacts, MachineFacts } from './machine-facts';
 import { remember } from './machine-history';
 
 const etcd: EtcdFacts = { memberId: 'aa', members: [], leaderId: 'aa', isLearner: false, alarms: [] };
-const healthy: MachineFacts = { contact: 'configured', stage: 'running', ready: true, etcd };
+const healthy: MachineFacts = {
+  contact: 'configured',
+  stage: 'running',
+  ready: true,
+  etcd,
+  kubernetesReady: true,
+};
 const kubelet = { kubelet: { state: 'Running', healthy: false } };
 
 test.each<{ name: string; facts: MachineFacts; says: string }>([
@@ -95,7 +101,13 @@ describe('health history', () => {
     const back = remember({ history: still, factsAt: at(2) }, healthy, 'control-plane', at(3));
     expect([seen, still, back]).toEqual([
       { memberId: 'aa', healthyAt: at(0) },
-      { memberId: 'aa', healthyAt: at(0), unhealthySince: at(1), silentSince: at(1) },
+      {
+        memberId: 'aa',
+        healthyAt: at(0),
+        unhealthySince: at(1),
+        silentSince: at(1),
+        outages: expect.any(Object) as object,
+      },
       { memberId: 'aa', healthyAt: at(0) },
     ]);
   });

@@ -2,6 +2,7 @@
 import type { Overlay } from '../schematic/schematic';
 import type { MachineFacts } from './machine-facts';
 import { evaluateMachineHealth } from './evaluate-machine-health';
+import { failingKinds, isSilent, OUTAGE_LIMIT_MS, trackOutages, type Outages } from './machine-outages';
 import { advanceStartup, type StartupProgress } from './startup-progress';
 
 export interface MachineHistory extends StartupProgress {
@@ -20,8 +21,9 @@ export interface MachineHistory extends StartupProgress {
   readonly healthyAt?: Date;
   /** When the Talos API last recovered after a failed probe. */
   readonly returnedAt?: Date;
-  /** Since when both the Talos API and the Kubernetes API have been unreachable. */
+  /** When the first probe found both APIs unreachable. It dates other evidence; only `outages` justifies a step. */
   readonly silentSince?: Date;
+  readonly outages?: Outages;
   /** When the machine became unhealthy; absent while healthy or unknown. */
   readonly unhealthySince?: Date;
   /** When a probe last failed because the SideroLink server was down. Health timeouts restart from here. */
@@ -38,16 +40,20 @@ export interface Known {
   readonly resetSentAt?: Date;
 }
 
-/** Updates a machine's history from a probe. A failed probe only starts a timer; callers set the thresholds. */
+/** Updates a machine's history from a probe. `outageLimitMs` is how long an outage takes to be confirmed. */
 export function remember(
   { history, factsAt, facts: previous, resetSentAt }: Known,
   facts: MachineFacts,
   role: 'control-plane' | 'worker',
   at: Date,
+  outageLimitMs = OUTAGE_LIMIT_MS,
 ): MachineHistory {
+  const unobservedMs = Math.max(0, at.getTime() - (factsAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
+  const timing = { at, unobservedMs, limitMs: outageLimitMs };
+  const outages = trackOutages(history.outages, failingKinds(facts, role), timing);
   if (facts.link === 'Unknown') {
-    const { silentSince: _, ...rest } = history;
-    return { ...rest, unhealthySince: at, linkOutageAt: at };
+    const { silentSince: _, outages: _earlier, ...rest } = history;
+    return { ...rest, ...(outages && { outages }), unhealthySince: at, linkOutageAt: at };
   }
   const memberId = facts.etcd?.memberId ?? history.memberId;
   const schematicId = facts.schematicId ?? history.schematicId;
@@ -56,7 +62,7 @@ export function remember(
   const { status } = evaluateMachineHealth(facts, role);
   const healthyAt = history.healthyAt ?? (status === 'True' ? at : undefined);
   const began = status === 'False' ? at : undefined;
-  const known = history.unhealthySince && leaveOutUnseen(history.unhealthySince, factsAt, at);
+  const known = history.unhealthySince && leaveOutUnseen(history.unhealthySince, unobservedMs, at);
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
   const returnedAt = hasReturned ? at : history.returnedAt;
@@ -66,6 +72,7 @@ export function remember(
   return {
     ...(isStarting && advanceStartup(isWiped ? {} : history, facts, role, at)),
     ...(isSilent(facts) && { silentSince: history.silentSince ?? at }),
+    ...(outages && { outages }),
     ...(history.linkOutageAt && { linkOutageAt: history.linkOutageAt }),
     ...(returnedAt && { returnedAt }),
     ...(memberId !== undefined && { memberId }),
@@ -76,10 +83,6 @@ export function remember(
     ...(unhealthySince && { unhealthySince }),
   };
 }
-
-/** The machine is unreachable. An answer from another cluster's machine at its address does not count. */
-const isSilent = ({ contact, kubernetesAnswers }: MachineFacts): boolean =>
-  (contact === 'unreachable' || contact === 'foreign') && kubernetesAnswers !== true;
 
 /** Early in a boot and during a reset a machine may report a default name, which must not replace the known one. */
 function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHistory {
@@ -96,7 +99,5 @@ function rememberNode(history: MachineHistory, facts: MachineFacts): MachineHist
 }
 
 /** Moves `since` forward by the platform's downtime, during which the machine may have been healthy. */
-function leaveOutUnseen(since: Date, probedAt: Date | undefined, at: Date): Date {
-  const unseenMs = Math.max(0, at.getTime() - (probedAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
-  return new Date(Math.min(at.getTime(), since.getTime() + unseenMs));
-}
+const leaveOutUnseen = (since: Date, unobservedMs: number, at: Date): Date =>
+  new Date(Math.min(at.getTime(), since.getTime() + unobservedMs));

@@ -1,6 +1,7 @@
 /** Whether a machine still exists. A machine that answers is never gone, whatever its provider says. */
 import type { MachinePower, PowerState } from '../provider/power';
 import type { MachineHistory } from './machine-history';
+import { hasOutage } from './machine-outages';
 
 export interface Presence {
   readonly history: MachineHistory;
@@ -20,12 +21,9 @@ export function confirmedPower({ history: { silentSince }, power }: Presence): P
     : undefined;
 }
 
+/** A provider can be wrong, so its word counts only once the machine's silence is confirmed. */
 export function isGone(machine: Presence): boolean {
-  const { destroyed, unlisted, power, history } = machine;
-  return (
-    destroyed ??
-    (power === undefined
-      ? unlisted === true && history.silentSince !== undefined
-      : confirmedPower(machine) === 'absent')
-  );
+  const { destroyed, unlisted, power } = machine;
+  const isMissing = power === undefined ? unlisted === true : confirmedPower(machine) === 'absent';
+  return destroyed ?? (isMissing && hasOutage(machine, 'silence'));
 }

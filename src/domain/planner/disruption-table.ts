@@ -8,6 +8,7 @@ import type { DisruptionRow } from './disruption/choose-disruption';
 import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
 import { planKubernetesUpgrade } from './upgrades/plan-kubernetes-upgrade';
+import { holdForReplacement } from './membership/await-replacement';
 import { planJoins } from './membership/plan-joins';
 import { planMachineRemoval } from './membership/plan-machine-removal';
 import { planMembershipRepair } from './membership/plan-membership-repair';
@@ -29,6 +30,8 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'Restore', decide: planRestoreWipe },
   { name: 'EtcdQuota', decide: holdForQuota },
   { name: 'Join', decide: planJoins },
+  // A voter that waits for its replacement must not block the planners that supply one.
+  { name: 'Replacement', decide: holdForReplacement },
   { name: 'ConfigRollout', decide: planConfigRollout },
   { name: 'TalosUpgrade', decide: afterHealthChecks('Talos', unlessHeld(planTalosUpgrade)) },
   { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots)) },

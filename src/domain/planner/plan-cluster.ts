@@ -93,8 +93,8 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
 }
 
 function planDeletion(snapshot: ClusterSnapshot): PartialPlan {
-  const { progress, ...teardown } = planTeardown(snapshot);
-  const backup = awaitFinalBackup(snapshot);
+  const { waiting: backup, ...skipped } = awaitFinalBackup(snapshot);
+  const { progress, ...teardown } = planTeardown(snapshot, skipped);
   const { steps, waiting } = joinContributions([planPowerChecks(snapshot), backup ?? teardown]);
   const left = snapshot.machines.filter((m) => !m.gone).length;
   const message = `${counted(left, 'machine')} and ${counted(snapshot.requests.length, 'machine request')} left`;

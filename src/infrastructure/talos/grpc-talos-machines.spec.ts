@@ -272,6 +272,15 @@ describe('GrpcTalosMachines', () => {
       mute.close();
     });
 
+    it('notices a slow API server behind a dead Talos API when asked to wait for it', async () => {
+      const api = await kubernetesApi(secrets, 'ok', 200, () => setTimeout(600));
+      const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 1000 });
+      const slow = target('127.0.0.1:1', 'control-plane', `127.0.0.1:${api.port}`);
+      open.push(api, hasty);
+      expect(await hasty.probe(slow)).not.toHaveProperty('kubernetesAnswers');
+      expect(await hasty.probe({ ...slow, awaitsSlowApi: true })).toMatchObject({ kubernetesAnswers: true });
+    });
+
     it('detects a switch between maintenance and configured mode at the next probe', async () => {
       const seen: string[] = [];
       let { port, ...fake } = await machine({ answers: { version } });
@@ -589,7 +598,7 @@ const listen = (server: Server): Promise<number> =>
     server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port)),
   );
 
-async function kubernetesApi({ certs }: SecretsBundle, body: string, code: number, onCall?: () => void) {
+async function kubernetesApi({ certs }: SecretsBundle, body: string, code: number, onCall?: () => unknown) {
   const ca = await CertificateAuthority.load(certs.k8s);
   const leaf = await ca.issue({
     commonName: 'kube-apiserver',
@@ -608,9 +617,11 @@ async function kubernetesApi({ certs }: SecretsBundle, body: string, code: numbe
       rejectUnauthorized: true,
     },
     (request, response) => {
-      onCall?.();
+      const called = onCall?.();
       groups.push((request.socket as import('node:tls').TLSSocket).getPeerCertificate().subject.O);
-      response.writeHead(request.url === '/readyz' ? code : 404).end(body);
+      void Promise.resolve(called).then(() =>
+        response.writeHead(request.url === '/readyz' ? code : 404).end(body),
+      );
     },
   );
   const port = await listen(server);

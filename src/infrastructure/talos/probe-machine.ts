@@ -28,6 +28,8 @@ const CONTACT_SHARE = 0.6;
 /** The probe is repeated if this process stalled for this share of its timeout. */
 const HUNG_SHARE = 0.4;
 const BEAT_MS = 100;
+/** How many probe timeouts an API server gets for a sign of life when the caller waits for a slow one. */
+const SLOW_API_TIMEOUTS = 3;
 
 /**
  * Probes one machine with its cluster's credentials, then without any. Never throws. Each phase's timeout starts at its
@@ -95,9 +97,10 @@ async function probe(
     return first.facts;
   }
   const deadline = Date.now() + timeoutMs * (1 - CONTACT_SHARE);
+  const lifeDeadline = target.awaitsSlowApi === true ? Date.now() + SLOW_API_TIMEOUTS * timeoutMs : deadline;
   const [seen, kubernetes] = await Promise.all([
     probeWithoutCredentials(target, deadline),
-    signOfLife({ ...target, secrets }, deadline, identities),
+    signOfLife({ ...target, secrets }, lifeDeadline, identities),
   ]);
   if (seen.contact !== 'unreachable' || !seen.isOurs) {
     return { ...withoutOwnership(seen, first.error), ...kubernetes };

@@ -39,7 +39,11 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     }
     const { hasSecrets, secretsRevision } = loaded.cluster;
     const bundle = hasSecrets ? await secrets.load(id, secretsRevision) : undefined;
-    const seen = await probeMachines(this.tools, loaded, { now, secrets: bundle });
+    const seen = await probeMachines(this.tools, loaded, {
+      now,
+      secrets: bundle,
+      outageLimitMs: settings.outageLimitMs,
+    });
     if (seen.length > 0) {
       await store.writeFacts(lease, seen);
     }

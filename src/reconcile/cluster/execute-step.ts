@@ -58,6 +58,9 @@ export async function executeStep(
   const { cluster } = rows;
   const tools = withOperatorPatchHidden(ports, cluster);
   const { store, secrets, now } = tools;
+  if ('skippedBackup' in step && step.skippedBackup !== undefined) {
+    await store.recordEvent(lease, { type: 'Warning', reason: 'BackupSkipped', message: step.skippedBackup });
+  }
   switch (step.type) {
     case 'CreateSecrets':
       return createSecrets(tools, rows);
@@ -99,6 +102,12 @@ export async function executeStep(
       return beginRestore(tools, rows, lease);
     case 'EndRestore':
       return endRestore(tools, step, rows, lease);
+    case 'AbandonRestore': {
+      const message = `the backup was not restored, and the cluster keeps its data: ${step.because}`;
+      return store
+        .withEvent({ type: 'Warning', reason: 'RestoreAbandoned', message })
+        .abandonRestore(lease, cluster, message, now());
+    }
     case 'RecordBootstrapped':
       return recordBootstrapped(tools, rows, lease);
     case 'BeginCaRotation':

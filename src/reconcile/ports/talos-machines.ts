@@ -31,6 +31,8 @@ export interface TalosTarget {
   readonly watchesPeers?: boolean;
   /** Hints that the machine is in maintenance mode, which makes a probe cheaper. */
   readonly expectsMaintenance?: boolean;
+  /** If the Talos API does not answer, a probe waits longer than usual for the API server. */
+  readonly awaitsSlowApi?: boolean;
 }
 
 /** A target with its cluster's credentials, which every call but a first config needs. */

@@ -48,6 +48,9 @@ export async function readClusterRecords(
     classes: await prisma.machineClass.findMany({ where: { tenantId: cluster.tenantId } }),
     freezes: await prisma.platformFreeze.findMany({}),
     breakers: await prisma.remediationBreaker.findMany({ where: { releasedAt: null } }),
+    runningBackups: await prisma.backupSchedule.findMany({
+      where: { ...where, claimedUntil: { gt: new Date() } },
+    }),
     secretsRevision: (await prisma.secret.findFirst({ where }))?.revision ?? null,
     affiliatesCleaned:
       cluster.deleteRequestedAt !== null && (await prisma.stepJournal.count({ where: cleaned })) > 0,

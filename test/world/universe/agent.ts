@@ -28,6 +28,8 @@ export interface AgentFaults {
 const POLL_MS = 15_000;
 const INVENTORY_MS = 60_000;
 const RENEW_MS = 20_000;
+/** How long an operator takes to find and destroy a machine that its provider wrongly reported destroyed. */
+const ORPHAN_LIFE_MS = 60 * 60_000;
 const nobodyLeaves = new AbortController().signal;
 
 export interface ServerPorts {
@@ -65,9 +67,13 @@ export class Agent {
     repeat(INVENTORY_MS, () => this.takeInventory());
   }
 
+  /** The machines that the provider can see. */
   private get machines(): readonly Machine[] {
     const { providerId } = this.identity;
-    return this.world.center.machines.filter((m) => m.exists && m.providerId === providerId);
+    const { center, clock } = this.world;
+    return center.machines.filter(
+      (m) => m.exists && m.providerId === providerId && clock.now >= m.deniedUntil,
+    );
   }
 
   private get call() {
@@ -185,6 +191,13 @@ export class Agent {
     }
     for (const machine of this.machines.filter((m) => m.requestId === request.requestId)) {
       world.do({ kind: 'Destroy', machine, by: this.actor }, () => (machine.exists = false));
+    }
+    for (const missed of world.center.machines.filter((m) => m.exists && m.requestId === request.requestId)) {
+      missed.isOrphan = true;
+      world.clock.after(ORPHAN_LIFE_MS, () => {
+        missed.exists = false;
+        world.center.lastFaultAt = world.clock.now;
+      });
     }
     await this.tell(() => this.serverPorts.reports.deprovisioned(this.call, held));
   }

@@ -53,6 +53,7 @@ export class DataCenter {
     );
     this.founded += 1;
     etcd.revision = revision;
+    etcd.restoredAt = revision === 0 ? undefined : this.clock.now;
     // A snapshot lacks objects created after it.
     etcd.manifests = revision === 0 ? machine.manifests : 'older';
     this.etcds.set(identity, etcd);
@@ -84,6 +85,7 @@ export class DataCenter {
 
   private lookAround(): void {
     for (const machine of this.machines) {
+      machine.sample(this.etcdOf(machine));
       const { id, sight } = machine;
       if (sight !== this.sights.get(id)) {
         this.sights.set(id, sight);

@@ -22,6 +22,8 @@ export class Etcd {
   members: readonly Member[] = [];
   leaderId: string | undefined;
   revision = 0;
+  /** When it was started from a snapshot, if it was. */
+  restoredAt: number | undefined;
   /** A majority came together that had not seen the last write. */
   hasLostKeys = false;
   /** The Talos and kube-proxy versions of its bootstrap manifests. */

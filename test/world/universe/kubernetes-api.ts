@@ -13,7 +13,7 @@ export class FakeKubernetesApi extends ClusterNodes {
   }
 
   async isReady(via: ConfiguredTarget, name: string): Promise<boolean | undefined> {
-    return (await this.serve(via)).find((m) => m.config?.hostname === name)?.isUp;
+    return (await this.serve(via)).find((m) => m.config?.hostname === name && !m.lacksNode)?.isUp;
   }
 
   async listOlder(via: ConfiguredTarget): Promise<readonly string[]> {

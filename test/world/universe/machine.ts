@@ -23,6 +23,9 @@ export const BOOT_MS = 25_000;
 /** Time until its services are ready. */
 const WARM_UP_MS = 5_000;
 
+/** Faults this close together can look like one to the probes. */
+const SERIES_GAP_MS = 5 * 60_000;
+
 export class Machine {
   readonly requestId: string;
   readonly clusterId: string;
@@ -37,6 +40,20 @@ export class Machine {
   talosHangsUntil = 0;
   /** Its provider's inventory omits it. */
   unlistedUntil = 0;
+  /** Its provider reports it absent, and destroys nothing when asked to. */
+  deniedUntil = 0;
+  /** Its provider reported it destroyed, and it still exists. */
+  isOrphan = false;
+  /** Its API server often takes longer than an ordinary probe waits. */
+  slowUntil = 0;
+  /** Its Node was deleted. A kubelet registers a new one when it starts, unless a webhook rejects it. */
+  lacksNode = false;
+  nodeRejectedUntil = 0;
+  /** When its latest series of faults began and was last seen. A missing Node is not a fault of the machine. */
+  troubledSince = 0;
+  lastTroubleAt = 0;
+  /** Since when the platform has been able to use its Kubernetes API. */
+  servingSince = Infinity;
   awayUntil = 0;
   /** The cause of its last outage: a requested reboot, or a fault. */
   awayBecause: 'asked' | 'fate' | undefined;
@@ -101,7 +118,7 @@ export class Machine {
   get sight(): string {
     const { now } = this.clock;
     const isWarm = now >= this.awayUntil + WARM_UP_MS;
-    return `${this.answersPlatform}${isWarm}${this.memberId}${this.isCutFromPeers}${now < this.hasAlarmUntil}${this.kubernetes.areReady(now)}`;
+    return `${this.answersPlatform}${isWarm}${this.memberId}${this.isCutFromPeers}${this.lacksNode}${now < this.hasAlarmUntil}${this.kubernetes.areReady(now)}`;
   }
 
   reboot(because: 'asked' | 'fate', ms = BOOT_MS): void {
@@ -110,7 +127,26 @@ export class Machine {
     this.isHung = false;
     this.talosHangsUntil = 0;
     this.boots += 1;
+    this.startKubelet();
     this.etcdEnded = this.etcdEnded === 'removed' ? 'removed' : undefined;
+  }
+
+  startKubelet(): void {
+    this.lacksNode &&= this.clock.now < this.nodeRejectedUntil;
+  }
+
+  /** Records whether it has a fault and whether it serves, for the invariants. */
+  sample(etcd: Etcd | undefined): void {
+    const { now } = this.clock;
+    const works = this.isReachable && now >= this.awayUntil + WARM_UP_MS && this.kubernetes.areReady(now);
+    const isVoter = etcd?.members.some(({ id, isLearner }) => id === this.memberId && !isLearner) === true;
+    const serves = works && isVoter && etcd.seenFrom(this.id).leaderId !== undefined;
+    this.servingSince = serves ? Math.min(this.servingSince, now) : Infinity;
+    const isSound = this.config?.role === 'worker' ? works : serves && now >= this.hasAlarmUntil;
+    if (!isSound || !this.answersPlatform) {
+      this.troubledSince = now - this.lastTroubleAt > SERIES_GAP_MS ? now : this.troubledSince;
+      this.lastTroubleAt = now;
+    }
   }
 
   powerOn(): void {
@@ -139,6 +175,12 @@ export class Machine {
     );
   }
 
+  private readiness(isReady: boolean): Pick<MachineFacts, 'ready' | 'nodeReady' | 'unmetConditions'> {
+    return this.lacksNode
+      ? { ready: false, unmetConditions: isReady ? ['nodeReady'] : ['nodeReady', 'staticPods'] }
+      : { ready: isReady, nodeReady: isReady };
+  }
+
   /** The facts that an authenticated probe sees. */
   facts(secrets: SecretsBundle | undefined, etcd: Etcd | undefined): MachineFacts {
     const { config, talosVersion } = this;
@@ -162,7 +204,7 @@ export class Machine {
     } as const;
     if (config.role === 'worker') {
       const stage = isWarm ? 'running' : 'booting';
-      return { ...base, stage, ready: hasKubernetes, nodeReady: hasKubernetes, services: { kubelet } };
+      return { ...base, stage, ...this.readiness(hasKubernetes), services: { kubelet } };
     }
     const own = etcd?.members.find((m) => m.id === this.memberId);
     const services = {
@@ -178,10 +220,9 @@ export class Machine {
     return {
       ...base,
       stage: isWarm ? 'running' : 'booting',
-      ready: serves,
+      ...this.readiness(serves),
       services,
       kubernetesReady: serves,
-      nodeReady: serves,
       etcd: {
         memberId: own.id,
         members: members.map(({ id, name, isLearner }) => ({ id, hostname: name, isLearner })),

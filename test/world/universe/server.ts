@@ -9,11 +9,13 @@ import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step
 import type { StepTools } from '../../../src/reconcile/cluster/step-tools';
 import type { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
 import type { Discovery } from '../../../src/reconcile/ports/discovery';
+import type { Lease } from '../../../src/reconcile/runtime/lease';
 import { LOOP_DEFAULTS, ReconcileLoop } from '../../../src/reconcile/runtime/reconcile-loop';
 import type { ReconcileQueue } from '../../../src/reconcile/runtime/reconcile-queue';
 import type { MemoryDatabase } from '../database/memory-database';
 import { MemoryJournal } from '../database/memory-journal';
 import { MemoryLeases } from '../database/memory-leases';
+import { checkAdvice, checkStep } from '../step-invariants';
 import type { Actor } from './clock';
 import { FakeKubernetesApi } from './kubernetes-api';
 import { FakeTalosApi, type Surroundings } from './talos-api';
@@ -42,7 +44,7 @@ export interface ServerTools {
   readonly died: () => void;
 }
 
-/** Sometimes plans the same snapshot twice. */
+/** Checks every plan and step, and sometimes plans the same snapshot twice. */
 class CheckedReconciler extends ClusterReconciler {
   constructor(
     private readonly world: Surroundings,
@@ -59,7 +61,13 @@ class CheckedReconciler extends ClusterReconciler {
         this.world.break('plansTheSame: one snapshot gave two plans');
       }
     }
+    checkAdvice(this.world, plan, observed.snapshot);
     return plan;
+  }
+
+  override execute(step: ClusterStep, observed: ObservedCluster, lease: Lease): Promise<void> {
+    checkStep(this.world, step, observed.snapshot);
+    return super.execute(step, observed, lease);
   }
 }
 

@@ -58,6 +58,8 @@ export interface Surroundings {
   note(...words: readonly string[]): void;
   /** Reports an invariant violation. */
   break(sentence: string): void;
+  /** When the backup that is being taken of a cluster began. */
+  runningBackupOf(clusterId: string): Date | undefined;
   /** Performs the action and checks all invariants. */
   do<T>(action: Action, change: () => T): T;
 }
@@ -91,12 +93,13 @@ export class FakeTalosApi extends TalosMachines {
     super();
   }
 
-  async probe({ talosEndpoint, secrets }: TalosTarget): Promise<MachineFacts> {
+  async probe({ talosEndpoint, secrets, awaitsSlowApi }: TalosTarget): Promise<MachineFacts> {
     await this.travel();
-    const { center } = this.world;
+    const { center, clock, random } = this.world;
     const machine = center.byEndpoint(talosEndpoint);
     if (machine?.answersPlatform !== true) {
-      const serves = machine?.isReachable === true && machine.memberId !== undefined;
+      const isLate = clock.now < (machine?.slowUntil ?? 0) && awaitsSlowApi !== true && random.chance(0.8);
+      const serves = machine?.isReachable === true && machine.memberId !== undefined && !isLate;
       return { contact: 'unreachable', ...(serves && { kubernetesAnswers: true }) };
     }
     return machine.facts(secrets, center.etcdOf(machine));
@@ -171,9 +174,12 @@ export class FakeTalosApi extends TalosMachines {
     });
   }
 
-  /** Nobody deletes Nodes here. */
-  restartKubelet(): Promise<void> {
-    return this.travel();
+  async restartKubelet({ talosEndpoint }: ConfiguredTarget): Promise<void> {
+    await this.travel();
+    const machine = this.world.center.byEndpoint(talosEndpoint);
+    if (machine?.answersPlatform === true) {
+      machine.startKubelet();
+    }
   }
 
   reboot(target: ConfiguredTarget): Promise<void> {

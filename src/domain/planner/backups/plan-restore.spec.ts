@@ -55,7 +55,7 @@ describe('a one-machine control plane', () => {
     given.with({ backup: { failures: 0, askedAt: ago(1) } });
     expect(steps(given)).toEqual([]);
     given.with({ backup: { failures: 1, askedAt: ago(1) } });
-    expect(steps(given)).toContain('ResetMachine a');
+    expect(steps(given)).toEqual([]);
     given.with(backedUp(0));
     expect(steps(given)).toContain('ResetMachine a');
   });
@@ -76,7 +76,12 @@ describe('a one-machine control plane', () => {
 
   test.each([
     ['after an hour', deleted(60, ago(9))],
-    ['once machines are being wiped', deleted(1).with({ teardownStartedAt: NOW })],
+    [
+      'once machines are being wiped',
+      deleted(1)
+        .with({ teardownStartedAt: NOW })
+        .marked('a', { resetAttempts: { firstAt: NOW, lastAt: NOW } }),
+    ],
     ['while etcd is not bootstrapped', deleted(1).with({ bootstrappedAt: undefined })],
   ])('a deletion continues without a final backup %s', (_, given) => {
     expect(steps(given)).toContain('ResetMachine a');

@@ -1,8 +1,11 @@
 /** Requests a backup once, and waits for it before a risky step. */
+import { hasOutageFor } from '../../machine/machine-outages';
 import { counted } from '../../shared/counted';
-import type { Contribution } from '../model/cluster-plan';
-import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { step } from '../model/cluster-step';
+import { formatTime } from '../../shared/format-time';
+import { waitingFor, type Contribution } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { step, type WithoutBackup } from '../model/cluster-step';
+import { hasConfig } from '../observe/machine-health';
 import { hasFreshBackup } from '../observe/observe-backups';
 
 /** How long to wait for a requested backup before requesting it again. */
@@ -12,6 +15,10 @@ const ASK_AGAIN_MS = 10 * 60_000;
 const ATTEMPT_MS = 3 * 60_000;
 /** How long a cluster deletion waits for its final backup. Backups queue up when many clusters are deleted. */
 const DELETION_LIMIT_MS = 60 * 60_000;
+/** How long every etcd member must be down before an optional backup is skipped. */
+export const ETCD_WAIT_MS = 5 * 60_000;
+/** How long a running backup can delay a step. */
+export const RUNNING_LIMIT_MS = 30 * 60_000;
 
 type BackupOccasion = 'upgrade' | 'deletion' | 'request';
 
@@ -21,28 +28,85 @@ export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | unde
     ? undefined
     : awaitBackup(snapshot, 'upgrade', new Date(snapshot.now.getTime() - ASK_AGAIN_MS));
 
-/**
- * Makes a managed cluster's deletion wait for a final backup, until an attempt fails or the wait times out. A deletion
- * that was paused past the timeout still gets one attempt.
- */
-export function awaitFinalBackup(snapshot: ClusterSnapshot): Contribution | undefined {
-  const { cluster, machines, now } = snapshot;
-  const since = cluster.deleteRequestedAt ?? now;
-  const isIntact =
-    cluster.bootstrappedAt !== undefined &&
-    cluster.teardownStartedAt === undefined &&
-    machines.some((m) => !m.gone && m.facts?.etcd !== undefined);
-  const isOverdue = now.getTime() - since.getTime() >= DELETION_LIMIT_MS && hasTimedOut(snapshot, since);
-  return cluster.managed && isIntact && !isOverdue && !hasFailed(snapshot)
-    ? awaitBackup(snapshot, 'deletion', since)
-    : undefined;
+/** The state of an optional backup. Both fields are absent if the backup exists, or backups are off. */
+export interface BackupAttempt extends WithoutBackup {
+  readonly waiting?: Contribution;
 }
 
-/** Waits briefly for a backup before a repair disrupts etcd. `since` is when the machine's problem began. */
-export const awaitLastSnapshot = (snapshot: ClusterSnapshot, since: Date): Contribution | undefined =>
-  hasTimedOut(snapshot, since) || hasFailed(snapshot) ? undefined : awaitBackup(snapshot, 'request', since);
+/**
+ * Makes a managed cluster's deletion wait for a final backup. If it is skipped because etcd is down, it is still taken
+ * when a member returns before the first control-plane machine is wiped.
+ */
+export function awaitFinalBackup(snapshot: ClusterSnapshot): BackupAttempt {
+  const { cluster, now } = snapshot;
+  return cluster.managed && cluster.bootstrappedAt !== undefined && !hasBegunWiping(snapshot)
+    ? tryBackup(snapshot, 'deletion', cluster.deleteRequestedAt ?? now)
+    : {};
+}
 
-const hasFailed = ({ cluster }: ClusterSnapshot): boolean => (cluster.backup?.failures ?? 0) > 0;
+const hasBegunWiping = ({ cluster, machines, requests }: ClusterSnapshot): boolean =>
+  cluster.teardownStartedAt !== undefined &&
+  machines.some(
+    (m) =>
+      m.role === 'control-plane' &&
+      (m.resetAttempts !== undefined ||
+        requests.some(({ id, gateOpenedAt }) => id === m.requestId && gateOpenedAt !== undefined)),
+  );
+
+/** Waits for a backup taken after `since`, unless etcd stays down or the backup keeps failing. */
+export function tryBackup(
+  snapshot: ClusterSnapshot,
+  occasion: Exclude<BackupOccasion, 'upgrade'>,
+  since: Date,
+): BackupAttempt {
+  const { cluster, machines, now } = snapshot;
+  if (awaitBackup(snapshot, occasion, since) === undefined) {
+    return {};
+  }
+  const members = machines.filter((m) => m.role === 'control-plane' && !m.gone && hasConfig(m));
+  if (members.every((m) => hasOutageFor(m, 'etcd', ETCD_WAIT_MS, now))) {
+    return skip(snapshot, occasion, 'no etcd member is available');
+  }
+  const isOverdue = now.getTime() - since.getTime() >= DELETION_LIMIT_MS;
+  // Attempts that failed while etcd was down say nothing about the next one.
+  const from = isOverdue ? since : latestReturn(members, since);
+  if (!isOverdue && members.every(({ history }) => history.outages?.etcd !== undefined)) {
+    return { waiting: waitingFor(cluster.name, 'waiting for an etcd member to back up') };
+  }
+  const hasFailed = (cluster.backup?.failures ?? 0) > 0;
+  // A deletion also waits for a backup that is only queued. One that was paused past its limit still gets an attempt.
+  const mayGiveUp = hasFailed || isOverdue || occasion !== 'deletion';
+  if (mayGiveUp && hasTimedOut(snapshot, from) && !isBackupRunning(snapshot)) {
+    return skip(snapshot, occasion, hasFailed ? 'the backup failed' : 'the backup did not finish in time');
+  }
+  const waiting = awaitBackup(snapshot, occasion, from);
+  return waiting === undefined ? {} : { waiting };
+}
+
+/** When etcd became available again, if that was after `since`: the first return of a member that is up now. */
+function latestReturn(members: readonly MachineView[], since: Date): Date {
+  const returns = members
+    .filter(({ history }) => history.outages?.etcd === undefined)
+    .map(({ history }) => (history.returnedAt ?? since).getTime());
+  return returns.length === 0 ? since : new Date(Math.max(since.getTime(), Math.min(...returns)));
+}
+
+function skip({ cluster }: ClusterSnapshot, occasion: BackupOccasion, why: string): BackupAttempt {
+  const { newest } = cluster.backup ?? {};
+  const left = newest === undefined ? 'no backup exists' : `the newest is from ${formatTime(newest.takenAt)}`;
+  return { skippedBackup: `no backup was taken before the ${nameOf(occasion)}, because ${why}; ${left}` };
+}
+
+const nameOf = (occasion: BackupOccasion): string => (occasion === 'request' ? 'repair' : occasion);
+
+/** Makes a machine's restart wait for the backup that it might interrupt. */
+export const awaitRunningBackup = (snapshot: ClusterSnapshot, hostname: string): Contribution | undefined =>
+  isBackupRunning(snapshot) ? waitingFor(hostname, 'the repair is waiting for a running backup') : undefined;
+
+function isBackupRunning({ cluster, now }: ClusterSnapshot): boolean {
+  const since = cluster.backup?.runningSince;
+  return since !== undefined && now.getTime() - since.getTime() < RUNNING_LIMIT_MS;
+}
 
 function hasTimedOut({ cluster, now }: ClusterSnapshot, since: Date): boolean {
   const askedAt = cluster.backup?.askedAt;
@@ -63,7 +127,7 @@ export function awaitBackup(
   const { askedAt, failures } = backup;
   const wasAsked =
     askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() < ASK_AGAIN_MS;
-  const because = `backing up etcd before the ${occasion === 'request' ? 'repair' : occasion}`;
+  const because = `backing up etcd before the ${nameOf(occasion)}`;
   const tried = failures > 0 ? `; ${counted(failures, 'attempt has', 'attempts have')} failed` : '';
   return {
     steps: wasAsked ? [] : [step('AskForBackup', name, because, { occasion })],

@@ -2,6 +2,7 @@
  * Tears down one machine: reset it, allow deprovisioning, wait for the provider, delete its record. An unreachable
  * machine delays this only until a deadline, and the skipped reset is recorded.
  */
+import { hasOutageFor } from '../../machine/machine-outages';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { step, type GateReason } from '../model/cluster-step';
@@ -40,11 +41,14 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
   if (contact === 'configured' && needsCall) {
     return 'reset';
   }
-  const since = machine.resetSentAt ?? latest(requestedAt, machine.history.silentSince);
-  return now.getTime() - since.getTime() >= RESET_DEADLINE_MS ? 'ResetSkipped' : WAITING;
+  const isLate = now.getTime() - (machine.resetSentAt ?? requestedAt).getTime() >= RESET_DEADLINE_MS;
+  const wasTried = machine.resetSentAt !== undefined || contact === 'configured';
+  return isLate && (wasTried || hasOutageFor(machine, 'talos', RESET_DEADLINE_MS, now))
+    ? 'ResetSkipped'
+    : WAITING;
 }
 
-const latest = (one: Date, other = one): Date => (other > one ? other : one);
+const latest = (one: Date, other: Date): Date => (other > one ? other : one);
 
 /**
  * The time between the first and the latest reset call of a machine's teardown. It grows only when a call is made, so a

@@ -70,7 +70,10 @@ describe('NOSPACE', () => {
   });
 
   test('failing backups do not keep etcd read-only', () => {
-    expect(next(cluster(ALARM, {}).with({ backup: { failures: 1 } }))).toEqual(['CompactEtcd etcd']);
+    const given = cluster(ALARM, {}).with({ backup: { failures: 1, askedAt: ago(3 * MINUTE) } });
+    expect(chooseDisruption(given.build(), DISRUPTIONS).steps).toMatchObject([
+      { type: 'CompactEtcd', skippedBackup: expect.stringContaining('the backup failed') as string },
+    ]);
   });
 
   test('a corrupt etcd is left alone', () => {

@@ -2,7 +2,7 @@
  * Recovers etcd from a NOSPACE alarm: back up, compact, defragment each member, disarm the alarm. The API server cannot
  * compact etcd during the alarm, because its compactor writes a key first.
  */
-import { awaitLastSnapshot } from '../disruption/await-backup';
+import { tryBackup } from '../disruption/await-backup';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
@@ -54,9 +54,11 @@ function continueRound(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision {
   }
   const fields = { machineId: via.id };
   if (round.quotaBytes === undefined) {
-    const backup =
-      snapshot.cluster.restore === undefined ? awaitLastSnapshot(snapshot, round.startedAt) : undefined;
-    return backup ?? { steps: [step('CompactEtcd', 'etcd', BECAUSE, fields)], waiting: [] };
+    const { waiting, ...backup } =
+      snapshot.cluster.restore === undefined ? tryBackup(snapshot, 'request', round.startedAt) : {};
+    return (
+      waiting ?? { steps: [step('CompactEtcd', 'etcd', BECAUSE, { ...fields, ...backup })], waiting: [] }
+    );
   }
   const next = nextMember(members, round);
   if (next !== undefined) {

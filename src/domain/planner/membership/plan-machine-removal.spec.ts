@@ -11,7 +11,8 @@ import {
 } from '../../../../test/support/a-running-control-plane';
 import { leavingMachines } from '../observe/leaving-machines';
 import { RESET_DEADLINE_MS } from '../disruption/plan-machine-teardown';
-import { LEAVE_LIMIT_MS, SILENCE_MS } from './plan-machine-removal';
+import { OUTAGE_LIMIT_MS } from '../../machine/machine-outages';
+import { LEAVE_LIMIT_MS } from './plan-machine-removal';
 
 describe('removing a control-plane machine', () => {
   const leaving = { neverClaimed: false, deprovisionRequestedAt: ago(60_000) };
@@ -36,7 +37,7 @@ describe('removing a control-plane machine', () => {
     {
       name: 'a peer removes its member if it has since become unreachable',
       given: living(3)
-        .machine('d', 'down', { ...silent(SILENCE_MS, 'd'), configAppliedAt: undefined })
+        .machine('d', 'down', { ...silent(OUTAGE_LIMIT_MS, 'd'), configAppliedAt: undefined })
         .members(also('d'))
         .leaving('d', leaving),
       steps: ['RemoveMember d'],
@@ -58,14 +59,17 @@ describe('removing a control-plane machine', () => {
     {
       name: 'a briefly unreachable machine is given time to return',
       given: living(3)
-        .machine('d', 'down', silent(SILENCE_MS - 1, 'd'))
+        .machine('d', 'down', silent(OUTAGE_LIMIT_MS - 1, 'd'))
         .members(also('d'))
         .leaving('d', leaving),
       steps: [],
     },
     {
       name: 'a peer removes the member of a machine that stays unreachable',
-      given: living(3).machine('d', 'down', silent(SILENCE_MS, 'd')).members(also('d')).leaving('d', leaving),
+      given: living(3)
+        .machine('d', 'down', silent(OUTAGE_LIMIT_MS, 'd'))
+        .members(also('d'))
+        .leaving('d', leaving),
       steps: ['RemoveMember d'],
     },
     {
@@ -78,7 +82,7 @@ describe('removing a control-plane machine', () => {
     {
       name: 'the learner of a joining machine is removed',
       given: living(3)
-        .machine('d', 'down', silent(SILENCE_MS, 'd'))
+        .machine('d', 'down', silent(OUTAGE_LIMIT_MS, 'd'))
         .members(also('d', 'd', true))
         .leaving('d', leaving),
       steps: ['RemoveMember d'],
@@ -93,7 +97,7 @@ describe('removing a control-plane machine', () => {
       name: 'it waits while quorum is lost',
       given: living(3, 'a')
         .machine('b', 'down', silent(1, 'b'))
-        .machine('c', 'down', silent(SILENCE_MS, 'c'))
+        .machine('c', 'down', silent(OUTAGE_LIMIT_MS, 'c'))
         .members(also('b'), also('c'))
         .leaving('c', leaving),
       steps: ['CreateRequests control-planes'],
@@ -113,7 +117,7 @@ describe('removing a control-plane machine', () => {
     {
       name: 'of two departing machines, the one that quorum allows goes first',
       given: living(3, 'ab')
-        .machine('c', 'down', silent(SILENCE_MS, 'c'))
+        .machine('c', 'down', silent(OUTAGE_LIMIT_MS, 'c'))
         .members(also('c'))
         .leaving('b', { ...leaving, deprovisionRequestedAt: ago(90_000) })
         .leaving('c', leaving),
@@ -220,7 +224,10 @@ describe('removing a control-plane machine', () => {
     {
       name: 'a peer removes it if it is unreachable',
       given: living(3)
-        .machine('d', 'down', { ...silent(SILENCE_MS, 'd'), removal: { leftAt: ago(2 * RESET_DEADLINE_MS) } })
+        .machine('d', 'down', {
+          ...silent(OUTAGE_LIMIT_MS, 'd'),
+          removal: { leftAt: ago(2 * RESET_DEADLINE_MS) },
+        })
         .members(also('d'))
         .leaving('d', { ...leaving, gateOpenedAt: ago(RESET_DEADLINE_MS) }),
       steps: ['RemoveMember d'],

@@ -2,6 +2,7 @@
  * Removes one machine from a running control plane. It leaves etcd first, as confirmed by its peers; then it is reset
  * and deprovisioned, and its record is deleted. Resumable at any point, and never removes two members at once.
  */
+import { hasOutage } from '../../machine/machine-outages';
 import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING, type Contribution } from '../model/cluster-plan';
@@ -9,7 +10,13 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { removalUnderWay, memberOf, leavingMachines, type LeavingMachine } from '../observe/leaving-machines';
+import {
+  awaitsReplacement,
+  removalUnderWay,
+  memberOf,
+  leavingMachines,
+  type LeavingMachine,
+} from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
 import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 import { drainFirst } from '../disruption/plan-drain';
@@ -19,8 +26,6 @@ import { isBootstrapAbandoned } from '../observe/observe-bootstrap';
 
 /** How long a machine may try to leave etcd by itself before a peer removes its member. */
 export const LEAVE_LIMIT_MS = 2 * 60_000;
-/** A machine unreachable for less than this may still return and leave etcd by itself. */
-export const SILENCE_MS = 30_000;
 
 export function planMachineRemoval(snapshot: ClusterSnapshot): Decision {
   const membership = observeMembership(snapshot);
@@ -123,8 +128,9 @@ function nextToLeave(
     const inFlight = `${flying.machine.hostname} is leaving etcd`;
     return { steps: [], inFlight, waiting: [{ on: flying.machine.hostname, message: 'leaving etcd' }] };
   }
-  const next = candidates.find((c) => c.verdict.allowed);
-  const others = candidates.filter((c) => c !== next);
+  const due = candidates.filter((c) => !c.verdict.allowed || !awaitsReplacement(snapshot, membership, c));
+  const next = due.find((c) => c.verdict.allowed);
+  const others = due.filter((c) => c !== next);
   const leaving = next === undefined ? NOTHING : leave(snapshot, membership, next);
   const queue = others.map(({ machine, verdict }) => ({
     on: machine.hostname,
@@ -148,7 +154,7 @@ function leave(
   { machine, memberId, requestedAt }: Candidate,
 ): Decision {
   const { now } = snapshot;
-  const { id: machineId, hostname, facts, removal, history } = machine;
+  const { id: machineId, hostname, facts, removal } = machine;
   const isLearner = membership.members.some((m) => m.id === memberId && m.isLearner);
   const triedSince = removal?.leaveAskedAt ?? now;
   const answers = !machine.gone && facts?.contact === 'configured' && facts.etcd !== undefined;
@@ -162,8 +168,8 @@ function leave(
     const leaving = step('LeaveEtcd', hostname, 'being removed; etcd keeps its quorum', fields);
     return { steps: [{ ...leaving, disruptive: true }], waiting: [] };
   }
-  const silentSince = history.unhealthySince ?? now;
-  if (!machine.gone && !answers && now.getTime() - silentSince.getTime() < SILENCE_MS) {
+  // Until its outage is confirmed, the machine may still return and leave etcd by itself.
+  if (!machine.gone && !answers && !hasOutage(machine, 'etcd')) {
     return {
       steps: [],
       waiting: [{ on: hostname, message: 'the machine is unreachable and cannot leave etcd gracefully' }],

@@ -46,6 +46,8 @@ describe('etcd members without a machine', () => {
     {
       name: 'are kept if removal would break quorum',
       given: living(3, 'ab')
+        .seen('a', { kubernetesReady: false })
+        .seen('b', { kubernetesReady: false })
         .members(also('x'), also('y'))
         .with({
           strays: ['x', 'y'].map((memberId) => ({ memberId, since: T0 })),

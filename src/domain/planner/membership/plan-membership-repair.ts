@@ -2,12 +2,13 @@
  * Removes stray etcd members, which count as unhealthy voters: those of lost or wiped machines, and those that never
  * started. They are removed one at a time, by ID, through a healthy peer, after a second observation.
  */
-import { mayRemove } from '../../quorum/check-membership-change';
+import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
 import { counted } from '../../shared/counted';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
+import { provesQuorum } from '../observe/is-available';
 import { hasConfig } from '../observe/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
 import { knownMemberId, observeMembership } from '../observe/observe-membership';
@@ -91,7 +92,7 @@ function removal(
   if (doubtful !== undefined) {
     return wait(`it may belong to ${doubtful.hostname}, whose member ID is unknown`);
   }
-  const verdict = mayRemove(membership, stray.id, { now, changeInFlight: false });
+  const verdict = mayRemoveStray(snapshot, membership, stray);
   const peer = findPeer(snapshot, membership.members, stray.id);
   if (!verdict.allowed || peer === undefined) {
     const words = verdict.allowed ? 'no healthy member is reachable' : QUORUM_MESSAGES[verdict.reason];
@@ -101,6 +102,21 @@ function removal(
   const fields = { memberId: stray.id, viaMachineId: peer.id };
   const remove = step('RemoveMember', stray.name || stray.id, 'no machine owns this etcd member', fields);
   return { steps: [{ ...remove, disruptive: true }], waiting: [], holds };
+}
+
+/** If the other members are too few for a quorum and etcd serves anyway, the stray is running and can vote on its removal. */
+function mayRemoveStray(
+  { now, machines }: ClusterSnapshot,
+  membership: Membership,
+  { id }: EtcdMember,
+): Verdict {
+  const verdict = mayRemove(membership, id, { now, changeInFlight: false });
+  const { arithmetic } = verdict;
+  if (verdict.allowed || verdict.reason !== 'QuorumLost' || arithmetic?.after === undefined) {
+    return verdict;
+  }
+  const { healthy, quorum } = arithmetic.after;
+  return healthy >= quorum && machines.some(provesQuorum) ? { allowed: true, arithmetic } : verdict;
 }
 
 /** An etcd member without a name has never started, so it may belong to a machine that is still joining. */

@@ -68,6 +68,8 @@ export interface BackupView {
   readonly failures: number;
   /** When a backup was last requested. Only a backup taken after that time satisfies the request. */
   readonly askedAt?: Date;
+  /** When the backup that is being taken now began. */
+  readonly runningSince?: Date;
   /** The latest restore drill, and the number of consecutive failed drills. */
   readonly drill?: { readonly at: Date; readonly failures: number };
 }

@@ -9,6 +9,11 @@ import type { EtcdUpkeep } from './etcd-upkeep-view';
 
 type Of<T extends string, Fields = unknown> = Step & { readonly type: T } & Fields;
 
+export interface WithoutBackup {
+  /** Why the step goes ahead without the backup that normally precedes it. It is reported in an event. */
+  readonly skippedBackup?: string;
+}
+
 export type ClusterStep =
   | Of<'CreateSecrets'>
   | Of<'AssignGatewayPort'>
@@ -53,6 +58,8 @@ export type ClusterStep =
   /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
   | Of<'BeginRestore'>
   | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>
+  /** Ends a restore that restored nothing, because the new machines joined the previous etcd. */
+  | Of<'AbandonRestore'>
   /** Starts a CA rotation and records its number of phases. */
   | Of<'BeginCaRotation'>
   /** Advances a CA rotation to its next phase. */
@@ -74,13 +81,13 @@ export type ClusterStep =
   | Of<'RecordLeft', { readonly machineId: string }>
   | Of<'BeginEtcdUpkeep', { readonly cause: EtcdUpkeep['cause'] }>
   /** Discards etcd's history before the current revision. */
-  | Of<'CompactEtcd', { readonly machineId: string }>
+  | Of<'CompactEtcd', { readonly machineId: string } & WithoutBackup>
   | Of<'DefragmentEtcd', { readonly machineId: string; readonly memberId: string }>
   /** Clears etcd's NOSPACE alarm and ends the etcd maintenance round. */
   | Of<'DisarmEtcdAlarm', { readonly machineId: string }>
   | Of<'EndEtcdUpkeep', { readonly outcome: NonNullable<EtcdUpkeep['outcome']> }>
   | Of<'CheckPower', { readonly requestId: string }>
-  | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction }>
+  | Of<'RepairMachine', { readonly machineId: string; readonly action: RepairAction } & WithoutBackup>
   /** Cancels a cluster's automatic rebuild, because the lost machine returned before it was destroyed. */
   | Of<'CancelRebuild'>
   /** Marks an unhealthy machine for removal and requests a replacement, in one transaction. */
@@ -181,7 +188,7 @@ export type ClusterStep =
   | Of<'LookAtAffiliates'>
   /** Deletes the discovery records of machines that no longer exist. */
   | Of<'DeleteAffiliates', { readonly affiliateIds: readonly string[] }>
-  | Of<'BeginTeardown'>
+  | Of<'BeginTeardown', WithoutBackup>
   | Of<'CleanAffiliates'>
   | Of<'DeleteCluster'>;
 
@@ -228,6 +235,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   // Before a restore begins, the whole backup is read and verified.
   BeginRestore: 30 * MINUTE,
   EndRestore: 60 * SECOND,
+  AbandonRestore: 10 * SECOND,
   BeginCaRotation: 10 * SECOND,
   TurnAuthorities: 10 * SECOND,
   RestartSystemWorkloads: 60 * SECOND,

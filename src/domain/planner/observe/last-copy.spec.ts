@@ -1,4 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { OUTAGE_LIMIT_MS } from '../../machine/machine-outages';
 import { isGone } from '../../machine/machine-presence';
 import type { RepairAction } from '../../machine/repair';
 import type { PowerState } from '../../provider/power';
@@ -29,7 +30,8 @@ function cluster(size: 1 | 3, is: 'down' | 'ready', ...marks: Partial<MachineVie
   const given = aCluster(size)
     .at(NOW)
     .with({ spec, bootstrappedAt: T0, wasReady: true, ...backedUp(40) })
-    .machine('a', is, { ...machine, gone: isGone(machine) });
+    .machine('a', is, machine);
+  given.marked('a', { gone: given.build().machines.some(isGone) });
   if (size === 3) {
     given.machine('b', 'ready').machine('c', 'ready');
   }
@@ -46,7 +48,7 @@ const actions = (given: SnapshotBuilder): string[] =>
 
 describe('the only control-plane machine', () => {
   test.each<[string, SnapshotBuilder]>([
-    ['is confirmed absent', only(silent(0), reported('absent'))],
+    ['is confirmed absent', only(silent(OUTAGE_LIMIT_MS), reported('absent'))],
     [
       'is confirmed absent, however old its backup is',
       only(silent(), reported('absent')).with(backedUp(900)),
@@ -65,7 +67,6 @@ describe('the only control-plane machine', () => {
   });
 
   test.each<[string, SnapshotBuilder]>([
-    ['only its Talos API hangs', only(reported('absent'), unlisted).seen('a', { kubernetesAnswers: true })],
     ['it is unreachable and its provider has no power operations', only(silent())],
     ['it is unlisted but only recently unreachable', only(silent(LOST_AFTER_MS - 1), unlisted)],
     ['it is unlisted but running', only(silent(), unlisted, reported('running'), tried('PowerCycle'))],
@@ -74,7 +75,10 @@ describe('the only control-plane machine', () => {
       'the power report is outdated',
       only(silent(), reported('stopped', EVIDENCE_MAX_AGE_MS + 1), tried('PowerOn')),
     ],
-    ['it responded after the power report', only(silent(1), reported('absent', 2), tried('PowerCycle'))],
+    [
+      'it responded after the power report',
+      only(silent(5 * MINUTE), reported('absent', 6 * MINUTE), tried('PowerCycle')),
+    ],
     [
       'it is stopped and its backup is five hours old',
       only(silent(), reported('stopped'), tried('PowerOn')).with(backedUp(300)),
@@ -83,6 +87,14 @@ describe('the only control-plane machine', () => {
     expect(actions(given)).toEqual([]);
     const stuck = planCluster(given.build()).stuck.find(({ waitsFor }) => waitsFor === 'NotLost');
     expect(stuck?.action).toContain('quorate backup restore demo newest');
+  });
+
+  test('is kept, and no rebuild is offered, when only its Talos API hangs', () => {
+    const given = only(unlisted, { power: {} }).seen('a', { kubernetesAnswers: true });
+    expect(actions(given)).toEqual([]);
+    expect(planCluster(given.build()).stuck).toMatchObject([
+      { waitsFor: 'NotLost', action: expect.not.stringContaining('restore') as string },
+    ]);
   });
 
   test('is not rebuilt without a backup', () => {

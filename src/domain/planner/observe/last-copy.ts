@@ -1,7 +1,8 @@
 /**
  * The rule that guards the last copy of a cluster's etcd data. No automatic step discards it without independent evidence:
- * neither API of the machine answers, and its provider confirms that this machine is stopped or absent.
+ * neither API of the machine has answered for minutes, and its provider confirms that this machine is stopped or absent.
  */
+import { hasOutage, hasOutageFor } from '../../machine/machine-outages';
 import { confirmedPower } from '../../machine/machine-presence';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { ClusterStep } from '../model/cluster-step';
@@ -21,10 +22,13 @@ export function whyKeepData(snapshot: ClusterSnapshot, machine: MachineView): st
       ? 'its Kubernetes API still responds'
       : 'its Talos API still responds';
   }
+  if (!hasOutage(machine, 'silence')) {
+    return 'it has been unreachable only briefly';
+  }
   const ageOf = (at: Date): number => snapshot.now.getTime() - at.getTime();
   // If the provider cannot report power state, accept its inventory or a user's request as evidence after a long outage.
   const isAttested = replacementAsked !== undefined || (power === undefined && unlisted === true);
-  if (isAttested && ageOf(history.silentSince) >= LOST_AFTER_MS) {
+  if (isAttested && hasOutageFor(machine, 'silence', LOST_AFTER_MS, snapshot.now)) {
     return undefined;
   }
   const isFresh = power?.report !== undefined && ageOf(power.report.at) <= EVIDENCE_MAX_AGE_MS;

@@ -1,4 +1,5 @@
 /** Tracks the control-plane machines that are being removed. */
+import { hasOutage } from '../../machine/machine-outages';
 import { headcount, type EtcdMember, type Membership } from '../../quorum/etcd-membership';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { oncePer } from '../../shared/once-per';
@@ -9,6 +10,7 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { hasConfig } from './machine-health';
 import { observeMembership } from './observe-membership';
 
 export interface LeavingMachine {
@@ -83,13 +85,38 @@ const awaitsOnlyReset = (
   machine.removal?.leftAt !== undefined &&
   machine.facts?.contact === 'unreachable';
 
+/**
+ * Whether a departing voter that may be healthy must stay in etcd, because the machine that replaces it does not exist
+ * yet. Otherwise the cluster would lose its fault tolerance for as long as the provider takes.
+ */
+export function awaitsReplacement(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  { machine }: LeavingMachine,
+): boolean {
+  const { gone, facts } = machine;
+  const mayBeHealthy =
+    !hasOutage(machine, 'etcd') || facts?.kubernetesAnswers === true || facts?.nodeReady === true;
+  if (gone || !mayBeHealthy || memberOf(membership, machine.id)?.isLearner !== false) {
+    return false;
+  }
+  // A machine that has never answered may not boot at all.
+  const present = stayingMachines(snapshot).filter((m) => hasConfig(m) || m.facts?.contact === 'maintenance');
+  const set = controlPlaneSet(snapshot);
+  return set !== undefined && set.sourceKind !== 'machines' && present.length < set.replicas;
+}
+
 /** Finds a control-plane machine removal that still blocks other disruptions. */
 export function removalUnderWay(
   snapshot: ClusterSnapshot,
   membership: Membership,
 ): LeavingMachine | undefined {
   return leavingMachines(snapshot).find(
-    (d) => !d.handedOver && !isStuck(snapshot, membership, d) && !awaitsOnlyReset(snapshot, membership, d),
+    (d) =>
+      !d.handedOver &&
+      !isStuck(snapshot, membership, d) &&
+      !awaitsOnlyReset(snapshot, membership, d) &&
+      !awaitsReplacement(snapshot, membership, d),
   );
 }
 

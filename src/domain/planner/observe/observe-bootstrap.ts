@@ -1,4 +1,5 @@
 /** The state of a cluster's first etcd member. */
+import { hasOutageFor } from '../../machine/machine-outages';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { whyKeepData } from './last-copy';
 import { LOST_AFTER_MS } from './quorum-loss';
@@ -18,8 +19,8 @@ export function isBootstrapAbandoned(snapshot: ClusterSnapshot): boolean {
   const { cluster, machines, now } = snapshot;
   const pinned = machines.find(({ id }) => id === cluster.bootstrapMachineId);
   return (
-    pinned?.history.silentSince !== undefined &&
-    now.getTime() - pinned.history.silentSince.getTime() >= LOST_AFTER_MS &&
+    pinned !== undefined &&
+    hasOutageFor(pinned, 'silence', LOST_AFTER_MS, now) &&
     whyKeepData(snapshot, pinned) === undefined &&
     machines.every(({ facts }) => facts?.etcd === undefined) &&
     machines.some(awaitsBootstrap)

@@ -1,4 +1,5 @@
 /** Finds the machines that still hold the etcd that a restore replaces. */
+import { nodeNameOf, reportedHostname } from '../../machine/reported-names';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { hasConfig } from './machine-health';
 
@@ -25,3 +26,22 @@ export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonl
           m.facts?.contact !== 'maintenance',
       );
 }
+
+/**
+ * Whether the etcd that `member` reports came from the backup. A new machine joins the previous etcd instead if a
+ * machine that its provider reported destroyed is still running.
+ */
+export function isRestoredEtcd({ cluster, machines }: ClusterSnapshot, member: MachineView): boolean {
+  const { begunAt, formerNodes = [] } = cluster.restore ?? {};
+  // Member IDs cannot tell the two apart: etcd derives them from addresses, which a restore may keep.
+  const reinstalled = machines
+    .filter((m) => m.id === cluster.bootstrapMachineId || !m.gone || isConfiguredSince(m, begunAt))
+    .flatMap((m) => [reportedHostname(m), nodeNameOf(m)]);
+  const survivors = (member.facts?.etcd?.members ?? []).filter(
+    ({ hostname }) => formerNodes.includes(hostname) && !reinstalled.includes(hostname),
+  );
+  return cluster.bootstrapSentAt !== undefined && survivors.length === 0;
+}
+
+const isConfiguredSince = ({ configAppliedAt }: MachineView, at: Date | undefined): boolean =>
+  configAppliedAt !== undefined && at !== undefined && configAppliedAt > at;

@@ -11,10 +11,15 @@ const silent = (ms: number): object => ({
 function cluster(text: string): SnapshotBuilder {
   const names = text.split(' ');
   const given = aCluster(names.length).at(NOW).with({ bootstrappedAt: T0, wasReady: true });
+  const hasNoQuorum = names.filter((word) => word.length > 1).length > names.length / 2;
   for (const word of names) {
     const name = word.charAt(0);
     if (word === name) {
       given.machine(name, 'ready');
+      if (hasNoQuorum) {
+        const etcd = { memberId: name, members: [], isLearner: false, alarms: [] };
+        given.seen(name, { kubernetesReady: false, etcd }).marked(name, silent(LOST_AFTER_MS));
+      }
       continue;
     }
     given.members({ id: name, hostname: name, isLearner: false });
@@ -30,7 +35,7 @@ test.each([
   ['a b! c!', true],
   ['a b! c~', true],
   ['a? b? c?', false],
-  ['a! b! c?', true],
+  ['a! b! c?', false],
   ['a! b! c!', true],
   ['a?', false],
   ['a!', true],

@@ -2,8 +2,10 @@
  * Detects permanent quorum loss: the etcd voters that may still return are not a majority. It is not repaired
  * automatically, because only a person knows whether a machine will return.
  */
+import { hasOutageFor } from '../../machine/machine-outages';
 import { quorumOf, votersOf } from '../../quorum/etcd-membership';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { mayServe } from './is-available';
 import { hasConfig } from './machine-health';
 import { observeMembership } from './observe-membership';
 
@@ -20,7 +22,7 @@ export interface Loss {
 
 export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
   const set = controlPlaneSet(snapshot);
-  if (set === undefined || snapshot.cluster.bootstrappedAt === undefined) {
+  if (set === undefined || snapshot.cluster.bootstrappedAt === undefined || mayServe(snapshot)) {
     return undefined;
   }
   const membership = observeMembership(snapshot);
@@ -39,14 +41,9 @@ export function detectQuorumLoss(snapshot: ClusterSnapshot): Loss | undefined {
 }
 
 function lostSince({ now }: ClusterSnapshot, machine: MachineView | undefined): number | undefined {
-  const since = (machine?.history.unhealthySince ?? now).getTime();
-  if (machine === undefined || machine.gone) {
-    return since;
-  }
-  const isSilent = machine.facts?.contact === 'unreachable' && machine.facts.kubernetesAnswers !== true;
-  // Count from when the machine became unreachable, not unhealthy, so that one missed probe does not make it lost.
-  const silentSince = Math.max(since, machine.history.silentSince?.getTime() ?? since);
-  return isSilent && now.getTime() - silentSince >= LOST_AFTER_MS ? since : undefined;
+  const isLost =
+    machine === undefined || machine.gone || hasOutageFor(machine, 'silence', LOST_AFTER_MS, now);
+  return isLost ? (machine?.history.unhealthySince ?? now).getTime() : undefined;
 }
 
 export const describeLoss = ({ voters, lost, quorum }: Loss): string =>

@@ -1,5 +1,6 @@
 /** Finds a cluster's unhealthy machines, the cause, and whether each has been unhealthy for longer than allowed. */
-import { evaluateMachineHealth } from '../../machine/evaluate-machine-health';
+import { evaluateMachineHealth, hasMachineFault } from '../../machine/evaluate-machine-health';
+import { hasOutageFor } from '../../machine/machine-outages';
 import { STARTUP_LIMIT_MS } from '../../machine/startup-progress';
 import {
   unnamedWorkers,
@@ -14,8 +15,6 @@ import { currentRejection } from './config-status';
 import type { ConditionReason } from '../../shared/condition-names';
 import { isOutOfSpace } from './observe-etcd-space';
 
-/** A machine unreachable for less than this is usually rebooting. */
-export const BRIEF_SILENCE_MS = 2 * 60_000;
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
 
@@ -31,6 +30,8 @@ export interface HealthProblem {
   readonly machine: MachineView;
   readonly since: Date;
   readonly overdue: boolean;
+  /** Only checks fail that the cluster's users can make fail. They justify no more than a kubelet restart. */
+  readonly isTenantControlled: boolean;
   readonly reason: ConditionReason;
   readonly message: string;
 }
@@ -67,7 +68,8 @@ function askedFor(machine: MachineView, problem: HealthProblem | undefined): Hea
     return problem;
   }
   const message = `replacement requested: ${asked.reason}`;
-  return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, overdue: true };
+  const terms = { overdue: true, isTenantControlled: false };
+  return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, ...terms };
 }
 
 function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthProblem | undefined {
@@ -75,19 +77,8 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   const { history, facts, firstSeenAt, configAppliedAt, role } = machine;
   const since = history.unhealthySince ?? configAppliedAt ?? firstSeenAt;
   if (machine.gone) {
-    // A provider's inventory may wrongly omit a rebooting machine, so a brief outage does not make the machine gone.
-    const { silentSince } = history;
-    const overdue =
-      machine.power !== undefined ||
-      silentSince === undefined ||
-      now.getTime() - silentSince.getTime() >= BRIEF_SILENCE_MS;
-    return {
-      machine,
-      since,
-      overdue,
-      reason: 'MachineGone',
-      message: 'the provider no longer has the machine',
-    };
+    const message = 'the provider no longer has the machine';
+    return { machine, since, overdue: true, isTenantControlled: false, reason: 'MachineGone', message };
   }
   if (
     facts === undefined ||
@@ -115,10 +106,13 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   // Workers cannot be healthy without a control plane, so their health timeout counts from when it became available.
   const served = role === 'worker' ? cluster.availableSince : restartedAt;
   const began = new Date(Math.max(...[from, served, history.linkOutageAt].map((at) => at?.getTime() ?? 0)));
-  const overdue = isNew
+  const isLate = isNew
     ? isStartupOverdue(snapshot, machine, began)
     : now.getTime() - began.getTime() >= UNHEALTHY_LIMIT_MS;
-  return { machine, since: began, overdue, reason, message };
+  const isTenantControlled = !hasMachineFault(facts, role);
+  // Time in which only tenant-controlled checks failed does not count against the machine itself.
+  const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', UNHEALTHY_LIMIT_MS, now));
+  return { machine, since: began, overdue, isTenantControlled, reason, message };
 }
 
 /** Whether the machine is waiting for its config or has rejected it. Replacing it would not help. */

@@ -13,7 +13,7 @@ import {
 import { hasConfig } from '../observe/machine-health';
 import { leavingMachines } from '../observe/leaving-machines';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { unwipedMachines } from '../observe/observe-restore';
+import { isRestoredEtcd, unwipedMachines } from '../observe/observe-restore';
 import { awaitsBootstrap } from '../observe/observe-bootstrap';
 
 /** The minimum time between two etcd Bootstrap calls. */
@@ -35,6 +35,10 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
     return { steps: [], waiting: [{ on: unwiped.hostname, message }] };
   }
   const member = machines.find((m) => m.facts?.etcd !== undefined);
+  if (member !== undefined && cluster.restore !== undefined && !isRestoredEtcd(snapshot, member)) {
+    const because = `${member.hostname} joined the previous etcd, which is still running`;
+    return { steps: [step('AbandonRestore', cluster.name, because, {})], waiting: [] };
+  }
   if (member !== undefined) {
     return {
       steps: [step('RecordBootstrapped', member.hostname, 'etcd reports a member list', {})],

@@ -67,8 +67,8 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
 function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribution[] {
   return unnamedWorkers(snapshot, set).map((m) => {
     // A listed worker's removal time is not recorded, so its reset deadline counts from when it became unreachable.
-    const silentSince = m.facts?.contact === 'unreachable' ? m.history.unhealthySince : undefined;
-    const end = planMachineTeardown(snapshot, m, undefined, silentSince ?? snapshot.now);
+    const downSince = m.facts?.contact === 'unreachable' ? m.history.outages?.talos?.since : undefined;
+    const end = planMachineTeardown(snapshot, m, undefined, downSince ?? snapshot.now);
     // A listed worker's removal time is not recorded, so its drain does not wait for an unavailable API server.
     return withNodeCleanup(snapshot, m, withDrain(snapshot, m, new Date(0), end));
   });

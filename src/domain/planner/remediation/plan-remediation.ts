@@ -61,7 +61,9 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
         : a.message,
     }));
   // A control-plane machine that is not an etcd voter does not count as unhealthy here: it does not affect quorum.
-  const counted = set.role === 'worker' ? overdue : overdue.filter((a) => hasVote(membership, a));
+  const counted = overdue.filter(
+    (a) => !a.isTenantControlled && (set.role === 'worker' || hasVote(membership, a)),
+  );
   const checked = overdue.map((a) => {
     const no = refuseReplacement(snapshot, set, membership, a, counted.length);
     return { ...a, no, repair: planRepair(snapshot, a, no?.refusal.reason) };
@@ -103,8 +105,11 @@ function answerReplacementRequest(
     : [step('RefuseReplacement', machine.hostname, no.words, { markedId, reason, arithmetic })];
 }
 
-const isReplaceable = ({ sourceKind }: MachineSetView, { machine }: HealthProblem): boolean =>
-  sourceKind !== 'machines' && !machine.locked && machine.kept === undefined;
+const isReplaceable = (
+  { sourceKind }: MachineSetView,
+  { machine, isTenantControlled }: HealthProblem,
+): boolean =>
+  sourceKind !== 'machines' && !isTenantControlled && !machine.locked && machine.kept === undefined;
 
 const hasVote = (membership: Membership, { machine }: HealthProblem): boolean =>
   memberOf(membership, machine.id)?.isLearner === false;
@@ -159,5 +164,11 @@ function planRemediationEnd(snapshot: ClusterSnapshot, remediation: RemediationV
     machine?.facts !== undefined &&
     !machine.gone &&
     evaluateMachineHealth(machine.facts, machine.role).status === 'True';
-  return isHealthy ? end('Replaced', `replaced by ${machine.hostname}`) : [];
+  // Another machine would not fix a tenant-controlled check, and an open remediation blocks the next one.
+  const isSound = snapshot.sets
+    .flatMap((set) => (set.id === request.setId ? healthProblems(snapshot, set) : []))
+    .some((problem) => problem.machine === machine && problem.overdue && problem.isTenantControlled);
+  return machine !== undefined && (isHealthy || isSound)
+    ? end('Replaced', `replaced by ${machine.hostname}`)
+    : [];
 }

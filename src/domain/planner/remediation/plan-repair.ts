@@ -1,4 +1,5 @@
 /** Repairs tried before a machine is replaced: restart the kubelet, reboot, power-cycle. None loses data. */
+import { hasOutage } from '../../machine/machine-outages';
 import { confirmedPower } from '../../machine/machine-presence';
 import { REPAIR_ACTIONS, type Repair, type RepairAction } from '../../machine/repair';
 import { mayDisrupt } from '../../quorum/check-membership-change';
@@ -8,7 +9,8 @@ import { step } from '../model/cluster-step';
 import { holdsLastCopy } from '../observe/last-copy';
 import { memberOf } from '../observe/leaving-machines';
 import { observeMembership } from '../observe/observe-membership';
-import { awaitLastSnapshot } from '../disruption/await-backup';
+import { awaitRunningBackup, tryBackup } from '../disruption/await-backup';
+import { NOT_MACHINE_FAULT } from './replacement-rules';
 import type { HealthProblem } from '../observe/unhealthy-machines';
 
 const MINUTE = 60_000;
@@ -63,11 +65,17 @@ export function planRepair(
   if (action === undefined) {
     return undefined;
   }
-  const isRisky =
-    action !== 'RestartKubelet' && machine.facts?.etcd !== undefined && holdsLastCopy(snapshot, machine);
-  const repair = step('RepairMachine', hostname, `${message}; ${WORDS[action]}`, { machineId, action });
+  const stopsEtcd = role === 'control-plane' && (action === 'Reboot' || action === 'PowerCycle');
+  const { waiting, ...backup } =
+    stopsEtcd && holdsLastCopy(snapshot, machine) ? tryBackup(snapshot, 'request', since) : {};
+  const repair = step('RepairMachine', hostname, `${message}; ${WORDS[action]}`, {
+    machineId,
+    action,
+    ...backup,
+  });
   return (
-    (isRisky ? awaitLastSnapshot(snapshot, since) : undefined) ?? {
+    waiting ??
+    (stopsEtcd ? awaitRunningBackup(snapshot, hostname) : undefined) ?? {
       steps: [{ ...repair, disruptive: role === 'control-plane' }],
       waiting: [],
     }
@@ -134,10 +142,14 @@ function isSafe(
   if (action === 'PowerOn') {
     return true;
   }
+  if (refusal === NOT_MACHINE_FAULT) {
+    return action === 'RestartKubelet';
+  }
   if (refusal !== undefined) {
-    // Do not reboot the only control-plane machine while it serves: that would cause an outage.
-    const serves = machine.facts?.kubernetesReady === true || machine.facts?.kubernetesAnswers === true;
-    return ONLY_MACHINE.includes(refusal) && (action === 'RestartKubelet' || !serves);
+    // Do not reboot the only control-plane machine while it may serve: that would cause an outage.
+    return (
+      ONLY_MACHINE.includes(refusal) && (action === 'RestartKubelet' || hasOutage(machine, 'kubernetes'))
+    );
   }
   const membership = observeMembership(snapshot);
   const member = memberOf(membership, machine.id);

@@ -38,6 +38,9 @@ export function maxUnhealthy(set: MachineSetView, membership: Membership): numbe
   return Math.max(1, voters - quorumOf(voters));
 }
 
+/** Why a machine is not replaced when only tenant-controlled checks fail. */
+export const NOT_MACHINE_FAULT = 'NotMachineFault';
+
 export interface No {
   readonly refusal: Refusal;
   readonly words: string;
@@ -47,7 +50,7 @@ export function refuseReplacement(
   snapshot: ClusterSnapshot,
   set: MachineSetView,
   membership: Membership,
-  { machine }: HealthProblem,
+  { machine, isTenantControlled }: HealthProblem,
   unhealthy: number,
 ): No | undefined {
   const no = (reason: string, words: string, arithmetic?: Refusal['arithmetic']): No => ({
@@ -66,6 +69,13 @@ export function refuseReplacement(
   }
   if (machine.remediationPaused === true && !isRequested(snapshot, machine)) {
     return no('RemediationPaused', 'many machines are failing at once, so automatic remediation is paused');
+  }
+  // Without a control plane no worker is healthy, which `refuseLoss` reports.
+  if (isTenantControlled && (set.role === 'control-plane' || isAvailable(snapshot))) {
+    return no(
+      NOT_MACHINE_FAULT,
+      'the machine itself is healthy, so the cause is probably inside the cluster',
+    );
   }
   const { contact, nodeReady } = machine.facts ?? {};
   if (contact === 'unreachable' && nodeReady === true && machine.replacementAsked === undefined) {

@@ -13,12 +13,15 @@ const kubelet = (healthy: boolean): MachineFacts => ({
   services: { kubelet: { state: 'Running', healthy } },
 });
 
-/** The history after one probe every ten minutes, the last of them just now. */
+/** The history after a probe every minute. Each state lasts ten minutes, and the last began just now. */
 const historyOf = (probes: readonly MachineFacts[], from: Known = { history: {} }): MachineHistory =>
-  probes.reduce<Known>((known, facts, index) => {
-    const factsAt = minutesAgo(10 * (probes.length - 1 - index));
-    return { facts, factsAt, history: remember(known, facts, 'control-plane', factsAt) };
-  }, from).history;
+  probes
+    .flatMap((facts) => Array<MachineFacts>(10).fill(facts))
+    .slice(0, -9)
+    .reduce<Known>((known, facts, index, all) => {
+      const factsAt = minutesAgo(all.length - 1 - index);
+      return { facts, factsAt, history: remember(known, facts, 'control-plane', factsAt) };
+    }, from).history;
 
 const starting = (probes: readonly MachineFacts[]): ReturnType<typeof living> =>
   living(3, 'ab').machine('c', 'installing', { configAppliedAt: minutesAgo(50), history: historyOf(probes) });
@@ -40,7 +43,7 @@ test.each([
 ])(
   'with a limit of %i minutes, a machine that was unreachable for 50 gets the steps %j',
   (minutes, steps) => {
-    const snapshot: ClusterSnapshot = { ...starting([down]).build(), startupLimitMs: minutes * 60_000 };
+    const snapshot: ClusterSnapshot = { ...starting([down, down]).build(), startupLimitMs: minutes * 60_000 };
     expect(planCluster(snapshot).steps.map(({ type }) => type)).toEqual(steps);
     expect(joiningMachines(snapshot)).toHaveLength(1 - steps.length);
   },

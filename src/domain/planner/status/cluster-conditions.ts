@@ -15,6 +15,7 @@ import { availableCondition } from './available-condition';
 import { kubernetesUpgradeCondition } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/quorum-loss';
 import { machinesCondition, sizeCondition } from './size-conditions';
+import { provesQuorum } from '../observe/is-available';
 import { isMachineReady } from '../observe/machine-health';
 import { discoveryCondition } from '../membership/plan-affiliate-cleanup';
 import { bootstrapManifestConditions } from '../manifests/plan-bootstrap-manifests';
@@ -183,7 +184,7 @@ function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { n, healthy, quorum } = headcount(membership.members);
   const learners = learnersOf(membership.members).length;
   const message = `${healthy} of ${n} voters healthy, quorum ${quorum}${learners > 0 ? `, ${learners} learner` : ''}, ${replicas} desired`;
-  if (!isQuorate(membership.members)) {
+  if (!isQuorate(membership.members) && !snapshot.machines.some(provesQuorum)) {
     return draft(type, 'False', 'QuorumLost', message);
   }
   if (n < replicas) {

@@ -12,6 +12,8 @@ import { observeRollout } from '../observe/observe-talos-versions';
 import { isProviderOffline } from '../disruption/plan-machine-teardown';
 import { currentRejection, describeRejection } from '../observe/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
+import { NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
+import { mayServe } from '../observe/is-available';
 import { healthProblems } from '../observe/unhealthy-machines';
 import type { StuckObject } from '../model/cluster-plan';
 
@@ -92,7 +94,11 @@ function lost(snapshot: ClusterSnapshot): Draft[] {
       ];
 }
 
-function rebuildAction({ cluster: { name, backup } }: ClusterSnapshot): string {
+function rebuildAction(snapshot: ClusterSnapshot): string {
+  const { name, backup } = snapshot.cluster;
+  if (mayServe(snapshot)) {
+    return 'Fix the machine, and keep its data: the Kubernetes API still serves.';
+  }
   const { newest } = backup ?? {};
   return newest === undefined
     ? `Recover the machines if you can. Otherwise run quorate backup list --cluster ${name}, then quorate backup restore`
@@ -274,6 +280,8 @@ const ACTIONS: Readonly<Record<string, string>> = {
   Kept: 'Fix the machine, or allow its replacement: quorate cluster unkeep-machine',
   Locked: 'Fix the machine, or unlock it: quorate cluster unlock-machine',
   NotOwned: 'Fix the machine, or replace it in the template.',
+  [NOT_MACHINE_FAULT]:
+    'Look for an admission webhook that rejects Nodes, changed RBAC rules or a broken CNI: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
   NodeStillReady: 'Fix the network path to its Talos API, or replace it: quorate cluster remediate-machine',
   RetriesExhausted:
     'Find out why replacements fail, wait an hour, then run: quorate cluster remediate-machine',

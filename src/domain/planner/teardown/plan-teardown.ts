@@ -10,11 +10,12 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { step, type ClusterStep } from '../model/cluster-step';
+import { step, type ClusterStep, type WithoutBackup } from '../model/cluster-step';
 import { isWiped, planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 
 export function planTeardown(
   snapshot: ClusterSnapshot,
+  backup: WithoutBackup = {},
 ): Contribution & { readonly progress: readonly ProgressStage[] } {
   const workers = snapshot.machines.filter((m) => m.role === 'worker');
   const controlPlanes = snapshot.machines.filter((m) => m.role === 'control-plane');
@@ -33,7 +34,7 @@ export function planTeardown(
   const waiting = [...parts, ...requests].flatMap((p) => p.waiting);
   const isEmpty = snapshot.machines.length === 0 && snapshot.requests.length === 0;
   return {
-    steps: isEmpty ? [finish(snapshot)] : [...begin(snapshot), ...steps],
+    steps: isEmpty ? [finish(snapshot)] : [...begin(snapshot, backup), ...steps],
     waiting,
     progress: [
       stage('Workers reset', workersDone, `${counted(workers.length, 'machine')} left`),
@@ -61,9 +62,9 @@ const stage = (name: string, done: boolean, message: string): ProgressStage => (
 });
 
 /** Machine reset deadlines count from the BeginTeardown step, so that a delayed deletion still wipes its machines. */
-const begin = ({ cluster }: ClusterSnapshot): ClusterStep[] =>
+const begin = ({ cluster }: ClusterSnapshot, backup: WithoutBackup): ClusterStep[] =>
   cluster.teardownStartedAt === undefined
-    ? [step('BeginTeardown', cluster.name, 'the cluster is being deleted', {})]
+    ? [step('BeginTeardown', cluster.name, 'the cluster is being deleted', backup)]
     : [];
 
 function finish({ affiliatesCleaned, cluster }: ClusterSnapshot): ClusterStep {

@@ -107,7 +107,7 @@ describe('the control plane', () => {
     },
     {
       name: 'remediates a replaceable unhealthy machine instead',
-      given: three('a', 'b', 'c').seen('c', { ready: false }).marked('c', ill),
+      given: three('a', 'b', 'c').seen('c', { ready: false, kubernetesReady: false }).marked('c', ill),
       steps: ['RepairMachine c !'],
     },
     {

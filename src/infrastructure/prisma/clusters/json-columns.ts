@@ -1,6 +1,7 @@
 /** Converts JSON columns to domain values. Times are ISO 8601 strings in the database and dates in the domain. */
 import type { Prisma } from '../../../generated/prisma/client';
 import type { MachineHistory } from '../../../domain/machine/machine-history';
+import type { Outage } from '../../../domain/machine/machine-outages';
 import type {
   BackupView,
   BootstrapManifests,
@@ -27,10 +28,18 @@ const dated = (key: string, value: string | undefined): Record<string, Date> =>
   value === undefined ? {} : { [key]: new Date(value) };
 
 export function historyFrom(stored: unknown): MachineHistory {
+  const { outages, ...rest } = stored as {
+    outages?: Record<string, Omit<Outage, 'since'> & { since: string }>;
+  };
   const { healthyAt, unhealthySince, returnedAt, silentSince, linkOutageAt, progressAt, ...texts } =
-    stored as Record<string, string>;
+    rest as Record<string, string>;
   return {
     ...texts,
+    ...(outages && {
+      outages: Object.fromEntries(
+        Object.entries(outages).map(([kind, outage]) => [kind, { ...outage, since: new Date(outage.since) }]),
+      ),
+    }),
     ...dated('silentSince', silentSince),
     ...dated('linkOutageAt', linkOutageAt),
     ...dated('progressAt', progressAt),

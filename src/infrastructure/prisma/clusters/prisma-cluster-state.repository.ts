@@ -39,6 +39,7 @@ import { assignGatewayPort } from '../provision/assign-gateway-port';
 import { rowsOf } from './read-cluster-state';
 import {
   deleteClusterRows,
+  failOperations,
   forgetRequestRows,
   markMachine,
   putClusterCondition,
@@ -208,6 +209,14 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   endRestore(lease: Lease, cluster: ClusterRow): Promise<void> {
     return this.write(lease, (tx) => replaceRestore(tx, cluster, undefined));
+  }
+
+  abandonRestore(lease: Lease, cluster: ClusterRow, message: string, bootstrappedAt: Date): Promise<void> {
+    return this.write(lease, async (tx) => {
+      await replaceRestore(tx, cluster, undefined);
+      await tx.cluster.update({ where: { id: cluster.id }, data: { bootstrappedAt }, select: { id: true } });
+      await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
+    });
   }
 
   beginCaRotation(lease: Lease, { id, caRotation }: ClusterRow, toRevision: number): Promise<void> {

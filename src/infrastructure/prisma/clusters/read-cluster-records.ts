@@ -27,6 +27,8 @@ export interface ClusterRecords {
   readonly classes: readonly Prisma.MachineClassGetPayload<object>[];
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
   readonly breakers: readonly { readonly id: string }[];
+  /** The backup that a worker is taking now, if any. */
+  readonly runningBackups: readonly Pick<Prisma.BackupScheduleGetPayload<object>, 'startedAt'>[];
   /** The revision of the cluster's secrets; null until it has any. */
   readonly secretsRevision: number | null;
   /** Whether a deleted cluster's discovery records were removed, according to the step journal. */
@@ -104,6 +106,10 @@ export async function readClusterRecords(
       ),
       'freezes', (SELECT json_agg(f) FROM platform_freezes f),
       'breakers', (SELECT json_agg(json_build_object('id', id)) FROM remediation_breakers WHERE released_at IS NULL),
+      'runningBackups', (
+        SELECT json_agg(json_build_object('started_at', started_at)) FROM backup_schedules
+        WHERE cluster_id = c.id AND claimed_until > now()
+      ),
       'secretsRevision', (SELECT revision FROM secrets WHERE cluster_id = c.id),
       'affiliatesCleaned', EXISTS (
         SELECT FROM step_journal

@@ -65,6 +65,7 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
   return {
     cluster: {
       ...clusterOf(record, records.secretsRevision),
+      ...backupOf(records),
       affiliatesCleaned: records.affiliatesCleaned,
       ...(records.freezes[0] && { freeze: records.freezes[0] }),
     },
@@ -170,13 +171,21 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     manifests: manifestsFrom(r.manifests),
     ...(r.bootstrapManifests !== null && { bootstrapManifests: madeFrom(r.bootstrapManifests) }),
     ...(r.discovery !== null && { discovery: discoveryCheckFrom(r.discovery) }),
-    ...(r.backup !== null && { backup: backupFrom(r.backup) }),
     ...(r.restore !== null && { restore: restoreFrom(r.restore) }),
     ...(r.etcdUpkeep !== null && { etcdUpkeep: etcdUpkeepFrom(r.etcdUpkeep) }),
     ...(r.recovery !== null && { recovery: recoveryFrom(r.recovery) }),
     ...(r.caRotation !== null && { caRotation: caRotationFrom(r.caRotation, secretsRevision ?? 0) }),
     ...(r.membershipChange !== null && { membershipChange: changeFrom(r.membershipChange) }),
   };
+}
+
+/** A cluster's first backup gives it a backup status as soon as it starts. */
+function backupOf({ cluster, runningBackups: [running] }: ClusterRecords): Pick<ClusterRow, 'backup'> {
+  return cluster.backup === null && running === undefined
+    ? {}
+    : {
+        backup: { ...backupFrom(cluster.backup ?? {}), ...given('runningSince', running?.startedAt ?? null) },
+      };
 }
 
 const patchOf = (p: ClusterRecords['patches'][number]): PatchRow => ({

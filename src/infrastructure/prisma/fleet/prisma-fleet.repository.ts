@@ -1,3 +1,5 @@
+import { REBUILD_ACTOR } from '../../../domain/planner/observe/observe-restore';
+import { NOT_MACHINE_FAULT } from '../../../domain/planner/remediation/replacement-rules';
 import { Prisma } from '../../../generated/prisma/client';
 import {
   FleetRepository,
@@ -17,6 +19,16 @@ const failing = (filter: string): Prisma.Sql =>
 const since = (filter: string): Prisma.Sql => Prisma.sql`${failing(filter)} ->> 'lastTransitionTime'`;
 
 /**
+ * Matches the clusters whose etcd quorum is the operator's concern: managed ones that have been Ready. It leaves out the
+ * downtime that a tenant can order, which is a restore or the reboot of a one-machine control plane.
+ */
+const MUST_SERVE = Prisma.sql`
+  c.managed AND c.state NOT IN ('Pending', 'Provisioning') AND coalesce(c.restore ->> 'by', ${REBUILD_ACTOR}) = ${REBUILD_ACTOR}
+  AND (c.state NOT IN ('Upgrading', 'Updating') OR EXISTS (
+    SELECT FROM machine_sets s
+    WHERE s.tenant_id = c.tenant_id AND s.cluster_id = c.id AND s.role = 'control-plane' AND s.replicas > 1))`;
+
+/**
  * Selects each cluster with what it waits for and its problems, such as {"stuck": since}, for fleet counts and lists.
  * The conditions column is large, so it is read once and filtered.
  */
@@ -29,9 +41,9 @@ const FLEET = Prisma.sql`
          coalesce(c.stuck->0->>'message', unready->>'message', '') AS message,
          k.finished_at AS "passedAt",
          jsonb_strip_nulls(jsonb_build_object(
-           'inquorate', ${since('@.type == "EtcdHealthy" && (@.reason == "QuorumLost" || @.reason == "Lost" || @.reason == "MembershipUnknown")')},
+           'inquorate', CASE WHEN ${MUST_SERVE} THEN ${since('@.type == "EtcdHealthy" && (@.reason == "QuorumLost" || @.reason == "Lost" || @.reason == "MembershipUnknown")')} END,
            'not-backed-up', ${since('@.reason == "BackupMissed"')},
-           'stuck', c.stuck->0->>'since',
+           'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (@.waitsFor != "${NOT_MACHINE_FAULT}")`}::jsonpath) ->> 'since',
            'failing', ${since('@.type == "Reconciling"')},
            'unpublished', backlog.since,
            'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,

@@ -1,5 +1,4 @@
 import type { MachineFacts } from '../../../domain/machine/machine-facts';
-import { isGone } from '../../../domain/machine/machine-presence';
 import { hasConfig } from '../../../domain/planner/observe/machine-health';
 import { historyFrom } from '../clusters/json-columns';
 
@@ -25,4 +24,4 @@ export const mayExist = ({
 }: {
   readonly goneAt: Date | null;
   readonly history: unknown;
-}): boolean => !isGone({ history: historyFrom(history), ...(goneAt !== null && { unlisted: true }) });
+}): boolean => goneAt === null || historyFrom(history).silentSince === undefined;

@@ -12,7 +12,11 @@ import { clientOf } from '../prisma-tenant-unit-of-work';
 
 type Tx = Prisma.TransactionClient;
 type StoredGroup = Omit<MachineGroup, 'failures'> & {
-  readonly failures: readonly (Omit<MachineFailure, 'since'> & { readonly since: string })[] | null;
+  readonly failures: readonly StoredFailure[] | null;
+};
+type StoredFailure = Omit<MachineFailure, 'since' | 'disturbedAt'> & {
+  readonly since: string;
+  readonly disturbedAt: readonly (string | null)[];
 };
 
 export class PrismaBreakerRepository extends BreakerRepository {
@@ -54,26 +58,34 @@ async function lockBreakers(tx: Tx): Promise<void> {
   await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('remediation breakers', 0))`;
 }
 
-/** Counts failing machines for the circuit breaker. Those that Quorate itself rebooted, wiped or removed do not count. */
+/** Counts machines for the circuit breaker, except those being wiped or removed. Tenant-controlled checks are ignored. */
 async function countMachines(tx: Tx): Promise<readonly MachineGroup[]> {
   const groups = await tx.$queryRaw<StoredGroup[]>`
     WITH running AS (
       SELECT m.provider_id, m.failure_domain, m.cluster_id, m.facts,
              coalesce(m.missing_since, m.gone_at) IS NULL AS listed,
-             CASE WHEN m.upgrade IS NULL OR m.upgrade ->> 'failure' IS NOT NULL
-                  THEN least((m.history ->> 'unhealthySince')::timestamptz, m.missing_since, m.gone_at) END AS since
-      FROM machines m JOIN machine_requests r ON r.id = m.request_id
+             least(coalesce(m.history #>> '{outages,talos,since}', m.history #>> '{outages,machine,since}')::timestamptz,
+                   m.missing_since, m.gone_at) AS since,
+             (m.upgrade IS NOT NULL AND m.upgrade ->> 'failure' IS DISTINCT FROM 'RolledBack')
+               OR c.restore IS NOT NULL AS planned,
+             m.config_applied_at, m.repair ->> 'at' AS repaired_at
+      FROM machines m JOIN machine_requests r ON r.id = m.request_id LEFT JOIN clusters c ON c.id = m.cluster_id
       WHERE m.history ->> 'healthyAt' IS NOT NULL AND m.reset_sent_at IS NULL AND r.deprovision_requested_at IS NULL
     )
     SELECT p.id::text AS "providerId", failure_domain AS "failureDomain", t.name || '/' || p.name AS "providerName",
            t.kind = 'platform' AS "ofPlatform", count(*)::int AS machines,
            jsonb_agg(jsonb_build_object(
-             'clusterId', cluster_id, 'since', since, 'isReachable', listed AND facts ->> 'contact' = 'configured'
+             'clusterId', cluster_id, 'since', since, 'isReachable', listed AND facts ->> 'contact' = 'configured',
+             'isPlanned', planned, 'disturbedAt', jsonb_build_array(config_applied_at, repaired_at)
            )) FILTER (WHERE since IS NOT NULL) AS failures
     FROM running JOIN providers p ON p.id = provider_id JOIN tenants t ON t.id = p.tenant_id
     GROUP BY 1, 2, 3, 4`;
   return groups.map((group) => ({
     ...group,
-    failures: (group.failures ?? []).map((failure) => ({ ...failure, since: new Date(failure.since) })),
+    failures: (group.failures ?? []).map((failure) => ({
+      ...failure,
+      since: new Date(failure.since),
+      disturbedAt: failure.disturbedAt.flatMap((at) => (at === null ? [] : new Date(at))),
+    })),
   }));
 }

@@ -31,6 +31,8 @@ export interface ConfigSettings {
   readonly imageFactory?: string;
   /** How long a starting machine may go without progress; absent for the default. */
   readonly startupLimitMs?: number;
+  /** How long a machine's outage takes to be confirmed; absent for the default. */
+  readonly outageLimitMs?: number;
 }
 
 export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {

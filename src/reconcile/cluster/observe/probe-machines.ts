@@ -1,6 +1,7 @@
 /** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { remember } from '../../../domain/machine/machine-history';
+import { hasOutage } from '../../../domain/machine/machine-outages';
 import { isGone } from '../../../domain/machine/machine-presence';
 import { refuseImpostor } from '../../../domain/machine/refuse-impostor';
 import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
@@ -22,6 +23,8 @@ const PEER_OBSERVERS = 10;
 export interface ProbeTerms {
   readonly now: () => Date;
   readonly secrets: SecretsBundle | undefined;
+  /** How long an outage takes to be confirmed; undefined for the default. */
+  readonly outageLimitMs?: number | undefined;
 }
 
 export async function probeMachines(
@@ -37,6 +40,9 @@ export async function probeMachines(
   const roleOf = ({ setId }: MachineRow): MachineView['role'] =>
     rows.sets.find(({ id }) => id === setId)?.role ?? 'worker';
   const workers = rows.machines.filter((m) => roleOf(m) === 'worker' && !m.gone);
+  const members = rows.machines.filter(
+    (m) => roleOf(m) === 'control-plane' && m.history.memberId !== undefined,
+  );
   const due = rows.machines.filter(
     (m) =>
       !isHandedOver(rows, m) &&
@@ -59,6 +65,7 @@ export async function probeMachines(
           kubernetesEndpoint,
           role,
           ...(expectsMaintenance(machine) && { expectsMaintenance: true }),
+          ...(members.length === 1 && isSilenceInDoubt(machine) && { awaitsSlowApi: true }),
           ...(usesKonnectivity(cluster) && { konnectivity: true }),
           ...(workers.length > 0 && { hasWorkers: true }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),
@@ -66,7 +73,12 @@ export async function probeMachines(
         });
         const facts = refuseImpostor(machine.id, found);
         const at = terms.now();
-        return { machineId: machine.id, facts, history: remember(machine, facts, role, at), at };
+        return {
+          machineId: machine.id,
+          facts,
+          history: remember(machine, facts, role, at, terms.outageLimitMs),
+          at,
+        };
       }),
     );
   const first = await look(due);
@@ -77,8 +89,15 @@ export async function probeMachines(
     ...first.filter((one) => !again.some(({ id }) => id === one.machineId)),
     ...(await look(again)),
   ];
-  return withNodeReadiness(nodes, withFacts(rows, seen), seen, terms);
+  return withNodeReadiness(nodes, rows, seen, terms);
 }
+
+/**
+ * Whether the next probes decide if the machine counts as silent. The only control-plane machine then gets more time to
+ * answer. With several, a long probe would make the others' member lists too old to act on.
+ */
+const isSilenceInDoubt = (machine: MachineRow): boolean =>
+  machine.history.silentSince !== undefined && !hasOutage(machine, 'silence');
 
 /** Whether an API server was last probed before the cluster had workers, and so was not asked about CoreDNS. */
 const predatesWorkers = ({ facts, factsAt }: MachineRow, workers: readonly MachineRow[]): boolean =>
@@ -96,10 +115,11 @@ const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow)
 /** For a machine that we cannot reach, asks Kubernetes whether its kubelet still reports. */
 function withNodeReadiness(
   nodes: ClusterNodes,
-  { machines }: ClusterRows,
+  before: ClusterRows,
   seen: readonly SeenFacts[],
   { secrets }: ProbeTerms,
 ): Promise<SeenFacts[]> {
+  const { machines } = withFacts(before, seen);
   const peer = machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
   return Promise.all(
     seen.map(async (one) => {
@@ -111,7 +131,11 @@ function withNodeReadiness(
         return one;
       }
       const via = { ...peer, role: 'control-plane', secrets } as const;
-      const nodeReady = await nodes.isReady(via, nodeNameOf(machine)).catch(() => undefined);
+      // One failed lookup must not make a Node that was Ready look lost.
+      const known = before.machines.find((m) => m.id === machineId)?.facts;
+      const nodeReady = await nodes
+        .isReady(via, nodeNameOf(machine))
+        .catch(() => (known?.contact === 'unreachable' ? known.nodeReady : undefined));
       return nodeReady === undefined ? one : { ...one, facts: { ...facts, nodeReady } };
     }),
   );

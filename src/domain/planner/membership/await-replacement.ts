@@ -1,0 +1,20 @@
+/** Holds other disruptions while a healthy etcd voter waits for the machine that replaces it. */
+import { type Decision, NOTHING } from '../model/cluster-plan';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { awaitsReplacement, leavingMachines } from '../observe/leaving-machines';
+import { observeMembership } from '../observe/observe-membership';
+
+/** The departing machine gets no upgrades or new configs, so the other machines must not move ahead of it. */
+export function holdForReplacement(snapshot: ClusterSnapshot): Decision {
+  const membership = observeMembership(snapshot);
+  const waiting = leavingMachines(snapshot)
+    .filter((leaving) => awaitsReplacement(snapshot, membership, leaving))
+    .map(({ machine }) => ({
+      on: machine.hostname,
+      message: 'the machine stays in etcd until its replacement exists',
+    }));
+  const [first] = waiting;
+  return first === undefined
+    ? NOTHING
+    : { steps: [], holds: `${first.on} is waiting for its replacement`, waiting };
+}

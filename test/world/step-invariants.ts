@@ -1,0 +1,150 @@
+/**
+ * Invariants on the reasons for a step. Each compares a step that is about to run with what really happened to the
+ * machines, and describes any violation. `invariants.ts` checks the effects.
+ */
+import type { ClusterPlan } from '../../src/domain/planner/model/cluster-plan';
+import { controlPlaneSet, type ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
+import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
+import type { Machine } from './universe/machine';
+import type { Surroundings } from './universe/talos-api';
+import { identityOf } from './universe/world-secrets';
+
+const MINUTE = 60_000;
+/** The two minutes that confirm an outage, less the simulation's sampling interval and clock skew. */
+const LASTING_MS = 105_000;
+/** Longer than a server can be suspended between planning a step and running it. */
+const STALE_PLAN_MS = 5 * MINUTE;
+
+type StepInvariant = (
+  world: Surroundings,
+  step: ClusterStep,
+  snapshot: ClusterSnapshot,
+) => string | undefined;
+
+const machineOf = ({ center }: Surroundings, id: string | undefined): Machine | undefined =>
+  center.machines.find((machine) => machine.id === id);
+
+const controlPlaneOf = ({ center }: Surroundings, { cluster }: ClusterSnapshot): readonly Machine[] =>
+  center.machines.filter((m) => m.clusterId === cluster.id && m.exists && m.isControlPlane);
+
+const restartedBy = (step: ClusterStep): string | undefined =>
+  step.type === 'RepairMachine' && (step.action === 'Reboot' || step.action === 'PowerCycle')
+    ? step.machineId
+    : undefined;
+
+/** The machine that a step reboots, power-cycles, replaces or gives up for lost, without anyone having asked for it. */
+function victimOf(
+  world: Surroundings,
+  step: ClusterStep,
+  { machines }: ClusterSnapshot,
+): Machine | undefined {
+  const victim = machines.find(
+    ({ id, requestId, replacementAsked }) =>
+      id === restartedBy(step) ||
+      (step.type === 'Remediate' && id === step.machineId && replacementAsked === undefined) ||
+      (step.type === 'OpenGate' && step.reason === 'MachineGone' && requestId === step.requestId),
+  );
+  return machineOf(world, victim?.id);
+}
+
+const hasLastingFault = ({ clock }: Surroundings, { troubledSince, lastTroubleAt }: Machine): boolean =>
+  clock.now - lastTroubleAt < STALE_PLAN_MS && clock.now - troubledSince >= LASTING_MS;
+
+const hasServedFor = ({ clock }: Surroundings, { servingSince }: Machine, ms: number): boolean =>
+  clock.now - servingSince >= ms;
+
+const STEP_INVARIANTS = {
+  actsOnlyOnLastingFaults: (world, step, snapshot) => {
+    const machine = victimOf(world, step, snapshot);
+    return machine !== undefined && !machine.lacksNode && !hasLastingFault(world, machine)
+      ? `${step.type} on ${step.target}, which has not been failing for two minutes`
+      : undefined;
+  },
+
+  ignoresTenantSignals: (world, step, snapshot) => {
+    const machine = victimOf(world, step, snapshot);
+    return machine?.lacksNode === true && !hasLastingFault(world, machine)
+      ? `${step.type} on ${step.target}, which only lacks its Node`
+      : undefined;
+  },
+
+  keepsServingMachine: (world, step, snapshot) => {
+    const machine = machineOf(world, restartedBy(step));
+    const isOnly = controlPlaneOf(world, snapshot).length === 1;
+    return machine !== undefined && isOnly && hasServedFor(world, machine, STALE_PLAN_MS)
+      ? `${step.target}, the only control-plane machine, is restarted while it serves`
+      : undefined;
+  },
+
+  waitsForRunningBackup: (world, step, { cluster, now }) => {
+    const startedAt = world.runningBackupOf(cluster.id);
+    const isKnown = startedAt !== undefined && now.getTime() - startedAt.getTime() >= LASTING_MS;
+    return isKnown && machineOf(world, restartedBy(step))?.isControlPlane === true
+      ? `${step.target} is restarted during a backup`
+      : undefined;
+  },
+
+  /** A deletion without its final backup says so, and has first waited for a lasting fault or a failing backup. */
+  backsUpBeforeDeletion: (world, step, snapshot) => {
+    const { backup, spec, bootstrappedAt, deleteRequestedAt = snapshot.now } = snapshot.cluster;
+    const isOwed =
+      backup !== undefined && spec.features.backupIntervalSeconds > 0 && bootstrappedAt !== undefined;
+    if (step.type !== 'BeginTeardown' || !isOwed || (backup.newest?.takenAt ?? 0) >= deleteRequestedAt) {
+      return undefined;
+    }
+    const hasWaited =
+      world.clock.now - deleteRequestedAt.getTime() >= LASTING_MS ||
+      controlPlaneOf(world, snapshot).every((machine) => hasLastingFault(world, machine));
+    return hasWaited && step.skippedBackup !== undefined
+      ? undefined
+      : `${step.target} is deleted without its final backup, ${hasWaited ? 'and no event says so' : 'after a brief silence'}`;
+  },
+
+  keepsVoterUntilReplaced: (world, step, snapshot) => {
+    const set = controlPlaneSet(snapshot);
+    const created = snapshot.requests.filter(
+      ({ id, setId, deprovisionRequestedAt }) =>
+        setId === set?.id &&
+        deprovisionRequestedAt === undefined &&
+        world.center.machines.some(({ requestId }) => requestId === id),
+    );
+    const machine = step.type === 'LeaveEtcd' ? machineOf(world, step.machineId) : undefined;
+    return machine !== undefined && created.length < (set?.replicas ?? 0) && !hasLastingFault(world, machine)
+      ? `${step.target} is healthy, and leaves etcd before its replacement exists`
+      : undefined;
+  },
+
+  reportsRestoresTruly: ({ center }, { type, target }, { cluster }) => {
+    const { restoredAt = -Infinity } = center.etcds.get(identityOf(cluster.id)) ?? {};
+    const wasRestored = restoredAt >= (cluster.restore?.at.getTime() ?? 0);
+    return (type === 'EndRestore' && !wasRestored) || (type === 'AbandonRestore' && wasRestored)
+      ? `${type} on ${target}, whose etcd was ${wasRestored ? '' : 'not '}restored`
+      : undefined;
+  },
+} satisfies Readonly<Record<string, StepInvariant>>;
+
+export function checkStep(world: Surroundings, step: ClusterStep, snapshot: ClusterSnapshot): void {
+  for (const [name, invariant] of Object.entries<StepInvariant>(STEP_INVARIANTS)) {
+    const sentence = invariant(world, step, snapshot);
+    if (sentence !== undefined) {
+      world.break(`${name}: ${sentence}`);
+    }
+  }
+}
+
+/** No plan advises a restore while one of the cluster's known machines serves the Kubernetes API. */
+export function checkAdvice(
+  world: Surroundings,
+  { stuck }: ClusterPlan,
+  { machines }: ClusterSnapshot,
+): void {
+  if (stuck.some(({ action }) => action.includes('backup restore'))) {
+    const serving = machines.find(({ id, destroyed }) => {
+      const machine = machineOf(world, id);
+      return destroyed !== true && machine !== undefined && hasServedFor(world, machine, STALE_PLAN_MS);
+    });
+    if (serving !== undefined) {
+      world.break(`advisesNoRestoreWhileServing: a restore is advised while ${serving.hostname} serves`);
+    }
+  }
+}
