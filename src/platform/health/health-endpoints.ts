@@ -37,6 +37,9 @@ const json = (status: number, value: unknown): HealthResponse => ({
   body: `${JSON.stringify(value)}\n`,
 });
 
+/** The response to an API request while the server cannot start. Clients retry it, unlike a 404. */
+export const STARTING = json(503, { status: 'waiting for the database' });
+
 export async function answerHealth(
   path: HealthPath,
   { health, metrics, mayReadMetrics }: HealthSources,
@@ -57,15 +60,21 @@ export async function answerHealth(
   }
 }
 
-/** Creates the health and metrics server for processes without the api role. The caller starts it. */
-export function createHealthServer(sources: HealthSources): Server {
+/**
+ * Creates the health and metrics server for a process that does not serve the API. The caller starts it. Other paths get
+ * `otherwise`.
+ */
+export function createHealthServer(
+  sources: HealthSources,
+  otherwise = json(404, { status: 'not found' }),
+): Server {
   return createServer((request, response) => {
     // Do not parse this as a URL: an unauthenticated client may send anything.
     const [path = ''] = (request.url ?? '').split('?');
     const known = request.method === 'GET' && isHealthPath(path);
     const answer = known
       ? answerHealth(path, sources, request.headers.authorization)
-      : Promise.resolve(json(404, { status: 'not found' }));
+      : Promise.resolve(otherwise);
     answer
       .catch(() => json(500, { status: 'failed' }))
       .then(({ status, contentType, body }) => {

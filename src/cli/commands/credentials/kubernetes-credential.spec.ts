@@ -73,6 +73,17 @@ test('uses the cached certificate during an outage, but not after a denial', asy
   expect(await fetched()).toBe('exit code 9');
 });
 
+test.each([
+  { status: 503, body: { code: 'UNAVAILABLE', title: 'The database is unavailable' } },
+  { status: 502, body: 'Bad Gateway' },
+  { status: 429, body: { code: 'RATE_LIMITED', title: 'Too many requests' } },
+])('uses the cached certificate when its renewal gets $status', async (response) => {
+  await fetched();
+  await terminal.pause(31 * MINUTE);
+  server.on('POST tenants/acme/clusters/shop/kubeconfig', response);
+  expect(await fetched()).toBe('first');
+});
+
 test('replaces an unexpired certificate when the same process asks again', async () => {
   await fetched();
   issue('after the authorities were replaced');

@@ -1,12 +1,12 @@
 /**
  * The kubectl credential plugin. A certificate is cached for half its lifetime, or until it expires if the API is
- * down. If the same process asks again early, the cluster rejected the certificate, so a new one is fetched.
+ * unavailable. If the same process asks again early, the cluster rejected the certificate, so a new one is fetched.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { UnreachableError } from '../../api/api-client';
+import { isTransient } from '../../api/is-transient';
 import type { Target } from '../../config/resolve-target';
 import { writePrivateFile } from '../../config/config-file';
 import type { Terminal } from '../../terminal/terminal';
@@ -49,7 +49,7 @@ export async function kubernetes(
     : await issue(session, cluster).then(
         (issued) => keep(file, { ...issued, callerId }),
         (error: unknown) => {
-          if (kept !== undefined && left > 0 && error instanceof UnreachableError) {
+          if (kept !== undefined && left > 0 && isTransient(error)) {
             return kept;
           }
           throw error;
