@@ -11,7 +11,6 @@ import type {
   BackupView,
   BootstrapManifests,
   ConfigRejection,
-  DiscoveryCheck,
   Drain,
   MachineKubernetes,
   MachineRequestView,
@@ -25,6 +24,7 @@ import type {
   StrayMember,
   UpgradeHold,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
 import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';
 import type { Explain } from '../../domain/planner/model/plan';

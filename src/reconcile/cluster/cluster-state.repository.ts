@@ -10,7 +10,6 @@ import type {
   BackupView,
   BootstrapManifests,
   ConfigRejection,
-  DiscoveryCheck,
   Drain,
   MachineKubernetes,
   MachineSetView,
@@ -19,6 +18,7 @@ import type {
   ResetAttempts,
   SentUpgrade,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
 import type { WorkloadRestart } from '../../domain/planner/model/ca-rotation-view';
 import type { MachineShape } from '../../domain/tiers/size-tiers';
 import type { Explain } from '../../domain/planner/model/plan';

@@ -11,6 +11,7 @@ import type { ProviderHealth } from '../../provider/evaluate-heartbeat';
 import type { Hold } from '../../shared/hold';
 import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
+import type { DiscoveryCheck } from './discovery-check';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
 import type { RecoveryView } from './recovery-view';
 import type { HealthCheckRound } from './health-check-round';
@@ -101,18 +102,6 @@ export interface BootstrapManifests {
   readonly nodeLocalDns?: true;
   /** The error of the first bootstrap manifest object that failed to apply. */
   readonly failure?: { readonly since: Date; readonly message: string };
-}
-
-export interface DiscoveryCheck {
-  readonly lookedAt: Date;
-  /** Discovery records that belong to no machine. A failed check keeps the previous list. */
-  readonly stale: readonly StaleAffiliate[];
-  readonly failure?: string;
-}
-
-export interface StaleAffiliate {
-  readonly affiliateId: string;
-  readonly since: Date;
 }
 
 /** A paused or aborted upgrade: the current machine finishes, and no other is upgraded or rebooted. */

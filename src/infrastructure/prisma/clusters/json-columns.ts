@@ -5,7 +5,6 @@ import type { Outage } from '../../../domain/machine/machine-outages';
 import type {
   BackupView,
   BootstrapManifests,
-  DiscoveryCheck,
   Drain,
   MembershipChange,
   Removal,
@@ -14,6 +13,7 @@ import type {
   StrayMember,
   UpgradeHold,
 } from '../../../domain/planner/model/cluster-snapshot';
+import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
 import type { CaRotationView } from '../../../domain/planner/model/ca-rotation-view';
 import type { StuckObject } from '../../../domain/planner/model/cluster-plan';
 import type { Hold } from '../../../domain/shared/hold';

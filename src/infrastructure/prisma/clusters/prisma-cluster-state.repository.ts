@@ -3,12 +3,12 @@ import type { GateReason, RemediationOutcome } from '../../../domain/planner/mod
 import type {
   BootstrapManifests,
   MachineSetView,
-  DiscoveryCheck,
   Drain,
   MembershipChange,
   ResetAttempts,
   SentUpgrade,
 } from '../../../domain/planner/model/cluster-snapshot';
+import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/tiers/size-tiers';
@@ -42,6 +42,7 @@ import {
   failOperations,
   forgetRequestRows,
   markMachine,
+  markStrays,
   putClusterCondition,
   recordEvent,
   refuseReplacement,
@@ -60,7 +61,7 @@ import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
 import type { SystemPrisma } from '../prisma-clients';
 import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-records';
 import { readClusterRecords } from './read-cluster-records';
-import { json, straysFrom } from './json-columns';
+import { json } from './json-columns';
 import {
   askForBackup,
   beginRestore,
@@ -276,14 +277,7 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
   }
 
   markStrays(lease: Lease, clusterId: string, memberIds: readonly string[], at: Date): Promise<void> {
-    return this.write(lease, async (tx) => {
-      const { strayMembers } = await tx.cluster.findUniqueOrThrow({ where: { id: clusterId } });
-      const before = straysFrom(strayMembers);
-      const strays = memberIds.map(
-        (id) => before.find((s) => s.memberId === id) ?? { memberId: id, since: at },
-      );
-      await tx.cluster.update({ where: { id: clusterId }, data: { strayMembers: json(strays) } });
-    });
+    return this.write(lease, (tx) => markStrays(tx, clusterId, memberIds, at));
   }
 
   recordDiscoveryCheck(lease: Lease, clusterId: string, check: DiscoveryCheck): Promise<void> {

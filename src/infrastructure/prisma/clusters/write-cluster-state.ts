@@ -6,7 +6,7 @@ import type { Removal } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 import type { ClusterEvent, StatusWrite } from '../../../reconcile/cluster/cluster-state.repository';
 import { newId } from '../../../platform/ids';
-import { removalFrom } from './json-columns';
+import { removalFrom, straysFrom } from './json-columns';
 
 type Tx = Prisma.TransactionClient;
 type Change = 'created' | 'updated' | 'deleted';
@@ -253,4 +253,19 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
 function finished(rung: { name: string; state: string; startedAt?: string }, isDelete: boolean): object {
   const now = new Date().toISOString();
   return isDelete ? { startedAt: now, finishedAt: now, ...rung, state: 'done', message: '' } : rung;
+}
+
+/** Records the etcd members that belong to no machine. A member that was already recorded keeps its time. */
+export async function markStrays(
+  tx: Tx,
+  id: string,
+  memberIds: readonly string[],
+  since: Date,
+): Promise<void> {
+  const { strayMembers } = await tx.cluster.findUniqueOrThrow({ where: { id } });
+  const before = straysFrom(strayMembers);
+  const strays = memberIds.map(
+    (memberId) => before.find((s) => s.memberId === memberId) ?? { memberId, since },
+  );
+  await tx.cluster.update({ where: { id }, data: { strayMembers: json(strays) } });
 }
