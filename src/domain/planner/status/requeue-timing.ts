@@ -47,9 +47,9 @@ export function requeueAfter(
   return moving ? BOOT_POLL_MS : PROVIDER_POLL_MS;
 }
 
-/** During a deletion only machine resets need polling: backups and providers trigger a reconcile when they finish. */
+/** During a deletion only resets and a silent etcd need polling: backups and providers trigger a reconcile themselves. */
 export function requeueDeletion({ machines, requests }: ClusterSnapshot, awaitsBackup: boolean): number {
-  if (awaitsBackup) {
+  if (awaitsBackup && machines.some(({ facts }) => facts?.etcd !== undefined)) {
     return BACKUP_POLL_MS;
   }
   const handedOver = new Set(

@@ -6,7 +6,7 @@ import type { Removal } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 import type { ClusterEvent, StatusWrite } from '../../../reconcile/cluster/cluster-state.repository';
 import { newId } from '../../../platform/ids';
-import { removalFrom, straysFrom } from './json-columns';
+import { json, removalFrom, straysFrom } from './json-columns';
 
 type Tx = Prisma.TransactionClient;
 type Change = 'created' | 'updated' | 'deleted';
