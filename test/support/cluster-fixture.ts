@@ -11,6 +11,7 @@ import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-c
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { newId } from '../../src/platform/ids';
+import { ClusterReconciler } from '../../src/reconcile/cluster/cluster-reconciler';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import { A_SPEC } from './a-cluster';
@@ -44,6 +45,13 @@ const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
 });
 
 const WITH_DISCOVERY = { modules: [DiscoveryModule] };
+
+/** Starts a worker that confirms a machine's outage after one second. */
+async function startHastyWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
+  const worker = await startWorker(env, WITH_DISCOVERY);
+  Object.assign(worker.get(ClusterReconciler)['tools'].settings, { outageLimitMs: 1_000 });
+  return worker;
+}
 
 export class ClusterFixture {
   /** Disks for new machines. */
@@ -106,13 +114,12 @@ export class ClusterFixture {
       IMAGE_FACTORY_URL: cloud.info().imageFactory,
       LOG_LEVEL: 'silent',
       KEY_POOL_SIZE: '1',
-      MACHINE_OUTAGE_SECONDS: '1',
       BACKUP_DIR: join(dir, 'backups'),
       BACKUP_DRILLS: 'false',
       ...queueBackend(),
       ...settings,
     };
-    const world = new ClusterFixture(database, sql, dir, cloud, env, await startWorker(env, WITH_DISCOVERY));
+    const world = new ClusterFixture(database, sql, dir, cloud, env, await startHastyWorker(env));
     world.startProvider();
     return world;
   }
@@ -131,7 +138,7 @@ export class ClusterFixture {
     await fill(this.env);
     this.connection = new Client(this.database.adminUrl);
     await this.connection.connect();
-    this.worker = await startWorker(this.env, WITH_DISCOVERY);
+    this.worker = await startHastyWorker(this.env);
     this.startProvider();
   }
 
@@ -139,7 +146,7 @@ export class ClusterFixture {
   async restartWorker(meanwhile?: () => Promise<void>): Promise<void> {
     await stopWorker(this.worker);
     await meanwhile?.();
-    this.worker = await startWorker(this.env, WITH_DISCOVERY);
+    this.worker = await startHastyWorker(this.env);
   }
 
   private async stopPlatform(): Promise<void> {
