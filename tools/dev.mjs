@@ -35,7 +35,7 @@ async function rebuild(files) {
     console.error(`dev: compiled ${files.join(', ')}`);
     restart(files.flatMap(processesOf));
   } catch (error) {
-    console.error(`dev: ${error.message}`);
+    console.error(`dev: ${error.message.split('Caused by:')[0].trimEnd()}`);
   }
 }
 
