@@ -77,9 +77,9 @@ function refuseDestruction(
 ): void {
   const why = consequences.filter(({ destructive }) => destructive).map(({ what }) => plain(what));
   if (destroy === false && why.length > 0) {
-    throw new CliError('this change would wipe machines; nothing was changed', {
+    throw new CliError('this change would wipe machines or delete data; nothing was changed', {
       why,
-      next: 'keep the machines, or run it without --no-destroy',
+      next: 'keep them in the template, or run it without --no-destroy',
     });
   }
 }

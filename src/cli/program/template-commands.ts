@@ -22,7 +22,7 @@ export const CHANGE = (): Option[] => [
   option('--dry-run', 'show the changes without applying them'),
   option('--preview-token <token>', 'apply only if the changes still match this preview'),
   option('--yes', 'do not ask before machines are wiped'),
-  option('--no-destroy', 'fail if the change would wipe machines'),
+  option('--no-destroy', 'fail if the change would wipe machines or delete data'),
   ...WAIT(),
 ];
 export const CONFIRM = (): Option[] => [

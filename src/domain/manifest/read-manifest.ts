@@ -83,12 +83,12 @@ export const namespaceOf = ({ namespace = '' }: ObjectRef): string =>
 
 const groupOf = ({ apiVersion }: ObjectRef): string => apiVersion.split('/').slice(0, -1).join();
 
-/** Compares object identities, ignoring the API version. */
+/** An object's identity, which does not include the API version. */
+export const identityOf = (ref: ObjectRef, namespaced: boolean): string =>
+  JSON.stringify([groupOf(ref), ref.kind, ref.name, namespaced && namespaceOf(ref)]);
+
 export const isSameObject = (a: ObjectRef, b: ObjectRef, namespaced: boolean): boolean =>
-  groupOf(a) === groupOf(b) &&
-  a.kind === b.kind &&
-  a.name === b.name &&
-  (!namespaced || namespaceOf(a) === namespaceOf(b));
+  a.name === b.name && identityOf(a, namespaced) === identityOf(b, namespaced);
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -8,7 +8,7 @@ import type { ConfigGroup } from './preview-configs';
 
 export interface Consequence {
   readonly what: string;
-  /** The change destroys machines and their data. */
+  /** The change destroys machines, or Kubernetes objects that hold data. */
   readonly destructive: boolean;
 }
 

@@ -1,4 +1,5 @@
 import { inApplyOrder } from '../../domain/manifest/apply-order';
+import { isSystemNamespace } from '../../domain/manifest/deleted-objects';
 import { isSameObject, type KubernetesObject, type ObjectRef } from '../../domain/manifest/read-manifest';
 import { RENEWING, renewObject, type RenewedObject } from '../../domain/manifest/renew-object';
 import { DomainError } from '../../domain/shared/errors';
@@ -14,11 +15,6 @@ import { runJob } from './run-job';
 
 /** This timeout is shorter than the reconcile step's deadline, so that the call ends first. */
 const TIMEOUT_MS = 50_000;
-/** These namespaces are never deleted, even if a manifest labels them. Kubernetes protects only the first three. */
-const SYSTEM_NAMESPACES: readonly string[] = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
-
-const isSystemNamespace = ({ apiVersion, kind, name }: ObjectRef): boolean =>
-  apiVersion === 'v1' && kind === 'Namespace' && SYSTEM_NAMESPACES.includes(name);
 
 export class RestKubernetesObjects extends KubernetesObjects {
   constructor(private readonly identities: ClientIdentities) {

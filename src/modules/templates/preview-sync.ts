@@ -28,7 +28,7 @@ export function previewSync(
   {
     spec,
     existing,
-    review: { groups },
+    review: { groups, objects },
   }: { spec: ClusterSpec; existing: ClusterRow | undefined; review: TemplateReview },
   outcome: SyncPlan | DomainError,
   machines: readonly RunningMachine[],
@@ -40,7 +40,7 @@ export function previewSync(
     plan: refused ? undefined : outcome,
     refusal: refused ? outcome : undefined,
     groups,
-    consequences: listConsequences(existing?.spec, spec, groups, machines),
+    consequences: [...listConsequences(existing?.spec, spec, groups, machines), ...objects],
   };
 }
 

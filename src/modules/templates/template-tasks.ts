@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import { refuseEtcdDowngrade } from '../../domain/cluster/refuse-etcd-downgrade';
 import { renderResources } from '../../domain/cluster/render-resources';
+import { manifestConsequences } from '../../domain/preview/manifest-consequences';
 import { previewConfigs } from '../../domain/preview/preview-configs';
 import type { ReleaseCatalogue } from '../../domain/releases/release';
 import { checkKernelArgs } from '../../domain/schematic/check-kernel-args';
@@ -70,6 +71,7 @@ async function review({ source, spec, catalogue, stored, withDiffs }: ReviewInpu
     warnings: placed([...kernelArgs.warnings, ...configs.warnings]),
     groups:
       withDiffs === true ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault }) : [],
+    objects: withDiffs === true ? manifestConsequences(before?.manifests ?? [], spec.manifests) : [],
   };
 }
 

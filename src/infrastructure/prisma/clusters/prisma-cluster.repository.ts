@@ -1,7 +1,8 @@
 import type { MarkKind } from '../../../domain/machine/machine-marks';
 import type { Hold } from '../../../domain/shared/hold';
 import { Prisma } from '../../../generated/prisma/client';
-import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
+import type { ClusterSpec, ManifestSpec } from '../../../domain/cluster/cluster-spec';
+import { handOverManifests } from '../../../domain/manifest/hand-over-manifests';
 import {
   ClusterRepository,
   type ClusterGroup,
@@ -99,7 +100,13 @@ export class PrismaClusterRepository extends ClusterRepository {
 
   async update(tx: TenantTx, id: string, write: SpecUpdate): Promise<ClusterRow> {
     await keepGoodPatches(tx, id);
+    const select = { spec: true, manifests: true };
+    const before = (await clientOf(tx).cluster.findUniqueOrThrow({ where: { id }, select })) as unknown as {
+      readonly spec: ClusterSpec;
+      readonly manifests: Record<string, Pick<ManifestSpec, 'mode'>>;
+    };
     const row = await change(tx, id, {
+      manifests: handOverManifests(before.manifests, [...before.spec.manifests, ...write.spec.manifests]),
       spec: json(write.spec),
       templateText: write.templateText,
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),

@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { VersionSpan } from '../../../domain/kubernetes/components';
 import type { Violation } from '../../../domain/shared/errors';
+import type { Consequence } from '../../../domain/preview/list-consequences';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
 
 export interface TemplateSource {
@@ -53,6 +54,8 @@ export interface TemplateReview {
   readonly configs: readonly Violation[];
   readonly warnings: readonly Violation[];
   readonly groups: readonly ConfigGroup[];
+  /** What the change does to the objects of manifests. */
+  readonly objects: readonly Consequence[];
 }
 
 /** The risks of a template change that the caller explicitly accepts. */

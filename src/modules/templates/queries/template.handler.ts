@@ -1,5 +1,6 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../../domain/shared/errors';
+import { withActualProtection } from '../../../domain/cluster/deletion-protection';
 import { diffClusterSpec } from '../../../domain/cluster/diff-cluster-spec';
 import { OperationRepository } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../tenancy/tenant-unit-of-work';
@@ -72,7 +73,8 @@ export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus
     return this.work.run(tenantId, async (tx) => {
       const cluster = await this.clusters.find(tx, spec.name);
       const { items } = await this.operations.list(tx, { cluster: spec.name }, { size: 1, after: undefined });
-      const inSync = cluster !== undefined && diffClusterSpec(cluster.spec, spec).length === 0;
+      const inSync =
+        cluster !== undefined && diffClusterSpec(withActualProtection(cluster), spec).length === 0;
       return { name: spec.name, cluster, inSync, operation: items[0] };
     });
   }

@@ -30,7 +30,9 @@ export function viewManifests(
     const record = Object.hasOwn(records, name) ? records[name] : undefined;
     const hash = hashOf(content);
     // A `one-time` manifest is never applied again, even if it or its objects change.
-    const isApplied = record?.hash !== undefined && (mode === 'one-time' || record.hash === hash);
+    const isApplied =
+      record?.hash !== undefined &&
+      (mode === 'one-time' || (record.hash === hash && record.mode === mode && record.failure === undefined));
     return {
       name,
       mode,

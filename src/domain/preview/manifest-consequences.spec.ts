@@ -1,0 +1,54 @@
+import type { ManifestSpec } from '../cluster/cluster-spec';
+import { manifestConsequences } from './manifest-consequences';
+
+const doc = (apiVersion: string, kind: string, name: string, namespace?: string): string =>
+  `---\n${JSON.stringify({ apiVersion, kind, metadata: { name, namespace } })}\n`;
+const full = (content: string, name = 'm'): ManifestSpec => ({ name, mode: 'full', content });
+const once = (content: string, name = 'm'): ManifestSpec => ({ name, mode: 'one-time', content });
+
+const SPACE = doc('v1', 'Namespace', 'gitops');
+const MAP = doc('v1', 'ConfigMap', 'a');
+const role = (namespace?: string) => doc('rbac.authorization.k8s.io/v1', 'ClusterRole', 'r', namespace);
+
+test.each<[string, ManifestSpec[], ManifestSpec[], (string | RegExp)[]]>([
+  [
+    'removing a full manifest names its objects',
+    [full(SPACE + MAP)],
+    [],
+    ['! Namespace gitops deleted, with everything in it', '1 Kubernetes object deleted: ConfigMap default/a'],
+  ],
+  [
+    'dropping a claim is destructive',
+    [full(MAP + doc('v1', 'PersistentVolumeClaim', 'db', 'x'))],
+    [full(MAP)],
+    [/^! PersistentVolumeClaim x\/db deleted/],
+  ],
+  ['removing a one-time manifest deletes nothing', [once(SPACE)], [], []],
+  ['moving an object to another manifest deletes nothing', [full(SPACE)], [once(SPACE, 'other')], []],
+  [
+    'dropping the namespace of a cluster-scoped object deletes nothing',
+    [full(role('x'))],
+    [full(role())],
+    [],
+  ],
+  ['removing a system namespace deletes nothing', [full(doc('v1', 'Namespace', 'kube-system'))], [], []],
+  ['emptying a file deletes nothing', [full(SPACE)], [full('\n')], []],
+  [
+    'switching to one-time hands the objects over',
+    [full(SPACE)],
+    [once(SPACE)],
+    [/^manifest m: its objects become yours/],
+  ],
+  ['switching to full applies the manifest', [once(SPACE)], [full(SPACE)], [/^manifest m: applied now/]],
+  [
+    'editing a one-time manifest has no effect',
+    [once(SPACE)],
+    [once(MAP)],
+    [/^manifest m: the new content has no effect/],
+  ],
+])('%s', (_title, before, after, expected) => {
+  const said = manifestConsequences(before, after).map(
+    ({ what, destructive }) => `${destructive ? '! ' : ''}${what}`,
+  );
+  expect(said).toEqual(expected.map((one) => (typeof one === 'string' ? one : expect.stringMatching(one))));
+});

@@ -1,0 +1,57 @@
+/** Describes what a change of a template's manifests does to the cluster's objects. */
+import type { ManifestSpec } from '../cluster/cluster-spec';
+import { deletedObjects } from '../manifest/deleted-objects';
+import type { ObjectRef } from '../manifest/read-manifest';
+import { counted } from '../shared/counted';
+import type { Consequence } from './list-consequences';
+
+/** The kinds whose deletion takes data with it that no manifest can bring back. */
+const HOLDS_DATA = new Map([
+  ['Namespace', 'with everything in it'],
+  ['CustomResourceDefinition', 'with all of its objects'],
+  ['PersistentVolumeClaim', 'and possibly its data'],
+  ['PersistentVolume', 'and possibly its data'],
+  ['VolumeSnapshot', 'and possibly its data'],
+  ['VolumeSnapshotContent', 'and possibly its data'],
+]);
+/** The most objects without data that a preview names. Those with data are all named. */
+const MOST_NAMED = 500;
+
+const nameOf = ({ kind, namespace, name }: ObjectRef): string =>
+  `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
+
+export function manifestConsequences(
+  before: readonly ManifestSpec[],
+  after: readonly ManifestSpec[],
+): Consequence[] {
+  const deleted = deletedObjects(before, after);
+  const others = deleted.filter(({ kind }) => !HOLDS_DATA.has(kind)).map(nameOf);
+  const more = others.length > MOST_NAMED ? `, and ${others.length - MOST_NAMED} more` : '';
+  const rest = `${counted(others.length, 'Kubernetes object')} deleted: ${others.slice(0, MOST_NAMED).join(', ')}${more}`;
+  const changes = after.flatMap((next) =>
+    before.flatMap((was) => (was.name === next.name ? changeOf(was, next) : [])),
+  );
+  return [
+    ...deleted.flatMap((ref) => {
+      const loss = HOLDS_DATA.get(ref.kind);
+      return loss === undefined ? [] : [{ what: `${nameOf(ref)} deleted, ${loss}`, destructive: true }];
+    }),
+    ...[...(others.length > 0 ? [rest] : []), ...changes].map((what) => ({ what, destructive: false })),
+  ];
+}
+
+function changeOf(was: ManifestSpec, { name, mode, content }: ManifestSpec): string[] {
+  if (mode === 'full') {
+    return was.mode === mode
+      ? []
+      : [`manifest ${name}: applied now, which undoes edits of the fields that it sets`];
+  }
+  return [
+    ...(was.mode === mode
+      ? []
+      : [`manifest ${name}: its objects become yours, and are never updated or deleted`]),
+    ...(was.content === content
+      ? []
+      : [`manifest ${name}: the new content has no effect if this one-time manifest was already applied`]),
+  ];
+}
