@@ -19,6 +19,7 @@ const KILL_TESTS = [
   'test/e2e/keeps-every-key.spec.ts',
   'test/e2e/monitoring.spec.ts',
   'test/contract/etcd-upkeep.spec.ts',
+  'test/contract/component-flags.spec.ts',
 ];
 
 /** @returns {{ seed: number, runs: number, simulationOnly: boolean }} */

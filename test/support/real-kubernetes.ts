@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { BinaryResolver } from '../../src/simulator/binaries/binary-resolver';
 import { readBinarySettings } from '../../src/simulator/binaries/binary-settings';
+import type { NodeConfig } from '../../src/simulator/config/node-config';
 import { checkConfig } from '../../src/simulator/config/validate-config';
 import { ApiClient } from '../../src/simulator/control-plane/api-client';
 import { renderComponent } from '../../src/simulator/control-plane/render-component';
@@ -29,6 +30,10 @@ export interface RealApiServer {
   readonly secrets: SecretsBundle;
   readonly admin: ApiClient;
   readonly etcd: RunningEtcdMember;
+  readonly etcdUrl: string;
+  readonly config: NodeConfig;
+  /** The directory of the Kubernetes programs. */
+  readonly binaries: string;
   stop(): Promise<void>;
 }
 
@@ -67,5 +72,14 @@ export async function startRealApiServer(options: RealApiServerOptions = {}): Pr
     await stop();
     throw new Error(`kube-apiserver did not start:\n${output.slice(-20).join('\n')}`, { cause });
   }
-  return { endpoint: `127.0.0.1:${port}`, secrets, admin, etcd, stop };
+  return {
+    endpoint: `127.0.0.1:${port}`,
+    secrets,
+    admin,
+    etcd,
+    etcdUrl: clientUrl(seat),
+    config,
+    binaries: path.dirname(program),
+    stop,
+  };
 }

@@ -7,6 +7,7 @@ import { BREAKING_RULES } from './breaking-rules';
 import type { Finding } from './config-rules';
 import { DOCUMENT_RULES } from './document-rules';
 import { compileRules, type FieldRule } from './field-rule';
+import { FLAG_RULES } from './flag-rules';
 import { INTERFACE_RULES } from './interface-rules';
 import { V1ALPHA1_RULES } from './v1alpha1-rules';
 
@@ -53,7 +54,7 @@ const TOO_NEW = Object.entries(ADDED).flatMap(([minor, patterns]) =>
 
 const CHECKS = [
   compileRules(TOO_NEW, 'CONFIG_KEY_UNKNOWN'),
-  compileRules([...V1ALPHA1_RULES, ...INTERFACE_RULES, ...DOCUMENT_RULES]),
+  compileRules([...V1ALPHA1_RULES, ...INTERFACE_RULES, ...DOCUMENT_RULES, ...FLAG_RULES]),
   compileRules(BREAKING_RULES, 'CONFIG_BREAKS_CLUSTER'),
 ];
 
