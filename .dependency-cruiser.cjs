@@ -113,8 +113,15 @@ module.exports = {
       name: 'cli-knows-the-api',
       comment: 'The CLI may use only the REST API; use the types generated from OpenAPI.',
       severity: 'error',
-      from: { path: '^src/cli/', pathNot: TEST },
+      from: { path: '^src/cli/', pathNot: [TEST, '^src/cli/template/'] },
       to: { path: '^src/', pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$'] },
+    },
+    {
+      name: 'cli-reads-templates-as-the-server-does',
+      comment: 'To read a template, the CLI may use the rules in src/domain, and nothing else of the server.',
+      severity: 'error',
+      from: { path: '^src/cli/template/', pathNot: TEST },
+      to: { path: '^src/', pathNot: ['^src/cli/', '^src/generated/api', '^src/domain/'] },
     },
     {
       name: 'console-knows-the-api',

@@ -23,12 +23,19 @@ export interface CallOptions {
 
 /** The server did not respond. Waiting commands may retry. */
 export class UnreachableError extends CliError {
-  constructor(endpoint: string, error: unknown) {
-    super(`${endpoint} cannot be reached`, {
-      exitCode: EXIT.unreachable,
-      why: [reasonOf(error)],
-      next: 'check the endpoint and that the server is running',
-    });
+  /** @param waitedMs is set if the request timed out. */
+  constructor(endpoint: string, error: unknown, waitedMs?: number) {
+    const [message, details] =
+      waitedMs === undefined
+        ? [
+            'cannot be reached',
+            { why: [reasonOf(error)], next: 'check the endpoint and that the server is running' },
+          ]
+        : [
+            `did not respond within ${waitedMs / 1000} s`,
+            { next: 'a change may still take effect; check its result before you try again' },
+          ];
+    super(`${endpoint} ${message}`, { exitCode: EXIT.unreachable, ...details });
   }
 }
 
@@ -148,16 +155,16 @@ export class ApiClient {
       ...(version === undefined ? {} : { 'if-match': `"${version}"` }),
       ...(method === 'POST' ? { 'idempotency-key': randomUUID() } : {}),
     };
-    const timeout = AbortSignal.timeout(
-      timeoutMs ?? (url.pathname.includes('/templates:') ? TEMPLATE_TIMEOUT_MS : REQUEST_TIMEOUT_MS),
-    );
+    const limitMs =
+      timeoutMs ?? (url.pathname.includes('/templates:') ? TEMPLATE_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
+    const timeout = AbortSignal.timeout(limitMs);
     const signal = stop === undefined ? timeout : AbortSignal.any([stop, timeout]);
     try {
       const text = body === undefined ? undefined : JSON.stringify(body);
       const response = await sendRequest(url, { method, headers, signal, body: text });
       return { response, text: await textOf(response) };
     } catch (error) {
-      throw new UnreachableError(this.target.endpoint, error);
+      throw new UnreachableError(this.target.endpoint, error, timeout.aborted ? limitMs : undefined);
     }
   }
 }

@@ -59,7 +59,7 @@ export async function writeConfigFile(terminal: Pick<Terminal, 'env'>, config: C
   const { stringify } = await import('yaml');
   const file = configPath(terminal);
   mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-  writePrivateFile(file, stringify(config));
+  writePrivateFile(file, stringify(config, { compat: 'yaml-1.1' }));
   return file;
 }
 

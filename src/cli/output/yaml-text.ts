@@ -16,7 +16,7 @@ async function write(document: Document, options?: ToStringOptions): Promise<str
 
 export async function yamlOf(data: unknown, options?: ToStringOptions): Promise<string> {
   const yaml = await import('yaml');
-  return write(new yaml.Document(data), options);
+  return write(new yaml.Document(data, { compat: 'yaml-1.1' }), options);
 }
 
 /** The failsafe schema leaves numbers such as 1.30 and 0644 as written. */

@@ -2,6 +2,7 @@ import type { Command, Option } from 'commander';
 import type * as actions from '../commands/templates/template-actions';
 import type { SessionFlags } from '../commands/session';
 import type * as views from '../commands/templates/template-views';
+import type * as offline from '../template/validate-offline';
 import { group, leaf, option, required, type ProgramContext } from './declare-leaf';
 import type * as conversion from '../commands/templates/convert-action';
 import type * as starters from '../commands/templates/init-action';
@@ -31,6 +32,7 @@ export const CONFIRM = (): Option[] => [
 ];
 
 export function declareTemplateCommands(program: Command, { terminal }: ProgramContext): void {
+  const loadOffline = (): typeof offline => require('../template/validate-offline') as typeof offline;
   const load = (): typeof actions => require('../commands/templates/template-actions') as typeof actions;
   const loadViews = (): typeof views => require('../commands/templates/template-views') as typeof views;
   const template = group(
@@ -53,9 +55,15 @@ export function declareTemplateCommands(program: Command, { terminal }: ProgramC
   leaf(template, {
     usage: 'validate',
     about: 'Validate a template as a sync would, without applying it',
-    examples: ['quorate template validate -f cluster.yaml'],
-    options: [FILE()],
-    run: (_, flags: FlagsOf<'validate'>) => load().validate(terminal, flags),
+    examples: [
+      'quorate template validate -f cluster.yaml',
+      'quorate template validate -f cluster.yaml --offline',
+    ],
+    options: [FILE(), option('--offline', 'check without a server, and list the checks that were skipped')],
+    run: (_, flags: FlagsOf<'validate'> & { readonly offline?: true }) =>
+      flags.offline === true
+        ? loadOffline().validateOffline(terminal, flags)
+        : load().validate(terminal, flags),
   });
   leaf(template, {
     usage: 'render',

@@ -1,10 +1,4 @@
-import { parseAllDocuments } from 'yaml';
-import { clusterNameOf, insidePath, referencedFiles } from './referenced-files';
-
-jest.mock('yaml', () => {
-  const actual = jest.requireActual<typeof import('yaml')>('yaml');
-  return { ...actual, parseAllDocuments: jest.fn(actual.parseAllDocuments) };
-});
+import { clusterNameOf, referencedFiles } from './referenced-files';
 
 test.each([
   ['patches/a.yaml', 'patches/a.yaml'],
@@ -19,7 +13,7 @@ test.each([
   ['a\\b', undefined],
   ['.', undefined],
 ])('the path %p resolves inside the template folder to %p', (written, path) =>
-  expect(insidePath(written)).toBe(path),
+  expect(referencedFiles(`patches: [{file: ${JSON.stringify(written)}}]`)[0]).toBe(path),
 );
 
 test('only patches, manifests and health checks reference files', () => {
@@ -46,20 +40,16 @@ other: {file: nor-that.yaml}
 });
 
 test.each([
-  ['skipped without the word "file"', 'kind: Workers\nname: w\n', 0, []],
-  ['parsed with the word "file"', 'patches: [{file: a.yaml}]\n', 1, ['a.yaml']],
-  ['parsed with the word "file" in escapes', 'patches: [{"\\x66ile": a.yaml}]\n', 1, ['a.yaml']],
-])('a template is parsed only if it may reference files: %s', (_, text, times, files) => {
-  jest.mocked(parseAllDocuments).mockClear();
-  expect(referencedFiles(text)).toEqual(files);
-  expect(parseAllDocuments).toHaveBeenCalledTimes(times);
+  ['a key with escapes', 'patches: [{"\\x66ile": a.yaml}]\n', 'a.yaml'],
+  ['CR line ends', 'kind: Workers\rpatches:\r  - file: a.yaml\r', 'a.yaml'],
+  ['a merge key', 'x: &x {patches: [{file: a.yaml}]}\n<<: *x\n', 'a.yaml'],
+  ['a name that looks like a number', 'patches: [{file: 007}]', '007'],
+])('a template with %s references its file', (_, text, file) => {
+  expect(referencedFiles(text)).toEqual([file]);
 });
 
-test('a template over the size limit of the server is not parsed', () => {
-  const text = `file: [${'a,'.repeat(500_000)}]`;
-  jest.mocked(parseAllDocuments).mockClear();
-  expect(referencedFiles(text)).toEqual([]);
-  expect(parseAllDocuments).not.toHaveBeenCalled();
+test('a template over the size limit of the server references no files', () => {
+  expect(referencedFiles(`patches: [{file: a.yaml}, ${'a,'.repeat(500_000)}]`)).toEqual([]);
 });
 
 test('aliases are followed, and invalid YAML references no files', () => {
@@ -74,5 +64,6 @@ test.each([
   ['\uFEFFkind: Cluster\r\nname: shop\r\n---\r\nkind: Workers\r\nname: w\r\n', 'shop'],
   ['kind: Cluster\nname: a\n---\nkind: Cluster\nname: b\n', undefined],
   ['kind: Workers\nname: w\n', undefined],
+  ['kind: Cluster\rname: 007\r', '007'],
   ['just text', undefined],
 ])('the cluster of %p is %p', (text, name) => expect(clusterNameOf(text)).toBe(name));

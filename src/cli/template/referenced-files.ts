@@ -1,78 +1,37 @@
-/**
- * Finds the `file:` references of a template's patches, manifests and health checks, to upload them. The server does
- * the validation.
- */
-import { isAlias, isCollection, isMap, isScalar, isSeq, Lexer, parseAllDocuments, type Document } from 'yaml';
+/** Finds what the CLI needs to know of a template, with the server's parser. The server does the validation. */
+import { resolveFilePath } from '../../domain/template/resolve-file-path';
+import { readYaml } from '../../domain/yaml/read-yaml';
+import { Report } from '../../domain/yaml/report';
+import { entryOf, type YamlNode } from '../../domain/yaml/yaml-tree';
 
 const PLACES = [['patches'], ['kubernetes', 'manifests'], ['kubernetes', 'healthchecks']] as const;
 
-/** Normalizes `./patches//a.yaml` to `patches/a.yaml`. Undefined if absolute or more than `depth` folders up. */
-export function insidePath(written: string, depth = 0): string | undefined {
-  if (/^(?:[/\\~]|[A-Za-z]:|[a-z][a-z0-9+.-]*:)/.test(written) || /[\\\0]/.test(written)) {
-    return undefined;
-  }
-  const steps: string[] = [];
-  let up = 0;
-  for (const step of written.split('/')) {
-    up += step === '..' && steps.pop() === undefined ? 1 : 0;
-    if (step !== '' && step !== '.' && step !== '..') {
-      steps.push(step);
-    }
-  }
-  return steps.length === 0 || up > depth ? undefined : '../'.repeat(up) + steps.join('/');
-}
+const documentsOf = (text: string): readonly YamlNode[] => readYaml({ text, file: '' }, new Report());
 
-function resolved(node: unknown, document: Document): unknown {
-  return isAlias(node) ? node.resolve(document) : node;
-}
+const nodeAt = (node: YamlNode, ...path: readonly string[]): YamlNode | undefined =>
+  path.reduce<YamlNode | undefined>((at, key) => at && entryOf(at, key)?.value, node);
 
-function nodeAt(document: Document, path: readonly string[]): unknown {
-  return path.reduce<unknown>((at, key) => {
-    return isCollection(at) ? resolved(at.get(key, true), document) : undefined;
-  }, document.contents);
-}
-
-function filesAt(document: Document, path: readonly string[]): string[] {
-  const list = nodeAt(document, path);
-  const items = isSeq(list) ? list.items.map((item) => resolved(item, document)) : [];
-  return items.flatMap((item) => {
-    const file = isMap(item) ? resolved(item.get('file', true), document) : undefined;
-    return isScalar(file) && typeof file.value === 'string' ? [file.value] : [];
-  });
-}
-
-/** The server's limit. A larger template would take minutes to parse here, only to be refused. */
-const MAX_LEXEMES = 1_000_000;
-
-function isRefusedForSize(text: string): boolean {
-  let lexemes = 0;
-  for (const _ of new Lexer().lex(text)) {
-    lexemes += 1;
-    if (lexemes > MAX_LEXEMES) {
-      break;
-    }
-  }
-  return lexemes > MAX_LEXEMES;
+function textAt(node: YamlNode, key: string): string | undefined {
+  const value = nodeAt(node, key);
+  return value?.kind === 'scalar' ? value.text : undefined;
 }
 
 /** Lists normalized file references in order, except those outside the folder. Empty for invalid YAML. */
 export function referencedFiles(text: string, depth = 0): string[] {
   // Skip the costly parse if the word `file` cannot occur, even through escapes. Most templates have no files.
-  if (!/file|\\[xuU]/.test(text) || isRefusedForSize(text)) {
+  if (!/file|\\[xuU\r\n]/.test(text)) {
     return [];
   }
-  const documents = parseAllDocuments(text.replace(/^\uFEFF/, ''), { uniqueKeys: false, logLevel: 'silent' });
-  const written = [...documents].flatMap((document) => PLACES.flatMap((path) => filesAt(document, path)));
-  return [...new Set(written.map((name) => insidePath(name, depth)).filter((path) => path !== undefined))];
+  const paths = documentsOf(text)
+    .flatMap((document) => PLACES.map((path) => nodeAt(document, ...path)))
+    .flatMap((list) => (list?.kind === 'list' ? list.items : []))
+    .map((item) => resolveFilePath(textAt(item, 'file') ?? '', depth))
+    .flatMap((file) => (file.kind === 'inside' ? [file.path] : []));
+  return [...new Set(paths)];
 }
 
 /** Reads the template's cluster name, for the confirmation prompt before a deletion. */
 export function clusterNameOf(text: string): string | undefined {
-  const documents = [
-    ...parseAllDocuments(text.replace(/^\uFEFF/, ''), { uniqueKeys: false, logLevel: 'silent' }),
-  ];
-  const names = documents
-    .filter((document) => isMap(document.contents) && document.get('kind') === 'Cluster')
-    .map((document) => document.get('name'));
-  return names.length === 1 && typeof names[0] === 'string' ? names[0] : undefined;
+  const [cluster, other] = documentsOf(text).filter((document) => textAt(document, 'kind') === 'Cluster');
+  return cluster !== undefined && other === undefined ? textAt(cluster, 'name') : undefined;
 }

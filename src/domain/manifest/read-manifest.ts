@@ -4,7 +4,7 @@ import { readYaml } from '../yaml/read-yaml';
 import { Report } from '../yaml/report';
 import { toManifestJson, type YamlVersion } from './manifest-json';
 import { splitDocuments } from '../yaml/split-documents';
-import { checkTextSize } from '../yaml/yaml-limits';
+import { checkExpandedSize, checkTextSize } from '../yaml/yaml-limits';
 import type { YamlNode } from '../yaml/yaml-tree';
 
 /** Identifies a Kubernetes object. */
@@ -28,7 +28,8 @@ export interface ReadManifest {
 export function readManifest(text: string, version: YamlVersion = '1.1'): ReadManifest {
   const report = new Report();
   const objects = [...readManifestInParts(text, version, report)].flat();
-  return { objects, faults: report.violations };
+  const size = checkExpandedSize(text, report.aliasCharacters);
+  return { objects, faults: [...report.violations, ...(size === undefined ? [] : [{ path: '', ...size }])] };
 }
 
 /** Yields after each batch of documents, which bounds the parser's memory and lets the caller pause. */

@@ -39,12 +39,14 @@ export class ConfigDiffer {
     group: string,
     before: readonly ConfigMap[],
     after: readonly ConfigMap[],
-  ): { reboot: string[]; diff: string } {
+  ): { reboot: string[]; diff: string; sections: string[] } {
     const [olds, news] = [sectionsOf(before), sectionsOf(after)];
-    const changes = [...new Set([...news.keys(), ...olds.keys()])].flatMap(
-      (name) => this.changeOf(group, name, olds.get(name), news.get(name)) ?? [],
-    );
+    const changes = [...new Set([...news.keys(), ...olds.keys()])].flatMap((name) => {
+      const change = this.changeOf(group, name, olds.get(name), news.get(name));
+      return change === undefined ? [] : [{ ...change, name }];
+    });
     return {
+      sections: changes.map(({ name }) => name),
       reboot: changes.flatMap(({ reboot }) => reboot).sort(),
       diff: changes.length === 0 ? '' : unified(changes),
     };

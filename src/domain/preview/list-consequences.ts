@@ -3,6 +3,7 @@ import type { ClusterSpec } from '../cluster/cluster-spec';
 import { listMachineSets, type MachineSetDraft } from '../cluster/list-machine-sets';
 import { counted } from '../shared/counted';
 import { sameVersion } from '../version/parse-version';
+import { apiDowntime } from './api-downtime';
 import { listImageChanges, type ImageChange } from './list-image-changes';
 import type { ConfigGroup } from './preview-configs';
 
@@ -29,16 +30,19 @@ export function listConsequences(
       .filter(({ replicas }) => replicas > 0)
       .map(({ name, replicas }) => harmless(`${machinesOf(replicas)} of set ${name} installed`));
   }
+  const images = listImageChanges(before, after);
+  const downtime = apiDowntime(before, after, groups, images);
   return [
     ...removals(before, after, machines),
     ...additions(before, after),
     ...reshapings(before, after),
     ...(sameVersion(before.talosVersion, after.talosVersion) ? [] : [upgrade(before, after)]),
-    ...listImageChanges(before, after).map(reimaging),
+    ...images.map(reimaging),
     ...(sameVersion(before.kubernetesVersion, after.kubernetesVersion)
       ? []
       : [kubernetesUpgrade(before, after)]),
     ...groups.flatMap(configChange),
+    ...(downtime === undefined ? [] : [harmless(downtime)]),
   ];
 }
 

@@ -138,6 +138,7 @@ describe('the consequences of a change', () => {
         'Talos 1.13.9 to 1.14.0: each machine reboots once; the control plane first, one machine at a time, the etcd leader last, then workers',
         '1 machine of set control-planes: config changed without a reboot',
         '2 machines of set workers: config changed without a reboot',
+        'the Kubernetes API is unavailable for a few minutes during each reboot, because the control plane has 1 machine; workloads keep running',
       ],
     ],
   ])('%s', (_what, after, expected) => {

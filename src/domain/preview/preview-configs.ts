@@ -24,6 +24,7 @@ export interface ConfigGroup {
   readonly effect: ConfigEffect;
   /** Changed fields that need a reboot, such as `machine.files`. */
   readonly reboot: readonly string[];
+  readonly restartsApiServer?: true;
   /** A unified diff; empty if nothing changes. */
   readonly diff: string;
 }
@@ -36,6 +37,9 @@ export interface ConfigChange {
   readonly contractVersion: string;
   readonly konnectivityDefault?: boolean | undefined;
 }
+
+const API_SERVER_SECTION =
+  /^(cluster\.apiServer$|Kube(APIServer|AdmissionControl|AuditPolicy|Authorizer|Authentication)Config)/;
 
 export function previewConfigs({
   before,
@@ -85,8 +89,11 @@ export function previewConfigs({
     if (old === undefined || before === undefined) {
       return { ...group, effect: 'install' };
     }
-    const { reboot, diff } = differ.compare(path, configOf(old, before), configOf(next, after));
-    return { ...group, reboot, diff, effect: reboot.length > 0 ? 'reboot' : diff === '' ? 'none' : 'live' };
+    const { reboot, diff, sections } = differ.compare(path, configOf(old, before), configOf(next, after));
+    const effect = reboot.length > 0 ? 'reboot' : diff === '' ? 'none' : 'live';
+    const restartsApiServer =
+      set.role === 'control-plane' && sections.some((name) => API_SERVER_SECTION.test(name));
+    return { ...group, reboot, diff, effect, ...(restartsApiServer && { restartsApiServer }) };
   };
   return [
     ...news.map((next) => compare(next, oldOf(next), next)),

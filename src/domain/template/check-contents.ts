@@ -1,5 +1,6 @@
-/** Checks a template's manifests, health checks and disk selectors. Already stored content is accepted. */
+/** Checks a template's names, manifests, health checks and disk selectors. Already stored content is accepted. */
 import type { ClusterSpec } from '../cluster/cluster-spec';
+import { setPath } from '../cluster/set-path';
 import { findSelectorFault } from '../disk/disk-selector';
 import { readHealthCheck } from '../manifest/read-health-check';
 import { readManifest } from '../manifest/read-manifest';
@@ -32,7 +33,22 @@ export async function checkContents(
           },
         ],
   );
-  return [...ofManifests, ...ofChecks, ...(await checkSelectors(spec))];
+  return [...checkNewNames(spec, stored), ...ofManifests, ...ofChecks, ...(await checkSelectors(spec))];
+}
+
+/** A command line would read such a name as a flag. Stored names stay valid. */
+function checkNewNames(spec: ClusterSpec, stored: ClusterSpec | undefined): Violation[] {
+  const pathsOf = (one: ClusterSpec | undefined): string[] => [
+    ...(one?.name.startsWith('-') === true ? ['Cluster.name'] : []),
+    ...(one?.workers ?? []).filter(({ name }) => name.startsWith('-')).map((set) => `${setPath(set)}.name`),
+  ];
+  const known = new Set(pathsOf(stored));
+  const fault = {
+    code: 'NAME',
+    reason: 'A name cannot start with a dash.',
+    remedy: 'Start it with a letter or a digit.',
+  };
+  return pathsOf(spec).flatMap((path) => (known.has(path) ? [] : [{ path, ...fault }]));
 }
 
 async function checkSelectors({ machines }: ClusterSpec): Promise<Violation[]> {

@@ -9,6 +9,7 @@ import { platformPatches } from '../patch/platform-patches';
 import type { Violation } from '../shared/errors';
 import { inMib, MIB } from '../yaml/yaml-limits';
 import type { Place } from '../yaml/yaml-tree';
+import { checkLeftRunning, checkWorkerPatch } from './check-idle-patches';
 import { checkImageTags, checkRename, networkChanges, sharedHostnames } from './cluster-rules';
 import {
   counterpartsIn,
@@ -80,8 +81,12 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): ResultV
       inspect,
       found.filter((finding) => known.has(keyOf(finding))),
     );
+    warnings.addIdlePatches(target);
     if (old !== undefined && context.isRunning === true) {
       violations.add(target, ({ documents }) => checkNetwork(documents, old.top.documents));
+      if (target.set.role === 'control-plane') {
+        warnings.add(target, ({ documents }) => checkLeftRunning(documents, old.top.documents));
+      }
       warnings.add(target, ({ documents }) =>
         old.machines * target.machines > 0 ? checkRename(documents, old.top.documents) : [],
       );
@@ -153,6 +158,19 @@ class Blame {
           reason,
           remedy: options.help ?? 'Correct the patch, or move it to where it applies.',
         });
+      }
+    }
+  }
+
+  addIdlePatches(target: ConfigTarget): void {
+    for (const layer of target.set.role === 'worker' ? layersOf(target.top) : []) {
+      // A cluster-wide patch also reaches the control plane.
+      if (
+        layer.content !== undefined &&
+        layer.error === undefined &&
+        layer.path?.startsWith('Cluster.') === false
+      ) {
+        checkWorkerPatch(layer.content).forEach((finding) => this.report(layer, target, finding));
       }
     }
   }

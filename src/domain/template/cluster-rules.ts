@@ -11,7 +11,7 @@ import { isUsed, type ConfigTarget } from './config-targets';
 type Config = readonly ConfigMap[];
 
 /** Reads a dotted path, which starts with the document kind except in v1alpha1. */
-function read(config: Config, path: string): ConfigValue | undefined {
+export function readField(config: Config, path: string): ConfigValue | undefined {
   const [kind] = path.split('.');
   const document = config.find((one) => one['kind'] === kind);
   return valueAt(
@@ -31,12 +31,12 @@ const CONTROL_PLANE = [
  * a missing image, which means Talos's default.
  */
 export function checkImageTags(config: Config, { kubernetesVersion }: ClusterSpec): Finding[] {
-  const isWorker = read(config, 'machine.type') === 'worker';
+  const isWorker = readField(config, 'machine.type') === 'worker';
   const sections = isWorker ? KUBELET : [...KUBELET, ...CONTROL_PLANE];
   return sections.flatMap((section) => {
-    const { image, disabled, enabled } = mapIn(read(config, section));
+    const { image, disabled, enabled } = mapIn(readField(config, section));
     const version = versionOfImage(textIn(image)) ?? /:v(\d+\.\d+\.\d+)/.exec(textIn(image))?.[1];
-    const isOff = read(config, section) === undefined || disabled === true || enabled === false;
+    const isOff = readField(config, section) === undefined || disabled === true || enabled === false;
     return isOff || version === kubernetesVersion
       ? []
       : [
@@ -57,7 +57,7 @@ export function hostnameOf(config: Config): { readonly path: string; readonly na
     'machine.network.hostname',
     'HostnameConfig.hostname',
   ]
-    .map((path) => ({ path, name: textIn(read(config, path)).toLowerCase() }))
+    .map((path) => ({ path, name: textIn(readField(config, path)).toLowerCase() }))
     .find(({ name }) => name !== '' && name !== PLACEHOLDER_HOSTNAME);
 }
 
@@ -66,7 +66,7 @@ function nodeNameOf(config: Config): string | undefined {
   const { path = '', name } = hostnameOf(config) ?? {};
   const isFull =
     path.endsWith('override') ||
-    ['machine.kubelet', 'KubeNodeConfig'].some((at) => read(config, `${at}.registerWithFQDN`) === true);
+    ['machine.kubelet', 'KubeNodeConfig'].some((at) => readField(config, `${at}.registerWithFQDN`) === true);
   return isFull ? name : name?.split('.')[0];
 }
 
@@ -99,10 +99,10 @@ export function sharedHostnames(targets: readonly ConfigTarget[]): (config: Conf
 }
 
 const networkPathOf = (config: Config): string =>
-  read(config, 'KubeNetworkConfig') === undefined ? 'cluster.network' : 'KubeNetworkConfig';
+  readField(config, 'KubeNetworkConfig') === undefined ? 'cluster.network' : 'KubeNetworkConfig';
 
 function networkOf(config: Config): Record<string, string[]> {
-  const network = mapIn(read(config, networkPathOf(config)));
+  const network = mapIn(readField(config, networkPathOf(config)));
   return { ...subnetsOf(network), dnsDomain: [textIn(network['dnsDomain']) || 'cluster.local'] };
 }
 
@@ -133,7 +133,7 @@ export function networkChanges(
 export function checkRename(config: Config, before: Config): Finding[] {
   const nameOf = (one: Config): string =>
     nodeNameOf(one) ??
-    (read(one, 'HostnameConfig.auto') === 'stable' ? 'a name that Talos generates' : 'the default name');
+    (readField(one, 'HostnameConfig.auto') === 'stable' ? 'a name that Talos generates' : 'the default name');
   return nameOf(config) === nameOf(before)
     ? []
     : [

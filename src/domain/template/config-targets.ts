@@ -12,6 +12,8 @@ import { DomainError } from '../shared/errors';
 
 /** The config after one more patch. Unchanged values are shared with the layer below. */
 export interface Layer {
+  /** The patch's text; absent for the base config. */
+  readonly content?: string;
   /** The patch's path, such as `Workers[gpu].patches[0]`. Undefined for the base config and platform patches. */
   readonly path: string | undefined;
   readonly documents: ConfigMap[];
@@ -33,14 +35,15 @@ export interface ConfigTarget {
 }
 
 function withPatch(below: Layer, content: string, path?: string): Layer {
-  const layer = { path, below, characters: below.characters + content.length };
+  const layer = { path, below, content, characters: below.characters + content.length };
   try {
     const patch = readPatch(content);
     const findings = (patch.documents ?? []).flatMap((document) => {
       const earlier = below.documents.find((other) => sameDocument(identityOf(other), identityOf(document)));
       return earlier === undefined ? [] : checkEmptyValues(document, earlier);
     });
-    return { ...layer, documents: patch(below.documents), findings };
+    const characters = layer.characters + (patch.aliasCharacters ?? 0);
+    return { ...layer, characters, documents: patch(below.documents), findings };
   } catch (error) {
     if (!(error instanceof DomainError)) {
       throw error;

@@ -6,7 +6,7 @@ import type { ClusterSpec, MachineSetSpec, MachineSpec } from '../cluster/cluste
 import type { Violation } from '../shared/errors';
 import { readVersion } from '../version/parse-version';
 import { Report } from '../yaml/report';
-import { readYaml } from '../yaml/read-yaml';
+import { admitYaml } from '../yaml/read-yaml';
 import { entryOf, type Place, type YamlNode } from '../yaml/yaml-tree';
 import { checkTemplate, type Placed } from './check-template';
 import { collectDocuments, type TemplateDocuments } from './collect-documents';
@@ -51,7 +51,7 @@ export function parseTemplate({
   mayExist,
 }: TemplateInput): ParsedTemplate {
   const report = new Report();
-  const [first, ...others] = readYaml({ text, file: fileName }, report);
+  const [first, ...others] = admitYaml({ text, file: fileName }, report);
   const collected = collectFiles(files, report);
   const parsedFiles: TemplateContext['parsedFiles'] = new Map();
   const spec =

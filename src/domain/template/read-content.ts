@@ -1,7 +1,7 @@
 /** Reads the content of `file:` or `inline:`. Exactly one must be set. */
 import { type Fields, type Spot, wrongType } from '../yaml/fields';
 import { printYaml } from '../yaml/print-yaml';
-import { readYaml } from '../yaml/read-yaml';
+import { admitYaml } from '../yaml/read-yaml';
 import type { YamlNode, YamlScalar } from '../yaml/yaml-tree';
 import { resolveFilePath } from './resolve-file-path';
 import type { TemplateContext } from './template-context';
@@ -81,7 +81,7 @@ function parseFile(
   text: string,
   { parsedFiles, report }: TemplateContext,
 ): readonly YamlNode[] {
-  const documents = parsedFiles.get(path) ?? readYaml({ text, file: path }, report);
+  const documents = parsedFiles.get(path) ?? admitYaml({ text, file: path }, report);
   parsedFiles.set(path, documents);
   return documents;
 }
@@ -102,7 +102,7 @@ function readInline(spot: Spot, rules: ContentRules, context: TemplateContext): 
     return { text: printYaml(documents), documents };
   }
   const source = { text: node.text, file: node.at.file, shift: shiftOf(node) };
-  return { text: node.text, ...(rules.parse && { documents: readYaml(source, context.report) }) };
+  return { text: node.text, ...(rules.parse && { documents: admitYaml(source, context.report) }) };
 }
 
 function isJsonPatch(items: readonly YamlNode[]): boolean {

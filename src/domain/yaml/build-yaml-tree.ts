@@ -20,6 +20,7 @@ export class TreeBuilder {
   /** The node that each alias refers to. Anchors can be redefined, so it is the last one before the alias. */
   private readonly targets = new Map<Alias, Node>();
   private readonly open = new Set<Node>();
+  private readonly unstorable = new Set<Node>();
   private aliasNodes = 0;
   private aliasDepth = 0;
   /** The position of the outermost alias being expanded. */
@@ -61,7 +62,8 @@ export class TreeBuilder {
       return scalar('', 'PLAIN', at);
     }
     const text = node.source ?? '';
-    if (UNSTORABLE.test(text)) {
+    this.report.aliasCharacters += this.aliasDepth > 0 ? text.length : 0;
+    if (this.isUnstorable(node, text)) {
       this.refuse(
         at,
         'YAML_CHARACTER',
@@ -72,6 +74,14 @@ export class TreeBuilder {
     }
     const built = scalar(text, node.type ?? 'PLAIN', at);
     return node.tag === 'tag:yaml.org,2002:str' ? { ...built, taggedString: true } : built;
+  }
+
+  /** Scans each scalar once, because thousands of aliases can repeat a long one. */
+  private isUnstorable(node: Node, text: string): boolean {
+    if (this.aliasDepth === 0 && UNSTORABLE.test(text)) {
+      this.unstorable.add(node);
+    }
+    return this.unstorable.has(node);
   }
 
   private buildMap(node: YAMLMap, at: Place): YamlMap {

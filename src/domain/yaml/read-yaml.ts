@@ -2,7 +2,14 @@
 import { Composer, LineCounter, type Document, type YAMLError } from 'yaml';
 import { TEMPLATING_REMEDY, TreeBuilder } from './build-yaml-tree';
 import type { Report } from './report';
-import { checkTextSize, MAX_DEPTH, MAX_LEXEMES, parseBounded, tooLarge } from './yaml-limits';
+import {
+  checkExpandedSize,
+  checkTextSize,
+  MAX_DEPTH,
+  MAX_LEXEMES,
+  parseBounded,
+  tooLarge,
+} from './yaml-limits';
 import type { Place, YamlNode } from './yaml-tree';
 
 export interface YamlSource {
@@ -46,6 +53,17 @@ export function readYaml(source: YamlSource, report: Report): readonly YamlNode[
     return [];
   }
   return buildDocuments(documents, place, report);
+}
+
+/** Reads new input: like `readYaml`, but the size limit also applies once aliases are expanded. */
+export function admitYaml(source: YamlSource, report: Report): readonly YamlNode[] {
+  const before = report.aliasCharacters;
+  const nodes = readYaml(source, report);
+  const size = checkExpandedSize(source.text, report.aliasCharacters - before);
+  if (size !== undefined) {
+    report.refuse(shifted(source, 1, 1), { path: '', ...size });
+  }
+  return size === undefined ? nodes : [];
 }
 
 function buildDocuments(

@@ -12,6 +12,8 @@ const MAX_FAULTS = 200;
 export class Report {
   /** The total number of nodes that alias expansion has added. */
   aliasNodes = 0;
+  /** The total length of the text that alias expansion has added. */
+  aliasCharacters = 0;
   private readonly refused: Violation[] = [];
   private readonly warned: Violation[] = [];
   private readonly places = new Map<string, Place>();

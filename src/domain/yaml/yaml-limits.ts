@@ -20,6 +20,17 @@ export function checkTextSize(text: string): { code: string; reason: string; rem
     : undefined;
 }
 
+/** Checks the size of a text together with what its aliases add. */
+export const checkExpandedSize = (text: string, aliasCharacters: number): ReturnType<typeof checkTextSize> =>
+  text.length + aliasCharacters > MAX_TEXT_BYTES && aliasCharacters > 0
+    ? {
+        ...tooLarge(
+          `Aliases expand the YAML to ${inMib(text.length + aliasCharacters)}; the limit is ${inMib(MAX_TEXT_BYTES)}.`,
+        ),
+        remedy: 'Repeat fewer or shorter values.',
+      }
+    : undefined;
+
 export const tooLarge = (reason: string): { code: string; reason: string; remedy: string } => ({
   code: 'YAML_TOO_LARGE',
   reason,

@@ -56,6 +56,14 @@ describe('BundleKubeconfigIssuer', () => {
     });
   });
 
+  it.each(['no', 'on', 'y', '1_000', '0b11'])(
+    'a cluster named %s keeps its name in YAML 1.1',
+    async (clusterName) => {
+      const { kubeconfig } = await issuer.issue({ ...request, clusterName });
+      expect(parse(kubeconfig, { version: '1.1' }).clusters[0].name).toBe(clusterName);
+    },
+  );
+
   it('has a client certificate for the user with the requested lifetime', async () => {
     const { user } = parse((await issuer.issue(request)).kubeconfig).users[0];
     const text = (field: string): string => Buffer.from(user[field], 'base64').toString('utf8');

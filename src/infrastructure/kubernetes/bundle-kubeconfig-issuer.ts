@@ -79,7 +79,7 @@ function kubeconfigText(
       contexts: [{ name: user, context: { cluster: clusterName, namespace: 'default', user } }],
       'current-context': user,
     },
-    { lineWidth: 0 },
+    { compat: 'yaml-1.1', lineWidth: 0 },
   );
 }
 

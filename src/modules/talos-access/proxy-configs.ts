@@ -19,7 +19,10 @@ export function proxyTalosconfig({ cluster, address, caPem, certificatePem, keyP
     key: base64(keyPem),
     cluster,
   };
-  return stringify({ context: cluster, contexts: { [cluster]: context } }, { lineWidth: 0 });
+  return stringify(
+    { context: cluster, contexts: { [cluster]: context } },
+    { compat: 'yaml-1.1', lineWidth: 0 },
+  );
 }
 
 export function proxyKubeconfig({ cluster, address, caPem, certificatePem, keyPem }: ProxyAccess): string {
@@ -39,5 +42,5 @@ export function proxyKubeconfig({ cluster, address, caPem, certificatePem, keyPe
     contexts: [{ name, context: { cluster: name, user: name } }],
     'current-context': name,
   };
-  return stringify(config, { lineWidth: 0 });
+  return stringify(config, { compat: 'yaml-1.1', lineWidth: 0 });
 }

@@ -97,7 +97,7 @@ export function presentPreview(preview: SyncPreview): z.output<typeof PreviewVie
     changes: (plan?.changes ?? []).map((change) => ({ ...change })),
     warnings: [...(plan?.warnings ?? [])],
     violations: [...(refusal?.violations ?? [])],
-    groups: groups.map(({ machine = null, reboot, ...group }) => ({
+    groups: groups.map(({ machine = null, reboot, restartsApiServer: _, ...group }) => ({
       ...group,
       machine,
       reboot: [...reboot],

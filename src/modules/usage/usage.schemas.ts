@@ -45,12 +45,19 @@ const UsageView = z
   .meta({ id: 'Usage' });
 export type UsageReport = z.output<typeof UsageView>;
 
-/** No CSV field needs quoting, because names are DNS labels. */
+/** A leading apostrophe keeps a spreadsheet from reading the cell as a formula. */
+function cellOf(value: string | number | boolean | null): string {
+  const text = String(value ?? '').replace(/^[=+\-@\t\r]/, "'$&");
+  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
 export const usageCsv = ({ from, to, items }: UsageReport): string =>
   [
     'tenant,cluster,cluster_id,tier,hours,deleted,from,to',
     ...items.map((row) =>
-      [row.tenant, row.cluster, row.clusterId, row.tier, row.hours, row.deleted, from, to].join(','),
+      [row.tenant, row.cluster, row.clusterId, row.tier, row.hours, row.deleted, from, to]
+        .map(cellOf)
+        .join(','),
     ),
     '',
   ].join('\n');

@@ -35,7 +35,10 @@ export function writeField(text: string, place: Place, value: string | number): 
   const node = found.getIn(place.path, true);
   if (isScalar(node) && node.range) {
     const [from, to] = node.range;
-    const written = /^[\w.-]+$/.test(String(value)) ? String(value) : JSON.stringify(value);
+    const written =
+      /^[\w.-]+$/.test(String(value)) && !/^(y|n|yes|no|on|off|true|false|null)$/i.test(String(value))
+        ? String(value)
+        : JSON.stringify(value);
     return text.slice(0, from) + written + text.slice(to);
   }
   const all = documents(text);

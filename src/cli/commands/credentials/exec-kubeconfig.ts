@@ -37,5 +37,5 @@ export async function execKubeconfig(
       'This kubeconfig only works on the machine that created it. Create another with quorate cluster kubeconfig.',
   };
   const users = config.users.map(({ name }) => ({ name, user: { exec } }));
-  return stringify({ ...config, users }, { lineWidth: 0 });
+  return stringify({ ...config, users }, { compat: 'yaml-1.1', lineWidth: 0 });
 }

@@ -22,6 +22,8 @@ export const readPatch = memoizeText(20 * 1024 * 1024, parsePatch);
 interface Patch {
   (documents: readonly ConfigMap[]): ConfigMap[];
   readonly documents?: readonly ConfigMap[];
+  /** The length that its aliases add to its text. */
+  readonly aliasCharacters?: number;
 }
 
 function parsePatch(text: string): Patch {
@@ -31,10 +33,13 @@ function parsePatch(text: string): Patch {
   if (fault !== undefined) {
     throw new DomainError('invalid', 'CONFIG_NOT_YAML', fault.reason, { help: fault.remedy });
   }
+  const { aliasCharacters } = report;
   const written = nodes.map(toConfigValue).filter((document) => document !== null);
   const [first, ...others] = written;
   if (Array.isArray(first) && others.length === 0) {
-    return (documents) => applyJsonPatch(documents, first);
+    return Object.assign((documents: readonly ConfigMap[]) => applyJsonPatch(documents, first), {
+      aliasCharacters,
+    });
   }
   const patch = written.map((document) => {
     if (!isMap(document)) {
@@ -43,6 +48,7 @@ function parsePatch(text: string): Patch {
     return document;
   });
   return Object.assign((documents: readonly ConfigMap[]) => mergeDocuments(documents, patch), {
+    aliasCharacters,
     documents: patch,
   });
 }

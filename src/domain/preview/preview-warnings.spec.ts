@@ -1,0 +1,69 @@
+import { checkResults } from '../template/check-results';
+import { parseTemplate } from '../template/parse-template';
+import { listConsequences } from './list-consequences';
+import { previewConfigs } from './preview-configs';
+
+interface Draft {
+  readonly size?: string;
+  readonly talos?: string;
+  readonly kubernetes?: string;
+  readonly patch?: string;
+}
+
+function parse({ size = 'xs', talos = '1.13.8', kubernetes = '1.34.2', patch = '{debug: false}' }: Draft) {
+  const text = `kind: Cluster\nname: a\ntalos: {version: v${talos}}\nkubernetes: {version: v${kubernetes}}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: ${size}}\npatches: [{name: p, inline: ${patch}}]\n`;
+  const { spec, locate, violations } = parseTemplate({ text });
+  if (spec === undefined) {
+    throw new Error(JSON.stringify(violations));
+  }
+  return { spec, locate };
+}
+
+const FLAG = '{cluster: {apiServer: {extraArgs: {event-ttl: 2h}}}}';
+
+test.each<[Draft, Draft, RegExp]>([
+  [
+    {},
+    { talos: '1.13.9' },
+    /is unavailable for a few minutes during each reboot, because the control plane has 1 machine/,
+  ],
+  [{}, { kubernetes: '1.34.3' }, /is unavailable for about a minute while the API server restarts/],
+  [{}, { patch: FLAG }, /is unavailable for about a minute/],
+  [{}, { patch: '{machine: {nodeLabels: {a: b}}}' }, /^$/],
+  [
+    { size: 'm' },
+    { size: 'm', talos: '1.13.9' },
+    /stays available, because the control plane has 3 machines/,
+  ],
+  [{ size: 'm' }, { size: 'm', patch: FLAG }, /stays available/],
+  [{}, { size: 'm' }, /^$/],
+])('a change from %j to %j says of the Kubernetes API: %s', (from, to, expected) => {
+  const [before, after] = [parse(from).spec, parse(to).spec];
+  const said = listConsequences(before, after, previewConfigs({ before, after, contractVersion: '1.13.8' }));
+  expect(said.find(({ what }) => what.startsWith('the Kubernetes API'))?.what ?? '').toMatch(expected);
+});
+
+const manifests = (contents: string): string =>
+  `{cluster: {inlineManifests: [{name: a, contents: ${contents}}]}}`;
+
+test.each<[string | undefined, string, boolean, string[]]>([
+  [
+    undefined,
+    '{cluster: {network: {cni: {name: none}}, proxy: {disabled: true}}}',
+    true,
+    ['daemonset/kube-flannel', 'daemonset/kube-proxy'],
+  ],
+  [undefined, '{cluster: {coreDNS: {disabled: true}}}', true, ['deployment/coredns']],
+  [undefined, '{cluster: {coreDNS: {disabled: true}}}', false, []],
+  ['{cluster: {proxy: {disabled: true}}}', '{cluster: {proxy: {disabled: true}}}', true, []],
+  [manifests('x'), manifests('z'), true, ['kubectl.']],
+  [undefined, manifests('x'), true, []],
+])('changing the patch %s to %s (running: %s) warns about %j', (from, patch, isRunning, expected) => {
+  const { spec, locate } = parse({ patch });
+  const { warnings } = checkResults(spec, {
+    locate,
+    before: parse(from === undefined ? {} : { patch: from }).spec,
+    isRunning,
+  });
+  expect(warnings.map(({ remedy }) => remedy.split(' ').at(-1))).toEqual(expected);
+});
