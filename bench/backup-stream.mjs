@@ -18,7 +18,7 @@ const CHUNK = 32 * 1024; // as Talos sends it
 const name = { clusterId: 'bench', id: 'one' };
 
 /** A quarter of it is names, hashes and certificates, which do not compress. */
-function objects() {
+export function objects() {
   const one = (n) =>
     JSON.stringify({
       kind: 'Pod',
@@ -38,7 +38,7 @@ function objects() {
   return Buffer.from(Array.from({ length: 20_000 }, (_, n) => one(n)).join(''));
 }
 
-async function* snapshot(content, bytes) {
+export async function* snapshot(content, bytes) {
   const hash = createHash('sha256');
   for (let sent = 0; sent < bytes; sent += CHUNK) {
     const from = sent % (content.length - CHUNK);

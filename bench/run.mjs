@@ -12,6 +12,7 @@ const BENCHMARKS = [
   { name: 'reconcile', alias: 'B6', file: './reconcile-throughput.mjs' },
   { name: 'planner', alias: 'B7', file: './planner.mjs' },
   { name: 'backup', alias: 'B8', file: './backup-stream.mjs' },
+  { name: 'backup-fleet', file: './backup-fleet.mjs' },
   { name: 'simulation', alias: 'B9', file: './worlds.mjs' },
   { name: 'gateways', alias: 'B10', file: './gateways.mjs' },
   { name: 'console', alias: 'B12', file: './console.mjs' },

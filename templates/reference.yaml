@@ -42,7 +42,7 @@ features:
   enableNodeAuditSkip: false
   deletionProtection: false # true refuses requests to delete the cluster
   backupConfiguration:
-    interval: 1h # 1h to 24h, 0 for off; managed control planes are backed up hourly by default
+    interval: 1h # 5m to 24h, 0 for off; managed sizes xs and s default to 5m, larger ones to 1h
 systemExtensions: [] # added to machine images; a set overrides this list, and a Machine overrides its set
 patches: # for every machine of the cluster
   - name: owner

@@ -18,6 +18,7 @@ const KILL_TESTS = [
   'test/e2e/survives-kills.spec.ts',
   'test/e2e/keeps-every-key.spec.ts',
   'test/e2e/monitoring.spec.ts',
+  'test/e2e/outlives-its-machine.spec.ts',
   'test/contract/etcd-upkeep.spec.ts',
   'test/contract/component-flags.spec.ts',
 ];

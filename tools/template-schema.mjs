@@ -60,7 +60,7 @@ const features = {
   enableNodeAuditSkip: typed('boolean', 'Has no effect.'),
   konnectivity: typed('boolean', 'Lets a managed API server reach workers behind NAT.'),
   deletionProtection: typed('boolean', 'Refuses requests to delete the cluster.'),
-  backupConfiguration: object({ interval: typed(['string', 'integer'], '1h to 24h, or 0 for no backups.') }),
+  backupConfiguration: object({ interval: typed(['string', 'integer'], '5m to 24h, or 0 for no backups.') }),
   managedControlPlanes: typed('object', 'Deprecated: use managed in the ControlPlane document.'),
 };
 

@@ -4,6 +4,7 @@
  * installed.
  */
 import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { Installation, READY_MS, until } from './support/installation';
 import { statusOfBackup } from './support/read-backup';
@@ -91,6 +92,7 @@ const lookAtAll = async (cluster: string): Promise<{ keys: number; revision: num
 interface ListedBackup {
   readonly id: string;
   readonly clusterId: string;
+  readonly snapshotBytes: number;
   readonly drilledKeys: number | null;
   readonly drilledRevision: number | null;
 }
@@ -162,3 +164,48 @@ test(
   },
   LIMIT_MS,
 );
+
+if (process.env['QUORATE_SOAK'] === '1') {
+  test(
+    'an etcd of 1 GiB is backed up and restored in place with every key',
+    async () => {
+      const count = 1024;
+      const valueOf = (n: number): string =>
+        createHash('shake128', { outputLength: 2 ** 20 })
+          .update(String(n))
+          .digest('base64');
+      await create('large', 's');
+      // Keep scheduled backups from competing with the writes.
+      await installation.sql(
+        `UPDATE clusters SET spec = spec || '{"explicitBackupInterval": true}' WHERE name = 'large'`,
+      );
+      for (let n = 0; n < count; n += 1) {
+        await ask('large', '/v3/kv/put', { key: base64(`/kept/${n}`), value: valueOf(n) });
+      }
+      const backup = await backUp('large');
+      expect(backup.snapshotBytes).toBeGreaterThan(2 ** 30);
+      await ask('large', '/v3/kv/put', { key: base64('/kept/later'), value: base64('lost') });
+
+      await installation.cli(
+        'backup',
+        'restore',
+        'large',
+        backup.id,
+        '--reason',
+        'test',
+        '--yes',
+        '--wait',
+        '--timeout',
+        '20m',
+      );
+      expect(await countKeys('large')).toBe(count);
+      for (const n of [0, count / 2, count - 1]) {
+        const { kvs } = (await ask('large', '/v3/kv/range', { key: base64(`/kept/${n}`) })) as {
+          kvs: [{ value: string }];
+        };
+        expect(kvs[0].value === valueOf(n)).toBe(true);
+      }
+    },
+    3 * LIMIT_MS,
+  );
+}

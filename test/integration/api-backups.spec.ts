@@ -1,4 +1,7 @@
 /** Tests the backup API: who sees backups, where each may be restored, and the reasons for refusals. */
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { MIGRATIONS_DIR } from '../../src/infrastructure/prisma/platform-backups/replay-migrations';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 
@@ -107,4 +110,70 @@ test('another tenant sees none of the backups', async () => {
   expect(own.body.items).not.toEqual([]);
   const token = await api.token('globex', 'admin');
   expect((await api.send('GET', 'tenants/globex/backups', { token })).body.items).toEqual([]);
+});
+
+describe('the backup interval of a cluster that release 0.2.0 stored', () => {
+  const migration = readdirSync(MIGRATIONS_DIR).find((name) => name.endsWith('_backup_history')) ?? '';
+  const update =
+    /^UPDATE clusters[^]*?\$\$;/m.exec(
+      readFileSync(path.join(MIGRATIONS_DIR, migration, 'migration.sql'), 'utf8'),
+    )?.[0] ?? '';
+  let count = 0;
+
+  test.each([
+    ['', 300, undefined],
+    ['# features: {backupConfiguration: {interval: 1h}}\n', 300, undefined],
+    ['features:\n  backupConfiguration: {}\n', 300, undefined],
+    ['features:\n  backupConfiguration:\n    # hourly\n    interval: 1h\n', 3600, '1h'],
+    ['features: {"backupConfiguration": {"interval": "60m"}}\n', 3600, '1h'],
+    ['features: {backupConfiguration: {interval: 6h}}\n', 21_600, '6h'],
+  ])(
+    '%j means %i s, syncs with no change and exports the interval %s',
+    async (features, seconds, exported) => {
+      const name = `stored-${(count += 1)}`;
+      const text = template(name).replace('---', `${features}---`);
+      await post('templates:sync', { template: text });
+      await api.sql.query(`UPDATE clusters SET spec = spec - 'explicitBackupInterval' WHERE name = $1`, [
+        name,
+      ]);
+      await api.sql.query(update);
+
+      const printed = (await api.send('GET', `tenants/acme/clusters/${name}/template`, { token: operator }))
+        .body.template;
+      expect(/interval: (\S+)/.exec(printed)?.[1]).toBe(exported);
+      await post('templates:sync', { template: text });
+      await post('templates:sync', { template: printed });
+      expect(
+        (await api.send('GET', `tenants/acme/clusters/${name}`, { token: operator })).body,
+      ).toMatchObject({
+        generation: 1,
+        backup: { intervalSeconds: seconds, newestAt: null, lastFailure: null },
+      });
+    },
+  );
+});
+
+test('a cluster of any size may ask for 5 minutes, and shows its newest backup, last failure and longer interval', async () => {
+  const every = (interval: string): string =>
+    template('often')
+      .replace('xs', 'm')
+      .replace('---', `features: {backupConfiguration: {interval: ${interval}}}\n---`);
+  expect((await post('templates:sync', { template: every('4m') })).body.errors).toMatchObject([
+    { code: 'DURATION_RANGE', reason: '4m is outside 5m to 24h.' },
+  ]);
+  expect((await post('templates:sync', { template: every('5m') })).status).toBe(202);
+  const [newestAt, lastFailure] = [
+    '2026-01-01T00:00:00.000Z',
+    { at: '2026-01-01T00:10:00.000Z', message: 'why' },
+  ];
+  await api.sql.query(`UPDATE clusters SET backup = $1 WHERE name = 'often'`, [
+    { newest: { id: newId(), takenAt: newestAt }, lastFailure, minIntervalSeconds: 600 },
+  ]);
+  const { body } = await api.send('GET', 'tenants/acme/clusters?search=often', { token: operator });
+  expect(body.items[0].backup).toEqual({
+    newestAt,
+    lastFailure,
+    intervalSeconds: 600,
+    wantedIntervalSeconds: 300,
+  });
 });

@@ -7,6 +7,7 @@ import { patched, sized, withWorkers } from './universe/orders';
 import type { LivingCluster, IncidentTarget } from './incident-target';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
+import { restoreOldThenLose } from './restore-history';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -111,6 +112,7 @@ export const INCIDENTS = {
 
   /** A restore on request, whatever the cluster's state. */
   restore: toCluster(({ orders }, { tenant, name }) => orders.restore(tenant, name)),
+  restoreOldThenLose: toCluster(restoreOldThenLose),
   /** Loses quorum. A single-machine control plane is rebuilt automatically; larger ones need a requested restore. */
   loseControlPlane: ({ world, clusters, orders }, luck) => {
     const backedUp = world.database.table('cluster').rows.filter((row) => row['backup'] !== null);
@@ -208,5 +210,13 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
   (kind) =>
     !(kind in PARTIAL_FAULTS) &&
     !(kind in MISLEADING_FAULTS) &&
-    !['changeKubernetes', 'lateParts', 'loseControlPlane', 'restore', 'rotateCa', 'badConfig'].includes(kind),
+    ![
+      'changeKubernetes',
+      'lateParts',
+      'loseControlPlane',
+      'restore',
+      'restoreOldThenLose',
+      'rotateCa',
+      'badConfig',
+    ].includes(kind),
 );

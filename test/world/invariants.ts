@@ -4,6 +4,7 @@
  */
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
 import type { Row } from './database/match-row';
+import { RESTORE_INVARIANTS } from './restore-history';
 import type { Actor } from './universe/clock';
 import type { Etcd } from './universe/etcd';
 import type { Machine } from './universe/machine';
@@ -147,10 +148,12 @@ export const INVARIANTS = {
 
   restoresTheNewest: (world, { kind, machine }) => {
     const newest = world.backups.newestOf(machine.clusterId)?.revision ?? 0;
-    return kind === 'Recover' && (machine.snapshot ?? 0) < newest
+    return kind === 'Recover' && isInService(world, machine) && (machine.snapshot ?? 0) < newest
       ? `${nameOf(machine)} began with write ${machine.snapshot ?? 0}, and a backup has ${newest}`
       : undefined;
   },
+
+  ...RESTORE_INVARIANTS,
 
   keepsTenantsApart: (world, { kind, machine, identity }) =>
     identity !== undefined && identity !== identityOf(machine.clusterId)

@@ -33,6 +33,8 @@ import * as outages from '../../src/domain/machine/machine-outages';
 import * as awaitBackup from '../../src/domain/planner/disruption/await-backup';
 import * as availability from '../../src/domain/planner/observe/is-available';
 import * as repair from '../../src/domain/planner/remediation/plan-repair';
+import * as undoBackup from '../../src/domain/planner/backups/await-undo-backup';
+import * as backupStatus from '../../src/infrastructure/prisma/backups/backup-status';
 
 interface Change {
   readonly module: object;
@@ -213,6 +215,8 @@ export const MUTANTS = {
   ],
   /** Two etcds with one name, for as long as the old machines run. */
   restoreWithoutWipe: [{ module: restore, by: { unwipedMachines: () => [] } }],
+  restoreWithoutBackup: [{ module: undoBackup, by: { awaitUndoBackup: () => undefined } }],
+  restoreKeepsHistory: [{ module: backupStatus, by: { abandonHistory: async () => undefined } }],
   secondBootstrap: [
     {
       module: bootstrap,

@@ -9,6 +9,13 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
     clusters: [{ size: 'xs', workers: 0 }],
     incidents: [{ at: 400_000, kind, luck: 0.0006 }],
   })),
+  // A restore took no backup first, and the rebuild after it brought back the writes that it had removed.
+  {
+    seed: 1,
+    lagMs: 30_000,
+    clusters: [{ size: 'xs', workers: 0 }],
+    incidents: [{ at: 960_000, kind: 'restoreOldThenLose', luck: 0 }],
+  },
   // One probe, a provider's word or a tenant's webhook was enough to skip a backup, or to restart or replace a machine.
   ...(
     [

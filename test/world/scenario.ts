@@ -78,13 +78,24 @@ export function drawScenario(seed: number): Scenario {
     kind: random.pick(Object.keys(MISLEADING_FAULTS) as MisleadingFault[]) ?? 'blockNode',
     luck: random.roll(),
   }));
+  const oldRestores = Array.from({ length: random.chance(0.08) ? 1 : 0 }, () => ({
+    at: random.between(11 * MINUTE, 30 * MINUTE),
+    kind: 'restoreOldThenLose' as const,
+    luck: random.roll(),
+  }));
   return {
     seed,
     lagMs,
     clusters,
-    incidents: [...incidents, ...upgrades, ...losses, ...rotations, ...partial, ...misleading].sort(
-      (a, b) => a.at - b.at,
-    ),
+    incidents: [
+      ...incidents,
+      ...upgrades,
+      ...losses,
+      ...rotations,
+      ...partial,
+      ...misleading,
+      ...oldRestores,
+    ].sort((a, b) => a.at - b.at),
   };
 }
 

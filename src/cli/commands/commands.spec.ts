@@ -119,6 +119,27 @@ describe('cluster', () => {
     expect([terminal.stdout, terminal.stderr]).toEqual(['', expect.stringContaining('template sync')]);
   });
 
+  test('status and a waiting backup create show the backup age and why an attempt failed', async () => {
+    const ago = (minutes: number): string => new Date(terminal.now() - minutes * 60_000).toISOString();
+    const lastFailure = { at: ago(1), message: 'the backup store is full' };
+    const backup = { newestAt: ago(12), intervalSeconds: 600, wantedIntervalSeconds: 300, lastFailure };
+    const none = { body: { items: [], nextPageToken: '' } };
+    server
+      .on('GET tenants/acme/clusters/shop', { body: { ...CLUSTER, backup } })
+      .on('GET tenants/acme/clusters/shop/machines', none)
+      .on('GET tenants/acme/operations', none)
+      .on('GET tenants/acme/backups', none)
+      .on('POST tenants/acme/clusters/shop:back-up', { body: { askedAt: ago(2) } });
+    await terminal.run('cluster', 'status', 'shop');
+    expect(terminal.stdout).toContain(
+      'Last backup: 12m ago (every 10m; etcd is too large for 5m)\n  ✗ the last attempt failed: the backup store is full\n',
+    );
+    expect(await terminal.run('backup', 'create', 'shop', '--wait', '--timeout', '3s')).toBe(7);
+    expect(
+      terminal.stderr.match(/The backup failed and will be retried: the backup store is full/g),
+    ).toHaveLength(1);
+  });
+
   test('status shows problems first', async () => {
     server
       .on('GET tenants/acme/clusters/shop', { body: CLUSTER })

@@ -16,10 +16,15 @@ export const clusterShape = (now: number): ListShape<api.Cluster> => ({
     { title: 'TALOS', cell: (c) => c.talosVersion },
     { title: 'KUBERNETES', cell: (c) => c.kubernetesVersion },
     { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
+    { title: 'LAST BACKUP', cell: (c) => relativeAge(backupStateOf(c)?.newestAt ?? null, now), wide: true },
     { title: 'ENDPOINT', cell: (c) => c.endpoint, wide: true },
     { title: 'UNMET CONDITIONS', cell: (c) => notTrue(c.conditions), wide: true },
   ],
 });
+
+/** Undefined if the server is of an older release. */
+export const backupStateOf = (cluster: Partial<api.Cluster>): api.Cluster['backup'] | undefined =>
+  cluster.backup;
 
 const notTrue = (conditions: readonly api.Condition[]): string =>
   conditions
@@ -98,6 +103,7 @@ export const backupShape = (now: number): ListShape<api.Backup> => ({
     { title: 'TAKEN', cell: (b) => relativeAge(b.takenAt, now) },
     { title: 'REASON', cell: (b) => b.reason },
     { title: 'RESTORABLE', cell: (b) => yesNo(b.verifiedAt !== null && b.broken === null) },
+    { title: 'ABANDONED', cell: (b) => yesNo(b.abandoned), wide: true },
     { title: 'SIZE', cell: (b) => bytes(b.snapshotBytes), wide: true },
     { title: 'TALOS', cell: (b) => b.talosVersion, wide: true },
     { title: 'VERIFIED', cell: (b) => relativeAge(b.verifiedAt, now), wide: true },

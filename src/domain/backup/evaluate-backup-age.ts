@@ -15,10 +15,8 @@ export interface BackupAge {
 
 export type BackupFreshness = 'Fresh' | 'Due' | 'Missed' | 'Off';
 
-/** Backup age, in intervals, that raises an alert: two, plus jitter and the backup's duration. */
-const ALERT_AFTER = 2.2;
-/** Backup age, in intervals, that counts as fresh: one, plus jitter. */
-const COVERED_FOR = 1.2;
+/** A backup may be late by this share of the interval, for jitter and its own duration, and by at least five minutes. */
+const graceOf = (intervalMs: number): number => Math.max(0.2 * intervalMs, 5 * 60_000);
 
 const ageOf = ({ now, newestAt, since }: BackupAge): number => now.getTime() - (newestAt ?? since).getTime();
 
@@ -26,10 +24,12 @@ export function evaluateBackupAge(age: BackupAge): BackupFreshness {
   if (age.intervalMs === 0) {
     return 'Off';
   }
-  if (ageOf(age) > age.intervalMs * ALERT_AFTER) {
+  if (ageOf(age) > 2 * age.intervalMs + graceOf(age.intervalMs)) {
     return 'Missed';
   }
-  return age.newestAt !== undefined && ageOf(age) <= age.intervalMs * COVERED_FOR ? 'Fresh' : 'Due';
+  return age.newestAt !== undefined && ageOf(age) <= age.intervalMs + graceOf(age.intervalMs)
+    ? 'Fresh'
+    : 'Due';
 }
 
 /** Whether less than one backup interval of data would be lost. */

@@ -70,7 +70,7 @@ export interface ClusterFeatures {
   /** If absent, the template leaves the protection as it is. */
   readonly deletionProtection?: boolean;
   readonly enableNodeAuditSkip: boolean;
-  /** 0 disables scheduled backups. */
+  /** 0 disables scheduled backups. `wantedBackupSeconds` applies the default for the cluster's size. */
   readonly backupIntervalSeconds: number;
 }
 
@@ -82,6 +82,8 @@ export interface ClusterSpec {
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
   readonly features: ClusterFeatures;
+  /** A managed cluster's template names 1h, so no size's default applies. Older releases would export it if it were a feature. */
+  readonly explicitBackupInterval?: true;
   readonly patches: readonly PatchSpec[];
   readonly manifests: readonly ManifestSpec[];
   readonly healthChecks?: readonly HealthCheckSpec[];

@@ -19,7 +19,10 @@ const WISHES: readonly Wish[] = [
   {
     row: 'RestoreStart',
     wants: (given) =>
-      given.with({ restore: { ...word, backupId: 'b', clusterId: 'c', takenAt: T0, formerNodes: [] } }),
+      given.with({
+        backup: { failures: 0, askedAt: word.at, newest: { id: 'undo', takenAt: word.at } },
+        restore: { ...word, backupId: 'b', clusterId: 'c', takenAt: T0, formerNodes: [] },
+      }),
     step: 'BeginRestore demo',
   },
   {

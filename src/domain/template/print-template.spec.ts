@@ -112,7 +112,7 @@ const cluster: fc.Arbitrary<ClusterSpec> = fc
         useEmbeddedDiscoveryService: fc.boolean(),
         disablePublicDiscoveryService: maybe(fc.boolean()),
         enableNodeAuditSkip: fc.boolean(),
-        backupIntervalSeconds: fc.constantFrom(0, 3600, 5400, 24 * 3600),
+        backupIntervalSeconds: fc.constantFrom(0, 300, 450, 3600, 5400, 24 * 3600),
       })
       .map(({ disablePublicDiscoveryService: off, ...rest }) => ({
         ...rest,

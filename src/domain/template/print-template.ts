@@ -17,6 +17,7 @@ import type {
 import { isManaged } from '../cluster/cluster-spec';
 import { assertNever } from '../shared/assert-never';
 import { defaultBackupSeconds } from './read-features';
+import { printInterval, printSeconds } from './read-seconds';
 import { ContentFiles } from './content-files';
 
 export interface PrintedTemplate {
@@ -133,14 +134,15 @@ const printStrategy = (strategy: RollingStrategy | undefined): Fields | undefine
 function printFeatures(spec: ClusterSpec): Fields | undefined {
   const { backupIntervalSeconds, disablePublicDiscoveryService, konnectivity, deletionProtection, ...flags } =
     spec.features;
-  const backup = backupIntervalSeconds === defaultBackupSeconds(isManaged(spec));
+  const backup =
+    backupIntervalSeconds === defaultBackupSeconds(isManaged(spec)) && spec.explicitBackupInterval !== true;
   return unlessEmpty(
     withoutAbsent({
       ...onlyTrue(flags),
       disablePublicDiscoveryService,
       konnectivity,
       deletionProtection,
-      backupConfiguration: backup ? undefined : { interval: printSeconds(backupIntervalSeconds) },
+      backupConfiguration: backup ? undefined : { interval: printInterval(backupIntervalSeconds) },
     }),
   );
 }
@@ -148,9 +150,6 @@ function printFeatures(spec: ClusterSpec): Fields | undefined {
 const onlyTrue = (
   flags: Omit<ClusterFeatures, 'backupIntervalSeconds' | 'disablePublicDiscoveryService'>,
 ): Fields => Object.fromEntries(Object.entries(flags).filter(([, isOn]) => isOn));
-
-const printSeconds = (seconds: number): string =>
-  seconds % 3600 === 0 ? `${seconds / 3600}h` : `${seconds}s`;
 
 const printPatches = (patches: readonly PatchSpec[], files: ContentFiles): Fields[] | undefined =>
   unlessEmpty(

@@ -16,6 +16,7 @@ export interface ClusterDocument extends Metadata, Overrides {
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
   readonly features: ClusterFeatures;
+  readonly explicitBackupInterval?: true;
   readonly patches: readonly PatchSpec[];
   readonly manifests: readonly ManifestSpec[];
   readonly healthChecks: readonly HealthCheckSpec[];
@@ -42,7 +43,7 @@ export function readCluster(spot: Spot, context: TemplateContext): ClusterDocume
     kubernetesVersion: kubernetesVersion ?? '',
     ...readMetadata(fields),
     ...readOverrides(fields),
-    features: readFeatures(fields, talosVersion, context),
+    ...readFeatures(fields, talosVersion, context),
     patches: readPatches(fields, 'any', context),
     manifests: kubernetes === undefined ? [] : readManifests(kubernetes, context),
     healthChecks: kubernetes === undefined ? [] : readHealthChecks(kubernetes, context),

@@ -1,5 +1,6 @@
 /** `features` of the Cluster document, with the defaults of a managed and of an unmanaged cluster. */
-import type { ClusterFeatures } from '../cluster/cluster-spec';
+import { MANAGED_BACKUP_SECONDS, SHORTEST_BACKUP_SECONDS } from '../backup/backup-interval';
+import type { ClusterFeatures, ClusterSpec } from '../cluster/cluster-spec';
 import { openFields, type Fields } from '../yaml/fields';
 import { readSeconds } from './read-seconds';
 import type { TemplateContext } from './template-context';
@@ -8,15 +9,14 @@ import { talosHas } from '../version/talos-capabilities';
 
 const HOUR = 3600;
 
-/** Managed control planes are backed up hourly unless the template says otherwise. */
-export const defaultBackupSeconds = (managed: boolean): number => (managed ? HOUR : 0);
+/** The spec's interval if the template names none. */
+export const defaultBackupSeconds = (managed: boolean): number => (managed ? MANAGED_BACKUP_SECONDS : 0);
 
 export function readFeatures(
   cluster: Fields,
   talosVersion: string | undefined,
   context: TemplateContext,
-): ClusterFeatures {
-  const backupDefault = defaultBackupSeconds(context.managed);
+): Pick<ClusterSpec, 'features' | 'explicitBackupInterval'> {
   const spot = cluster.get('features');
   const fields = spot && openFields(spot, FEATURE_FIELDS, context.report);
   const disablePublicDiscoveryService = fields?.flag('disablePublicDiscoveryService');
@@ -25,7 +25,7 @@ export function readFeatures(
   if (fields !== undefined && diskEncryption && talosVersion !== undefined) {
     checkEncryption(fields, talosVersion);
   }
-  return {
+  const features = {
     diskEncryption,
     enableWorkloadProxy: fields?.flag('enableWorkloadProxy') ?? false,
     useEmbeddedDiscoveryService: fields?.flag('useEmbeddedDiscoveryService') ?? false,
@@ -33,7 +33,11 @@ export function readFeatures(
     ...readKonnectivity(fields, context),
     ...(deletionProtection !== undefined && { deletionProtection }),
     enableNodeAuditSkip: fields?.flag('enableNodeAuditSkip') ?? false,
-    backupIntervalSeconds: fields === undefined ? backupDefault : readBackupInterval(fields, backupDefault),
+  };
+  const interval = fields && readBackupInterval(fields);
+  return {
+    features: { ...features, backupIntervalSeconds: interval ?? defaultBackupSeconds(context.managed) },
+    ...(context.managed && interval === MANAGED_BACKUP_SECONDS && { explicitBackupInterval: true }),
   };
 }
 
@@ -65,9 +69,10 @@ function checkEncryption(fields: Fields, talosVersion: string): void {
   }
 }
 
-function readBackupInterval(fields: Fields, byDefault: number): number {
+function readBackupInterval(fields: Fields): number | undefined {
   const spot = fields.get('backupConfiguration');
   const backup = spot && openFields(spot, { keys: ['interval'] }, fields.report);
-  const bounds = { min: HOUR, max: 24 * HOUR, default: byDefault, zeroIsOff: true };
-  return backup === undefined ? byDefault : readSeconds(backup, 'interval', bounds);
+  const bounds = { min: SHORTEST_BACKUP_SECONDS, max: 24 * HOUR, default: NaN, zeroIsOff: true };
+  const seconds = backup === undefined ? NaN : readSeconds(backup, 'interval', bounds);
+  return Number.isNaN(seconds) ? undefined : seconds;
 }

@@ -23,7 +23,7 @@ export function readSeconds(fields: Fields, key: string, bounds: SecondsBounds):
   }
   const off = seconds === 0 && bounds.zeroIsOff === true;
   if (!off && (seconds < bounds.min || seconds > bounds.max)) {
-    const reason = `${written} is outside ${inWords(bounds.min)} to ${inWords(bounds.max)}.`;
+    const reason = `${written} is outside ${printInterval(bounds.min)} to ${printSeconds(bounds.max)}.`;
     fields.refuse(
       key,
       'DURATION_RANGE',
@@ -34,4 +34,9 @@ export function readSeconds(fields: Fields, key: string, bounds: SecondsBounds):
   return seconds;
 }
 
-const inWords = (seconds: number): string => (seconds % 3600 === 0 ? `${seconds / 3600}h` : `${seconds}s`);
+/** Writes whole minutes as such only below an hour, because exports of longer intervals must not change. */
+export const printInterval = (seconds: number): string =>
+  seconds > 0 && seconds < 3600 && seconds % 60 === 0 ? `${seconds / 60}m` : printSeconds(seconds);
+
+export const printSeconds = (seconds: number): string =>
+  seconds % 3600 === 0 ? `${seconds / 3600}h` : `${seconds}s`;

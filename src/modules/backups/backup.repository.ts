@@ -20,6 +20,7 @@ export interface BackupRow {
   readonly drilledKeys: number | null;
   readonly drilledRevision: bigint | null;
   readonly broken: string | null;
+  readonly abandoned: boolean;
 }
 
 /** Numbers of clusters with good, broken and missing backups on one day. */

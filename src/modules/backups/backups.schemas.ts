@@ -14,7 +14,7 @@ export const BackupView = z
     clusterId: z.string(),
     managed: z.boolean().describe('Backups of managed control planes can be restored but not downloaded.'),
     takenAt: Time.describe('The backup contains all etcd writes before this time.'),
-    reason: z.string().describe('schedule, request, upgrade or deletion'),
+    reason: z.string().describe('schedule, request, upgrade, deletion or restore (taken before one)'),
     snapshotBytes: Bytes,
     storedBytes: Bytes.describe('Compressed and encrypted.'),
     sha256: z.string().describe('SHA-256 of the snapshot.'),
@@ -27,6 +27,9 @@ export const BackupView = z
     drilledKeys: Count.nullable().describe('Number of keys in the test restore.'),
     drilledRevision: z.int().min(0).nullable().describe('Revision of the last write.'),
     broken: z.string().nullable().describe('Why it cannot be restored.'),
+    abandoned: z
+      .boolean()
+      .describe('A restore discarded writes that it holds. It is restored only on request.'),
   })
   .meta({ id: 'Backup' });
 
@@ -38,6 +41,7 @@ export function presentBackup(row: BackupRow): z.output<typeof BackupView> {
     snapshotBytes: Number(row.snapshotBytes),
     storedBytes: Number(row.storedBytes),
     ...{ talosVersion, kubernetesVersion, verifiedAt: optionalTimeOf(row.verifiedAt), broken },
+    abandoned: row.abandoned,
     drilledAt: optionalTimeOf(row.drilledAt),
     drilledKeys: row.drilledKeys,
     drilledRevision: row.drilledRevision === null ? null : Number(row.drilledRevision),

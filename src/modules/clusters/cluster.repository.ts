@@ -1,3 +1,4 @@
+import type { BackupSpec } from '../../domain/backup/backup-interval';
 import type { ClusterSpec } from '../../domain/cluster/cluster-spec';
 import type { MachineSetDraft } from '../../domain/cluster/list-machine-sets';
 import type { VersionSpan } from '../../domain/kubernetes/components';
@@ -16,9 +17,7 @@ import type { TenantTx } from '../tenancy/tenant-unit-of-work';
 export interface ClusterOverview {
   readonly id: string;
   readonly name: string;
-  readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'labels'> & {
-    readonly controlPlane: Pick<ClusterSpec['controlPlane'], 'source'>;
-  };
+  readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'labels'> & BackupSpec;
   readonly managed: boolean;
   readonly hiddenNodes: boolean;
   readonly generation: number;
@@ -34,6 +33,7 @@ export interface ClusterOverview {
   /** The range of Kubernetes versions that the cluster's machines run; null before their first config. */
   readonly kubernetesSpan: VersionSpan | null;
   readonly bootstrappedAt: Date | null;
+  readonly backup: StoredBackup | null;
   readonly restore: StoredRestore | null;
   readonly caRotation: StoredCaRotation | null;
   readonly createdAt: Date;
@@ -49,12 +49,13 @@ export interface ClusterRow extends ClusterOverview {
   readonly unprotectedUpgrade: boolean;
   readonly explain: Partial<Explain>;
   readonly stuck: readonly StoredStuck[];
-  readonly backup: StoredBackup | null;
 }
 
-/** The cluster's newest backup. `takenAt` is ISO 8601. */
+/** The state of the cluster's backups. Times are ISO 8601. */
 export interface StoredBackup {
   readonly newest?: { readonly id: string; readonly takenAt: string };
+  readonly lastFailure?: { readonly at: string; readonly message: string };
+  readonly minIntervalSeconds?: number;
 }
 export interface StoredRestore extends StoredHold {
   readonly backupId: string;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { effectiveBackupSeconds, wantedBackupSeconds } from '../../domain/backup/backup-interval';
 import { MARK_KINDS } from '../../domain/machine/machine-marks';
 import type { Condition } from '../../domain/shared/condition';
 import { Count, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
@@ -50,6 +51,32 @@ const actionsOf = <A extends string>(actions: readonly A[]) => ({
     .describe('Unavailable actions, with the error each would return.'),
 });
 
+const ClusterBackupView = z
+  .strictObject({
+    newestAt: Time.nullable().describe(
+      'Time of the backup that a rebuild would use. Later writes exist only in etcd.',
+    ),
+    intervalSeconds: Count.describe('The interval in effect; 0 if scheduled backups are off.'),
+    wantedIntervalSeconds: Count.describe(
+      "The template's interval or the default. It is shorter if etcd is too large for it.",
+    ),
+    lastFailure: z
+      .strictObject({ at: Time, message: z.string() })
+      .nullable()
+      .describe('Why the latest attempt failed; null if it succeeded.'),
+  })
+  .meta({ id: 'ClusterBackup' });
+
+function presentBackupState({ spec, backup }: ClusterOverview): z.output<typeof ClusterBackupView> {
+  const wanted = wantedBackupSeconds(spec);
+  return {
+    newestAt: backup?.newest === undefined ? null : timeOf(new Date(backup.newest.takenAt)),
+    intervalSeconds: effectiveBackupSeconds(wanted, backup?.minIntervalSeconds),
+    wantedIntervalSeconds: wanted,
+    lastFailure: backup?.lastFailure ?? null,
+  };
+}
+
 export const ClusterView = z
   .strictObject({
     id: z.string(),
@@ -75,6 +102,7 @@ export const ClusterView = z
     deleteRequestedAt: Time.nullable(),
     deletionProtection: z.boolean().describe('Requests to delete the cluster are refused.'),
     pause: HoldView.nullable().describe('No actions are taken until the cluster is resumed.'),
+    backup: ClusterBackupView,
     ...actionsOf(CLUSTER_ACTIONS),
   })
   .meta({ id: 'Cluster' });
@@ -106,6 +134,7 @@ export function presentCluster(row: ClusterOverview, viewer: Viewer): ClusterVie
     deleteRequestedAt: optionalTimeOf(row.deleteRequestedAt),
     deletionProtection: row.deletionProtection,
     pause: presentHold(row.pause),
+    backup: presentBackupState(row),
     ...evaluateClusterActions(row, viewer),
   };
 }

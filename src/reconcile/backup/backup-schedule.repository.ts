@@ -1,11 +1,11 @@
 /** Backup schedules, claims and stored backups, across tenants. */
 import type { DueBackup } from '../../domain/backup/choose-backups';
 import type { BackupSource } from '../../domain/backup/order-sources';
-import type { KeptBackup } from '../../domain/backup/retain-backups';
+import type { ClusterBackup } from '../../domain/backup/thin-backups';
 import type { DrilledContent } from '../ports/restore-drill';
 import type { BackupName, StoredSnapshot } from './backup-archive';
 
-export const BACKUP_REASONS = ['schedule', 'request', 'upgrade', 'deletion'] as const;
+export const BACKUP_REASONS = ['schedule', 'request', 'upgrade', 'deletion', 'restore'] as const;
 export type BackupReason = (typeof BACKUP_REASONS)[number];
 
 export interface DueSchedule extends DueBackup {
@@ -23,7 +23,9 @@ export interface BackupTask {
   readonly reason: BackupReason;
   readonly failures: number;
   /** 0 disables scheduled backups. */
-  readonly intervalMs: number;
+  readonly wantedSeconds: number;
+  /** The shortest interval that etcd's size allows; 0 if there is no limit. */
+  readonly minIntervalSeconds: number;
   /** Versions have no `v` prefix. */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
@@ -38,11 +40,14 @@ export interface TakenBackup extends StoredSnapshot {
   /** The backup contains all etcd writes before this time. */
   readonly takenAt: Date;
   readonly verifiedAt: Date;
+  readonly minIntervalSeconds: number;
 }
 
 export interface FailedBackup {
   /** Error text for operators; may contain addresses. */
   readonly error: string;
+  /** When the attempt began, and why it failed in words for tenants. Absent if it was only interrupted. */
+  readonly cause?: { readonly at: Date; readonly message: string };
   /** Consecutive failures, including this one. Interruptions do not count. */
   readonly failures: number;
   readonly dueAt: Date;
@@ -81,7 +86,7 @@ export abstract class BackupScheduleRepository {
   /** Records a restore drill. `found` is the restored content; undefined if the drill failed. */
   abstract endDrill(backup: StoredBackup, at: Date, next: Date, found?: DrilledContent): Promise<void>;
 
-  abstract listKept(clusterId: string): Promise<KeptBackup[]>;
+  abstract listKept(clusterId: string): Promise<(ClusterBackup & { readonly abandoned: boolean })[]>;
   /** Hides the backups from listings and schedules their deletion. */
   abstract retire(ids: readonly string[], at: Date): Promise<void>;
   /** Backups due for deletion that no restore needs. */

@@ -1,10 +1,7 @@
 /** Takes due backups concurrently, and deletes expired ones. */
 import { chooseBackups, type BackupLimits } from '../../domain/backup/choose-backups';
-import {
-  DEFAULT_RETENTION,
-  expiredBackups,
-  KEPT_AFTER_DELETION_MS,
-} from '../../domain/backup/retain-backups';
+import { KEPT_AFTER_DELETION_MS } from '../../domain/backup/retain-backups';
+import { thinBackups } from '../../domain/backup/thin-backups';
 import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { BackupTask, DueSchedule } from './backup-schedule.repository';
@@ -117,10 +114,7 @@ export class BackupWorker {
       const outcome = await takeBackup(this.parts, task, signal);
       ended(outcome, (now().getTime() - startedAt) / 1000);
       if (outcome === 'taken') {
-        await repository.retire(
-          expiredBackups(await repository.listKept(task.clusterId), DEFAULT_RETENTION),
-          now(),
-        );
+        await repository.retire(thinBackups(await repository.listKept(task.clusterId), now()), now());
       }
     } catch (error) {
       log.warn({ cluster: task.clusterId, error: reasonOf(error) }, 'cannot record a backup');

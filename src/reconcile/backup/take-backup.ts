@@ -1,10 +1,13 @@
 /** Takes one backup of a cluster. An interrupted backup never appears in listings. */
+import { effectiveBackupSeconds, minBackupSeconds } from '../../domain/backup/backup-interval';
+import { describeBackupFailure, TIMED_OUT } from '../../domain/backup/describe-failure';
 import { orderSources } from '../../domain/backup/order-sources';
 import { nextBackupAt } from '../../domain/backup/schedule-backup';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterSecrets } from '../ports/cluster-secrets';
 import type { EtcdSnapshots } from '../ports/etcd-snapshots';
 import { reasonOf } from '../runtime/reason-of';
+import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { BackupArchive, StoredSnapshot } from './backup-archive';
 import type { BackupScheduleRepository, BackupTask } from './backup-schedule.repository';
 import type { BackupKeys } from './backup-keys';
@@ -26,20 +29,30 @@ export type BackupOutcome = 'taken' | 'failed' | 'lost';
 
 /** Records a cluster's failure in its schedule instead of throwing. */
 export async function takeBackup(
-  tools: BackupTools,
+  tools: BackupTools & { readonly log?: ReconcileLog },
   task: BackupTask,
   signal: AbortSignal,
 ): Promise<BackupOutcome> {
   const { repository, archive, now } = tools;
-  const turn = { intervalMs: task.intervalMs, spread: spreadOf(task.clusterId) };
+  const spread = spreadOf(task.clusterId);
+  const intervalWith = (minSeconds: number): number =>
+    effectiveBackupSeconds(task.wantedSeconds, minSeconds) * 1000;
+  const takenAt = now();
   const name = { clusterId: task.clusterId, id: tools.newId() };
   let mayBeListed = false;
   try {
     await repository.begin(task, name.id);
-    const takenAt = now();
     const stored = await store(tools, task, name.id, signal);
-    const taken = { ...stored, id: name.id, takenAt, verifiedAt: now() };
-    const dueAt = nextBackupAt({ ...turn, now: now(), failures: 0 });
+    const cost = { bytes: stored.snapshotBytes, seconds: (now().getTime() - takenAt.getTime()) / 1000 };
+    const minIntervalSeconds = minBackupSeconds(cost, task.minIntervalSeconds);
+    const taken = { ...stored, id: name.id, takenAt, verifiedAt: now(), minIntervalSeconds };
+    // Count from the start, so that the time a backup takes does not add to the interval.
+    const dueAt = nextBackupAt({
+      now: takenAt,
+      intervalMs: intervalWith(minIntervalSeconds),
+      spread,
+      failures: 0,
+    });
     mayBeListed = true;
     if (!(await repository.succeed(task, taken, dueAt))) {
       await archive.delete(name);
@@ -51,13 +64,16 @@ export async function takeBackup(
     const isInterrupted = signal.reason === INTERRUPTED;
     const failures = task.failures + (isInterrupted ? 0 : 1);
     // A requested backup is retried even if scheduled backups are off.
-    const intervalMs = task.intervalMs === 0 ? ASKED_AGAIN_MS : task.intervalMs;
-    const next = isInterrupted ? undefined : nextBackupAt({ ...turn, intervalMs, now: now(), failures });
+    const intervalMs = intervalWith(task.minIntervalSeconds) || ASKED_AGAIN_MS;
+    const next = isInterrupted ? undefined : nextBackupAt({ spread, intervalMs, now: now(), failures });
     if (!mayBeListed) {
       // If this delete fails, the next attempt cleans up: the schedule holds the backup's ID.
       await archive.delete(name).catch(() => undefined);
     }
-    await repository.fail(task, { error: reasonOf(error), failures, dueAt: next ?? now() });
+    const failure = { error: reasonOf(error), failures, dueAt: next ?? now() };
+    const message = signal.aborted ? TIMED_OUT : describeBackupFailure(error);
+    tools.log?.warn({ cluster: task.clusterId, error: failure.error }, 'etcd backup failed');
+    await repository.fail(task, isInterrupted ? failure : { ...failure, cause: { at: takenAt, message } });
     return 'failed';
   }
 }

@@ -87,6 +87,7 @@ test.each([
 ])('a Node that the Kubernetes API refuses to delete %s', async (_what, minutes, expected) => {
   const told: (string | undefined)[] = [];
   const store = {
+    askForBackup: async () => undefined,
     withEvent: ({ message }: { message: string }) => ({
       endRestore: async () => void told.push(/are lost(.*)/.exec(message)?.[1]),
     }),

@@ -36,6 +36,18 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ['SELECT pg_advisory_xact_lock', NOTHING],
   ['WITH running AS', countMachines],
   [
+    'UPDATE clusters SET backup = jsonb_strip_nulls',
+    (session, standing: string, id: string) => {
+      const clusters = session.table('cluster');
+      const merged = {
+        ...(clusters.find({ where: { id } })[0]?.['backup'] as object),
+        ...(JSON.parse(standing) as object),
+      };
+      const backup = Object.fromEntries(Object.entries(merged).filter(([, value]) => value !== null));
+      return clusters.change({ id }, { backup }).length;
+    },
+  ],
+  [
     'UPDATE clusters SET backup = coalesce(backup',
     (session, askedAt: string, id: string) => {
       const clusters = session.table('cluster');

@@ -6,6 +6,7 @@ import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machin
 import { DomainError } from '../../../src/domain/shared/errors';
 import type { Clock } from './clock';
 import type { DataCenter } from './data-center';
+import type { Machine } from './machine';
 import { identityOf } from './world-secrets';
 
 const EVERY_MS = 5 * 60_000;
@@ -14,10 +15,16 @@ interface Backup {
   readonly id: string;
   readonly clusterId: string;
   readonly revision: number;
+  /** The backup before it in the same history. */
+  readonly parent: Backup | undefined;
 }
 
 export class Backups {
   private readonly kept: Backup[] = [];
+  /** By cluster, the latest backup of the history that its etcd continues. */
+  private readonly tips = new Map<string, Backup>();
+  private readonly triedAt = new Map<string, number>();
+  private readonly uploads = new Map<Machine, Backup>();
 
   constructor(
     private readonly clock: Clock,
@@ -33,7 +40,24 @@ export class Backups {
   }
 
   newestOf(clusterId: string): Backup | undefined {
-    return this.kept.findLast((backup) => backup.clusterId === clusterId);
+    return this.tips.get(clusterId);
+  }
+
+  wasTriedSince(clusterId: string, time: number): boolean {
+    return (this.triedAt.get(clusterId) ?? 0) >= time;
+  }
+
+  /** Notes that a machine has restored its snapshot. @returns whether that was from an abandoned history. */
+  restored(machine: Machine): boolean {
+    const backup = this.uploads.get(machine);
+    let ancestor = this.tips.get(machine.clusterId);
+    while (ancestor !== undefined && ancestor !== backup) {
+      ancestor = ancestor.parent;
+    }
+    if (backup !== undefined && machine.memberId !== undefined) {
+      this.tips.set(machine.clusterId, backup);
+    }
+    return ancestor !== backup;
   }
 
   /** What a worker restores with. */
@@ -58,11 +82,33 @@ export class Backups {
   private take(row: Row): void {
     const clusterId = row['id'] as string;
     const etcd = this.center.etcds.get(identityOf(clusterId));
-    if (etcd?.isAvailable === true && row['restore'] === null && row['teardownStartedAt'] === null) {
+    const hasBegun = (row['restore'] as { begunAt?: string } | null)?.begunAt !== undefined;
+    this.triedAt.set(clusterId, this.clock.now);
+    if (etcd?.isAvailable === true && !hasBegun && row['teardownStartedAt'] === null) {
       const id = `backup-${this.kept.length}`;
-      this.kept.push({ id, clusterId, revision: etcd.revision });
+      const taken = { id, clusterId, revision: etcd.revision, parent: this.tips.get(clusterId) };
+      this.kept.push(taken);
+      this.tips.set(clusterId, taken);
       const newest = { id, takenAt: new Date(this.clock.now) };
-      this.database.table('cluster').change({ id: clusterId }, { backup: { newest, failures: 0 } });
+      this.database.table('etcdBackup').insert({
+        ...{
+          ...newest,
+          clusterId,
+          tenantId: row['tenantId'],
+          clusterName: row['name'],
+          verifiedAt: newest.takenAt,
+        },
+        ...{
+          reason: 'schedule',
+          snapshotBytes: 0n,
+          storedBytes: 0n,
+          sha256: '',
+          talosVersion: '',
+          kubernetesVersion: '',
+        },
+      });
+      const backup = { ...(row['backup'] as object), newest, failures: 0 };
+      this.database.table('cluster').change({ id: clusterId }, { backup });
     } else if (row['deleteRequestedAt'] !== null && row['backup'] !== null) {
       const backup = { ...(row['backup'] as object), failures: 1 };
       this.database.table('cluster').change({ id: clusterId }, { backup });
@@ -85,5 +131,6 @@ export class Backups {
       throw new DomainError('unavailable', 'MACHINE_UNAVAILABLE', 'its etcd does not wait for a snapshot');
     }
     machine.snapshot = backup.revision;
+    this.uploads.set(machine, backup);
   }
 }

@@ -76,9 +76,9 @@ export class Orders {
   }
 
   /** What people do when a control plane does not come back. */
-  restore(tenant: Tenant, name: string): Promise<void> {
+  restore(tenant: Tenant, name: string, chosen?: { id: string; takenAt: string }): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
-      const { newest } = (cluster.backup ?? {}) as { newest?: { id: string; takenAt: string } };
+      const newest = chosen ?? cluster.backup?.newest;
       if (newest !== undefined && cluster.restore?.by !== 'tenant') {
         const from = { backupId: newest.id, clusterId: cluster.id, takenAt: newest.takenAt, formerNodes: [] };
         const word = { by: 'tenant', at: new Date().toISOString(), reason: 'lost' };

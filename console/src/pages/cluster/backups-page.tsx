@@ -13,6 +13,7 @@ import { Notice } from '../../ui/notice';
 import { Empty, Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { useCluster } from './cluster-context';
+import { LastBackup } from './last-backup';
 import { RestoreWizard } from './restore-wizard';
 
 export function BackupsPage() {
@@ -38,8 +39,13 @@ function Backups() {
     ({ type, status }) => status === 'False' && ['BackedUp', 'BackupsRestore'].includes(type),
   );
   const asked = take.data?.askedAt;
-  // Stop the spinner if a condition reports a backup failure.
-  const isComing = asked !== undefined && (backups[0]?.takenAt ?? '') < asked && troubles.length === 0;
+  const { lastFailure } = found.backup;
+  // Stop the spinner if backups are failing.
+  const isComing =
+    asked !== undefined &&
+    (backups[0]?.takenAt ?? '') < asked &&
+    troubles.length === 0 &&
+    lastFailure === null;
   return (
     <>
       {troubles.map(({ type, message }) => (
@@ -47,6 +53,12 @@ function Backups() {
           {message}
         </Notice>
       ))}
+      {lastFailure !== null && !troubles.some(({ message }) => message.includes(lastFailure.message)) && (
+        <Notice tone="warn">The last backup attempt failed: {lastFailure.message}.</Notice>
+      )}
+      <p>
+        Last backup: <LastBackup backup={found.backup} />
+      </p>
       {take.error !== null && <ProblemNotice error={take.error} />}
       <BackupSummary tenant={tenant} cluster={cluster} />
       <Section
@@ -67,7 +79,7 @@ function Backups() {
         {list.isPending && <Loading />}
         {list.isSuccess && backups.length === 0 && (
           <Empty title="No backups yet" command={`quorate backup create ${cluster} --wait`}>
-            Managed control planes are backed up every hour. Others use the interval in their template.
+            Managed control planes are backed up by default. Others use the interval in their template.
           </Empty>
         )}
         {backups.length > 0 && (

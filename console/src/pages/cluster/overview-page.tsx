@@ -11,6 +11,7 @@ import { nameOfOperation } from '../../ui/format';
 import { useCluster } from './cluster-context';
 import { Conditions } from './conditions';
 import { Explanation } from './explanation';
+import { LastBackup } from './last-backup';
 import { QuorumRing } from './quorum-ring';
 import { Workers } from './workers';
 import classes from './cluster.module.css';
@@ -43,6 +44,7 @@ export function OverviewPage() {
                 Object.entries(found.labels)
                   .map(([name, value]) => `${name}=${value}`)
                   .join(', ') || '–',
+              'Last backup': <LastBackup backup={found.backup} />,
               Created: <Age at={found.createdAt} ago />,
               'Last operation': last && (
                 <>

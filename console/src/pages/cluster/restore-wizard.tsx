@@ -41,7 +41,7 @@ export function RestoreWizard({
           <Radio
             value="in-place"
             label={`This cluster (${cluster})`}
-            description="Wipes the control plane. Changes made since the backup are lost, and the Kubernetes API is unavailable during the restore."
+            description="Backs up etcd if it is healthy, then wipes the control plane. Changes made since the backup are lost, and the Kubernetes API is unavailable during the restore."
           />
         </div>
       </Radio.Group>

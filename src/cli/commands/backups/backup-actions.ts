@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
-import type { Backup, BackupDownload, Operation } from '../../api/api-types';
+import type { Backup, BackupDownload, Cluster, Operation } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { follow } from '../../operation/follow';
 import { printForPrograms, printOne } from '../../output/print-result';
 import { duration } from '../../output/relative-age';
-import { backupShape } from '../../output/shapes';
+import { backupShape, backupStateOf } from '../../output/shapes';
 import { confirmName, type Confirmation } from '../../terminal/confirm-name';
 import type { Terminal } from '../../terminal/terminal';
 import { showList, type WatchFlags } from '../../watch/show';
@@ -37,9 +37,18 @@ export async function create(
     terminal.err(`Backup requested. Next: quorate backup list --cluster ${cluster}\n`);
     return printForPrograms(terminal, format, asked);
   }
+  let failure: string | undefined;
   const read = async (): Promise<Backup | undefined> => {
     const [newest] = await api.list<Backup>(api.inTenant('backups'), { cluster }, 1);
-    return newest !== undefined && newest.takenAt >= asked.askedAt ? newest : undefined;
+    if (newest !== undefined && newest.takenAt >= asked.askedAt) {
+      return newest;
+    }
+    const last = backupStateOf(await api.get<Cluster>(clusterPath(session, cluster)))?.lastFailure;
+    if (last && last.at >= asked.askedAt && last.message !== failure) {
+      failure = last.message;
+      terminal.err(`The backup failed and will be retried: ${failure}\n`);
+    }
+    return undefined;
   };
   const taken = await follow<Backup | undefined>(
     terminal,
@@ -51,7 +60,7 @@ export async function create(
       note: (text) => terminal.err(`${text}\n`),
       late: () => ({
         message: `no new backup of ${cluster} after ${duration(timeoutMs)}`,
-        why: 'the control plane or the backup store may be unreachable',
+        why: failure ?? 'the control plane or the backup store may be unreachable',
       }),
       resume: `quorate cluster explain ${cluster}`,
     },

@@ -12,7 +12,8 @@ import type {
   Operation,
   Replacement,
 } from '../../api/api-types';
-import { relativeAge } from '../../output/relative-age';
+import { duration, relativeAge } from '../../output/relative-age';
+import { backupStateOf } from '../../output/shapes';
 
 export interface ClusterStatus extends Cluster {
   readonly machines: readonly ClusterMachine[];
@@ -64,12 +65,28 @@ export function upgradeRunText(run: UpgradeRun, now: number): string {
   return `${lines.join('\n')}\n`;
 }
 
+function backupLines(cluster: Cluster, now: number): string[] {
+  const backup = backupStateOf(cluster);
+  if (backup === undefined || (backup.newestAt === null && backup.intervalSeconds === 0)) {
+    return [];
+  }
+  const { newestAt, intervalSeconds, wantedIntervalSeconds: wanted, lastFailure } = backup;
+  const newest = newestAt === null ? 'none yet' : `${relativeAge(newestAt, now)} ago`;
+  const schedule = intervalSeconds === 0 ? 'not scheduled' : `every ${duration(intervalSeconds * 1000)}`;
+  const slower = intervalSeconds > wanted ? `; etcd is too large for ${duration(wanted * 1000)}` : '';
+  return [
+    `Last backup: ${newest} (${schedule}${slower})`,
+    ...(lastFailure === null ? [] : [`  ✗ the last attempt failed: ${lastFailure.message}`]),
+  ];
+}
+
 export function clusterStatusText(status: ClusterStatus, now: number): string {
   const { name, state, managed, size, talosVersion, kubernetesVersion, operation, pause } = status;
   const lines = [
     `${name}: ${state}  (${managed ? `managed ${size ?? ''}` : 'own machines'}, Talos ${talosVersion}, Kubernetes ${kubernetesVersion})`,
     ...(status.deletionProtection ? ['Protected from deletion'] : []),
     ...(pause === null ? [] : [`Paused ${holdText(pause, now)}`]),
+    ...backupLines(status, now),
     'Conditions',
     ...conditionLines(status.conditions.filter(({ type }) => type !== 'Paused')),
     'Machines',

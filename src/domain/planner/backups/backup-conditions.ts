@@ -1,4 +1,5 @@
 /** The conditions for a cluster's backups and restore drills. */
+import { describeLengthening, wantedBackupSeconds } from '../../backup/backup-interval';
 import { evaluateBackupAge, type BackupFreshness } from '../../backup/evaluate-backup-age';
 import { WARN_AFTER_DRILLS } from '../../backup/schedule-inspection';
 import type { ConditionDraft } from '../../shared/condition';
@@ -17,18 +18,24 @@ const REASONS: Readonly<
 
 /** Backup conditions do not affect Ready, and are omitted when backups are off. */
 export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
-  const standing = evaluateBackupAge(backupAgeOf(snapshot));
-  if (standing === 'Off' || snapshot.cluster.bootstrappedAt === undefined) {
+  const { backup, bootstrappedAt, spec } = snapshot.cluster;
+  const { newestAt, ...age } = backupAgeOf(snapshot);
+  // The backup that etcd was just restored from may be old, but no backup has been missed since.
+  const standing = evaluateBackupAge({ ...age, ...(newestAt && newestAt >= age.since && { newestAt }) });
+  if (standing === 'Off' || bootstrappedAt === undefined) {
     return [];
   }
-  const newest = snapshot.cluster.backup?.newest;
   const [status, reason] = REASONS[standing];
-  const message =
-    newest === undefined
+  const [seconds, wanted] = [age.intervalMs / 1000, wantedBackupSeconds(spec)];
+  const message = [
+    newestAt === undefined
       ? 'no etcd backup exists yet'
-      : `the newest verified etcd backup is from ${formatTime(newest.takenAt)}`;
+      : `the newest verified etcd backup is from ${formatTime(newestAt)}`,
+    ...(backup?.lastFailure === undefined ? [] : [`the last attempt failed: ${backup.lastFailure.message}`]),
+    ...(seconds > wanted ? [describeLengthening(seconds, wanted)] : []),
+  ].join('; ');
   return [
-    { type: 'BackedUp', status: newest === undefined ? 'False' : status, reason, message },
+    { type: 'BackedUp', status: newestAt === undefined ? 'False' : status, reason, message },
     ...drillConditions(snapshot),
   ];
 }

@@ -98,7 +98,8 @@ describe('a restore', () => {
     reason: 'asked for',
     formerNodes: ['a', 'old'],
   };
-  const asked = served(3).with({ restore });
+  const backup = { failures: 0, askedAt: NOW, newest: { id: 'undo', takenAt: NOW } };
+  const asked = served(3).with({ restore, backup });
   const begun = (replicas: number): SnapshotBuilder =>
     aCluster(replicas)
       .at(NOW)

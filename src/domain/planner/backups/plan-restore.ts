@@ -10,12 +10,14 @@ import { step } from '../model/cluster-step';
 import { stayingMachines } from '../observe/leaving-machines';
 import { nodeNameOf } from '../../machine/reported-names';
 import { unwipedMachines } from '../observe/observe-restore';
+import { awaitUndoBackup } from './await-undo-backup';
 
 /** A machine's reset call is considered lost, and is repeated, if the machine is still up after this time. */
 const RESET_AGAIN_MS = 5 * 60_000;
 
 /** Starting a restore has top priority: it makes all plans for the old etcd obsolete. */
-export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decision {
+export function planRestoreStart(snapshot: ClusterSnapshot): Decision {
+  const { cluster, machines } = snapshot;
   const { restore, name } = cluster;
   if (restore === undefined || restore.begunAt !== undefined) {
     return NOTHING;
@@ -27,7 +29,8 @@ export function planRestoreStart({ cluster, machines }: ClusterSnapshot): Decisi
     return awaitFence(lost);
   }
   const because = `restoring etcd to the backup from ${formatTime(restore.takenAt)}`;
-  return { steps: [{ ...step('BeginRestore', name, because, {}), disruptive: true }], waiting: [] };
+  const begin = { ...step('BeginRestore', name, because, {}), disruptive: true };
+  return awaitUndoBackup(snapshot, restore) ?? { steps: [begin], waiting: [] };
 }
 
 /**

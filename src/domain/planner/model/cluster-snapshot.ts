@@ -63,10 +63,14 @@ export interface ClusterView {
 }
 
 export interface BackupView {
-  /** The newest verified backup. */
+  /** The newest verified backup of etcd's current history. Right after a restore, that is the restored one. */
   readonly newest?: { readonly id: string; readonly takenAt: Date };
   /** The number of failed backup attempts since the newest backup. */
   readonly failures: number;
+  /** When the latest attempt began and why it failed. A backup clears it. */
+  readonly lastFailure?: { readonly at: Date; readonly message: string };
+  /** The shortest backup interval that the size of etcd allows. */
+  readonly minIntervalSeconds?: number;
   /** When a backup was last requested. Only a backup taken after that time satisfies the request. */
   readonly askedAt?: Date;
   /** When the backup that is being taken now began. */

@@ -54,7 +54,7 @@ export type ClusterStep =
   /** Bootstraps etcd from a backup. */
   | Of<'Recover', { readonly machineId: string }>
   | Of<'RecordBootstrapped'>
-  | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' | 'request' }>
+  | Of<'AskForBackup', { readonly occasion: 'upgrade' | 'deletion' | 'request' | 'restore' }>
   /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
   | Of<'BeginRestore'>
   | Of<'EndRestore', { readonly viaMachineId: string; readonly staleNodes: readonly string[] }>

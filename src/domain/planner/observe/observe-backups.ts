@@ -1,4 +1,5 @@
 /** The age of a cluster's newest backup, and what it allows. */
+import { effectiveBackupSeconds, wantedBackupSeconds } from '../../backup/backup-interval';
 import { coversLoss, type BackupAge } from '../../backup/evaluate-backup-age';
 import type { BackupView, ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 
@@ -6,7 +7,8 @@ export function backupAgeOf({ now, cluster }: ClusterSnapshot): BackupAge {
   const newestAt = cluster.backup?.newest?.takenAt;
   return {
     now,
-    intervalMs: cluster.spec.features.backupIntervalSeconds * 1000,
+    intervalMs:
+      effectiveBackupSeconds(wantedBackupSeconds(cluster.spec), cluster.backup?.minIntervalSeconds) * 1000,
     since: cluster.bootstrappedAt ?? now,
     ...(newestAt && { newestAt }),
   };

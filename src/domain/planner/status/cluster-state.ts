@@ -53,6 +53,7 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
 /** Whether all requested changes to the cluster are done, except for those that wait for a user. */
 export function isConverged(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): boolean {
   return (
+    snapshot.cluster.restore === undefined &&
     areWorkersComplete(snapshot) &&
     !snapshot.machines.some((m) => m.replacementAsked !== undefined) &&
     isDone(conditions, 'ConfigUpToDate') &&

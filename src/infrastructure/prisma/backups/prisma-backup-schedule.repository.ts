@@ -1,5 +1,12 @@
 import { Prisma } from '../../../generated/prisma/client';
-import type { KeptBackup } from '../../../domain/backup/retain-backups';
+import {
+  describeLengthening,
+  effectiveBackupSeconds,
+  MANAGED_BACKUP_SECONDS,
+  ONE_MACHINE_SIZES,
+  SHORTEST_BACKUP_SECONDS,
+  wantedBackupSeconds,
+} from '../../../domain/backup/backup-interval';
 import type { ClusterSpec } from '../../../domain/cluster/cluster-spec';
 import type { MachineFacts } from '../../../domain/machine/machine-facts';
 import { FIRST_READ_MS, WARN_AFTER_DRILLS } from '../../../domain/backup/schedule-inspection';
@@ -15,8 +22,10 @@ import {
   type StoredBackup,
   type TakenBackup,
 } from '../../../reconcile/backup/backup-schedule.repository';
+import type { ClusterEvent } from '../../../reconcile/cluster/cluster-state.repository';
 import type { DrilledContent } from '../../../reconcile/ports/restore-drill';
 import { GOOD_BACKUP as GOOD, mergeBackupStatus, recountNewest } from './backup-status';
+import { backupFrom } from '../clusters/json-columns';
 import { recordEvent } from '../clusters/write-cluster-state';
 import type { SystemPrisma } from '../prisma-clients';
 
@@ -36,6 +45,14 @@ const IN_PLATFORM_STORE = Prisma.sql`NOT EXISTS (SELECT FROM backup_places p WHE
 /** Matches clusters with an unfinished restore, whose backup and its encryption key must be kept. */
 const RESTORES = Prisma.sql`SELECT FROM clusters c WHERE c.restore IS NOT NULL AND c.restore`;
 
+/** `wantedBackupSeconds` of the cluster `c`. jsonb_to_record decompresses a large spec only once. */
+const WANTED_SECONDS = Prisma.sql`
+  SELECT CASE WHEN named = ${MANAGED_BACKUP_SECONDS} AND "explicitBackupInterval" IS NULL
+                   AND "controlPlane" #>> '{source,size}' = ANY (${ONE_MACHINE_SIZES}::text[])
+              THEN ${SHORTEST_BACKUP_SECONDS} ELSE named END AS wanted
+  FROM jsonb_to_record(c.spec) AS spec (features jsonb, "controlPlane" jsonb, "explicitBackupInterval" boolean),
+       LATERAL (SELECT (features ->> 'backupIntervalSeconds')::int AS named) n`;
+
 export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
   constructor(private readonly prisma: SystemPrisma) {
     super();
@@ -43,15 +60,19 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
 
   /**
    * A cluster's first backup waits for its Kubernetes API, but at most an hour: etcd may hold data while the API is
-   * down.
+   * down. If the interval got shorter, the next backup is due one such interval after the last.
    */
   async keepSchedules(now: Date): Promise<void> {
     await this.prisma.$executeRaw`
       INSERT INTO backup_schedules AS s (cluster_id, tenant_id, cluster_name, due_at)
-      SELECT c.id, c.tenant_id, c.name, ${now} FROM clusters c
+      SELECT c.id, c.tenant_id, c.name,
+             greatest(${now}::timestamptz, CASE WHEN s.due_at IS NOT NULL THEN least(s.started_at, ${now}) + i.seconds * interval '1 s' END)
+      FROM clusters c
       LEFT JOIN backup_schedules s ON s.cluster_id = c.id
-      CROSS JOIN LATERAL (SELECT (c.spec #>> '{features,backupIntervalSeconds}')::int AS seconds) i
-      WHERE c.bootstrapped_at IS NOT NULL AND s.claimed_by IS NULL AND i.seconds > 0
+      CROSS JOIN LATERAL (
+        SELECT wanted, greatest(wanted, (c.backup ->> 'minIntervalSeconds')::int) AS seconds FROM (${WANTED_SECONDS}) w
+      ) i
+      WHERE c.bootstrapped_at IS NOT NULL AND s.claimed_by IS NULL AND i.wanted > 0
         AND (s.due_at IS NULL OR s.due_at > ${now}::timestamptz + i.seconds * interval '1.1 s')
         AND (s.cluster_id IS NOT NULL OR c.bootstrapped_at < ${now}::timestamptz - interval '1 hour'
              OR EXISTS (SELECT FROM machines m WHERE m.cluster_id = c.id AND m.facts ->> 'kubernetesReady' = 'true'))
@@ -90,8 +111,14 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       },
       data: { claimedBy: claim, claimedUntil: until, startedAt: now },
     });
-    const cluster = count === 0 ? null : await this.prisma.cluster.findUnique({ where: { id: clusterId } });
-    if (cluster === null) {
+    if (count === 0) {
+      return undefined;
+    }
+    const cluster = await this.prisma.cluster.findUnique({ where: { id: clusterId } });
+    // A restore may have begun since the backup was listed as due. Its end requests another.
+    if (!cluster?.bootstrappedAt) {
+      const free = { claimedBy: null, claimedUntil: null };
+      await this.prisma.backupSchedule.updateMany({ where: { clusterId, claimedBy: claim }, data: free });
       return undefined;
     }
     const schedule = await this.prisma.backupSchedule.findUniqueOrThrow({ where: { clusterId } });
@@ -108,7 +135,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       claim,
       reason: schedule.reason as BackupReason,
       failures: schedule.failures,
-      intervalMs: spec.features.backupIntervalSeconds * 1000,
+      wantedSeconds: wantedBackupSeconds(spec),
+      minIntervalSeconds: backupFrom(cluster.backup ?? {}).minIntervalSeconds ?? 0,
       talosVersion: spec.talosVersion,
       kubernetesVersion: spec.kubernetesVersion,
       machines: machines.map(({ id, hostname, facts, talosEndpoint, kubernetesEndpoint }) => ({
@@ -136,7 +164,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
   }
 
   succeed(task: BackupTask, backup: TakenBackup, dueAt: Date | undefined): Promise<boolean> {
-    const { id, takenAt, verifiedAt, sha256, snapshotBytes, storedBytes } = backup;
+    const { id, takenAt, verifiedAt, sha256, snapshotBytes, storedBytes, minIntervalSeconds } = backup;
     const { tenantId, clusterId, clusterName, managed, reason, talosVersion, kubernetesVersion } = task;
     return this.end(task, { dueAt: dueAt ?? null, failures: 0, lastError: null }, async (tx) => {
       await tx.etcdBackup.create({
@@ -147,15 +175,21 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
           storedBytes: BigInt(storedBytes),
         },
       });
-      await putBackupSummary(tx, task, { newest: { id, takenAt }, failures: 0 });
+      await putBackupSummary(tx, task, {
+        newest: { id, takenAt },
+        failures: 0,
+        lastFailure: null,
+        minIntervalSeconds,
+      });
+      await reportInterval(tx, task, minIntervalSeconds);
     });
   }
 
-  async fail(task: BackupTask, { error, dueAt, failures }: FailedBackup): Promise<void> {
+  async fail(task: BackupTask, { error, cause, dueAt, failures }: FailedBackup): Promise<void> {
     await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
-      await putBackupSummary(tx, task, { failures });
-      if (failures === WARN_AFTER_FAILURES) {
-        const message = `the etcd backup failed ${WARN_AFTER_FAILURES} times in a row; retrying`;
+      await putBackupSummary(tx, task, { failures, lastFailure: cause });
+      if (failures === WARN_AFTER_FAILURES && cause !== undefined) {
+        const message = `the etcd backup failed ${WARN_AFTER_FAILURES} times in a row: ${cause.message}; retrying`;
         const cluster = { tenantId: task.tenantId, id: task.clusterId };
         await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupFailed', message });
       }
@@ -233,17 +267,13 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     });
   }
 
-  async listKept(clusterId: string): Promise<KeptBackup[]> {
-    const found = await this.prisma.etcdBackup.findMany({
-      where: { clusterId, retiredAt: null },
-      select: { id: true, takenAt: true, verifiedAt: true, drilledAt: true, broken: true },
-    });
-    return found.map(({ id, takenAt, verifiedAt, drilledAt, broken }) => ({
-      id,
-      takenAt,
-      verified: verifiedAt !== null && broken === null,
-      proven: drilledAt !== null && broken === null,
-    }));
+  listKept(clusterId: string): ReturnType<BackupScheduleRepository['listKept']> {
+    return this.prisma.$queryRaw`
+      SELECT id::text, taken_at AS "takenAt", reason, abandoned, verified_at IS NOT NULL AND broken IS NULL AS verified,
+             drilled_at IS NOT NULL AND broken IS NULL AS proven,
+             EXISTS (SELECT FROM clusters c WHERE c.id = b.cluster_id
+                     AND b.id::text IN (c.restore ->> 'backupId', c.backup #>> '{newest,id}')) AS "inUse"
+      FROM etcd_backups b WHERE cluster_id = ${clusterId}::uuid AND retired_at IS NULL`;
   }
 
   async retire(ids: readonly string[], retiredAt: Date): Promise<void> {
@@ -320,11 +350,32 @@ const claimOf = ({ clusterId, claim }: BackupTask): Prisma.BackupScheduleWhereIn
   claimedBy: claim,
 });
 
+/** Raises an event if the size of etcd has changed the interval in effect. */
+async function reportInterval(tx: Tx, task: BackupTask, minSeconds: number): Promise<void> {
+  const { tenantId, clusterId: id, wantedSeconds: wanted } = task;
+  const seconds = effectiveBackupSeconds(wanted, minSeconds);
+  if (seconds !== effectiveBackupSeconds(wanted, task.minIntervalSeconds)) {
+    const event: ClusterEvent =
+      seconds > wanted
+        ? {
+            type: 'Warning',
+            reason: 'BackupIntervalLengthened',
+            message: describeLengthening(seconds, wanted),
+          }
+        : {
+            type: 'Normal',
+            reason: 'BackupIntervalRestored',
+            message: 'etcd is backed up at its usual interval again',
+          };
+    await recordEvent(tx, { tenantId, id }, event);
+  }
+}
+
 /** Updates the backup summary that the planner reads, and leaves the keys of other writers unchanged. */
 async function putBackupSummary(
   tx: Tx,
   { clusterId, tenantId }: BackupTask,
-  standing: { readonly newest?: { readonly id: string; readonly takenAt: Date }; readonly failures: number },
+  standing: object,
 ): Promise<void> {
   await mergeBackupStatus(tx, clusterId, standing);
   // Trigger a reconcile of the cluster, because a step may be waiting for this backup.

@@ -4,7 +4,7 @@ import { formatTime } from '../../../domain/shared/format-time';
 import type { BackupReason } from '../../../reconcile/backup/backup-schedule.repository';
 import type { ClusterRow, ClusterRows } from '../../../reconcile/cluster/cluster-rows';
 import type { KnownBackup, RestoreRefusal } from '../../../reconcile/cluster/cluster-state.repository';
-import { recountNewest } from './backup-status';
+import { abandonHistory, recountNewest } from './backup-status';
 import { failOperations, recordEvent } from '../clusters/write-cluster-state';
 import { json, restoreFrom } from '../clusters/json-columns';
 import { syncDeprovisionTerms } from '../providers/write-deprovision';
@@ -66,6 +66,12 @@ export async function beginRestore(
   if (restore === undefined) {
     return;
   }
+  // A backup in progress is of the etcd that is being replaced. Without its claim it is never listed.
+  await tx.backupSchedule.updateMany({
+    where: { clusterId: id },
+    data: { claimedBy: null, claimedUntil: null },
+  });
+  await abandonHistory(tx, id, restore.backupId);
   const set = sets.find(({ role }) => role === 'control-plane');
   const names = machines.filter((m) => m.setId === set?.id).map(nodeNameOf);
   await replaceRestore(tx, cluster, {
@@ -129,6 +135,7 @@ export async function restoreOlder(
     return;
   }
   await markBroken(tx, cluster, broken);
+  await abandonHistory(tx, cluster.id, backupId);
   await replaceRestore(tx, cluster, { ...restore, backupId, takenAt });
   const manifests = json(manifestsAt(cluster.manifests, takenAt));
   await tx.cluster.update({ where: { id: cluster.id }, data: { manifests } });

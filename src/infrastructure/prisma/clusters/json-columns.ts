@@ -170,7 +170,9 @@ export function upgradeHoldFrom(stored: unknown): UpgradeHold {
 }
 
 export function backupFrom(stored: unknown): BackupView {
-  const { newest, askedAt, failures, drill } = stored as {
+  const { newest, askedAt, failures, drill, lastFailure, minIntervalSeconds } = stored as {
+    lastFailure?: { at: string; message: string };
+    minIntervalSeconds?: number;
     newest?: { id: string; takenAt: string };
     askedAt?: string;
     failures?: number;
@@ -179,6 +181,8 @@ export function backupFrom(stored: unknown): BackupView {
   return {
     failures: failures ?? 0,
     ...(newest && { newest: { id: newest.id, takenAt: new Date(newest.takenAt) } }),
+    ...(lastFailure && { lastFailure: { ...lastFailure, at: new Date(lastFailure.at) } }),
+    ...(minIntervalSeconds !== undefined && { minIntervalSeconds }),
     ...dated('askedAt', askedAt),
     ...(drill && { drill: { ...drill, at: new Date(drill.at) } }),
   };

@@ -48,8 +48,19 @@ export async function beginRestore(
       .refuseRestore(lease, rows.cluster, { broken, message });
     return;
   }
-  const message = `wiping the control plane and restoring etcd to the backup from ${formatTime(restore.takenAt)}`;
+  const message = `wiping the control plane and restoring etcd to the backup from ${formatTime(restore.takenAt)}${describeUndo(rows)}`;
   await store.withEvent({ type: 'Warning', reason: 'Restoring', message }).beginRestore(lease, rows, now());
+}
+
+function describeUndo({ cluster: { restore, backup } }: ClusterRows): string {
+  if (restore === undefined || restore.by === REBUILD_ACTOR) {
+    return '';
+  }
+  const { newest, lastFailure } = backup ?? {};
+  const why = lastFailure !== undefined && lastFailure.at >= restore.at ? `: ${lastFailure.message}` : '';
+  return newest !== undefined && newest.takenAt >= restore.at
+    ? `; to undo this, restore backup ${newest.id}`
+    : `; etcd could not be backed up first${why}`;
 }
 
 export async function createSecrets(
@@ -118,7 +129,9 @@ async function findOlder(
   { clusterId, takenAt }: RestoreView,
   key: Uint8Array,
 ): Promise<KnownBackup | undefined> {
-  const older = (await repository.listKept(clusterId)).filter((b) => b.verified && b.takenAt < takenAt);
+  const older = (await repository.listKept(clusterId)).filter(
+    (b) => b.verified && !b.abandoned && b.takenAt < takenAt,
+  );
   for (const backup of older.sort((a, b) => b.takenAt.getTime() - a.takenAt.getTime())) {
     try {
       await archive.verify({ clusterId, id: backup.id }, key);
@@ -175,6 +188,13 @@ export async function endRestore(
     });
   }
   const others = left.length === 0 ? '' : `; not removed: ${firstFew(left)}`;
-  const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(begunAt)} are lost${others}`;
+  const isInPlace = cluster.restore?.clusterId === cluster.id;
+  // The old etcd served until its last machine was wiped, unless its only machine was destroyed first.
+  const isWiped = isInPlace && cluster.restore.replaces === undefined;
+  const lostUntil = (isWiped ? (cluster.bootstrapSentAt ?? cluster.bootstrappedAt) : undefined) ?? begunAt;
+  if (isInPlace || cluster.spec.features.backupIntervalSeconds > 0) {
+    await store.askForBackup(lease, cluster, 'schedule', now());
+  }
+  const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost${others}`;
   await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
 }

@@ -1,0 +1,20 @@
+import type { Cluster } from '../../api/clusters';
+import { Age } from '../../ui/time';
+
+const every = (seconds: number): string =>
+  seconds % 3600 === 0 ? `${seconds / 3600} h` : `${Math.round(seconds / 60)} min`;
+
+/** The age of a cluster's newest backup, and its schedule. */
+export function LastBackup({ backup }: { backup: Cluster['backup'] }) {
+  const { newestAt, intervalSeconds, wantedIntervalSeconds } = backup;
+  return (
+    <>
+      {newestAt === null ? 'None' : <Age at={newestAt} ago />}{' '}
+      <span className="q-dim">
+        ({intervalSeconds === 0 ? 'not scheduled' : `every ${every(intervalSeconds)}`}
+        {intervalSeconds > wantedIntervalSeconds && `; etcd is too large for ${every(wantedIntervalSeconds)}`}
+        )
+      </span>
+    </>
+  );
+}

@@ -1,0 +1,99 @@
+import { A_SPEC, aCluster, later, T0 } from '../../../../test/support/a-cluster';
+import type { BackupView, ClusterSnapshot } from '../model/cluster-snapshot';
+import { planCluster } from '../plan-cluster';
+
+const NOW = later(3_600_000);
+const ago = (minutes: number): Date => new Date(NOW.getTime() - minutes * 60_000);
+const old = { id: 'old', takenAt: ago(30) };
+const restore = {
+  backupId: 'old',
+  clusterId: 'c',
+  takenAt: old.takenAt,
+  formerNodes: [],
+  by: 'token:ci',
+  at: ago(12),
+  reason: '',
+};
+const failed = { at: ago(1), message: 'the backup store is full' };
+
+const cluster = (backup: Partial<BackupView>, more: Partial<ClusterSnapshot['cluster']> = {}) =>
+  aCluster(1)
+    .at(NOW)
+    .with({ bootstrappedAt: T0, wasReady: true, backup: { failures: 0, newest: old, ...backup }, ...more });
+const restoreSteps = (snapshot: ClusterSnapshot): string[] =>
+  planCluster(snapshot)
+    .steps.map(({ type }) => type)
+    .filter((type) => ['AskForBackup', 'BeginRestore'].includes(type));
+
+test.each<[string, string[], Partial<BackupView>]>([
+  ['no backup was requested', ['AskForBackup'], {}],
+  [
+    'only a scheduled backup is newer than the request',
+    ['AskForBackup'],
+    { newest: { id: 'new', takenAt: ago(1) } },
+  ],
+  ['its backup is running', [], { askedAt: ago(2) }],
+  ['its backup failed once', [], { askedAt: ago(2), failures: 1, lastFailure: failed }],
+  [
+    'only earlier backups failed',
+    [],
+    { askedAt: ago(2), failures: 5, lastFailure: { ...failed, at: ago(20) } },
+  ],
+  ['its backup exists', ['BeginRestore'], { askedAt: ago(2), newest: { id: 'new', takenAt: ago(1) } }],
+  ['its backup failed twice', ['BeginRestore'], { askedAt: ago(2), failures: 2, lastFailure: failed }],
+  ['its backup has taken 10 minutes', ['BeginRestore'], { askedAt: ago(10) }],
+])('a restore of a healthy etcd for which %s takes the steps %j', (_, steps, backup) => {
+  expect(restoreSteps(cluster(backup, { restore }).machine('a', 'ready').build())).toEqual(steps);
+});
+
+test('a restore is not complete while it waits for its backup', () => {
+  const isComplete = (more: object): boolean =>
+    planCluster(
+      cluster({ askedAt: ago(2) }, more)
+        .machine('a', 'ready')
+        .build(),
+    ).complete;
+  expect([isComplete({}), isComplete({ restore })]).toEqual([true, false]);
+});
+
+test.each([
+  [undefined, 'AskForBackup'],
+  [true, 'BeginRestore'],
+] as const)(
+  'a restore of an unreachable etcd whose outage is confirmed: %s takes the step %s',
+  (confirmed, step) => {
+    const history = {
+      healthyAt: T0,
+      outages: { etcd: { since: ago(1), probes: 3, ...(confirmed && { confirmed }) } },
+    };
+    const given = cluster({}, { restore }).machine('a', 'ready', {
+      facts: { contact: 'unreachable' },
+      history,
+    });
+    expect(restoreSteps(given.build())).toEqual([step]);
+  },
+);
+
+const backedUp = (backup: Partial<BackupView>, bootstrappedAt = T0) => {
+  const spec = { ...A_SPEC, features: { ...A_SPEC.features, backupIntervalSeconds: 300 } };
+  const snapshot = cluster(backup, { spec, bootstrappedAt }).machine('a', 'ready').build();
+  return planCluster(snapshot).conditions.find(({ type }) => type === 'BackedUp');
+};
+
+test('BackedUp gives the reason of a failed backup', () => {
+  expect(backedUp({ lastFailure: failed })).toMatchObject({
+    reason: 'BackupMissed',
+    message: expect.stringContaining('the last attempt failed: the backup store is full'),
+  });
+});
+
+test('BackedUp is judged by a lengthened interval, and names it', () => {
+  expect(backedUp({ minIntervalSeconds: 1800 })).toMatchObject({
+    reason: 'Fresh',
+    message: expect.stringContaining('too large to back up every 5 minutes, so the interval is 30 minutes'),
+  });
+});
+
+test('no backup counts as missed right after an old one was restored', () => {
+  expect(backedUp({}, ago(1))).toMatchObject({ status: 'True', reason: 'Due' });
+});

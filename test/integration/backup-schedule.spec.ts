@@ -1,0 +1,147 @@
+/** What the database records of backups: their interval, their failures, and the history that each belongs to. */
+import { DomainError } from '../../src/domain/shared/errors';
+import { abandonHistory } from '../../src/infrastructure/prisma/backups/backup-status';
+import { beginRestore } from '../../src/infrastructure/prisma/backups/write-restore';
+import { backupFrom } from '../../src/infrastructure/prisma/clusters/json-columns';
+import type { BackupArchive } from '../../src/reconcile/backup/backup-archive';
+import { takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
+import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
+import type { BackupStore } from '../../src/reconcile/ports/backup-store';
+import { BackupFixture } from '../support/backup-fixture';
+
+const MINUTE = 60_000;
+let world: BackupFixture;
+let tenants = 0;
+beforeAll(async () => {
+  world = await BackupFixture.start();
+});
+afterAll(() => world.stop());
+
+async function addCluster(size = 'xs', more: object = {}): Promise<string> {
+  const [id = ''] = await world.addClusters(`t${(tenants += 1)}`, 1);
+  await world.sql.query(
+    `UPDATE clusters SET spec = jsonb_set(spec, '{controlPlane,source,size}', $2) || $3 WHERE id = $1`,
+    [id, JSON.stringify(size), more],
+  );
+  return id;
+}
+
+async function claim(clusterId: string) {
+  world.pass(1);
+  await world.prisma.backupSchedule.update({ where: { clusterId }, data: { dueAt: world.now() } });
+  return (await world.repository.claim(clusterId, world.now(), new Date(world.now().getTime() + MINUTE)))!;
+}
+const backUp = async (clusterId: string, tools: BackupTools = world.tools()): Promise<string> =>
+  takeBackup(tools, await claim(clusterId), new AbortController().signal);
+const stateOf = async (id: string) =>
+  backupFrom((await world.prisma.cluster.findUniqueOrThrow({ where: { id } })).backup);
+const events = async (clusterId: string): Promise<string[]> =>
+  (await world.prisma.event.findMany({ where: { clusterId }, orderBy: { id: 'asc' } })).map(
+    (e) => `${e.reason}: ${e.message}`,
+  );
+
+/** The time from the start of the last backup to the next, once the schedules have been checked. */
+async function intervalMinutes(clusterId: string): Promise<number> {
+  await world.repository.keepSchedules(world.now());
+  const { dueAt, startedAt } = await world.prisma.backupSchedule.findUniqueOrThrow({ where: { clusterId } });
+  return (dueAt!.getTime() - startedAt!.getTime()) / MINUTE;
+}
+const about = (minutes: number) => ({
+  asymmetricMatch: (found: number) => Math.abs(found - minutes) <= 0.051 * minutes,
+});
+
+test.each([
+  ['xs', {}, 5],
+  ['xs', { explicitBackupInterval: true }, 60],
+  ['m', {}, 60],
+])(
+  'size %s with %j is due again in %i minutes, also after a backup by release 0.2.0',
+  async (size, more, minutes) => {
+    const clusterId = await addCluster(size, more);
+    await backUp(clusterId);
+    expect(await intervalMinutes(clusterId)).toEqual(about(minutes));
+    const dueAt = new Date(world.now().getTime() + 60 * MINUTE);
+    await world.prisma.backupSchedule.update({ where: { clusterId }, data: { dueAt } });
+    expect(await intervalMinutes(clusterId)).toEqual(about(minutes));
+  },
+);
+
+test('a large etcd that takes 150 s gets 15 minutes and an event, and 5 minutes again once it is fast', async () => {
+  const id = await addCluster();
+  const tools = world.tools();
+  const write: BackupArchive['write'] = async (...args) => {
+    world.pass(150_000);
+    return { ...(await tools.archive.write(...args)), snapshotBytes: 2 ** 30 };
+  };
+  const slow = { ...tools, archive: Object.assign(Object.create(tools.archive) as BackupArchive, { write }) };
+  await backUp(id, slow);
+  await backUp(id, slow);
+  expect(await intervalMinutes(id)).toEqual(about(15));
+  await backUp(id);
+  expect(await intervalMinutes(id)).toEqual(about(5));
+  expect(await events(id)).toEqual([
+    'BackupIntervalLengthened: etcd is too large to back up every 5 minutes, so the interval is 15 minutes',
+    'BackupIntervalRestored: etcd is backed up at its usual interval again',
+  ]);
+});
+
+test.each([
+  [Object.assign(new Error('ENOSPC: write /srv/backups'), { code: 'ENOSPC' }), 'the backup store is full'],
+  [
+    Object.assign(new Error('connect 10.0.0.9:443'), { code: 'ECONNREFUSED' }),
+    'the backup store is unreachable',
+  ],
+  [Object.assign(new Error('arn:aws:s3:::ours'), { name: 'AccessDenied' }), 'the backup store denies access'],
+  [new DomainError('unavailable', 'MACHINE_BUSY', 'at 10.0.0.7'), 'the control plane machine is busy'],
+  [new Error('10.0.0.8'), "an internal error, which is in the worker's log"],
+])('a backup that fails with %s says "%s" until one succeeds', async (error, message) => {
+  const id = await addCluster();
+  const store = Object.assign(Object.create(world.store) as BackupStore, {
+    put: () => Promise.reject(error),
+  });
+  await backUp(id, world.tools(store));
+  expect((await stateOf(id)).lastFailure).toEqual({ at: world.now(), message });
+  await backUp(id, world.tools(store));
+  expect(await events(id)).toEqual([
+    `BackupFailed: the etcd backup failed 2 times in a row: ${message}; retrying`,
+  ]);
+  await backUp(id);
+  expect((await stateOf(id)).lastFailure).toBeUndefined();
+});
+
+describe('after a restore', () => {
+  const taken = async (id: string): Promise<string> => (await backUp(id), (await stateOf(id)).newest!.id);
+  const inHistory = async (id: string): Promise<string[]> =>
+    (await world.repository.listKept(id)).flatMap((b) => (b.abandoned ? [] : b.id)).sort();
+
+  test('later backups are abandoned, also when one is read again, and undoing the restore abandons the rest', async () => {
+    const id = await addCluster();
+    const [first, restored, bad] = [await taken(id), await taken(id), await taken(id)];
+    await abandonHistory(world.prisma, id, restored);
+    const row = await world.prisma.etcdBackup.findUniqueOrThrow({ where: { id: bad } });
+    await world.repository.endReading(row, world.now(), world.now(), 'unreadable');
+    await world.repository.endReading(row, world.now(), world.now());
+    expect([(await stateOf(id)).newest?.id, await inHistory(id)]).toEqual([restored, [first, restored]]);
+
+    await taken(id);
+    await abandonHistory(world.prisma, id, bad);
+    expect([(await stateOf(id)).newest?.id, await inHistory(id)]).toEqual([bad, [bad]]);
+  });
+
+  test('a backup that was running when it began is never listed, and none starts until etcd is back', async () => {
+    const id = await addCluster();
+    const backupId = await taken(id);
+    const running = await claim(id);
+    const restore = { backupId, clusterId: id, takenAt: world.now(), at: world.now(), formerNodes: [] };
+    await world.sql.query('UPDATE clusters SET restore = $2 WHERE id = $1', [id, restore]);
+    const rows = {
+      cluster: { id, manifests: {}, restore },
+      machines: [],
+      sets: [],
+    } as unknown as ClusterRows;
+    await beginRestore(world.prisma, rows, world.now());
+    expect(await takeBackup(world.tools(), running, new AbortController().signal)).toBe('lost');
+    expect(await claim(id)).toBeUndefined();
+    expect([await inHistory(id), await world.faults(id)]).toEqual([[backupId], []]);
+  });
+});

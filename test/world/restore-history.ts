@@ -1,0 +1,81 @@
+/** Incidents and invariants for the backups around a restore. */
+import type { Row } from './database/match-row';
+import type { IncidentTarget, LivingCluster } from './incident-target';
+import type { Action } from './universe/talos-api';
+import type { World } from './universe/world';
+
+const MINUTE = 60_000;
+
+const restoreOf = ({ database }: World, clusterId: string) =>
+  database.table('cluster').rows.find((row) => row['id'] === clusterId)?.['restore'] as
+    | { readonly by: string; readonly at: string }
+    | null
+    | undefined;
+
+/** A tenant restores the oldest backup. A one-machine control plane is then destroyed before its next backup. */
+export async function restoreOldThenLose(
+  simulation: IncidentTarget,
+  { tenant, name }: LivingCluster,
+): Promise<void> {
+  const { world, orders } = simulation;
+  const find = (): Row | undefined =>
+    world.database.table('cluster').rows.find((row) => row['name'] === name);
+  const clusterId = find()?.['id'] as string;
+  const oldest = world.database.table('etcdBackup').find({ where: { clusterId } })[0];
+  if (oldest === undefined) {
+    return;
+  }
+  await orders.restore(tenant, name, {
+    id: oldest['id'] as string,
+    takenAt: (oldest['takenAt'] as Date).toISOString(),
+  });
+  const lose = (minutesLeft: number): void => {
+    const machines = world.center.machines.filter(
+      (m) => m.exists && m.clusterId === clusterId && m.isControlPlane,
+    );
+    if (find()?.['restore'] !== null) {
+      return minutesLeft > 0
+        ? void world.clock.after(MINUTE / 6, () => lose(minutesLeft - 1 / 6))
+        : undefined;
+    }
+    const { controlPlane } = find()?.['spec'] as { controlPlane: { source: { size: string } } };
+    if (machines.length === 1 && controlPlane.source.size === 'xs') {
+      world.note('fate', name);
+      Object.assign(machines[0]!, { exists: false, awayBecause: 'fate' });
+      world.center.lastFaultAt = world.clock.now;
+    }
+  };
+  simulation.faultsUntil = Math.max(simulation.faultsUntil, world.clock.now + 21 * MINUTE);
+  lose(20);
+}
+
+export const RESTORE_INVARIANTS = {
+  /** An automatic rebuild never brings back writes that a restore discarded. */
+  rebuildsFromCurrentHistory: (world: World, { kind, machine }: Action): string | undefined => {
+    if (kind !== 'Recover') {
+      return undefined;
+    }
+    const isAbandoned = world.backups.restored(machine);
+    return isAbandoned && restoreOf(world, machine.clusterId)?.by !== 'tenant'
+      ? `${machine.ref} was rebuilt from a backup whose history a restore had abandoned`
+      : undefined;
+  },
+
+  /** A requested restore wipes an undisturbed etcd only after a backup of it. */
+  backsUpBeforeRestore: (
+    world: World,
+    { kind, machine }: Action,
+    { wasAvailable, wasVoter }: { wasAvailable: boolean; wasVoter: boolean },
+  ): string | undefined => {
+    const restore = restoreOf(world, machine.clusterId);
+    const since = Date.parse(restore?.at ?? '');
+    const isCalm = wasAvailable && world.center.lastFaultAt < since - 15 * MINUTE;
+    return kind === 'Reset' &&
+      restore?.by === 'tenant' &&
+      wasVoter &&
+      isCalm &&
+      !world.backups.wasTriedSince(machine.clusterId, since)
+      ? `${machine.ref} was wiped for a restore without a backup of its healthy etcd`
+      : undefined;
+  },
+};
