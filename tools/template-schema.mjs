@@ -5,8 +5,7 @@ import { createRequire } from 'node:module';
 const require = createRequire(import.meta.url);
 const fields = require('../dist/domain/template/template-fields.js');
 const { SIZE_TIERS } = require('../dist/domain/tiers/size-tiers.js');
-const { V1ALPHA1_FIELDS } = require('../dist/domain/machine-config/schema/v1alpha1-fields.js');
-const { DOCUMENT_KINDS } = require('../dist/domain/machine-config/schema/document-kinds.js');
+const { DOCUMENT_KINDS, shapeAt } = require('../dist/domain/machine-config/schema/document-fields.js');
 
 /** @type {(type: string | string[], description?: string) => object} */
 const typed = (type, description) => ({ type, description });
@@ -109,7 +108,7 @@ const described = {
 
 const inline = {
   ...content,
-  properties: { ...completion(V1ALPHA1_FIELDS).properties, kind: { examples: DOCUMENT_KINDS } },
+  properties: { ...completion(shapeAt('', [])).properties, kind: { examples: DOCUMENT_KINDS } },
 };
 const schema = {
   $schema: 'http://json-schema.org/draft-07/schema#',

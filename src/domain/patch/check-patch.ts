@@ -1,14 +1,17 @@
 /** Validates a patch: Talos must be able to load it, and it must not touch reserved fields. */
-import { DOCUMENT_KINDS, FIRST_CONTRACT_WITH_GAPS, kindSince } from '../machine-config/schema/document-kinds';
+import {
+  DOCUMENT_KINDS,
+  FIRST_CONTRACT_WITH_GAPS,
+  kindSince,
+} from '../machine-config/schema/document-fields';
 import { compareVersions, minorOf } from '../version/parse-version';
 import type { Report } from '../yaml/report';
 import { suggestKey } from '../yaml/suggest-key';
 import { describeNode, entryOf, isNull, type Place, type YamlMap, type YamlNode } from '../yaml/yaml-tree';
-import { DOCUMENT_FIELDS } from './document-kinds';
 import type { FieldPolicy } from './field-policy';
 import { findReserved, findReservedAt, type Touched } from './find-reserved';
+import { findUnknownFields } from './find-unknown-fields';
 import { findWrongValues } from './find-wrong-values';
-import { ANY, MACHINE_CONFIG_FIELDS, type FieldTree } from './machine-config-fields';
 import { asMapping, looksLikeJsonPatch, readJsonPatch, type WrittenOperation } from './read-json-patch';
 import { reservedFor, type PatchTarget } from './reserved-fields';
 import { talosHas } from '../version/talos-capabilities';
@@ -88,7 +91,7 @@ class PatchChecker {
     ];
     this.refuseTouched(touchedBy, `${name}: `);
     const written = asMapping(path, value ?? { kind: 'scalar', text: '', style: 'PLAIN', at: path.at });
-    this.checkTree(written, MACHINE_CONFIG_FIELDS, '');
+    this.checkFields(written, undefined);
     if (written.kind === 'map') {
       this.checkValues(written, undefined);
     }
@@ -194,33 +197,15 @@ class PatchChecker {
     });
   }
 
-  private checkFields(document: YamlMap, kind: string | undefined): void {
-    if (kind === undefined) {
-      this.checkTree(document, MACHINE_CONFIG_FIELDS, '');
-      return;
-    }
-    const tree = DOCUMENT_FIELDS[kind];
-    if (tree !== undefined && tree !== ANY) {
-      this.checkTree(document, { apiVersion: ANY, kind: ANY, ...tree }, '');
-    }
-  }
-
-  private checkTree(node: YamlNode, tree: FieldTree, path: string): void {
-    if (tree === ANY || node.kind === 'scalar') {
-      return;
-    }
-    if (node.kind === 'list') {
-      node.items.forEach((item, index) => this.checkTree(item, tree, `${path}[${index}]`));
-      return;
-    }
-    const known = Object.keys(tree);
-    for (const { key, value } of node.entries) {
-      const here = path === '' ? key.text : `${path}.${key.text}`;
-      const below = Object.hasOwn(tree, key.text) ? tree[key.text] : undefined;
-      if (below !== undefined) {
-        this.checkTree(value, below, here);
-      } else if (key.text !== '$patch') {
-        this.refuse(key.at, here, unknownField(key.text, path, known));
+  private checkFields(document: YamlNode, kind: string | undefined): void {
+    const { talosVersion } = this.context;
+    const hasGaps =
+      talosVersion !== undefined && compareVersions(minorOf(talosVersion), FIRST_MINOR_WITH_GAPS) >= 0;
+    for (const { at, below, isCertain, ...fault } of findUnknownFields(document, kind ?? '')) {
+      if (isCertain) {
+        this.refuse(at, below, fault);
+      } else if (kind !== undefined && hasGaps) {
+        this.report.warn(at, { path: this.pathOf(below), ...fault });
       }
     }
   }
@@ -280,18 +265,6 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'machine.install.extensions': 'Use systemExtensions instead.',
   'machine.install': 'Remove it; the platform selects the image and disk of managed control planes.',
 };
-
-function unknownField(key: string, path: string, known: readonly string[]): Fault {
-  const near = suggestKey(key, known);
-  const wrongLevel =
-    path === 'machine' && key === 'interfaces' ? 'It belongs under machine.network.' : undefined;
-  return {
-    code: 'PATCH_UNKNOWN_FIELD',
-    reason: `Unknown field "${key}" ${path === '' ? 'at the top level of the patch' : `in ${path}`}.`,
-    remedy:
-      wrongLevel ?? (near === undefined ? `Known fields: ${known.join(', ')}.` : `Did you mean "${near}"?`),
-  };
-}
 
 const JSON_PATCH_OF_DOCUMENTS: Fault = {
   code: 'PATCH_JSON6902',

@@ -76,7 +76,7 @@ function faultsWith(patch: WeightedPatch, talosVersion: string): string[] {
       ...admitDocuments(documents, talosVersion),
     ];
     return [
-      ...findings.map(({ path, reason }) => `${path}: ${reason}.`),
+      ...new Set(findings.map(({ path, reason }) => `${path}: ${reason}.`)),
       ...documents.flatMap(checkResolvers),
     ];
   } catch (error) {

@@ -16,7 +16,7 @@ import { Report } from '../yaml/report';
 import { readYaml } from '../yaml/read-yaml';
 import { checkPatch } from './check-patch';
 import { stepInto, type FieldPolicy } from './field-policy';
-import { ANY, MACHINE_CONFIG_FIELDS, type FieldTree } from './machine-config-fields';
+import { TALOS_FIELDS } from '../machine-config/schema/talos-fields';
 import { reservedFor, type PatchTarget } from './reserved-fields';
 
 const TARGETS: readonly PatchTarget[] = [
@@ -35,13 +35,6 @@ function codes(text: string, target: PatchTarget, talosVersion: string): string[
 }
 
 type Steps = readonly string[];
-
-const fieldsOf = (tree: FieldTree, path: Steps = []): Steps[] =>
-  tree === ANY
-    ? [path]
-    : [path, ...Object.entries(tree).flatMap(([key, below]) => fieldsOf(below, [...path, key]))].filter(
-        (steps) => steps.length > 0,
-      );
 
 const leavesOf = (policy: FieldPolicy, kind: 'open' | 'reserved', path: Steps = []): Steps[] =>
   policy.below.size === 0
@@ -92,7 +85,9 @@ function deepMerge(a: unknown, b: unknown): unknown {
   );
 }
 
-const ALL_FIELDS = fieldsOf(MACHINE_CONFIG_FIELDS);
+const ALL_FIELDS = TALOS_FIELDS.filter(([at]) => /^:[^{]+$/.test(at.replace(/\{\}$/, ''))).map(
+  ([at]): Steps => at.replaceAll(/[:[\]{}]/g, '').split('.'),
+);
 const HOSTED_OPEN = leavesOf(reservedFor({ role: 'control-plane', managed: true }), 'open').filter(
   (path) => !isKind(path),
 );

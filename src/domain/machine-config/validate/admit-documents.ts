@@ -1,59 +1,34 @@
 /**
  * Config rules checked only on template sync. The reconciler skips them, so a new rule never blocks a stored cluster.
  */
-import { isV1Alpha1, type ConfigMap } from '../config-document';
+import { identityOf, isV1Alpha1, type ConfigMap } from '../config-document';
+import { FIRST_CONTRACT_WITH_GAPS, shapeAt } from '../schema/document-fields';
 import { talosContract } from '../talos-contract';
 import { BREAKING_RULES } from './breaking-rules';
+import { checkFieldVersions } from './check-field-versions';
+import { checkShape } from './check-shape';
 import type { Finding } from './config-rules';
 import { DOCUMENT_RULES } from './document-rules';
-import { compileRules, type FieldRule } from './field-rule';
+import { compileRules, type RuleContext } from './field-rule';
 import { FLAG_RULES } from './flag-rules';
 import { INTERFACE_RULES } from './interface-rules';
 import { V1ALPHA1_RULES } from './v1alpha1-rules';
 
-/** Config fields by the Talos 1.x minor version that added them, according to Talos's config schemas. */
-const ADDED: Readonly<Record<number, readonly string[]>> = {
-  9: [
-    'machine.network.interfaces.*.deviceSelector.permanentAddr',
-    'machine.network.interfaces.*.bridgePort',
-    'machine.network.searchDomains',
-    'machine.registries.mirrors.*.skipFallback',
-    'machine.features.imageCache|nodeAddressSortAlgorithm',
-    'machine.baseRuntimeSpecOverrides',
-    'cluster.apiServer.authorizationConfig',
-  ],
-  10: ['SideroLinkConfig:uniqueToken'],
-  11: [
-    'UserVolumeConfig:filesystem.projectQuotaSupport',
-    '*:encryption.keys.*.lockToState',
-    'VolumeConfig:encryption',
-  ],
-  12: [
-    '*:encryption.keys.*.tpm.options',
-    'UserVolumeConfig:volumeType',
-    'EthernetConfig:wakeOnLan',
-    'machine.network.kubespan.filters.excludeAdvertisedNetworks',
-    'machine.install.grubUseUKICmdline',
-  ],
-  13: [
-    'ExistingVolumeConfig:mount.disableAccessTime|secure',
-    'UserVolumeConfig|VolumeConfig:mount',
-    'cluster.network.cni.flannel.kubeNetworkPoliciesEnabled',
-  ],
-};
-
-const TOO_NEW = Object.entries(ADDED).flatMap(([minor, patterns]) =>
-  patterns.map(
-    (pattern): FieldRule => [
-      pattern,
-      (_, { contract }) => contract < Number(minor) && `needs Talos 1.${minor}`,
-      'Remove it, or upgrade Talos first.',
-    ],
-  ),
-);
+/** Checks the fields against the table of each minor version. `validateDocuments` checks the types of older fields. */
+function checkFields({ document, contract }: RuleContext): Finding[] {
+  const { kind } = identityOf(document);
+  const [shape, path] = [shapeAt(kind, []), kind === '' ? [] : [kind]];
+  // A kind that is too new is reported as such, and not field by field.
+  if (shape === undefined || shape.since > contract) {
+    return [];
+  }
+  return contract < FIRST_CONTRACT_WITH_GAPS
+    ? checkFieldVersions(document, shape, path, contract)
+    : checkShape(document, shape, path, { isComplete: false, upTo: contract });
+}
 
 const CHECKS = [
-  compileRules(TOO_NEW, 'CONFIG_KEY_UNKNOWN'),
+  checkFields,
   compileRules([...V1ALPHA1_RULES, ...INTERFACE_RULES, ...DOCUMENT_RULES, ...FLAG_RULES]),
   compileRules(BREAKING_RULES, 'CONFIG_BREAKS_CLUSTER'),
 ];

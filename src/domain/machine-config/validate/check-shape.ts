@@ -2,12 +2,15 @@
 import { isMap, NumberText, textOf, type ConfigValue } from '../config-document';
 import type { Finding } from './config-rules';
 import type { FieldShape } from '../schema/field-shape';
+import type { TalosContract } from '../talos-contract';
 import { parseAddress, parsePrefix } from '../../shared/ip-address';
 
 export interface ShapeOptions {
   /** Whether all config fields and enum values of the target Talos version are known, so that others can be refused. */
   readonly isComplete: boolean;
   readonly anyCase?: boolean;
+  /** Fields that are newer than this minor version count as unknown. */
+  readonly upTo: TalosContract;
 }
 
 const DURATION = /^[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|ms|s|m|h))+$|^0$/;
@@ -53,12 +56,12 @@ export const isAddress = (text: string): boolean =>
 
 export function checkShape(
   value: ConfigValue,
-  shape: FieldShape,
+  shape: FieldShape | undefined,
   path: readonly string[],
   options: ShapeOptions,
 ): Finding[] {
   // Talos accepts null in a config field of any type.
-  if (value === null || shape.kind === 'any') {
+  if (value === null || shape === undefined || shape.kind === 'any') {
     return [];
   }
   switch (shape.kind) {
@@ -67,7 +70,7 @@ export function checkShape(
         ? Object.entries(value).flatMap(([key, inner]) => {
             const known = shape.fields.get(key);
             const at = [...path, key];
-            if (known !== undefined) {
+            if (known !== undefined && known.since <= options.upTo) {
               return checkShape(inner, known, at, options);
             }
             return options.isComplete ? [unknownKey(at)] : [];
@@ -95,7 +98,10 @@ export function checkShape(
 }
 
 const isWord = (value: ConfigValue, words: readonly string[], { anyCase }: ShapeOptions): boolean =>
-  words.includes(anyCase === true ? textOf(value).toLowerCase() : textOf(value));
+  words.some(
+    (word) =>
+      word === textOf(value) || (anyCase === true && word.toLowerCase() === textOf(value).toLowerCase()),
+  );
 
 const isScalar = (value: ConfigValue): boolean => !Array.isArray(value) && !isMap(value);
 

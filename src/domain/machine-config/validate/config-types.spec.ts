@@ -1,7 +1,9 @@
 /** Configs that Talos cannot parse or that fail its validation. Each row was checked with Talos 1.13.9. */
 import { applyPatch } from '../merge/apply-patch';
 import { parseConfigDocuments, printConfigDocuments } from '../config-document';
-import { readShape } from '../schema/field-shape';
+import { DOCUMENT_KINDS, shapeAt } from '../schema/document-fields';
+import { TALOS_FIELDS } from '../schema/talos-fields';
+import { admitDocuments } from './admit-documents';
 import { fixtureInput } from '../../../../test/support/machine-config-fixtures';
 import { renderMachineConfig } from '../render/render-machine-config';
 import { validateMachineConfig } from './validate-machine-config';
@@ -227,8 +229,25 @@ describe('a config is accepted with', () => {
   });
 });
 
-test.each(['a(b', 'a:x', 'a)'])('invalid field type notation is rejected: %s', (written) => {
-  expect(() => readShape(written)).toThrow();
+test('every row of the field table is reachable, and only one kind has no field types', () => {
+  const unreachable = TALOS_FIELDS.filter(([at]) => {
+    const [name = '', path = ''] = at.split(':');
+    return shapeAt(name, path.match(/[^.[{]+(?<![\]}])|\[\]|\{\}/g) ?? []) === undefined;
+  });
+  expect(unreachable).toEqual([]);
+  expect(DOCUMENT_KINDS.filter((name) => shapeAt(name, [])?.kind !== 'fields')).toEqual([
+    'ImageVerificationConfig',
+  ]);
+});
+
+test.each([
+  ['1.14.0', kind('FilesystemTrimConfig', 'interval: 7d'), 'FilesystemTrimConfig.interval'],
+  ['1.14.0', kind('KubePrismConfig', 'port: "7445"'), 'KubePrismConfig.port'],
+  ['1.14.0', kind('DHCPv4Config', 'name: eth0, ignoreRoutes: maybe'), 'DHCPv4Config.ignoreRoutes'],
+  ['1.11.6', 'machine: {install: {grubUseUKICmdline: true}}', 'machine.install.grubUseUKICmdline'],
+])('on Talos %s, a sync refuses %s, and the reconciler accepts it', (version, patch, path) => {
+  expect(admitDocuments(parseConfigDocuments(patch), version).map((finding) => finding.path)).toContain(path);
+  expect(faults(patch, version)).not.toContain(path);
 });
 
 /** Valid YAML that Talos's parser reads differently. Each row was checked with that parser. */

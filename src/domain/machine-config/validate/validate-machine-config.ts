@@ -11,11 +11,12 @@ import { checkShape } from './check-shape';
 import { checkConflicts } from './config-conflicts';
 import { checkTogether, checkV1Alpha1, type Finding } from './config-rules';
 import { checkValues } from './config-value-rules';
-import { DOCUMENT_SHAPES } from '../schema/document-fields';
 import { checkDocumentValues } from './document-value-rules';
-import { FIRST_CONTRACT_WITH_GAPS, kindSince } from '../schema/document-kinds';
+import { FIRST_CONTRACT_WITH_GAPS, kindSince, shapeAt } from '../schema/document-fields';
 import { talosContract, type TalosContract } from '../talos-contract';
-import { V1ALPHA1_FIELDS } from '../schema/v1alpha1-fields';
+
+/** The types of newer fields are checked only on template sync, so that they never block a stored cluster. */
+const LAST_ENFORCED: TalosContract = FIRST_CONTRACT_WITH_GAPS - 1;
 
 /** Lists a machine config's errors. Their paths are dotted, and start with the document kind except in v1alpha1. */
 export function validateMachineConfig(yaml: string, talosVersion: string): Violation[] {
@@ -43,7 +44,7 @@ export function validateDocuments(documents: readonly ConfigMap[], talosVersion:
 function checkDocument(document: ConfigMap, contract: TalosContract): Finding[] {
   if (isV1Alpha1(document)) {
     return [
-      ...checkShape(document, V1ALPHA1_FIELDS, [], { isComplete: true }),
+      ...checkShape(document, shapeAt('', []), [], { isComplete: true, upTo: LAST_ENFORCED }),
       ...checkV1Alpha1(document),
       ...checkValues(document, contract),
     ];
@@ -62,13 +63,13 @@ const maybeLater = (kind: string, contract: TalosContract): boolean =>
   contract >= FIRST_CONTRACT_WITH_GAPS && kind.endsWith('Config');
 
 function checkFieldsOf(document: ConfigMap, kind: string, contract: TalosContract): Finding[] {
-  const shape = DOCUMENT_SHAPES.get(kind);
-  if (shape === undefined) {
+  const shape = shapeAt(kind, []);
+  if (shape?.kind !== 'fields' || shape.since > LAST_ENFORCED) {
     return [];
   }
   const isComplete = contract < FIRST_CONTRACT_WITH_GAPS;
   return [
-    ...checkShape(document, shape, [kind], { isComplete, anyCase: true }),
+    ...checkShape(document, shape, [kind], { isComplete, anyCase: true, upTo: LAST_ENFORCED }),
     ...checkDocumentValues(document, kind, shape, isComplete),
   ];
 }

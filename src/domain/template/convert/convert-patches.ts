@@ -1,6 +1,6 @@
 /** Decides where each field of a patch goes in a managed cluster: to the control plane, to workers, or nowhere. */
 import type { Document, Scalar, YAMLMap } from 'yaml';
-import { DOCUMENT_KINDS } from '../../machine-config/schema/document-kinds';
+import { DOCUMENT_KINDS } from '../../machine-config/schema/document-fields';
 import { limited, OPEN, policyOf, reserved, rows, type PolicyRow } from '../../patch/field-policy';
 import { findReservedOrRepeatedBelow, type Touched } from '../../patch/find-reserved';
 import { reservedFor } from '../../patch/reserved-fields';
