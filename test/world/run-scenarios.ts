@@ -3,7 +3,8 @@ import { parseArgs } from 'node:util';
 import { runFleetOutage } from './fleet-outage';
 import { drawScenario, Simulation, type Scenario } from './scenario';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
-import { isMutant, MUTANT_NAMES, withMutant } from './mutants';
+import type { IncidentKind } from './incidents';
+import { isMutant, MUTANT_NAMES, withMutant, type Mutant } from './mutants';
 import { shrink } from './shrink';
 
 const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all]
@@ -99,11 +100,40 @@ async function runAll({ scenarios, goesOn }: Wanted): Promise<number> {
 /** The maximum number of runs to detect a mutant. */
 const MAX_MUTANT_RUNS = 60;
 
+/** The incident or seed that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
+const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
+  oneProbeIsSilence: 'providerDeniesMachine',
+  slowApiIsDown: 'slowMachine',
+  missingNodeIsFault: 'blockNode',
+  silenceSkipsFinalBackup: 'silenceDuringDeletion',
+  repairInterruptsBackup: 'hangDuringBackup',
+  voterLeavesFirst: 'replaceWithoutProvider',
+  anyEtcdIsRestored: 'providerDeniesMachine',
+  restoreAlwaysAdvised: 'hangTalosApi',
+  inventoryIsProof: 'emptyInventory',
+  quorumOffByOne: 20,
+  gateOpensEarly: 1373,
+  resetBeforeLeave: 'replaceWithoutProvider',
+  removalByName: 25,
+  unknownIsHealthy: 20,
+  downgradeAllowed: 'changeTalos',
+  olderKubernetesAllowed: 'changeKubernetes',
+  restoreWithoutWipe: 'restore',
+};
+
+function scenariosFor(mutant: Mutant): readonly Scenario[] {
+  const hint = TRY_FIRST[mutant];
+  const isLikely = ({ seed, incidents }: Scenario): boolean =>
+    seed === hint || incidents.some(({ kind }) => kind === hint);
+  const all = [...REGRESSION_SCENARIOS, ...draw(1, MAX_MUTANT_RUNS)];
+  return [...all.filter(isLikely), ...all.filter((scenario) => !isLikely(scenario))];
+}
+
 async function catchMutants(): Promise<number> {
   let missed = 0;
   for (const mutant of MUTANT_NAMES) {
     const caught = await withMutant(mutant, async () => {
-      for (const scenario of [...REGRESSION_SCENARIOS, ...draw(1, MAX_MUTANT_RUNS)]) {
+      for (const scenario of scenariosFor(mutant)) {
         const { broken } = await Simulation.run(scenario);
         if (broken !== undefined) {
           return `caught by seed ${scenario.seed}: ${broken}`;
