@@ -68,6 +68,14 @@ groups:
         for: 30m
         labels: { severity: ticket }
         annotations: { summary: 'No platform database backup in the last 2.5 hours' }
+      - alert: QuorateJournalBehind
+        expr: max(quorate_journal_backlog_age_seconds) > 60
+        for: 4m
+        labels: { severity: page }
+        annotations:
+          {
+            summary: 'Database changes have not reached the backup store for {{ $value | humanizeDuration }}',
+          }
       - alert: QuorateExampleCredentials
         expr: max by (setting) (quorate_example_credentials) > 0
         labels: { severity: page }

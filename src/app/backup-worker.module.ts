@@ -15,9 +15,12 @@ import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { Metrics } from '../platform/metrics/metrics';
 import { BackupInspector } from '../reconcile/backup/backup-inspector';
 import { BackupWorker } from '../reconcile/backup/backup-worker';
+import { JournalArchive } from '../reconcile/backup/journal-archive';
+import { JournalWriter } from '../reconcile/backup/journal-writer';
 import { PlatformBackupWorker } from '../reconcile/backup/platform-backups';
 import type { BackupTools } from '../reconcile/backup/take-backup';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
+import { PlatformRecords } from '../reconcile/ports/platform-records';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
 import { makeBackups, makePlatformArchive } from './backup-parts';
@@ -34,7 +37,17 @@ const providers = [
     inject: [BACKUP_TOOLS, ReconcileLog, Metrics, Config],
     useFactory: makeInspector,
   },
-  { provide: PlatformBackupWorker, inject: [Config], useFactory: makePlatformWorker },
+  provide(
+    PlatformRecords,
+    [Config, SystemPrisma],
+    ({ values }, prisma) => new PgPlatformRecords(sessionUrls(values).system, prisma),
+  ),
+  { provide: PlatformBackupWorker, inject: [Config, PlatformRecords], useFactory: makePlatformWorker },
+  {
+    provide: JournalWriter,
+    inject: [Config, PlatformRecords, PlatformBackupWorker],
+    useFactory: makeJournalWriter,
+  },
   provide(
     PgNotifications,
     [Config],
@@ -42,7 +55,7 @@ const providers = [
   ),
 ];
 
-@Module({ imports: [JobsModule], providers, exports: [BACKUP_TOOLS] })
+@Module({ imports: [JobsModule], providers, exports: [BACKUP_TOOLS, JournalWriter] })
 export class BackupWorkerModule implements OnModuleInit {
   constructor(
     private readonly lifecycle: Lifecycle,
@@ -51,6 +64,8 @@ export class BackupWorkerModule implements OnModuleInit {
     private readonly requests: PgNotifications,
     private readonly metrics: Metrics,
     private readonly log: ReconcileLog,
+    private readonly records: PlatformRecords,
+    private readonly journal: JournalWriter,
     @Inject(BackupWorker) private readonly worker: BackupWorker | undefined,
     @Inject(BackupInspector) private readonly inspector: BackupInspector | undefined,
     @Inject(PlatformBackupWorker) private readonly platform: PlatformBackupWorker | undefined,
@@ -58,6 +73,7 @@ export class BackupWorkerModule implements OnModuleInit {
 
   onModuleInit(): void {
     const { jobs, requests, worker, inspector, platform } = this;
+    this.registerJournal();
     if (worker === undefined || inspector === undefined || platform === undefined) {
       return this.log.warn({}, 'etcd backups are disabled: set BACKUP_DIR or BACKUP_BUCKET');
     }
@@ -79,6 +95,19 @@ export class BackupWorkerModule implements OnModuleInit {
       start: () => requests.start(),
       stop: () => worker.stop().finally(() => requests.stop()),
     });
+  }
+
+  /** The job also runs without a store, to empty the journal's outbox. */
+  private registerJournal(): void {
+    const { journal, records } = this;
+    this.jobs.register('journal', () => journal.flush());
+    this.metrics.readGauges(
+      'journal_backlog_age_seconds',
+      'Age of the oldest database change that is not in the backup store yet.',
+      [],
+      async () => [{ labels: {}, value: (await records.backlogSeconds()) ?? 0 }],
+    );
+    this.lifecycle.register({ name: 'journal', stage: 'workers', stop: () => journal.stop() });
   }
 }
 
@@ -127,8 +156,16 @@ function makeInspector(
   });
 }
 
-function makePlatformWorker({ values }: Config): PlatformBackupWorker | undefined {
+function makePlatformWorker({ values }: Config, records: PlatformRecords): PlatformBackupWorker | undefined {
   const archive = makePlatformArchive(values);
-  const records = new PgPlatformRecords(sessionUrls(values).system);
   return archive && new PlatformBackupWorker({ records, archive, now: () => new Date(), newId });
+}
+
+function makeJournalWriter(
+  { values }: Config,
+  records: PlatformRecords,
+  backups: PlatformBackupWorker | undefined,
+): JournalWriter {
+  const archive = makePlatformArchive(values);
+  return new JournalWriter(records, archive && backups && { backups, journal: new JournalArchive(archive) });
 }

@@ -31,6 +31,7 @@ import { HealthRegistry } from '../platform/health/health-registry';
 import { newId } from '../platform/ids';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { Metrics } from '../platform/metrics/metrics';
+import { JournalWriter } from '../reconcile/backup/journal-writer';
 import { ClusterReconciler } from '../reconcile/cluster/cluster-reconciler';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { LOOP_DEFAULTS, ReconcileLoop } from '../reconcile/runtime/reconcile-loop';
@@ -76,8 +77,8 @@ const providers = [
   provide(GrpcTalosMachines, [ClientIdentities], (identities) => new GrpcTalosMachines({ identities })),
   provide(
     ClusterReconciler,
-    [Config, SystemPrisma, ClusterSecrets, ClientIdentities, GrpcTalosMachines, BACKUP_TOOLS],
-    ({ values }, prisma, secrets, identities, talos, backups) => {
+    [Config, SystemPrisma, ClusterSecrets, ClientIdentities, GrpcTalosMachines, BACKUP_TOOLS, JournalWriter],
+    ({ values }, prisma, secrets, identities, talos, backups, journal) => {
       const { DISCOVERY_URL, IMAGE_FACTORY_URL: url } = values;
       const tools = {
         store: new PrismaClusterStateRepository(prisma, new PrismaFencedWrites(prisma)),
@@ -91,7 +92,7 @@ const providers = [
         schematics: new HttpSchematics(url === undefined ? undefined : { url }),
         settings: reconcileSettings(values),
         now,
-        ...(backups && { backups }),
+        ...(backups && { backups, journal }),
       };
       return new ClusterReconciler(tools, new GrpcMachineWatches(identities));
     },

@@ -42,7 +42,6 @@ it.each([
   ],
   [{ SECRETS_KEY: Buffer.alloc(32).toString('base64') }, /secrets: .* another key/],
   [{ QUEUE_URL: 'redis://:hunter2@127.0.0.1:1' }, /queue: .*ECONNREFUSED.*\n.*QUEUE_URL/],
-  [{ BACKUP_DIR: '' }, /Set BACKUP_BUCKET or BACKUP_DIR/],
   [{ BACKUP_DIR: '/dev/null' }, /backups: .*ENOTDIR/],
   [{ CLUSTER_DOMAIN: 'clusters.invalid' }, /record for \*\.clusters\.invalid, or correct CLUSTER_DOMAIN/],
 ])('with %j it prints the fix and no password', async (change, expected) => {
@@ -50,6 +49,12 @@ it.each([
   expect(report).toMatch(expected);
   expect(report).toContain('did not pass');
   expect(report).not.toContain('hunter2');
+});
+
+it('without a backup store it warns that clusters could be lost, and fails no check', async () => {
+  expect(await doctor({ ...env, BACKUP_DIR: '' })).toMatch(
+    /^warn {2}backups: .*CAs\. Set BACKUP_BUCKET or BACKUP_DIR\.$/,
+  );
 });
 
 it('with several tenants, registered nodes are a warning that fails no check', async () => {

@@ -1,7 +1,7 @@
 /** Data written by release 0.1 (test/fixtures) opens in this one. The schema's owner is no superuser, as in production. */
 import { Command } from 'commander';
 import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
@@ -11,7 +11,8 @@ import { Client } from 'pg';
 import { declarePlatform } from '../../src/app/admin/platform-commands';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { importPlatformRecords } from '../../src/infrastructure/prisma/platform-backups/import-platform-records';
-import { readLines } from '../../src/infrastructure/prisma/platform-backups/platform-records-format';
+import type { JournalEntry } from '../../src/reconcile/backup/journal-archive';
+import { endLine, headLine, readLines, rowLine } from '../../src/reconcile/backup/platform-records-format';
 import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
 import {
   MIGRATIONS_DIR,
@@ -162,6 +163,31 @@ test('a later migration that renames a column and rewrites data runs over the re
   await applyAsOwner(dir, { '9_future': '' });
   await importPlatformRecords({ ownerUrl, migrationsDir: dir }, Readable.from([records])).finally(remove);
   expect(await select('SELECT title FROM clusters')).toEqual(['DEMO-XS']);
+});
+
+test('journal records from before and after a migration are replayed on their own schemas', async () => {
+  const { dir, remove } = temporaryDirectory();
+  cpSync(MIGRATIONS_DIR, dir, { recursive: true });
+  mkdirSync(path.join(dir, '9_future'));
+  writeFileSync(
+    path.join(dir, '9_future/migration.sql'),
+    'ALTER TABLE tenant_quotas RENAME clusters TO max_clusters',
+  );
+  await deploy();
+  const current = (await select('SELECT migration_name FROM _prisma_migrations')) as string[];
+  await applyAsOwner(dir, { '9_future': '' });
+  const record = (migrations: string[], row: object): JournalEntry => {
+    const head = headLine({ at: new Date().toISOString(), migrations, published: '0' }, 'journal');
+    const quota = JSON.stringify({ tenant_id: randomUUID(), ...row });
+    return { name: 'record', content: Buffer.from(head + rowLine('tenant_quotas', quota) + endLine(1)) };
+  };
+  const entries = [record(current, { clusters: 1 }), record([...current, '9_future'], { max_clusters: 2 })];
+  const backup = Buffer.from(records.toString().replace('"migrations":', '"journal":{},$&'));
+  const journal = { read: () => Readable.from(entries), allowGaps: false };
+  await importPlatformRecords({ ownerUrl, migrationsDir: dir }, Readable.from([backup]), journal).finally(
+    remove,
+  );
+  expect(await select('SELECT max_clusters FROM tenant_quotas ORDER BY 1')).toEqual([1, 2]);
 });
 
 test('a truncated backup, or one of a newer release, changes nothing', async () => {

@@ -97,7 +97,7 @@ export async function createTestApi(environment: Readonly<Record<string, string>
 }
 
 export async function startApi(
-  database: TestDatabase,
+  database: Pick<TestDatabase, 'appUrl' | 'systemUrl'>,
   environment: Readonly<Record<string, string>>,
 ): Promise<NestFastifyApplication> {
   const config = loadConfig({

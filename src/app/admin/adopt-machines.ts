@@ -1,12 +1,14 @@
 /**
- * Adopts machines created since the platform backup. A machine that accepts a cluster's certificates belongs to that
+ * Adopts machines that the restored records lack. A machine that accepts a cluster's certificates belongs to that
  * cluster.
  */
+import { parseConfigDocuments, valueAt } from '../../domain/machine-config/config-document';
+import { DomainError } from '../../domain/shared/errors';
 import { adoptMachine, type UnknownMachine } from '../../infrastructure/prisma/providers/adopt-machine';
 import type { SystemPrisma } from '../../infrastructure/prisma/prisma-clients';
 import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
-import type { TalosMachines } from '../../reconcile/ports/talos-machines';
+import type { ConfiguredTarget, TalosMachines } from '../../reconcile/ports/talos-machines';
 
 export interface AdoptionTools {
   readonly system: SystemPrisma;
@@ -14,14 +16,23 @@ export interface AdoptionTools {
   readonly talos: TalosMachines;
 }
 
-/** @returns the machine's cluster, or undefined if none matches. */
-export async function findItsCluster(
-  { system, secrets, talos }: AdoptionTools,
+const NO_ANSWER = 'did not answer, so its cluster is unknown; run this command again';
+
+/** @returns the outcome, for the operator. */
+export async function adoptIntoItsCluster(
+  tools: AdoptionTools,
   machine: UnknownMachine,
   clusters: readonly RecoveredCluster[],
-): Promise<string | undefined> {
-  const { talosEndpoint, kubernetesEndpoint } = machine;
-  for (const { id, name } of clusters) {
+): Promise<string> {
+  const { system, secrets, talos } = tools;
+  const { talosEndpoint, kubernetesEndpoint, providerId } = machine;
+  const supplied = await system.machineRequestSet.findMany({
+    where: { providerId },
+    select: { clusterId: true },
+  });
+  for (const { id, name } of clusters.filter((one) =>
+    supplied.some(({ clusterId }) => clusterId === one.id),
+  )) {
     if (await secrets.has(id)) {
       const target = {
         talosEndpoint,
@@ -29,11 +40,36 @@ export async function findItsCluster(
         role: 'control-plane',
         secrets: await secrets.load(id),
       } as const;
-      const facts = await talos.probe(target);
-      if (facts.contact === 'configured' && facts.etcd !== undefined) {
-        return (await adoptMachine(system, id, machine, facts)) ? name : undefined;
+      const first = await talos.probe(target);
+      const facts = first.contact === 'unreachable' ? await talos.probe(target) : first;
+      if (facts.contact === 'maintenance') {
+        break;
+      }
+      if (facts.contact !== 'foreign') {
+        const role = facts.contact === 'configured' ? await readRole(talos, target) : undefined;
+        if (role === undefined) {
+          return NO_ANSWER;
+        }
+        return (await adoptMachine(system, id, { ...machine, role }, facts))
+          ? `assigned to ${name}`
+          : `has the certificates of ${name}, but fits none of its machine sets`;
       }
     }
   }
-  return undefined;
+  return 'no matching cluster';
+}
+
+async function readRole(
+  talos: TalosMachines,
+  target: ConfiguredTarget,
+): Promise<ConfiguredTarget['role'] | undefined> {
+  try {
+    const documents = parseConfigDocuments(await talos.readConfig(target));
+    return documents.some((one) => valueAt(one, 'machine.type') === 'worker') ? 'worker' : 'control-plane';
+  } catch (error) {
+    if (error instanceof DomainError) {
+      return undefined;
+    }
+    throw error;
+  }
 }

@@ -56,6 +56,7 @@ export const doctorChecks = (
   {
     name: 'backups',
     fix: 'Check BACKUP_DIR, or the BACKUP_BUCKET settings. Quorate must write, list, read and delete there.',
+    warns: true,
     run: () => checkStore(values),
   },
   ...namesOf(values).map(([setting, host]) => ({
@@ -146,10 +147,10 @@ async function checkRedis(url: string): Promise<void> {
   }
 }
 
-async function checkStore(values: ConfigValues): Promise<void> {
+async function checkStore(values: ConfigValues): Promise<string | undefined> {
   const store = storeOf(values);
   if (store === undefined) {
-    throw new ConfigError('Nothing is backed up. Set BACKUP_BUCKET or BACKUP_DIR.');
+    return "Nothing is backed up, so losing the database would lose every cluster's CAs. Set BACKUP_BUCKET or BACKUP_DIR.";
   }
   const id = newId();
   const name = `doctor/${id}`;
@@ -161,6 +162,7 @@ async function checkStore(values: ConfigValues): Promise<void> {
   } finally {
     await store.delete(name);
   }
+  return undefined;
 }
 
 function namesOf(values: ConfigValues): [setting: string, host: string][] {

@@ -14,8 +14,10 @@ import { ConfigError, loadConfig, sessionUrls } from '../../platform/config/conf
 import { loadOwnerUrl } from '../../platform/config/owner-login';
 import { newId } from '../../platform/ids';
 import type { PlatformBackupParts } from '../../reconcile/backup/platform-backups';
-import { makePlatformArchive } from '../backup-parts';
+import { makePlatformArchive, storeOf } from '../backup-parts';
 import { secretKeys } from '../secret-keys';
+import type { EtcdBackupTools } from './find-etcd-backups';
+import { BackupKeys } from '../../reconcile/backup/backup-keys';
 import type { AdoptionTools } from './adopt-machines';
 import { useLinkDialer } from '../../platform/network/machine-dialer';
 
@@ -28,6 +30,7 @@ export interface OpenPlatform {
   readonly backups: () => PlatformBackupParts;
   readonly ownerUrl: () => string;
   readonly recovered: PrismaRecoveredClusters;
+  readonly etcdBackups: () => EtcdBackupTools;
   readonly adoption: () => AdoptionTools;
   readonly inPlatformTenant: <T>(work: (tx: TenantTx) => Promise<T>) => Promise<T>;
   readonly close: () => Promise<void>;
@@ -39,13 +42,14 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
   const system = new SystemPrisma({ url: values.DATABASE_SYSTEM_URL, poolSize: 1 });
   const app = new AppPrisma({ url: values.DATABASE_URL, poolSize: 1 });
   const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now) });
+  const secrets = (): PrismaSecretRepository => {
+    const { current, second } = secretKeys(values);
+    return new PrismaSecretRepository(system, current, second);
+  };
   return {
     backups: () => {
-      const archive = makePlatformArchive(values);
-      if (archive === undefined) {
-        throw new ConfigError('set BACKUP_DIR or BACKUP_BUCKET to the value that the workers use');
-      }
-      const records = new PgPlatformRecords(sessionUrls(values).system);
+      const archive = makePlatformArchive(values) ?? refuseWithoutStore();
+      const records = new PgPlatformRecords(sessionUrls(values).system, system);
       return { records, archive, now, newId };
     },
     ownerUrl: () => loadOwnerUrl(env),
@@ -55,11 +59,16 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
       new PrismaAuditLog(),
       new PrismaOutbox(),
     ),
-    adoption: () => {
-      const { current, second } = secretKeys(values);
-      const store = new PrismaSecretRepository(system, current, second);
-      return { system, secrets: new StoredClusterSecrets({ store, serviceAccountKeys, now }), talos };
-    },
+    etcdBackups: () => ({
+      system,
+      store: storeOf(values) ?? refuseWithoutStore(),
+      keys: new BackupKeys(secrets()),
+    }),
+    adoption: () => ({
+      system,
+      talos,
+      secrets: new StoredClusterSecrets({ store: secrets(), serviceAccountKeys, now }),
+    }),
     inPlatformTenant: async (work) => {
       const platform = await system.tenant.findFirst({ where: { kind: 'platform' } });
       if (platform === null) {
@@ -72,4 +81,8 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
       await Promise.all([system.$disconnect(), app.$disconnect()]);
     },
   };
+}
+
+function refuseWithoutStore(): never {
+  throw new ConfigError('set BACKUP_DIR or BACKUP_BUCKET to the value that the workers use');
 }

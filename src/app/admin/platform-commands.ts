@@ -3,11 +3,24 @@ import { counted } from '../../domain/shared/counted';
 import { DomainError } from '../../domain/shared/errors';
 import { importPlatformRecords } from '../../infrastructure/prisma/platform-backups/import-platform-records';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
-import type { PlatformArchive, PlatformBackup } from '../../reconcile/backup/platform-archive';
-import { findItsCluster } from './adopt-machines';
+import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
+import { JournalArchive } from '../../reconcile/backup/journal-archive';
+import { adoptIntoItsCluster } from './adopt-machines';
+import { chooseBackup } from './choose-backup';
+import { findEtcdBackups } from './find-etcd-backups';
 import { openPlatform, type OpenPlatform } from './open-platform';
 
 type Say = (line: string) => void;
+
+interface RestoreOptions {
+  readonly allowGaps?: true;
+  readonly skipJournal?: true;
+}
+
+interface ReleaseOptions {
+  readonly reason: string;
+  readonly confirm?: readonly string[];
+}
 
 export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: Say): void {
   const platform = program.command('platform').description('Back up and restore the platform database');
@@ -32,77 +45,97 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
     );
   platform
     .command('restore')
-    .description('restore a backup into a new database; stop all Quorate processes first')
+    .description(
+      'restore a backup and the journal of later changes into a new database; stop all Quorate processes first',
+    )
     .argument('[backup]', 'backup ID (default: the newest)')
-    .action(using((open, id?: string) => restore(open, id, say)));
+    .option('--allow-gaps', 'restore even if journal records are missing or damaged')
+    .option('--skip-journal', 'restore the backup alone, which loses all later changes')
+    .action(
+      using((open, id: string | undefined, options: RestoreOptions) => restore(open, id, options, say)),
+    );
   platform
     .command('clusters')
-    .description('list the clusters on hold after a platform restore, with reasons')
+    .description(
+      'list the clusters on hold after a platform restore, with their differences and pending steps',
+    )
     .action(using((open) => listHeld(open, say)));
   platform
     .command('adopt')
-    .description('assign machines created since the backup to the clusters whose certificates they hold')
+    .description(
+      'assign machines that the restored records lack to the clusters whose certificates they hold',
+    )
     .action(using((open) => adopt(open, say)));
   platform
     .command('release')
     .description('resume reconciling clusters after a platform restore')
     .argument('[clusters...]', 'tenant/cluster (default: all clusters whose machines match their records)')
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
-    .action(
-      using((open, names: string[], { reason }: { reason: string }) => release(open, names, reason, say)),
-    );
+    .option(
+      '--confirm <codes...>',
+      'for clusters that differ, the codes that "platform clusters" shows with their steps',
+    )
+    .action(using((open, names: string[], options: ReleaseOptions) => release(open, names, options, say)));
 }
 
-async function restore(open: OpenPlatform, id: string | undefined, say: Say): Promise<void> {
+async function restore(
+  open: OpenPlatform,
+  id: string | undefined,
+  options: RestoreOptions,
+  say: Say,
+): Promise<void> {
   const { archive } = open.backups();
-  const backup = await choose(archive, id);
-  // Verify the whole backup before using it.
-  await archive.verify(backup.id);
-  const { backupAt, rows } = await importPlatformRecords(
+  const journal = new JournalArchive(archive);
+  const { backupAt, rows, records, until, gaps } = await importPlatformRecords(
     { ownerUrl: open.ownerUrl() },
-    archive.read(backup.id),
+    archive.read(await chooseBackup(archive, id, say)),
+    options.skipJournal
+      ? undefined
+      : { read: (from) => journal.read(from), allowGaps: options.allowGaps === true },
   );
   say(`Restored ${rows} rows from the backup taken at ${backupAt.toISOString()}.`);
+  say(
+    `Replayed ${counted(records, 'journal record')}. Changes after ${until.toISOString()}, if any, are lost.`,
+  );
+  gaps.forEach((gap) => say(`Warning: ${gap}.`));
+  await findEtcdBackups(open.etcdBackups(), say);
   say('Start Quorate. Clusters are probed but stay on hold until released. Then run:');
   say('  quorate-admin platform clusters');
   say('  quorate-admin platform release --reason "..."');
 }
 
-async function choose(archive: PlatformArchive, id: string | undefined): Promise<PlatformBackup> {
-  const found = await archive.list();
-  const chosen = id === undefined ? found[0] : found.find((backup) => backup.id === id);
-  if (chosen === undefined) {
-    throw new DomainError('not-found', 'BACKUP_MISSING', 'platform backup not found');
-  }
-  return chosen;
+function describe({ name, agrees, message, steps, code }: RecoveredCluster): string[] {
+  const details = [
+    ...steps.map((step) => `  would run: ${step}`),
+    ...(code === undefined
+      ? []
+      : [`  to accept: quorate-admin platform release ${name} --confirm ${code} --reason "..."`]),
+  ];
+  return agrees ? [`agrees   ${name}: ${message}`] : [`DIFFERS  ${name}: ${message}`, ...details];
 }
 
 async function listHeld({ recovered }: OpenPlatform, say: Say): Promise<void> {
   const held = await recovered.list();
-  held.forEach(({ name, agrees, message }) => say(`${agrees ? 'agrees ' : 'DIFFERS'}  ${name}: ${message}`));
+  held.flatMap(describe).forEach((line) => say(line));
   for (const { reference } of await recovered.listUnknownMachines()) {
-    say(`machine  ${reference}: created after the backup and not assigned to a cluster`);
+    say(`machine  ${reference}: not assigned to a cluster`);
   }
   say(`${counted(held.length, 'cluster is', 'clusters are')} on hold.`);
 }
 
 async function adopt({ recovered, adoption }: OpenPlatform, say: Say): Promise<void> {
-  const clusters = (await recovered.list()).filter(({ agrees }) => !agrees);
+  // A cluster that agrees can still have a new worker, but the others are more likely.
+  const clusters = (await recovered.list()).sort((a, b) => Number(a.agrees) - Number(b.agrees));
   const tools = adoption();
   for (const machine of await recovered.listUnknownMachines()) {
-    const cluster = await findItsCluster(tools, machine, clusters);
-    say(
-      cluster === undefined
-        ? `${machine.reference}: no matching cluster`
-        : `${machine.reference}: assigned to ${cluster}`,
-    );
+    say(`${machine.reference}: ${await adoptIntoItsCluster(tools, machine, clusters)}`);
   }
 }
 
 async function release(
   { recovered }: OpenPlatform,
   names: readonly string[],
-  reason: string,
+  { reason, confirm = [] }: ReleaseOptions,
   say: Say,
 ): Promise<void> {
   const held = await recovered.list();
@@ -110,9 +143,17 @@ async function release(
   if (unknown !== undefined) {
     throw new DomainError('not-found', 'CLUSTER_NOT_HELD', `${unknown} is not on hold`);
   }
-  for (const cluster of held.filter(({ name, agrees }) =>
-    names.length === 0 ? agrees : names.includes(name),
-  )) {
+  const chosen = held.filter(({ name, agrees }) => (names.length === 0 ? agrees : names.includes(name)));
+  const unseen = chosen.filter(
+    ({ agrees, code }) => !agrees && (code === undefined || !confirm.includes(code)),
+  );
+  if (unseen.length > 0) {
+    unseen.flatMap(describe).forEach((line) => say(line));
+    const message =
+      'nothing was released: review the differences and steps above, and confirm them with the current code';
+    throw new DomainError('refused', 'RELEASE_NOT_CONFIRMED', message);
+  }
+  for (const cluster of chosen) {
     await recovered.release(cluster, reason);
     say(`${cluster.name} released`);
   }

@@ -6,7 +6,8 @@ import { chooseDisruption } from './disruption/choose-disruption';
 import { DISRUPTIONS } from './disruption-table';
 import { clusterConditions } from './status/cluster-conditions';
 import { findStuck } from './status/find-stuck';
-import { withholdRecovered } from './backups/platform-recovery';
+import { awaitJournal } from './backups/await-journal';
+import { dropEndedRestore, withholdRecovered } from './backups/platform-recovery';
 import { withoutDataLoss } from './observe/last-copy';
 import { planAffiliateCleanup } from './membership/plan-affiliate-cleanup';
 import { awaitFinalBackup } from './disruption/await-backup';
@@ -41,7 +42,7 @@ export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
   const frozen = freeze === undefined ? held : freezePlan(held, freeze);
   return allowBackoff(
     snapshot,
-    recovery === undefined ? frozen : withholdRecovered(frozen, snapshot, recovery),
+    recovery === undefined ? frozen : withholdRecovered(frozen, snapshot, recovery, found.steps),
   );
 }
 
@@ -67,11 +68,13 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     chooseDisruption(snapshot, DISRUPTIONS),
     explainNetworkPaths(snapshot),
   ];
-  const planned = parts.flatMap((p) => p.steps);
-  const steps = skipBootstrapOnRemediated(
-    withoutDataLoss(snapshot, configsAfterGatewayPort(snapshot, planned)),
+  const drop = dropEndedRestore(snapshot);
+  const planned = drop === undefined ? parts.flatMap((p) => p.steps) : [drop];
+  const { steps, waiting: unrecorded } = awaitJournal(
+    snapshot,
+    skipBootstrapOnRemediated(withoutDataLoss(snapshot, configsAfterGatewayPort(snapshot, planned))),
   );
-  const waiting = parts.flatMap((p) => p.waiting);
+  const waiting = [...unrecorded, ...parts.flatMap((p) => p.waiting)];
   const refused = parts.flatMap((p) => p.refused ?? []);
   const conditions = clusterConditions(snapshot);
   const state = stateOf(snapshot, conditions);

@@ -15,6 +15,7 @@ export class JobIntervals {
   backupCleanup = 15_000;
   backupInspection = 60_000;
   platformBackups = 300_000;
+  journal = 2_000;
   releases = 60_000;
   fleetUpgrades = 5_000;
   /** How often each worker checks that the schedulers still exist. */

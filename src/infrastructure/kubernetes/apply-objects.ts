@@ -3,6 +3,7 @@ import { inApplyOrder } from '../../domain/manifest/apply-order';
 import { ObjectError } from '../../domain/manifest/object-error';
 import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import { DomainError } from '../../domain/shared/errors';
+import type { KubernetesResponse } from './kubernetes-call';
 import type { ObjectApi, ObjectPaths } from './object-api';
 
 const Crd = z.object({
@@ -39,13 +40,14 @@ export async function applyObjects(
   }
 }
 
-async function serverSideApply(
+export function serverSideApply(
   api: ObjectApi,
   object: KubernetesObject,
-  { item }: ObjectPaths,
-): Promise<void> {
-  const path = `${item}?${WRITE_OPTIONS}&force=true`;
-  await api.call(object, { method: 'PATCH', path, body: object.body, type: 'application/apply-patch+yaml' });
+  { item }: Pick<ObjectPaths, 'item'>,
+  isDryRun = false,
+): Promise<KubernetesResponse> {
+  const path = `${item}?${WRITE_OPTIONS}&force=true${isDryRun ? '&dryRun=All' : ''}`;
+  return api.call(object, { method: 'PATCH', path, body: object.body, type: 'application/apply-patch+yaml' });
 }
 
 /** An existing object does not always yield 409: port allocation, quotas and admission reject the duplicate first. */

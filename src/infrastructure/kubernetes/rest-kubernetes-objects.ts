@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { inApplyOrder } from '../../domain/manifest/apply-order';
 import { isSystemNamespace } from '../../domain/manifest/deleted-objects';
 import { isSameObject, type KubernetesObject, type ObjectRef } from '../../domain/manifest/read-manifest';
@@ -7,7 +8,7 @@ import { KubernetesObjects, type JobState, type Renewal } from '../../reconcile/
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
-import { applyObjects } from './apply-objects';
+import { applyObjects, serverSideApply } from './apply-objects';
 import { parseJson } from './kubernetes-response';
 import { ObjectApi } from './object-api';
 import { restartSystemWorkloads } from './restart-system-workloads';
@@ -47,6 +48,19 @@ export class RestKubernetesObjects extends KubernetesObjects {
     return { kept, failures };
   }
 
+  async diff(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<KubernetesObject[]> {
+    const api = await this.open(via);
+    const changed: KubernetesObject[] = [];
+    for (const object of objects) {
+      const live = await readLive(api, object);
+      const applied = live && (await serverSideApply(api, object, { item: live.path }, true)).body;
+      if (live === undefined || !isDeepStrictEqual(contentOf(live.text), contentOf(applied ?? ''))) {
+        changed.push(object);
+      }
+    }
+    return changed;
+  }
+
   async exists(via: ConfiguredTarget, ref: ObjectRef): Promise<boolean> {
     return (await readLive(await this.open(via), ref)) !== undefined;
   }
@@ -73,6 +87,13 @@ export class RestKubernetesObjects extends KubernetesObjects {
     const identity = await this.identities.kubernetesAdmin(secrets);
     return new ObjectApi({ ...splitEndpoint(kubernetesEndpoint), identity }, Date.now() + TIMEOUT_MS);
   }
+}
+
+/** An object without its status and the API server's bookkeeping, which change without an apply. */
+function contentOf(text: string): object {
+  const object = (parseJson(text) ?? {}) as { metadata?: object };
+  const metadata = { ...object.metadata, managedFields: null, resourceVersion: null, generation: null };
+  return { ...object, metadata, status: null };
 }
 
 async function readLive(api: ObjectApi, ref: ObjectRef): Promise<{ path: string; text: string } | undefined> {

@@ -86,8 +86,12 @@ export class BackupArchive {
   }
 
   /** Reads the whole backup and checks that it holds Kubernetes data. @returns its hash. */
-  async verify(name: BackupName, key: Uint8Array, signal?: AbortSignal): Promise<string> {
-    const seen: SeenSnapshot = { bytes: 0, sha256: '' };
+  async verify(
+    name: BackupName,
+    key: Uint8Array,
+    signal?: AbortSignal,
+    seen: SeenSnapshot = { bytes: 0, sha256: '' },
+  ): Promise<string> {
     for await (const _ of requireKubernetesData(this.read(name, key, seen))) {
       // Read to the end and discard the data.
       signal?.throwIfAborted();

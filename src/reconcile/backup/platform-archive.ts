@@ -1,6 +1,6 @@
 /**
- * Stores backups of the platform database. Each is compressed and encrypted with its own key, which SECRETS_KEY wraps.
- * A backup names SECRETS_KEY by ID but never contains it.
+ * Stores backups of the platform database, or its journal records. Each is compressed and encrypted with its own key,
+ * which SECRETS_KEY wraps. It names SECRETS_KEY by ID but never contains it.
  */
 import { randomBytes } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
@@ -31,28 +31,32 @@ interface Cover {
   readonly key: string;
 }
 
-const FOLDER = 'platform';
 const COVER_LIMIT = 4096;
 const LINE_FEED = 10;
 
-const contextOf = (id: string): string => `quorate/platform/1/${id}`;
 /** Backup IDs are UUIDv7, which begin with a timestamp. */
-const timeOf = (id: string): Date => new Date(parseInt(id.replace('-', '').slice(0, 12), 16));
+export const timeOf = (id: string): Date => new Date(parseInt(id.replace('-', '').slice(0, 12), 16));
 
 export class PlatformArchive {
   constructor(
     private readonly store: BackupStore,
     /** The first key encrypts; all keys can decrypt. */
     private readonly keys: readonly [WrapKey, ...WrapKey[]],
+    private readonly folder: 'platform' | 'journal' = 'platform',
   ) {}
+
+  /** The archive of the journal records that follow these backups. */
+  journal(): PlatformArchive {
+    return new PlatformArchive(this.store, this.keys, 'journal');
+  }
 
   async write(id: string, records: Bytes, signal: AbortSignal): Promise<void> {
     const [wrap] = this.keys;
-    const key = randomBytes(32);
+    const [key, context] = [randomBytes(32), this.contextOf(id)];
     const cover: Cover = {
       quorate: 'platform-backup-1',
       keyId: wrap.id,
-      key: Buffer.from(wrap.seal(contextOf(id), key)).toString('base64'),
+      key: Buffer.from(wrap.seal(context, key)).toString('base64'),
     };
     let stored: Promise<void> = Promise.resolve();
     await pipeline(
@@ -60,9 +64,9 @@ export class PlatformArchive {
       createGzip(),
       async function* (source: Bytes): Bytes {
         yield Buffer.from(`${JSON.stringify(cover)}\n`);
-        yield* seal(source, key, contextOf(id));
+        yield* seal(source, key, context);
       },
-      (source: Bytes) => (stored = this.store.put(`${FOLDER}/${id}`, source)),
+      (source: Bytes) => (stored = this.store.put(`${this.folder}/${id}`, source)),
       { signal },
     ).finally(() => stored.catch(() => undefined));
   }
@@ -72,16 +76,16 @@ export class PlatformArchive {
    * @throws DomainError `refused` if it was modified or its key is unknown.
    */
   async *read(id: string): AsyncGenerator<Uint8Array> {
-    const source = this.store.get(`${FOLDER}/${id}`)[Symbol.asyncIterator]();
+    const source = this.store.get(`${this.folder}/${id}`)[Symbol.asyncIterator]();
     try {
       const { cover, rest } = await takeCover(source);
       const wrap = this.keys.find((key) => key.id === cover.keyId) ?? this.keys[0];
-      const key = wrap.open(contextOf(id), cover.keyId, Buffer.from(cover.key, 'base64'));
+      const key = wrap.open(this.contextOf(id), cover.keyId, Buffer.from(cover.key, 'base64'));
       const sealed = async function* (): AsyncGenerator<Uint8Array> {
         yield rest;
         yield* { [Symbol.asyncIterator]: () => source };
       };
-      yield* unpackBackup(sealed(), key, contextOf(id));
+      yield* unpackBackup(sealed(), key, this.contextOf(id));
     } finally {
       // Not awaited, because a stalled store closes only after its pending read.
       source.return?.().catch(() => undefined);
@@ -98,12 +102,20 @@ export class PlatformArchive {
 
   /** Lists the backups, newest first. */
   async list(): Promise<PlatformBackup[]> {
-    const ids = await this.store.list(FOLDER);
-    return ids.reverse().map((id) => ({ id, takenAt: timeOf(id) }));
+    return (await this.ids()).reverse().map((id) => ({ id, takenAt: timeOf(id) }));
+  }
+
+  /** Lists the IDs in ascending order. */
+  ids(): Promise<string[]> {
+    return this.store.list(this.folder);
   }
 
   delete(id: string): Promise<void> {
-    return this.store.delete(`${FOLDER}/${id}`);
+    return this.store.delete(`${this.folder}/${id}`);
+  }
+
+  private contextOf(id: string): string {
+    return `quorate/${this.folder}/1/${id}`;
   }
 }
 

@@ -8,6 +8,7 @@ import { WrappingKey } from '../../infrastructure/secrets/envelope';
 import { newId } from '../../platform/ids';
 import { PlatformArchive } from './platform-archive';
 import { PlatformBackupWorker } from './platform-backups';
+import { headLine } from './platform-records-format';
 
 const dir = mkdtempSync(path.join(os.tmpdir(), 'quorate-platform-'));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
@@ -20,15 +21,18 @@ const idAt = (time: number): string => {
   return `${hex.slice(0, 8)}-${hex.slice(8)}${newId().slice(13)}`;
 };
 
+const journal = { timeline: 'first', number: 0, previous: 0 };
+const records = {
+  export: () => Readable.from([Buffer.from(headLine({ at: '', migrations: [], published: '0', journal }))]),
+  summarize: async () => ({ installedAt: new Date(0), isEmpty: false, timeline: journal.timeline }),
+};
+
 test('a backup dated in the future does not block later backups', async () => {
   const archive = new PlatformArchive(new DirectoryBackupStore(dir), [new WrappingKey(randomBytes(32))]);
-  async function* rows(): AsyncGenerator<Uint8Array> {
-    yield Buffer.from('tenants {}\n');
-  }
   let now = Date.now();
   const worker = new PlatformBackupWorker({
     archive,
-    records: { export: rows },
+    records,
     now: () => new Date(now),
     newId: () => idAt(now),
   });
@@ -49,7 +53,6 @@ test('a worker that runs no backup itself reports the age of the one that anothe
   const store = new DirectoryBackupStore(path.join(dir, 'shared'));
   const archive = new PlatformArchive(store, [new WrappingKey(randomBytes(32))]);
   let now = Date.now();
-  const records = { export: () => Readable.from([Buffer.from('tenants {}\n')]) };
   const parts = { archive, records, now: () => new Date(now), newId: () => idAt(now) };
   const observer = new PlatformBackupWorker(parts);
   await new PlatformBackupWorker(parts).poll();

@@ -1,6 +1,6 @@
 /** Reconciles a cluster: loads its rows, probes its machines, plans, writes the status and executes the steps. */
 import type { ClusterPlan } from '../../domain/planner/model/cluster-plan';
-import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
+import type { ClusterSnapshot, ClusterView } from '../../domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../domain/planner/model/cluster-step';
 import { failingCondition } from '../../domain/planner/status/failing-condition';
 import { lookAhead } from '../../domain/planner/status/look-ahead';
@@ -10,7 +10,8 @@ import type { ObjectWatch } from '../runtime/idle-watch';
 import type { Lease } from '../runtime/lease';
 import type { Reconciler } from '../runtime/reconciler';
 import { buildSnapshot } from './observe/build-snapshot';
-import type { ClusterRows } from './cluster-rows';
+import { withDrift } from './backups/find-drift';
+import type { ClusterRow, ClusterRows } from './cluster-rows';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
 import { probeMachines, withFacts } from './observe/probe-machines';
@@ -39,6 +40,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     }
     const { hasSecrets, secretsRevision } = loaded.cluster;
     const bundle = hasSecrets ? await secrets.load(id, secretsRevision) : undefined;
+    const unrecorded = await this.recordSecrets(loaded.cluster);
     const seen = await probeMachines(this.tools, loaded, {
       now,
       secrets: bundle,
@@ -47,8 +49,22 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     if (seen.length > 0) {
       await store.writeFacts(lease, seen);
     }
-    const rows = withImages(withFacts(loaded, seen), settings.imageFactory, settings.linkArgs);
-    return { rows, snapshot: buildSnapshot(rows, settings, now()) };
+    const probed = withImages(withFacts(loaded, seen), settings.imageFactory, settings.linkArgs);
+    const rows = await withDrift(this.tools, probed, lease);
+    const snapshot = buildSnapshot(rows, settings, now());
+    return {
+      rows,
+      snapshot: unrecorded ? { ...snapshot, cluster: { ...snapshot.cluster, unrecorded } } : snapshot,
+    };
+  }
+
+  /** Writes new secrets to the journal now, so that they do not wait for the periodic job. */
+  private async recordSecrets({
+    secretsPending,
+    caRotation,
+  }: ClusterRow): Promise<ClusterView['unrecorded']> {
+    const needed = secretsPending ? 'secrets' : caRotation && 'rotation';
+    return needed && (await this.tools.journal?.tryFlush()) === false ? needed : undefined;
   }
 
   plan({ snapshot }: ObservedCluster): ClusterPlan {

@@ -68,6 +68,8 @@ export interface ClusterRow {
   readonly hasSecrets: boolean;
   /** How many times the cluster's secrets were replaced by a CA rotation phase. */
   readonly secretsRevision: number;
+  /** No journal record has that revision yet. */
+  readonly secretsPending?: true;
   readonly affiliatesCleaned: boolean;
   readonly deleteRequestedAt?: Date;
   readonly teardownStartedAt?: Date;

@@ -103,7 +103,10 @@ export async function executeStep(
     case 'EndRestore':
       return endRestore(tools, step, rows, lease);
     case 'AbandonRestore': {
-      const message = `the backup was not restored, and the cluster keeps its data: ${step.because}`;
+      const outcome = cluster.restore?.mayHaveEnded
+        ? 'the restore was dropped'
+        : 'the backup was not restored';
+      const message = `${outcome}, and the cluster keeps its data: ${step.because}`;
       return store
         .withEvent({ type: 'Warning', reason: 'RestoreAbandoned', message })
         .abandonRestore(lease, cluster, message, now());

@@ -2,6 +2,7 @@
 import type { BackupArchive } from '../backup/backup-archive';
 import type { BackupScheduleRepository } from '../backup/backup-schedule.repository';
 import type { BackupKeys } from '../backup/backup-keys';
+import type { JournalWriter } from '../backup/journal-writer';
 import type { EtcdSnapshots } from '../ports/etcd-snapshots';
 import type { ClusterSecrets } from '../ports/cluster-secrets';
 import type { ClusterNodes } from '../ports/cluster-nodes';
@@ -26,6 +27,8 @@ export interface RestoreTools {
 export interface StepTools extends RestoreTools {
   readonly store: ClusterStateRepository;
   readonly secrets: ClusterSecrets;
+  /** Absent if the installation has no backup store. */
+  readonly journal?: Pick<JournalWriter, 'tryFlush'>;
   readonly talos: TalosMachines;
   readonly etcd: EtcdMaintenance;
   readonly nodes: ClusterNodes;

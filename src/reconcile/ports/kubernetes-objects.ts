@@ -28,6 +28,9 @@ export abstract class KubernetesObjects {
    */
   abstract renew(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<Renewal>;
 
+  /** Lists the objects that a `full` apply would create or change, using a dry run. @throws as `apply`. */
+  abstract diff(via: ConfiguredTarget, objects: readonly KubernetesObject[]): Promise<KubernetesObject[]>;
+
   /** @throws as `apply`. */
   abstract exists(via: ConfiguredTarget, ref: ObjectRef): Promise<boolean>;
 

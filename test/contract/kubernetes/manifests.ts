@@ -34,6 +34,29 @@ export function describeManifests(cluster: TestCluster): void {
     expect(await cluster.get(`/api/v1/namespaces/${mode}/pods/a`)).toBeUndefined();
   });
 
+  test('a diff lists missing and changed objects, ignores defaults and normalized values, and changes nothing', async () => {
+    const manifest = (release: string): string =>
+      doc('v1 ConfigMap diffed', `data: {release: ${release}}`) +
+      doc('v1 Secret diffed', 'stringData: {a: b}') +
+      doc('v1 Service diffed', 'spec: {ports: [{port: 80}]}') +
+      doc(
+        'apps/v1 Deployment diffed',
+        'spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a, resources: {limits: {cpu: 0.5}}}]}}}',
+      );
+    const diff = async (text: string): Promise<string[]> =>
+      (await cluster.objects.diff(cluster.via, objectsOf(text))).map(({ kind, name }) => `${kind} ${name}`);
+    await cluster.apply(manifest('v2'));
+    expect(await diff(manifest('v2'))).toEqual([]);
+    expect(await diff(manifest('v1') + doc('v1 ConfigMap absent'))).toEqual([
+      'ConfigMap diffed',
+      'ConfigMap absent',
+    ]);
+    expect([
+      await cluster.get(`${CONFIG_MAPS}/diffed`, 'data.release'),
+      await cluster.get(`${CONFIG_MAPS}/absent`),
+    ]).toEqual(['v2', undefined]);
+  });
+
   test('waits until a new CRD is served', async () => {
     for (const group of ['a', 'b', 'c', 'd', 'e'].map((name) => `${name}.example.com`)) {
       await expect(cluster.apply(crd(group) + doc(`${group}/v1 Widget a`))).resolves.toBeUndefined();

@@ -94,6 +94,7 @@ export class Server {
       // Templates without manifests: nobody calls the others.
       kubernetes: {
         apply: () => FOR_EVER,
+        diff: () => FOR_EVER,
         exists: () => FOR_EVER,
         runJob: () => FOR_EVER,
         delete: () => FOR_EVER,

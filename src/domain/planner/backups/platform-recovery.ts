@@ -5,17 +5,48 @@
  */
 import { compareVersions } from '../../version/parse-version';
 import { formatTime } from '../../shared/format-time';
+import { isQuorate } from '../../quorum/etcd-membership';
+import { counted } from '../../shared/counted';
+import { firstFew } from '../../shared/first-few';
 import type { ClusterPlan } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step, type ClusterStep, type ClusterStepType } from '../model/cluster-step';
+import type { Explain } from '../model/plan';
+import {
+  activeMachines,
+  controlPlaneSet,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
 import { observeMembership } from '../observe/observe-membership';
 import { talosVersionState } from '../observe/observe-talos-versions';
 import type { RecoveryView } from '../model/recovery-view';
 
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;
+/** Steps that a cluster which matches its records also needs from time to time. */
+const ROUTINE: readonly ClusterStepType[] = [
+  'LookAtAffiliates',
+  'CheckPower',
+  'AskForBackup',
+  'EndRemediation',
+  'BeginEtcdUpkeep',
+  'DefragmentEtcd',
+  'EndEtcdUpkeep',
+];
+/** What follows from a step whose name does not say that data is destroyed. */
+const CONSEQUENCES: Readonly<Partial<Record<string, string>>> = {
+  RequestDeprovision: 'the machine is then wiped and destroyed',
+  Remediate: 'the machine is then wiped and replaced',
+  MarkRemoval: 'the machine is then wiped',
+  ResetMachine: 'this wipes the machine',
+  OpenGate: 'the provider then destroys the machine',
+  BeginRestore: 'all control-plane machines are then wiped',
+  BeginTeardown: 'all machines are then wiped',
+} satisfies Partial<Record<ClusterStepType, string>>;
+const HOLDS: readonly string[] = ['PlatformRestored', 'Paused', 'PlatformFrozen'];
 
 /** Lists how a cluster's machines differ from the restored database. With no differences, it can be released. */
-export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryView): string[] {
+export function compareWithRecords(snapshot: ClusterSnapshot, { at, drift = [] }: RecoveryView): string[] {
   const machines = activeMachines(snapshot);
   const unseen = machines.filter(({ factsAt }) => factsAt === undefined || factsAt <= at);
   return [
@@ -23,23 +54,29 @@ export function compareWithRecords(snapshot: ClusterSnapshot, { at }: RecoveryVi
     ...unseen.map(({ hostname }) => `${hostname} has not been probed since the restore`),
     ...machines.filter((m) => !unseen.includes(m)).flatMap((m) => complaintsOf(snapshot, m)),
     ...(snapshot.cluster.bootstrappedAt === undefined ? [] : evaluateMembers(snapshot)),
+    ...evaluateSets(snapshot),
+    ...drift,
   ];
 }
 
-/** Lists operations that were in progress when the platform backup was taken. */
+/** Lists operations that were in progress according to the records. */
 function operationsInProgress({ cluster, requests, machines }: ClusterSnapshot): string[] {
   const there = new Set(machines.filter((m) => !m.gone).map((m) => m.requestId));
   return [
-    ...(cluster.deleteRequestedAt === undefined ? [] : ['being deleted at backup time']),
-    ...(cluster.bootstrappedAt === undefined ? ['etcd was not bootstrapped at backup time'] : []),
-    ...(cluster.restore === undefined ? [] : ['being restored at backup time']),
+    ...(cluster.deleteRequestedAt === undefined
+      ? []
+      : ['its deletion was in progress, so all machines would be wiped']),
+    ...(cluster.bootstrappedAt === undefined ? ['etcd was not bootstrapped yet'] : []),
+    ...(cluster.restore === undefined
+      ? []
+      : ['an etcd restore was in progress, so the control plane may be wiped']),
     ...requests
       .filter(({ phase }) => phase !== 'Deprovisioned')
       .flatMap(({ id, name, deprovisionRequestedAt }) => {
         if (deprovisionRequestedAt !== undefined) {
-          return [`${name} was being removed at backup time`];
+          return [`${name} was being removed`];
         }
-        return there.has(id) ? [] : [`the provider has no machine ${name}`];
+        return there.has(id) ? [] : [`the provider has no machine ${name}, so it would be replaced`];
       }),
   ];
 }
@@ -50,61 +87,131 @@ function complaintsOf({ cluster: { spec } }: ClusterSnapshot, machine: MachineVi
     return [`${hostname} does not respond as a machine of this cluster (${facts?.contact ?? 'unreachable'})`];
   }
   const { kubernetesVersions = {}, talosVersion } = facts;
-  const newer = Object.entries(kubernetesVersions).find(
-    ([, version]) => compareVersions(version, spec.kubernetesVersion) > 0,
+  const other = Object.entries(kubernetesVersions).find(
+    ([, version]) => compareVersions(version, spec.kubernetesVersion) !== 0,
   );
   return [
-    ...(talosVersionState(machine, spec.talosVersion) === 'ahead'
+    ...(['ahead', 'behind'].includes(talosVersionState(machine, spec.talosVersion))
       ? [`${hostname} runs Talos ${talosVersion}, but the template specifies ${spec.talosVersion}`]
       : []),
-    ...(newer === undefined
+    ...(other === undefined
       ? []
-      : [`${hostname} runs ${newer[0]} ${newer[1]}, but the template specifies ${spec.kubernetesVersion}`]),
+      : [`${hostname} runs ${other[0]} ${other[1]}, but the template specifies ${spec.kubernetesVersion}`]),
   ];
 }
 
 function evaluateMembers(snapshot: ClusterSnapshot): string[] {
   const membership = observeMembership(snapshot);
   if (!membership.known) {
-    return ['the etcd members disagree or are unreachable'];
+    const isAlone = controlPlaneSet(snapshot)?.replicas === 1;
+    const rebuild = ', so the cluster may be rebuilt from an etcd backup and lose later writes';
+    return [`the etcd members disagree or are unreachable${isAlone ? rebuild : ''}`];
   }
   const living = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
   const owners = new Set(membership.members.map(({ machineId }) => machineId));
   return [
     ...membership.members
       .filter(({ machineId }) => !living.some(({ id }) => id === machineId))
-      .map(({ name, id }) => `etcd member ${name || id} has no known machine`),
+      .map(({ name, id }) => `etcd member ${name || id} has no known machine, so it would be removed`),
     ...living.filter(({ id }) => !owners.has(id)).map(({ hostname }) => `${hostname} is not an etcd member`),
   ];
 }
 
+/** Machines leave one at a time, so the next steps alone would not show how many are wiped in the end. */
+function evaluateSets(snapshot: ClusterSnapshot): string[] {
+  const machines = activeMachines(snapshot);
+  const outdated = snapshot.requests.filter((r) => r.outdated && r.deprovisionRequestedAt === undefined);
+  return [
+    ...snapshot.sets.flatMap(({ id, name, replicas, retired }) => {
+      const [count, wanted] = [machines.filter(({ setId }) => setId === id).length, retired ? 0 : replicas];
+      return count > wanted
+        ? [
+            `${name} has ${counted(count, 'machine')}, but the template specifies ${wanted}, so ${count - wanted} would be wiped`,
+          ]
+        : [];
+    }),
+    ...outdated.map(
+      ({ name }) => `${name} has another size than the template specifies, so it would be replaced`,
+    ),
+  ];
+}
+
+/**
+ * Drops a recorded etcd restore instead of wiping a healthy etcd, because the restore may have run after the last record.
+ * It also applies after the release, in case etcd was unreachable until then.
+ */
+export function dropEndedRestore(snapshot: ClusterSnapshot): ClusterStep | undefined {
+  const { name, restore, bootstrapSentAt, bootstrappedAt } = snapshot.cluster;
+  // Once the snapshot was sent to a machine, the restore wipes nothing more and can end as usual.
+  const isPastWipe = restore?.begunAt !== undefined && (bootstrapSentAt ?? bootstrappedAt) !== undefined;
+  if (restore?.mayHaveEnded !== true || isPastWipe) {
+    return undefined;
+  }
+  const membership = observeMembership(snapshot);
+  return membership.known &&
+    isQuorate(membership.members) &&
+    activeMachines(snapshot).some(({ facts }) => facts?.etcd !== undefined)
+    ? step(
+        'AbandonRestore',
+        name,
+        'etcd is healthy, and the restore may have run before the platform was restored. Check the data, and restore again if needed',
+        {},
+      )
+    : undefined;
+}
+
+/** Describes the steps that are on hold, for the operator who releases the cluster. */
+export const heldSteps = ({ refused }: Explain): string[] =>
+  refused
+    .filter(({ action, reason }) => HOLDS.includes(reason) && !ROUTINE.some((type) => type === action))
+    .map(
+      ({ action, target }) =>
+        `${action} ${target}${action in CONSEQUENCES ? ` (${CONSEQUENCES[action]})` : ''}`,
+    );
+
+/** Lists the planned changes that no comparison covers. `full` manifests are compared, and applied again routinely. */
+function pendingChanges({ manifests }: ClusterSnapshot, planned: readonly ClusterStep[]): string[] {
+  const compared = manifests.filter(({ mode }) => mode === 'full').map(({ name }) => name);
+  const types = planned
+    .filter(
+      ({ type, target }) =>
+        !ROUTINE.includes(type) && !(type === 'ApplyManifest' && compared.includes(target)),
+    )
+    .map(({ type }) => type);
+  return types.length === 0 ? [] : [`steps are pending: ${firstFew([...new Set(types)])}`];
+}
+
+/** @param planned the steps from before a pause or freeze withheld them. */
 export function withholdRecovered(
   plan: ClusterPlan,
   snapshot: ClusterSnapshot,
   recovery: RecoveryView,
+  planned: readonly ClusterStep[],
 ): ClusterPlan {
-  const differences = compareWithRecords(snapshot, recovery);
+  const found = compareWithRecords(snapshot, recovery);
+  const differences = found.length > 0 ? found : pendingChanges(snapshot, planned);
   const agrees = differences.length === 0;
-  const since = `the platform was restored to the backup from ${formatTime(recovery.backupAt)}`;
+  const since = `the platform was restored to its state at ${formatTime(recovery.backupAt)}`;
   const message = agrees
-    ? 'the machines match the restored records; an operator must release the cluster'
-    : `the machines do not match the restored records: ${differences.join('; ')}`;
+    ? 'the cluster matches the restored records; an operator must release it'
+    : `the cluster does not match the restored records: ${differences.join('; ')}`;
   const reason = agrees ? 'AwaitsRelease' : 'Differs';
+  // Dropping a restore changes only the records.
+  const mayRun = ({ type }: { readonly type: string }): boolean => type === 'AbandonRestore';
+  const { next, refused } = plan.explain;
   return {
     ...plan,
-    steps: [],
+    steps: plan.steps.filter(mayRun),
     conditions: [...plan.conditions, { type: RECOVERED, status: agrees ? 'True' : 'False', reason, message }],
     explain: {
       ...plan.explain,
       summary: `reconciliation is on hold: ${since}, and ${message}`,
-      next: [],
+      next: next.filter(mayRun),
       refused: [
-        ...plan.explain.refused,
-        ...plan.explain.next.map(({ type, target }) => ({
-          action: type,
-          target,
-          reason: 'PlatformRestored',
-        })),
+        ...refused,
+        ...next
+          .filter((one) => !mayRun(one))
+          .map(({ type, target }) => ({ action: type, target, reason: 'PlatformRestored' })),
       ],
     },
     requeueAfterMs: Math.max(plan.requeueAfterMs ?? 0, RECHECK_MS),

@@ -33,6 +33,8 @@ export interface ClusterView {
   readonly bootstrapBootId?: string;
   readonly bootstrappedAt?: Date;
   readonly hasSecrets: boolean;
+  /** The journal cannot be written, and lacks the cluster's newest secrets or would lack those of its CA rotation. */
+  readonly unrecorded?: 'secrets' | 'rotation';
   readonly needsGatewayPort?: true;
   /** The user accepted upgrading a one-machine control plane without a verified backup. */
   readonly unprotectedUpgrade: boolean;
@@ -92,6 +94,8 @@ export interface RestoreView extends Hold {
   readonly replaces?: string;
   /** The automatic rebuild that this manual restore replaced. It resumes if the manual restore is refused. */
   readonly superseded?: object;
+  /** The restore comes from a platform backup, so it may have run already. */
+  readonly mayHaveEnded?: true;
 }
 
 /** The latest update of Talos's bootstrap manifests: CoreDNS, flannel, kube-proxy and their roles. */

@@ -31,6 +31,8 @@ export interface ClusterRecords {
   readonly runningBackups: readonly Pick<Prisma.BackupScheduleGetPayload<object>, 'startedAt'>[];
   /** The revision of the cluster's secrets; null until it has any. */
   readonly secretsRevision: number | null;
+  /** No journal record has that revision yet. */
+  readonly secretsPending?: boolean;
   /** Whether a deleted cluster's discovery records were removed, according to the step journal. */
   readonly affiliatesCleaned: boolean;
 }
@@ -111,6 +113,10 @@ export async function readClusterRecords(
         WHERE cluster_id = c.id AND claimed_until > now()
       ),
       'secretsRevision', (SELECT revision FROM secrets WHERE cluster_id = c.id),
+      'secretsPending', EXISTS (
+        SELECT FROM journal_outbox WHERE table_name = 'secrets'
+          AND key = (SELECT jsonb_build_object('id', id) FROM secrets WHERE cluster_id = c.id)
+      ),
       'affiliatesCleaned', EXISTS (
         SELECT FROM step_journal
         WHERE cluster_id = c.id AND type = 'CleanAffiliates' AND outcome = 'done' AND started_at >= c.delete_requested_at
@@ -123,7 +129,7 @@ export async function readClusterRecords(
   return Object.fromEntries(records) as ClusterRecords;
 }
 
-const PLAIN = ['secretsRevision', 'affiliatesCleaned'];
+const PLAIN = ['secretsRevision', 'secretsPending', 'affiliatesCleaned'];
 
 function revived(name: string, value: unknown): unknown {
   if (PLAIN.includes(name)) {

@@ -67,6 +67,7 @@ export function rowsOf(stored: ClusterRecords): ClusterRows {
       ...clusterOf(record, records.secretsRevision),
       ...backupOf(records),
       affiliatesCleaned: records.affiliatesCleaned,
+      ...(records.secretsPending === true && { secretsPending: true }),
       ...(records.freezes[0] && { freeze: records.freezes[0] }),
     },
     sets: sets.map((set) =>

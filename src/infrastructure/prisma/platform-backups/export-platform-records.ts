@@ -1,78 +1,181 @@
 import { Client } from 'pg';
 import { DomainError } from '../../../domain/shared/errors';
-import { PlatformRecords } from '../../../reconcile/ports/platform-records';
-import { endLine, headLine, rowLine } from './platform-records-format';
+import {
+  deleteLine,
+  endLine,
+  headLine,
+  rowLine,
+  type RecordsHead,
+} from '../../../reconcile/backup/platform-records-format';
+import {
+  PlatformRecords,
+  type ChangedRows,
+  type InstallationSummary,
+} from '../../../reconcile/ports/platform-records';
+import { KEEP_ALIVE } from '../end-silent-connections';
+import type { SystemPrisma } from '../prisma-clients';
 
 /**
- * Tables left out of a platform backup. The outbox is not needed, because watchers list again after a restore. Metrics
- * history would be most of every backup.
+ * Tables left out of a platform backup. The outbox is not needed, because watchers list again after a restore, and the
+ * journal starts over. Metrics history would be most of every backup.
  */
-export const NOT_KEPT = ['_prisma_migrations', 'outbox', 'cluster_monitors', 'cluster_samples'] as const;
+export const NOT_KEPT: readonly string[] = [
+  '_prisma_migrations',
+  'outbox',
+  'journal_outbox',
+  'journal_state',
+  'cluster_monitors',
+  'cluster_samples',
+];
+export const NEW_TIMELINE = 'UPDATE journal_state SET timeline = gen_random_uuid(), last_number = 0';
 const ROWS_AT_ONCE = 200;
+/** A worker that hangs while it writes a record loses the journal's lock after this time. */
+const HUNG = '5min';
 
-const HEAD = `
-  SELECT to_char(now() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS at,
+/**
+ * Snapshots start under a lock on journal_state, so the numbers of backups and records follow the order of their contents.
+ * LOCK is the one way to wait for a lock before the snapshot starts.
+ */
+const LOCK = 'LOCK journal_state IN EXCLUSIVE MODE';
+const headWith = (number: string): string => `
+  SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS at,
+         ARRAY(SELECT migration_name::text FROM _prisma_migrations WHERE finished_at IS NOT NULL ORDER BY 1) AS migrations,
          (SELECT last_value::text FROM outbox_published_seq) AS published,
-         ARRAY(SELECT migration_name::text FROM _prisma_migrations WHERE finished_at IS NOT NULL ORDER BY 1) AS migrations`;
+         json_build_object('timeline', timeline, 'number', ${number}, 'previous', last_number) AS journal
+  FROM journal_state`;
 const TABLES = `
-  SELECT relname AS name, has_table_privilege(oid, 'SELECT') AS readable FROM pg_class
-  WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND relname <> ALL($1) ORDER BY 1`;
+  SELECT relname AS name, has_table_privilege(c.oid, 'SELECT') AS readable,
+         (SELECT string_agg('k.' || quote_ident(attname), ',') FROM pg_index JOIN pg_attribute ON attrelid = indrelid
+          WHERE indrelid = c.oid AND indisprimary AND attnum = ANY (indkey)) AS key
+  FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND`;
 
 interface Table {
   readonly name: string;
   readonly readable: boolean;
+  /** The primary key's columns, as an SQL list for the alias `k`. */
+  readonly key: string;
+}
+
+/** A query whose rows become lines of a backup or record. */
+interface Part {
+  readonly table: string;
+  readonly from: string;
+  readonly line: typeof rowLine;
 }
 
 /** Exports the platform's rows as JSON from one repeatable-read snapshot, without needing pg_dump. */
 export class PgPlatformRecords extends PlatformRecords {
-  constructor(private readonly url: string) {
+  constructor(
+    private readonly url: string,
+    private readonly prisma: SystemPrisma,
+  ) {
     super();
   }
 
   async *export(): AsyncGenerator<Uint8Array> {
-    const client = new Client({ connectionString: this.url, application_name: 'quorate-backup' });
-    await client.connect();
+    const client = await this.connect();
     try {
-      await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
-      const { rows: heads } = await client.query<{ at: string; published: string; migrations: string[] }>(
-        HEAD,
-      );
-      const [head = { at: '', published: '0', migrations: [] }] = heads;
-      yield Buffer.from(headLine(head));
-      let rows = 0;
-      for (const table of await tablesOf(client)) {
-        for await (const texts of rowsOf(client, table)) {
-          rows += texts.length;
-          yield Buffer.from(texts.map((text) => rowLine(table, text)).join(''));
-        }
-      }
-      yield Buffer.from(endLine(rows));
+      await client.query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SAVEPOINT locked; ${LOCK}`);
+      const head = await readHead(client, '(SELECT last_value FROM journal_number_seq)');
+      // This releases the lock and keeps the snapshot.
+      await client.query('ROLLBACK TO locked');
+      // The list of tables comes from the database, so that a new table cannot be missed.
+      const tables = await tablesOf(client, 'relname <> ALL($1)', [NOT_KEPT]);
+      const parts = tables.map(({ name }) => ({
+        table: name,
+        from: client.escapeIdentifier(name),
+        line: rowLine,
+      }));
+      yield* linesOf(client, headLine(head), parts);
     } finally {
       await client.end();
     }
   }
+
+  async takeChanges(store: (changes: ChangedRows) => Promise<void>): Promise<void> {
+    const client = await this.connect();
+    try {
+      await client.query(
+        `BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL idle_in_transaction_session_timeout = '${HUNG}'; ${LOCK}`,
+      );
+      const position = await readHead(client, `nextval('journal_number_seq')`);
+      const tables = await tablesOf(client, 'relname IN (SELECT table_name FROM journal_outbox)');
+      const head = headLine(position, 'journal');
+      const parts = tables.flatMap((table) => changesOf(client, table));
+      await store({ ...position.journal, head, lines: linesOf(client, head, parts) });
+      // Changes that were committed since the snapshot are invisible here, and stay for the next record.
+      await client.query(
+        `DELETE FROM journal_outbox; UPDATE journal_state SET last_number = currval('journal_number_seq'); COMMIT`,
+      );
+    } finally {
+      await client.end();
+    }
+  }
+
+  async backlogSeconds(): Promise<number | undefined> {
+    const [oldest] = await this.prisma.$queryRaw<{ seconds: number }[]>`
+      SELECT extract(epoch FROM now() - changed_at)::float8 AS seconds FROM journal_outbox ORDER BY id LIMIT 1`;
+    return oldest?.seconds;
+  }
+
+  async summarize(): Promise<InstallationSummary> {
+    const [summary] = await this.prisma.$queryRaw<[InstallationSummary]>`
+      SELECT timeline::text, coalesce((SELECT created_at FROM tenants WHERE kind = 'platform'), now()) AS "installedAt",
+             NOT EXISTS (SELECT FROM clusters) AND NOT EXISTS (SELECT FROM etcd_backups) AS "isEmpty"
+      FROM journal_state`;
+    return summary;
+  }
+
+  async startTimeline(): Promise<void> {
+    await this.prisma.$executeRawUnsafe(NEW_TIMELINE);
+  }
+
+  private async connect(): Promise<Client> {
+    const options = { application_name: 'quorate-backup', connectionTimeoutMillis: 10_000, ...KEEP_ALIVE };
+    const client = new Client({ connectionString: this.url, ...options });
+    // If the connection is lost while the store is written, the next statement reports it.
+    await client.on('error', () => undefined).connect();
+    return client;
+  }
 }
 
-/** Reads the list of tables to back up from the database, so that a new table cannot be missed. */
-async function tablesOf(client: Client): Promise<string[]> {
-  const { rows } = await client.query<Table>(TABLES, [NOT_KEPT]);
+async function readHead(client: Client, number: string): Promise<Required<RecordsHead>> {
+  const { rows } = await client.query(headWith(number));
+  return rows[0] as Required<RecordsHead>;
+}
+
+async function tablesOf(client: Client, where: string, values: unknown[] = []): Promise<Table[]> {
+  const { rows } = await client.query<Table>(`${TABLES} ${where} ORDER BY 1`, values);
   const closed = rows.filter(({ readable }) => !readable).map(({ name }) => name);
   if (closed.length > 0) {
     const message = `the database role quorate_system cannot read ${closed.join(', ')}: a backup would be incomplete`;
     throw new DomainError('refused', 'RECORDS_CLOSED', message);
   }
-  return rows.map(({ name }) => name);
+  return rows;
 }
 
-async function* rowsOf(client: Client, table: string): AsyncGenerator<string[]> {
+/** All changed keys come before the rows that still exist, because a new row may reuse a unique name of a deleted one. */
+function changesOf(client: Client, { name: table, key }: Table): Part[] {
   const name = client.escapeIdentifier(table);
-  await client.query(`DECLARE kept NO SCROLL CURSOR FOR SELECT to_jsonb(t)::text AS row FROM ${name} t`);
-  for (;;) {
-    const { rows } = await client.query<{ row: string }>(`FETCH ${ROWS_AT_ONCE} FROM kept`);
-    if (rows.length === 0) {
-      break;
+  const keys = `SELECT DISTINCT ${key} FROM journal_outbox o, jsonb_populate_record(NULL::${name}, o.key) k
+                WHERE o.table_name = ${client.escapeLiteral(table)}`;
+  return [
+    { table, from: `(${keys})`, line: deleteLine },
+    { table, from: `(SELECT * FROM ${name} k WHERE (${key}) IN (${keys}))`, line: rowLine },
+  ];
+}
+
+async function* linesOf(client: Client, head: string, parts: readonly Part[]): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(head);
+  let count = 0;
+  for (const { table, from, line } of parts) {
+    await client.query(`DECLARE kept NO SCROLL CURSOR FOR SELECT to_jsonb(t)::text AS row FROM ${from} t`);
+    for (let fetched = ROWS_AT_ONCE; fetched === ROWS_AT_ONCE; count += fetched) {
+      const { rows } = await client.query<{ row: string }>(`FETCH ${ROWS_AT_ONCE} FROM kept`);
+      fetched = rows.length;
+      yield Buffer.from(rows.map(({ row }) => line(table, row)).join(''));
     }
-    yield rows.map(({ row }) => row);
+    await client.query('CLOSE kept');
   }
-  await client.query('CLOSE kept');
+  yield Buffer.from(endLine(count));
 }

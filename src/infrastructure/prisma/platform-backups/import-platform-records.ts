@@ -1,11 +1,19 @@
 /**
- * Restores a platform backup into an empty database in one transaction. All earlier leases become invalid, and no steps
- * run on a cluster until an operator releases it.
+ * Restores a platform backup and its journal into an empty database in one transaction. All earlier leases become
+ * invalid, and no steps run on a cluster until an operator releases it.
  */
 import { Client } from 'pg';
 import { DomainError } from '../../../domain/shared/errors';
 import type { RestoredRecords } from '../../../reconcile/ports/platform-records';
-import { readLines, type RecordLine, type RecordsHead } from './platform-records-format';
+import {
+  readHead,
+  readLines,
+  type JournalPosition,
+  type RecordLine,
+} from '../../../reconcile/backup/platform-records-format';
+import type { JournalEntry } from '../../../reconcile/backup/journal-archive';
+import { RECOVERED } from '../../../domain/planner/backups/platform-recovery';
+import { NEW_TIMELINE, NOT_KEPT } from './export-platform-records';
 import { MIGRATIONS_DIR, MigrationReplay } from './replay-migrations';
 
 const ROWS_AT_ONCE = 500;
@@ -14,14 +22,14 @@ const BYTES_AT_ONCE = 4 * 1024 * 1024;
 /** A restore adds this to fencing tokens and sequences, to exceed every value that was issued since the backup. */
 const EPOCH = String(2n ** 32n);
 
-/** Statements that invalidate leases, sessions and cached state after a platform restore. $1 is the time of the backup. */
+/** Statements that invalidate leases, sessions and cached state after a platform restore. $1 is the time of the last record. */
 const NEW_EPOCH: readonly string[] = [
   // Keep each lease's owner, so that the next worker sees a takeover and closes the unfinished steps in the journal.
   `UPDATE reconcile_keys SET fence = fence + ${EPOCH}, lease_expires_at = '-infinity', due_at = now(), failures = 0`,
   // A lease without an owner or an expiry stops provider agents from acting on the restored machine requests.
-  `UPDATE machine_requests SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = '9999-12-31Z'`,
+  `UPDATE machine_requests SET fencing_token = fencing_token + ${EPOCH}, lease_holder = NULL, lease_expires_at = '9999-12-31Z', power_action = NULL`,
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
-  // Machine configs may have changed since the backup, so send them all again. An identical config changes nothing.
+  // Machine configs may have changed since the last record. The reconciler reads them to find out.
   `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
   // Revoke all logins and sessions, or those that ended after the backup would be valid again.
   `UPDATE api_tokens SET revoked_at = now() WHERE subject IS NOT NULL AND revoked_at IS NULL`,
@@ -29,6 +37,11 @@ const NEW_EPOCH: readonly string[] = [
   `DELETE FROM backup_downloads`,
   `UPDATE support_sessions SET ended_at = now(), ended_by = 'restore' WHERE ended_at IS NULL`,
   `UPDATE clusters SET recovery = jsonb_build_object('at', now(), 'backupAt', $1::text)`,
+  // The backup may be of a cluster that was on hold after an earlier restore.
+  `UPDATE clusters SET conditions = jsonb_path_query_array(conditions, '$[*] ? (@.type != "${RECOVERED}")')`,
+  `UPDATE clusters SET restore = restore || '{"mayHaveEnded": true}' WHERE restore IS NOT NULL`,
+  `DELETE FROM journal_outbox`,
+  NEW_TIMELINE,
 ];
 
 export interface ImportTarget {
@@ -36,10 +49,20 @@ export interface ImportTarget {
   readonly migrationsDir?: string;
 }
 
-/** Restores a platform backup. Throws `refused` if the database is older than the backup, is not empty, or is in use. */
+export interface JournalSource {
+  readonly read: (from: JournalPosition) => AsyncIterable<JournalEntry>;
+  /** Restores even if records are missing or damaged. */
+  readonly allowGaps: boolean;
+}
+
+/**
+ * Restores a platform backup and replays the journal over it. Throws `refused` if the database is older than the backup,
+ * is not empty or is in use, or if the journal has gaps.
+ */
 export async function importPlatformRecords(
   { ownerUrl, migrationsDir = MIGRATIONS_DIR }: ImportTarget,
   source: AsyncIterable<Uint8Array>,
+  journal?: JournalSource,
 ): Promise<RestoredRecords> {
   const client = new Client({ connectionString: ownerUrl, application_name: 'quorate-restore' });
   await client.connect();
@@ -47,15 +70,21 @@ export async function importPlatformRecords(
   try {
     await client.query('BEGIN');
     await refuseInUse(client);
-    await withoutRowSecurity(client, () => refuseFilled(client));
+    await unguarded(client, () => refuseFilled(client));
     const head = await readHead(lines);
     const migrations = new MigrationReplay(client, migrationsDir);
-    const later = await migrations.rewindTo(head.migrations);
-    const rows = await withoutRowSecurity(client, () => fill(client, lines));
-    await migrations.apply(later);
-    await withoutRowSecurity(client, async () => {
+    await migrations.rewindTo(head.migrations);
+    const rows = await unguarded(client, () => fill(new Batch(client), lines));
+    const entries = head.journal && journal ? journal.read(head.journal) : [];
+    const { records, until = head.at, gaps } = await replay(client, migrations, entries);
+    if (gaps.length > 0 && journal?.allowGaps !== true) {
+      const message = `the journal is incomplete, so nothing was restored:\n  ${gaps.join('\n  ')}\nRecover those files, or accept the loss of their changes with --allow-gaps.`;
+      throw new DomainError('refused', 'RECORDS_CUT', message);
+    }
+    await migrations.advanceTo();
+    await unguarded(client, async () => {
       for (const statement of NEW_EPOCH) {
-        await client.query(statement, statement.includes('$1') ? [head.at] : []);
+        await client.query(statement, statement.includes('$1') ? [until] : []);
       }
     });
     // Force watches from before the restore to list again.
@@ -64,28 +93,51 @@ export async function importPlatformRecords(
       [head.published],
     );
     await client.query('COMMIT');
-    return { backupAt: new Date(head.at), rows };
+    return { backupAt: new Date(head.at), rows, records, until: new Date(until), gaps };
   } finally {
     await client.end();
     await lines.return(undefined);
   }
 }
 
-async function readHead(lines: AsyncGenerator<RecordLine>): Promise<RecordsHead> {
-  const first = await lines.next();
-  if (first.done === true || first.value.is !== 'head') {
-    throw new DomainError('refused', 'RECORDS_UNREADABLE', 'the backup has no header');
+/** Applies journal records in order, each to the schema that it was written with. */
+async function replay(
+  client: Client,
+  migrations: MigrationReplay,
+  entries: AsyncIterable<JournalEntry> | Iterable<JournalEntry>,
+): Promise<{ records: number; until: string | undefined; gaps: string[] }> {
+  const gaps: string[] = [];
+  let [records, until] = [0, undefined as string | undefined];
+  let guard = await liftGuards(client);
+  for await (const entry of entries) {
+    if ('gap' in entry) {
+      gaps.push(entry.gap);
+      continue;
+    }
+    const lines = readLines([entry.content]);
+    const head = await readHead(lines);
+    if (migrations.isBehind(head.migrations)) {
+      await guard();
+      await migrations.advanceTo(head.migrations);
+      guard = await liftGuards(client);
+    }
+    // After a gap, a row that was deleted in the missing record may still hold a unique name.
+    const conflict = (table: string): unknown =>
+      gaps.push(`${entry.name} has a row of ${table} that conflicts with an older one`);
+    await fill(new Batch(client, conflict), lines);
+    [records, until] = [records + 1, head.at];
   }
-  return first.value.head;
+  await guard();
+  return { records, until, gaps };
 }
 
-async function fill(client: Client, lines: AsyncIterable<RecordLine>): Promise<number> {
+async function fill(batch: Batch, lines: AsyncIterable<RecordLine>): Promise<number> {
   let rows = 0;
-  const batch = new Batch(client);
   for await (const line of lines) {
-    if (line.is === 'row') {
+    if ('row' in line) {
       rows += 1;
-      await batch.add(line.table, line.row);
+      // An older release that runs on this schema also exports the journal's own tables.
+      await (NOT_KEPT.includes(line.table) ? undefined : batch.add(line));
     } else if (line.is === 'end' && line.rows === rows) {
       await batch.write();
       return rows;
@@ -94,30 +146,52 @@ async function fill(client: Client, lines: AsyncIterable<RecordLine>): Promise<n
   throw new DomainError('refused', 'RECORDS_CUT', 'the backup is truncated');
 }
 
+type RowLine = Extract<RecordLine, { row: string }>;
+
 class Batch {
-  private table = '';
-  private rows: string[] = [];
+  private lines: RowLine[] = [];
   private bytes = 0;
 
-  constructor(private readonly client: Client) {}
+  constructor(
+    private readonly client: Client,
+    /** Is told of rows that violate a unique index, which are then skipped. Without it they fail the restore. */
+    private readonly conflict?: (table: string) => unknown,
+  ) {}
 
-  async add(table: string, row: string): Promise<void> {
-    if (table !== this.table || this.rows.length >= ROWS_AT_ONCE || this.bytes >= BYTES_AT_ONCE) {
+  async add(line: RowLine): Promise<void> {
+    const [first = line] = this.lines;
+    const isFull = this.lines.length >= ROWS_AT_ONCE || this.bytes >= BYTES_AT_ONCE;
+    if (isFull || line.table !== first.table || line.is !== first.is) {
       await this.write();
     }
-    this.table = table;
-    this.rows.push(row);
-    this.bytes += row.length;
+    this.lines.push(line);
+    this.bytes += line.row.length;
   }
 
   async write(): Promise<void> {
-    if (this.rows.length > 0) {
-      const name = this.client.escapeIdentifier(this.table);
-      const text = `INSERT INTO ${name} SELECT * FROM jsonb_populate_recordset(NULL::${name}, $1::jsonb)`;
-      await this.client.query(text, [`[${this.rows.join(',')}]`]);
+    const { client, lines, conflict } = this;
+    const [first] = lines;
+    [this.lines, this.bytes] = [[], 0];
+    if (first === undefined) {
+      return;
     }
-    this.rows = [];
-    this.bytes = 0;
+    const name = client.escapeIdentifier(first.table);
+    const given = `jsonb_populate_recordset(NULL::${name}, $1::jsonb)`;
+    const values = [`[${lines.map(({ row }) => row).join(',')}]`];
+    if (first.is === 'delete') {
+      const key = Object.keys(JSON.parse(first.row) as object).map((column) =>
+        client.escapeIdentifier(column),
+      );
+      await client.query(
+        `DELETE FROM ${name} WHERE (${key.join()}) IN (SELECT ${key.join()} FROM ${given})`,
+        values,
+      );
+      return;
+    }
+    const text = `INSERT INTO ${name} SELECT * FROM ${given} ${conflict ? 'ON CONFLICT DO NOTHING' : ''}`;
+    if ((await client.query(text, values)).rowCount !== lines.length) {
+      conflict?.(first.table);
+    }
   }
 }
 
@@ -145,13 +219,22 @@ async function refuseFilled(client: Client): Promise<void> {
   }
 }
 
-/** Runs `work` with row-level security lifted for the tables' owner. If `work` fails, the rollback restores it. */
-async function withoutRowSecurity<T>(client: Client, work: () => Promise<T>): Promise<T> {
-  const forced = await forcedTables(client);
-  await alter(client, forced, 'NO FORCE ROW LEVEL SECURITY');
+/** If `work` fails, the rollback restores the guards. */
+async function unguarded<T>(client: Client, work: () => Promise<T>): Promise<T> {
+  const guard = await liftGuards(client);
   const result = await work();
-  await alter(client, forced, 'FORCE ROW LEVEL SECURITY');
+  await guard();
   return result;
+}
+
+/**
+ * Lifts row-level security for the tables' owner, and disables triggers, whose effects are already in the restored rows.
+ * @returns a function that restores both.
+ */
+async function liftGuards(client: Client): Promise<() => Promise<void>> {
+  const forced = await forcedTables(client);
+  await alter(client, forced, 'NO FORCE ROW LEVEL SECURITY, DISABLE TRIGGER USER');
+  return () => alter(client, forced, 'FORCE ROW LEVEL SECURITY, ENABLE TRIGGER USER');
 }
 
 async function forcedTables(client: Client): Promise<string[]> {

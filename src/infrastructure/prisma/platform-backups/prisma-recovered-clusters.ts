@@ -1,4 +1,6 @@
-import { RECOVERED } from '../../../domain/planner/backups/platform-recovery';
+import { createHash } from 'node:crypto';
+import type { Explain } from '../../../domain/planner/model/plan';
+import { heldSteps, RECOVERED } from '../../../domain/planner/backups/platform-recovery';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Condition } from '../../../domain/shared/condition';
 import { Prisma } from '../../../generated/prisma/client';
@@ -18,6 +20,10 @@ export interface RecoveredCluster {
   /** Whether the cluster's machines match the records restored from the platform backup. */
   readonly agrees: boolean;
   readonly message: string;
+  /** The steps that a release would start. */
+  readonly steps: readonly string[];
+  /** A digest of the differences and steps, with which an operator confirms them. Absent until the cluster is probed. */
+  readonly code?: string;
 }
 
 /** Lists and releases the clusters that are on hold after a platform restore. */
@@ -33,22 +39,30 @@ export class PrismaRecoveredClusters {
     const tenants = new Map((await this.system.tenant.findMany()).map(({ id, name }) => [id, name]));
     const found = await this.system.cluster.findMany({
       where: { recovery: { not: Prisma.DbNull } },
-      select: { id: true, tenantId: true, name: true, conditions: true },
+      select: { id: true, tenantId: true, name: true, conditions: true, explain: true },
       orderBy: [{ tenantId: 'asc' }, { name: 'asc' }],
     });
-    return found.map(({ id, tenantId, name, conditions }) => {
+    return found.map(({ id, tenantId, name, conditions, explain }) => {
       const verdict = (conditions as unknown as Condition[]).find(({ type }) => type === RECOVERED);
+      const message = verdict?.message ?? 'the machines have not been probed yet: start a worker';
+      const steps = verdict === undefined ? [] : heldSteps(explain as unknown as Explain);
+      const code = createHash('sha256')
+        .update(JSON.stringify([id, message, steps]))
+        .digest('hex')
+        .slice(0, 8);
       return {
-        ...{ id, tenantId, name: `${tenants.get(tenantId)}/${name}` },
+        ...{ id, tenantId, name: `${tenants.get(tenantId)}/${name}`, message, steps },
         agrees: verdict?.status === 'True',
-        message: verdict?.message ?? 'the machines have not been probed yet: start a worker',
+        ...(verdict && { code }),
       };
     });
   }
 
-  /** Lists machines at the platform's providers that have no owner, because they were created after the platform backup. */
+  /** Lists unowned machines at the platform's providers, and at those that supply a cluster on hold. */
   async listUnknownMachines(): Promise<UnknownMachine[]> {
-    const providers = await this.system.provider.findMany({ where: { hidden: true }, select: { id: true } });
+    const providers = await this.system.$queryRaw<{ id: string }[]>`
+      SELECT id::text FROM providers WHERE hidden UNION
+      SELECT provider_id::text FROM machine_request_sets s JOIN clusters c ON c.id = s.cluster_id WHERE c.recovery IS NOT NULL`;
     const found = await this.system.machine.findMany({
       where: {
         providerId: { in: providers.map(({ id }) => id) },
@@ -67,7 +81,7 @@ export class PrismaRecoveredClusters {
    * Releases a cluster after a platform restore. Its machine requests go first, so that a retry after a crash can
    * finish.
    */
-  async release({ id, tenantId, name, message }: RecoveredCluster, reason: string): Promise<void> {
+  async release({ id, tenantId, name, message, steps }: RecoveredCluster, reason: string): Promise<void> {
     await this.system.machineRequest.updateMany({
       where: { clusterId: id },
       data: { leaseHolder: null, leaseExpiresAt: null },
@@ -92,7 +106,7 @@ export class PrismaRecoveredClusters {
         object: `cluster/${name.slice(name.indexOf('/') + 1)}`,
         outcome: 'allowed',
         requestId: newId(),
-        detail: { reason, found: message },
+        detail: { reason, found: message, steps: [...steps] },
       });
     });
   }

@@ -20,28 +20,38 @@ const DROP_STATEMENTS = `
   ) objects GROUP BY place, kind ORDER BY place`;
 
 export class MigrationReplay {
+  private deployed: readonly string[] = [];
+  private applied: readonly string[] = [];
+
   constructor(
     private readonly client: Client,
     private readonly dir: string,
   ) {}
 
-  /** Rebuilds the schema of a backup's release, and returns the later migrations. Throws `refused` for a newer backup. */
-  async rewindTo(wanted: readonly string[]): Promise<string[]> {
+  /** Rebuilds the schema of a backup's release. Throws `refused` for a newer backup. */
+  async rewindTo(wanted: readonly string[]): Promise<void> {
     const { rows } = await this.client.query<{ name: string }>(
       'SELECT migration_name AS name FROM _prisma_migrations WHERE finished_at IS NOT NULL',
     );
-    const applied = rows.map(({ name }) => name).sort();
-    const unknown = wanted.find((name) => !applied.includes(name));
-    if (unknown !== undefined) {
-      const message = `the backup needs migration ${unknown}: migrate this database with the release that took the backup, or a later one`;
-      throw new DomainError('refused', 'OTHER_SCHEMA', message);
+    this.deployed = rows.map(({ name }) => name).sort();
+    this.refuseUnknown(wanted);
+    if (this.deployed.some((name) => !wanted.includes(name))) {
+      await this.dropObjectsOf(this.deployed);
+      await this.advanceTo(wanted);
     }
-    const later = applied.filter((name) => !wanted.includes(name));
-    if (later.length > 0) {
-      await this.dropObjectsOf(applied);
-      await this.apply(applied.filter((name) => wanted.includes(name)));
-    }
-    return later;
+    this.applied = wanted;
+  }
+
+  isBehind(wanted: readonly string[]): boolean {
+    return wanted.some((name) => !this.applied.includes(name));
+  }
+
+  /** Runs the migrations that `rewindTo` undid: those in `wanted`, or all. */
+  async advanceTo(wanted = this.deployed): Promise<void> {
+    this.refuseUnknown(wanted);
+    const due = this.deployed.filter((name) => wanted.includes(name) && !this.applied.includes(name));
+    await this.apply(due);
+    this.applied = [...this.applied, ...due];
   }
 
   async apply(names: readonly string[]): Promise<void> {
@@ -53,6 +63,14 @@ export class MigrationReplay {
         },
       );
       await this.client.query(sql);
+    }
+  }
+
+  private refuseUnknown(wanted: readonly string[]): void {
+    const unknown = wanted.find((name) => !this.deployed.includes(name));
+    if (unknown !== undefined) {
+      const message = `the backup needs migration ${unknown}: migrate this database with the release that took the backup, or a later one`;
+      throw new DomainError('refused', 'OTHER_SCHEMA', message);
     }
   }
 

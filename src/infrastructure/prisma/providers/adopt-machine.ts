@@ -1,6 +1,7 @@
 /** After a platform restore, recreates the request and rows of a machine that was verified to belong to a cluster. */
 import { Prisma } from '../../../generated/prisma/client';
 import type { MachineFacts } from '../../../domain/machine/machine-facts';
+import { machineHostname } from '../../../domain/cluster/machine-hostname';
 import { newId } from '../../../platform/ids';
 import type { SystemPrisma } from '../prisma-clients';
 import { json } from '../clusters/json-columns';
@@ -14,16 +15,26 @@ export interface UnknownMachine {
   readonly kubernetesEndpoint: string;
 }
 
-/** Adds an unowned machine to a cluster. False if it has an owner by now, or the cluster never used its provider. */
+/** Adds an unowned machine to a cluster. False if it has an owner by now, or no machine set of its role and name uses its provider. */
 export function adoptMachine(
   system: SystemPrisma,
   clusterId: string,
-  machine: UnknownMachine,
+  machine: UnknownMachine & { readonly role: 'control-plane' | 'worker' },
   { hostname = machine.reference, kubernetesVersions }: MachineFacts,
 ): Promise<boolean> {
-  const { id: machineId, tenantId, providerId, reference } = machine;
+  const { id: machineId, tenantId, providerId, reference, role } = machine;
   return system.$transaction(async (tx) => {
-    const sets = await tx.machineSet.findMany({ where: { clusterId, role: 'control-plane' } });
+    const { name: cluster } = await tx.cluster.findUniqueOrThrow({
+      where: { id: clusterId },
+      select: { name: true },
+    });
+    const ofRole = await tx.machineSet.findMany({ where: { clusterId, role } });
+    // A worker's name starts with that of its set, and ends like the ID of its request.
+    const sets = ofRole.filter(
+      ({ name }) =>
+        role === 'control-plane' ||
+        [hostname, reference].some((one) => machineHostname([cluster, name], one) === one),
+    );
     const set = await tx.machineRequestSet.findFirst({
       where: { clusterId, providerId, machineSetId: { in: sets.map(({ id }) => id) } },
     });

@@ -129,7 +129,7 @@ async function namedBy(manifests: readonly ManifestSpec[]): Promise<ObjectRef[]>
 }
 
 /** Parses a manifest in slices. A large one takes seconds, during which other clusters must still be served. */
-async function readWithPauses(content: string, version: YamlVersion): Promise<ReadManifest> {
+export async function readWithPauses(content: string, version: YamlVersion): Promise<ReadManifest> {
   const report = new Report();
   const parts: KubernetesObject[][] = [];
   for (const part of readManifestInParts(content, version, report)) {

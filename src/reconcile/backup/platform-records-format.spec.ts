@@ -7,8 +7,8 @@ import {
   outcomeOf,
   streamOf,
   unicodeText,
-} from '../../../../test/support/fuzz';
-import { DomainError } from '../../../domain/shared/errors';
+} from '../../../test/support/fuzz';
+import { DomainError } from '../../domain/shared/errors';
 import { endLine, headLine, readLines, rowLine } from './platform-records-format';
 
 const head = { at: '2026-01-01T00:00:00Z', migrations: ['0001'], published: '7' };

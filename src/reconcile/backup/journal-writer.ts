@@ -1,0 +1,80 @@
+/** Copies changed rows to the backup store, so that a platform restore has the changes since the last backup. */
+import { DomainError } from '../../domain/shared/errors';
+import { within } from '../../platform/within';
+import type { PlatformRecords } from '../ports/platform-records';
+import type { JournalArchive } from './journal-archive';
+import type { PlatformBackupWorker } from './platform-backups';
+
+/** How long a reconcile waits for a record. If it takes longer, the cluster's status says so. */
+const WAIT_MS = 3_000;
+/** After a failure, only the periodic job tries again for this long. Otherwise every waiting cluster would. */
+const RETRY_MS = 5_000;
+
+export interface JournalStore {
+  readonly journal: JournalArchive;
+  readonly backups: Pick<PlatformBackupWorker, 'ensureBase'>;
+}
+
+export class JournalWriter {
+  private running: Promise<unknown> = Promise.resolve();
+  private queued: Promise<void> | undefined;
+  private hasBase: boolean | undefined;
+  private failedAt = -Infinity;
+  private readonly stopping = new AbortController();
+
+  constructor(
+    private readonly records: PlatformRecords,
+    /** Without a store, changes are discarded. */
+    private readonly store: JournalStore | undefined,
+  ) {}
+
+  /** Records every change that was committed before this call. Concurrent callers share one pass. */
+  flush(): Promise<void> {
+    if (this.queued === undefined) {
+      this.queued = this.running.then(() => {
+        this.queued = undefined;
+        return this.pass();
+      });
+      this.running = this.queued.catch(() => (this.failedAt = performance.now()));
+    }
+    return this.queued;
+  }
+
+  /** Like `flush`, but waits only briefly. @returns whether the changes are recorded. */
+  async tryFlush(): Promise<boolean> {
+    return (
+      performance.now() - this.failedAt >= RETRY_MS &&
+      within(WAIT_MS, this.flush()).then(
+        () => true,
+        () => false,
+      )
+    );
+  }
+
+  /** Records the last changes if the store allows it. */
+  async stop(): Promise<void> {
+    await this.tryFlush();
+    this.stopping.abort();
+  }
+
+  private async pass(): Promise<void> {
+    const { records, store } = this;
+    const { signal } = this.stopping;
+    // The first pass always runs, so that an idle installation also has a base backup and a marker.
+    if (this.hasBase !== undefined && (await records.backlogSeconds()) === undefined) {
+      return;
+    }
+    this.hasBase ||= (await store?.backups.ensureBase(signal)) ?? false;
+    const journal = this.hasBase ? store?.journal : undefined;
+    try {
+      await records.takeChanges(async (changes) => journal?.append(changes, signal));
+    } catch (error) {
+      if (!(error instanceof DomainError && error.code === 'JOURNAL_AHEAD')) {
+        throw error;
+      }
+      await records.startTimeline();
+      this.hasBase = undefined;
+      await this.pass();
+    }
+  }
+}

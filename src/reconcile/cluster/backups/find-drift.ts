@@ -1,0 +1,82 @@
+/** After a platform restore, compares a cluster's live configs and manifests with the restored records. */
+import { changedFields } from '../../../domain/machine-config/changed-fields';
+import { parseConfigDocuments } from '../../../domain/machine-config/config-document';
+import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
+import { DomainError } from '../../../domain/shared/errors';
+import { firstFew } from '../../../domain/shared/first-few';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows, MachineRow } from '../cluster-rows';
+import { inputHash, machineConfigInput } from '../config/machine-config-inputs';
+import { renderForMachine } from '../config/render-for-machine';
+import { readWithPauses } from '../manifests/execute-manifest';
+import { hashOf, manifestsOf, yamlVersionOf } from '../manifests/manifest-records';
+import { findSet, targetOf } from '../step-target';
+import type { StepTools } from '../step-tools';
+
+/** Adds the differences to the rows. A config that matches is recorded as applied, so that a release does not send it. */
+export async function withDrift(tools: StepTools, rows: ClusterRows, lease: Lease): Promise<ClusterRows> {
+  const { cluster } = rows;
+  if (cluster.recovery === undefined || cluster.deleteRequestedAt !== undefined || !cluster.hasSecrets) {
+    return rows;
+  }
+  const drift: string[] = [];
+  const compare = (what: string, read: Promise<readonly string[]>): Promise<boolean> =>
+    read.then(
+      (changed) => {
+        drift.push(...(changed.length > 0 ? [`${what} would change: ${firstFew(changed)}`] : []));
+        return changed.length === 0;
+      },
+      (error: unknown) => {
+        if (!(error instanceof DomainError)) {
+          throw error;
+        }
+        drift.push(`${what} could not be compared (${error.code})`);
+        return false;
+      },
+    );
+  const machines = await Promise.all(
+    rows.machines.map(async (machine) => {
+      const hash = inputHash(machineConfigInput(rows, findSet(rows, machine.setId), machine, tools.settings));
+      const isDue = !machine.gone && machine.facts?.contact === 'configured' && machine.configHash !== hash;
+      if (
+        !isDue ||
+        !(await compare(`the config of ${machine.hostname}`, configChanges(tools, rows, machine)))
+      ) {
+        return machine;
+      }
+      await tools.store.recordConfigState(lease, machine.id, { hash });
+      return { ...machine, configHash: hash };
+    }),
+  );
+  for (const manifest of manifestsOf(cluster, tools.settings).filter(({ mode }) => mode === 'full')) {
+    await compare(`manifest ${manifest.name}`, objectChanges(tools, rows, manifest));
+  }
+  return {
+    ...rows,
+    machines,
+    cluster: { ...cluster, recovery: { ...cluster.recovery, drift: drift.sort() } },
+  };
+}
+
+async function configChanges(tools: StepTools, rows: ClusterRows, machine: MachineRow): Promise<string[]> {
+  const { target, text } = await renderForMachine(tools, rows, machine, 'live');
+  const live = await tools.talos.readConfig(target);
+  return live === text ? [] : changedFields(parseConfigDocuments(live), parseConfigDocuments(text));
+}
+
+async function objectChanges(
+  tools: StepTools,
+  rows: ClusterRows,
+  { name, content }: ManifestSpec,
+): Promise<string[]> {
+  const via = rows.machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
+  if (via === undefined) {
+    throw new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', 'no API server is ready');
+  }
+  const { objects } = await readWithPauses(
+    content,
+    yamlVersionOf(rows.cluster.manifests[name], hashOf(content)),
+  );
+  const changed = await tools.kubernetes.diff(await targetOf(tools, rows, via), objects);
+  return changed.map((object) => `${object.kind} ${object.name}`);
+}

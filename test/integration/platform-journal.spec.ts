@@ -1,0 +1,330 @@
+/** The journal between platform backups: what the API changes is in the store, and a restore has it or says what is missing. */
+import { readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { v7 } from 'uuid';
+import { Client } from 'pg';
+import { makePlatformArchive } from '../../src/app/backup-parts';
+import {
+  NOT_KEPT,
+  PgPlatformRecords,
+} from '../../src/infrastructure/prisma/platform-backups/export-platform-records';
+import { SystemPrisma } from '../../src/infrastructure/prisma/prisma-clients';
+import { loadConfig } from '../../src/platform/config/config';
+import { JournalArchive } from '../../src/reconcile/backup/journal-archive';
+import { JournalWriter } from '../../src/reconcile/backup/journal-writer';
+import { PlatformBackupWorker } from '../../src/reconcile/backup/platform-backups';
+import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+import { createTestDatabase, type TestDatabase } from '../support/database';
+import { platformAdmin } from '../support/platform-admin';
+import { temporaryDirectory } from '../support/simulated-cloud';
+
+/** A restore clears these tables, or the servers fill them again. Events and the step journal are only history. */
+const NOT_JOURNALED = [
+  ...['backup_downloads', 'browser_sessions', 'discovery_affiliates', 'events', 'idempotency_keys'],
+  ...['reconcile_keys', 'release_feeds', 'remediation_breakers', 'step_journal', ...NOT_KEPT],
+];
+const HOUR_MS = 3_600_000;
+
+let dir: string;
+let aheadMs: number;
+let cleanups: (() => unknown)[];
+beforeEach(() => {
+  const temporary = temporaryDirectory();
+  [dir, aheadMs, cleanups] = [path.join(temporary.dir, 'store'), 0, [temporary.remove]];
+});
+afterEach(async () => {
+  for (const cleanup of cleanups.reverse()) {
+    await cleanup();
+  }
+});
+
+const envOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase): NodeJS.ProcessEnv => ({
+  ...{ DATABASE_URL: appUrl, DATABASE_SYSTEM_URL: systemUrl, DATABASE_OWNER_URL: adminUrl },
+  ...{ SECRETS_KEY: Buffer.alloc(32, 7).toString('base64'), BACKUP_DIR: dir },
+});
+const files = (folder: string): string[] =>
+  readdirSync(path.join(dir, folder))
+    .sort()
+    .map((name) => path.join(dir, folder, name));
+
+/** Starts an API on a new database, with the backup jobs that a worker would run. */
+async function install() {
+  const api = await createTestApi();
+  const prisma = new SystemPrisma({ url: api.database.systemUrl, poolSize: 1 });
+  cleanups.push(
+    () => api.close(),
+    () => prisma.$disconnect(),
+  );
+  const archive = makePlatformArchive(loadConfig(envOf(api.database)).values);
+  if (archive === undefined) {
+    throw new Error('no store');
+  }
+  const records = new PgPlatformRecords(api.database.systemUrl, prisma);
+  const now = (): Date => new Date(Date.now() + aheadMs);
+  const backups = new PlatformBackupWorker({
+    records,
+    archive,
+    now,
+    newId: () => v7({ msecs: now().getTime() }),
+  });
+  const writer = new JournalWriter(records, { backups, journal: new JournalArchive(archive) });
+  const token = await api.token('acme', 'admin');
+  const call = async (method: 'POST' | 'DELETE', url: string, body?: object) => {
+    const answer = await api.send(method, `tenants/acme/${url}`, { token, body });
+    expect([url, answer.status < 300 ? 'ok' : answer.text]).toEqual([url, 'ok']);
+    return answer.body;
+  };
+  const create = async (name: string): Promise<void> => {
+    await call('POST', 'templates:sync', { template: managedTemplate(name) });
+    await writer.flush();
+  };
+  return { api, records, backups, writer, call, create };
+}
+
+/** Restores into a new database. */
+async function restore(...args: string[]) {
+  const database = await createTestDatabase();
+  const output = (await platformAdmin(envOf(database), 'restore', ...args)).join('\n');
+  const sql = new Client(database.adminUrl);
+  await sql.connect();
+  cleanups.push(
+    () => database.drop(),
+    () => sql.end(),
+  );
+  const clusters = (await sql.query<{ name: string }>('SELECT name FROM clusters ORDER BY 1')).rows.map(
+    ({ name }) => name,
+  );
+  return { output, sql, clusters, env: envOf(database) };
+}
+
+const TRIGGERS = `
+  SELECT relname AS name, string_to_array(encode(tgargs, 'escape'), '\\000') AS args,
+         ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid) AS columns,
+         ARRAY(SELECT attname FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
+               WHERE indrelid = c.oid AND indisprimary)::text AS key
+  FROM pg_class c LEFT JOIN pg_trigger ON tgrelid = c.oid AND tgname = 'journal' AND tgenabled = 'O'
+  WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND relname <> ALL ($1) ORDER BY 1`;
+
+async function journaledTables(sql: Client) {
+  type Row = { name: string; args: string[] | null; columns: string[]; key: string };
+  return (await sql.query<Row>(TRIGGERS, [NOT_JOURNALED])).rows.map(({ args, ...table }) => ({
+    ...table,
+    triggerKey: args?.[0],
+    ignored: Object.keys(JSON.parse(args?.[1] ?? '{}') as object),
+  }));
+}
+
+/** The rows of all journaled tables, without the columns that the journal ignores and the hold that a restore adds. */
+async function contents(sql: TestApi['sql']): Promise<Record<string, unknown[]>> {
+  const all: Record<string, unknown[]> = {};
+  for (const { name, ignored } of await journaledTables(sql)) {
+    const text = `SELECT to_jsonb(t) - $1::text[] AS row FROM ${name} t ORDER BY 1`;
+    all[name] = (await sql.query(text, [[...ignored, 'recovery']])).rows;
+  }
+  return all;
+}
+
+test('every table is journaled by its primary key; a new one needs journal_table() in its migration', async () => {
+  const tables = await journaledTables((await install()).api.sql);
+  expect(tables.length).toBeGreaterThan(30);
+  expect(tables.filter(({ key, triggerKey }) => key !== triggerKey).map(({ name }) => name)).toEqual([]);
+  expect(tables.flatMap(({ ignored, columns }) => ignored.filter((one) => !columns.includes(one)))).toEqual(
+    [],
+  );
+});
+
+test('tenants, clusters, pauses, deletions, rotations and revocations since the backup are restored', async () => {
+  const { api, writer, call, create } = await install();
+  await call('POST', 'tokens', { name: 'revoked', role: 'viewer' });
+  await call('POST', 'tokens', { name: 'rotated', role: 'viewer' });
+  await call('POST', 'providers', { name: 'lab' });
+  const joinToken = await call('POST', 'providers/lab/join-tokens', {});
+  await api.sql.query(
+    `INSERT INTO role_bindings (id, tenant_id, issuer, "group", role, created_by, created_at) VALUES ($1, $1, 'i', 'g', 'viewer', 'test', now())`,
+    [api.tenantIds.acme],
+  );
+  await call('POST', 'templates:sync', { template: managedTemplate('reused') });
+  await create('paused');
+
+  await call('DELETE', 'tokens/revoked');
+  await call('POST', 'tokens/rotated:rotate', { keepFormerSeconds: 0 });
+  await call('DELETE', `providers/lab/join-tokens/${joinToken.id}`);
+  await call('DELETE', `role-bindings/${api.tenantIds.acme}`);
+  await call('POST', 'clusters/paused:pause', { reason: 'maintenance' });
+  await api.sql.query(`UPDATE clusters SET bootstrapped_at = now()`);
+  await writer.flush();
+  await api.send('POST', 'tenants', {
+    token: await api.token('platform', 'platform-admin'),
+    body: { name: 'initech' },
+  });
+  await call('POST', 'templates:sync', { template: managedTemplate('paused').replace('xs', 's') });
+  // One record deletes a cluster and creates another with its name.
+  await api.sql.query(`DELETE FROM clusters WHERE name = 'reused'`);
+  await create('reused');
+
+  const { output, sql } = await restore();
+  expect(output).toContain('Replayed 3 journal records.');
+  const restored = await contents(sql);
+  expect(restored).toEqual(await contents(api.sql));
+  expect([restored['tenants']?.length, restored['role_bindings']?.length]).toEqual([4, 0]);
+  expect((await restore('--skip-journal')).clusters).toEqual(['paused', 'reused']);
+});
+
+test('heartbeats and status updates write no record', async () => {
+  const { api, records, create } = await install();
+  await create('shop');
+  await api.sql.query(
+    `UPDATE providers SET last_heartbeat_at = now(); UPDATE clusters SET explain = '{"a": 1}', name = name`,
+  );
+  expect(await records.backlogSeconds()).toBeUndefined();
+});
+
+test('a change that commits while a record is written goes into the next one', async () => {
+  const { api, records, create } = await install();
+  await create('shop');
+  await api.sql.query(`BEGIN; UPDATE clusters SET name = 'renamed'`);
+  await records.takeChanges(() => api.sql.query('COMMIT').then(() => undefined));
+  expect(await records.backlogSeconds()).toBeDefined();
+});
+
+test('missing and damaged records are named, and nothing is restored without --allow-gaps', async () => {
+  const { api, create } = await install();
+  for (const name of ['a', 'b', 'c', 'd', 'e', 'f']) {
+    // This deletion is in a record that goes missing, so the restore sees two clusters named a.
+    await api.sql.query(`DELETE FROM clusters WHERE name = 'a' AND $1`, [name === 'b']);
+    await create(name === 'e' ? 'a' : name);
+  }
+  const [, b = '', , d = '', , f = '', marker = ''] = files('journal');
+  rmSync(b);
+  truncateSync(d, 400);
+  rmSync(f);
+  const gaps = [
+    /000000000002 is missing/,
+    /000000000004 cannot be read: the stored file was modified or truncated/,
+    /000000000005 has a row of clusters that conflicts/,
+    /000000000006 is missing/,
+  ];
+  const [refused, allowed] = [await restore(), await restore('--allow-gaps')];
+  gaps.forEach((gap) => [refused, allowed].forEach(({ output }) => expect(output).toMatch(gap)));
+  expect([refused.clusters, allowed.clusters]).toEqual([[], ['a', 'c']]);
+  rmSync(marker);
+  expect((await restore()).output).toMatch(
+    /-newest is missing or damaged, so later records may be missing too/,
+  );
+});
+
+test('changes during a store outage are recorded after it, and the failed attempts leave no gap', async () => {
+  const { records, writer, call, create } = await install();
+  await create('before');
+  renameSync(dir, `${dir}.away`);
+  writeFileSync(dir, '');
+  await expect(create('during')).rejects.toThrow('ENOTDIR');
+  await call('POST', 'clusters/before:pause', { reason: 'the API still works' });
+  expect([await writer.tryFlush(), await records.backlogSeconds()]).toEqual([false, expect.any(Number)]);
+  rmSync(dir);
+  renameSync(`${dir}.away`, dir);
+  await writer.flush();
+  expect(await records.backlogSeconds()).toBeUndefined();
+  expect((await restore()).clusters).toEqual(['before', 'during']);
+});
+
+test('without a store changes are discarded, which a later restore reports', async () => {
+  const { records, call, create } = await install();
+  await create('before');
+  await call('POST', 'templates:sync', { template: managedTemplate('unrecorded') });
+  await new JournalWriter(records, undefined).flush();
+  expect(await records.backlogSeconds()).toBeUndefined();
+  await create('after');
+  expect((await restore()).output).toMatch(/failed: the journal is incomplete[^]*000000000002 is missing/);
+});
+
+test('a database that lost commits in a failover starts a new timeline, so they are not replayed', async () => {
+  const { api, create } = await install();
+  for (const name of ['kept', 'lost', 'lost-too']) {
+    await create(name);
+  }
+  await api.sql.query(
+    `DELETE FROM clusters WHERE name <> 'kept'; DELETE FROM journal_outbox; UPDATE journal_state SET last_number = 1`,
+  );
+  await create('later');
+  expect((await restore()).clusters).toEqual(['kept', 'later']);
+});
+
+test('records are kept for the backups of the last day, and an older backup reports that they are gone', async () => {
+  const { backups, create } = await install();
+  await create('a');
+  await create('b');
+  for (const [name, hours] of [
+    ['c', 2],
+    ['d', 25],
+  ] as const) {
+    aheadMs = hours * HOUR_MS;
+    await backups.poll();
+    await create(name);
+  }
+  expect(files('journal').map((file) => file.slice(-1))).toEqual(['3', '4', 't']);
+  const [oldest = '', recent = ''] = files('platform').map((file) => path.basename(file));
+  expect((await restore(recent)).clusters).toEqual(['a', 'b', 'c', 'd']);
+  expect((await restore(oldest)).output).toContain('000000000002 is missing');
+});
+
+test('a new installation on the same store neither shadows nor deletes the backups of the lost one', async () => {
+  const lost = await install();
+  await lost.writer.flush();
+  await lost.create('shop');
+  const needed = [...files('platform'), ...files('journal')];
+
+  const mistaken = await install();
+  aheadMs = 2 * HOUR_MS;
+  await mistaken.writer.flush();
+  await expect(mistaken.backups.poll()).rejects.toThrow('the store has backups of an earlier one');
+  expect([...files('platform'), ...files('journal')]).toEqual(needed);
+  // Earlier releases do back up an empty installation.
+  await platformAdmin(envOf(mistaken.api.database), 'backup');
+  expect(await restore()).toMatchObject({
+    output: expect.stringMatching(/^Skipped backup/),
+    clusters: ['shop'],
+  });
+
+  await mistaken.create('new');
+  for (let days = 1; days <= 4; days += 1) {
+    aheadMs = days * 24 * HOUR_MS;
+    await mistaken.backups.poll();
+  }
+  expect([...files('platform'), ...files('journal')]).toEqual(expect.arrayContaining(needed));
+  expect((await restore()).output).toMatch(/^failed: the store has backups of two installations/);
+  expect((await restore(path.basename(needed[0] ?? ''))).clusters).toEqual(['shop']);
+});
+
+test('a cluster that differs is released only with the code of its current differences and steps', async () => {
+  await (await install()).create('shop');
+  const { sql, env } = await restore();
+  const release = (...args: string[]) =>
+    platformAdmin(env, 'release', 'acme/shop', '--reason', 'reviewed', ...args);
+  const plan = (target: string) =>
+    sql.query('UPDATE clusters SET conditions = $1, explain = $2', [
+      JSON.stringify([{ type: 'MatchesItsRecords', status: 'False', message: 'too many machines' }]),
+      { refused: [{ action: 'RequestDeprovision', target, reason: 'PlatformRestored' }] },
+    ]);
+  const codeIn = (lines: string[]): string => /--confirm (\w+)/.exec(lines.join())?.[1] ?? '';
+  expect(await release()).toEqual([
+    expect.stringContaining('not been probed'),
+    expect.stringMatching(/^failed: nothing was released/),
+  ]);
+  await plan('a');
+  const seen = await release();
+  expect(seen).toContain('  would run: RequestDeprovision a (the machine is then wiped and destroyed)');
+  await plan('b');
+  const changed = await release('--confirm', codeIn(seen));
+  expect(changed.at(-1)).toMatch(/^failed: nothing was released/);
+  expect(await release('--confirm', codeIn(changed))).toEqual(['acme/shop released']);
+});
+
+test('a restore from an empty store, or into a database that is in use, is refused', async () => {
+  expect((await restore()).output).toBe('failed: platform backup not found');
+  const { api, create } = await install();
+  await create('shop');
+  expect(await platformAdmin(envOf(api.database), 'restore')).toEqual([
+    expect.stringMatching(/^failed: Quorate processes/),
+  ]);
+});
