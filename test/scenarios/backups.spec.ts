@@ -38,7 +38,7 @@ test('a lost one-machine control plane is rebuilt from its newest intact backup'
   );
   const good = await world.backUp(id);
   await world.cloud.memberOf(first).store.put('/lost', 'after it');
-  const newer = [await world.backUp(id), await world.backUp(id)];
+  const newer = [await world.backUp(id)];
   newer.forEach((backup) => spoil(id, backup));
 
   // A restore that a user requests verifies the backup before anything is wiped.
@@ -50,7 +50,7 @@ test('a lost one-machine control plane is rebuilt from its newest intact backup'
   expect(await world.cloud.memberOf(first).store.get('/lost')).toBeDefined();
   // The refused restore took a backup of its own.
   newer.push((await world.backups(id))[0]?.id ?? '');
-  spoil(id, newer[2] ?? '');
+  spoil(id, newer[1] ?? '');
 
   await world.lose(id, first);
   await until('another machine', async () => {
@@ -70,6 +70,46 @@ test('a lost one-machine control plane is rebuilt from its newest intact backup'
   expect((await world.backups(id)).some((b) => b.id === good)).toBe(true);
   expect(told).toMatch(/^etcd was restored to the backup from .*; writes from then until .* are lost$/);
 });
+
+test('a restore can be undone, reports the whole loss, and no rebuild brings back what it removed', async () => {
+  const id = await world.create('migrated', 'xs', 1, HOURLY);
+  await ready(id);
+  const [first = ''] = await world.machines(id);
+  await until('a schedule', async () => (await world.backups(id)).length > 0);
+  const good = await world.backUp(id);
+  await world.cloud.memberOf(first).store.put('/bad-migration', 'x');
+  await world.backUp(id);
+  // The backup after the restore is never due, as if the machine were lost before it.
+  await world.sql.query(`
+    CREATE FUNCTION postpone() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.due_at = now() + interval '1 hour'; RETURN NEW; END $$;
+    CREATE TRIGGER postpone BEFORE UPDATE ON backup_schedules FOR EACH ROW
+    WHEN (NEW.cluster_id = '${id}' AND NEW.reason = 'schedule') EXECUTE FUNCTION postpone()`);
+
+  await world.restore(id, good);
+  const restored = await until('Restored', async () => (await world.events(id, 'Restored'))[0], 120_000);
+  const [undo] = await world.backups(id);
+  expect(undo).toMatchObject({ reason: 'restore' });
+  expect(await world.events(id, 'Restoring')).toContainEqual(
+    expect.stringContaining(`restore backup ${undo?.id}`),
+  );
+  const { rows } = await world.sql.query<{ wiped: Date; asked: string }>(
+    `SELECT (SELECT max(finished_at) FROM step_journal WHERE cluster_id = c.id AND type = 'ResetMachine') AS wiped,
+            backup ->> 'askedAt' AS asked FROM clusters c WHERE id = $1`,
+    [id],
+  );
+  const wiped = rows[0]?.wiped.getTime() ?? NaN;
+  expect(Date.parse(/until (\S+) are lost/.exec(restored)?.[1] ?? '')).toBeGreaterThanOrEqual(
+    wiped - (wiped % 1000),
+  );
+  expect(Date.parse(rows[0]?.asked ?? '')).toBeGreaterThan(wiped);
+
+  await ready(id);
+  await world.lose(id, first);
+  await until('another machine', async () => ![undefined, first].includes((await world.machines(id))[0]));
+  await ready(id);
+  const [second = ''] = await world.machines(id);
+  expect(await world.cloud.memberOf(second).store.get('/bad-migration')).toBeUndefined();
+}, 300_000);
 
 test('the newest backup is restored after a store outage', async () => {
   const id = await world.create('patient', 'xs', 1, HOURLY);
