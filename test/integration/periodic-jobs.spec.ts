@@ -19,6 +19,7 @@ import { makePlatformArchive } from '../../src/app/backup-parts';
 import { loadConfig } from '../../src/platform/config/config';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupWorker } from '../../src/reconcile/backup/backup-worker';
+import { JournalWriter } from '../../src/reconcile/backup/journal-writer';
 import { PlatformArchive } from '../../src/reconcile/backup/platform-archive';
 import { ClusterReconciler } from '../../src/reconcile/cluster/cluster-reconciler';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
@@ -31,6 +32,8 @@ import { startWorker, stopWorker } from '../support/worker';
 const HOUR = 3_600_000;
 const reconciler = new FakeReconciler();
 const runs = jest.spyOn(PeriodicJobs.prototype, 'run');
+// The journal's first pass takes its own platform backup if there is none. platform-journal.spec.ts tests that job.
+jest.spyOn(JournalWriter.prototype, 'flush').mockResolvedValue();
 const ticks = (name: JobName): number => runs.mock.calls.filter(([ran]) => ran === name).length;
 
 const envOf = (database: TestDatabase): Record<string, string> => ({

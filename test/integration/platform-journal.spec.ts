@@ -67,7 +67,9 @@ async function install() {
     now,
     newId: () => v7({ msecs: now().getTime() }),
   });
-  const writer = new JournalWriter(records, { backups, journal: new JournalArchive(archive) });
+  const newWriter = (): JournalWriter =>
+    new JournalWriter(records, { backups, journal: new JournalArchive(archive) });
+  const writer = newWriter();
   const token = await api.token('acme', 'admin');
   const call = async (method: 'POST' | 'DELETE', url: string, body?: object) => {
     const answer = await api.send(method, `tenants/acme/${url}`, { token, body });
@@ -78,7 +80,7 @@ async function install() {
     await call('POST', 'templates:sync', { template: managedTemplate(name) });
     await writer.flush();
   };
-  return { api, records, backups, writer, call, create };
+  return { api, records, backups, writer, newWriter, call, create };
 }
 
 /** Restores into a new database. */
@@ -185,6 +187,23 @@ test('a change that commits while a record is written goes into the next one', a
   await api.sql.query(`BEGIN; UPDATE clusters SET name = 'renamed'`);
   await records.takeChanges(() => api.sql.query('COMMIT').then(() => undefined));
   expect(await records.backlogSeconds()).toBeDefined();
+});
+
+test('several workers that record and back up during writes lose no change', async () => {
+  const { api, records, backups, writer, call, create, newWriter } = await install();
+  await create('shop');
+  const writers = [writer, newWriter(), newWriter()];
+  await Promise.all(
+    writers.map(async (one, index) => {
+      for (let round = 0; round < 8; round += 1) {
+        await call('POST', 'tokens', { name: `t${index}-${round}`, role: 'viewer' });
+        aheadMs += index === 0 && round % 3 === 0 ? HOUR_MS : 0;
+        await Promise.all([one.flush(), index === 0 && backups.poll()]);
+      }
+    }),
+  );
+  expect(await records.backlogSeconds()).toBeUndefined();
+  expect(await contents((await restore()).sql)).toEqual(await contents(api.sql));
 });
 
 test('missing and damaged records are named, and nothing is restored without --allow-gaps', async () => {
