@@ -4,6 +4,9 @@ const PLANNER = '^src/domain/planner/';
 /** The planner's shared layers, lowest first. Features come above them, and `status` above the features. */
 const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
+/** The CLI and the console share the labels of the API's names. */
+const LABELS = '^src/domain/shared/display-labels\\.ts$';
+
 module.exports = {
   forbidden: [
     {
@@ -114,7 +117,10 @@ module.exports = {
       comment: 'The CLI may use only the REST API; use the types generated from OpenAPI.',
       severity: 'error',
       from: { path: '^src/cli/', pathNot: [TEST, '^src/cli/template/'] },
-      to: { path: '^src/', pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$'] },
+      to: {
+        path: '^src/',
+        pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$', LABELS],
+      },
     },
     {
       name: 'cli-reads-templates-as-the-server-does',
@@ -128,7 +134,7 @@ module.exports = {
       comment: 'The console may use only the API in docs/reference/openapi.json.',
       severity: 'error',
       from: { path: '^console/' },
-      to: { path: '^(src|test)/' },
+      to: { path: '^(src|test)/', pathNot: LABELS },
     },
     {
       name: 'server-knows-no-console',

@@ -10,7 +10,13 @@ const COLUMNS = 60;
 let server: FakeApiServer;
 
 beforeEach(async () => {
-  const step = { name: 'Machines destroyed', state: 'running', startedAt: null, finishedAt: null };
+  const step = {
+    name: 'Machines destroyed',
+    label: 'Destroying machines',
+    state: 'running',
+    startedAt: null,
+    finishedAt: null,
+  };
   const running = fakeOperation({
     kind: 'delete',
     steps: [{ ...step, message: 'two of them are left, and the provider that has them is slow today' }],
@@ -81,12 +87,12 @@ test('Ctrl-C leaves the operation running, prints how to resume, and preserves t
 
 test('with NO_COLOR progress has no colors', async () => {
   const { text } = await interrupt('operation watch op-1', /\u001b\[2A/, { NO_COLOR: '1' });
-  expect(text).toContain('● Machines destroyed');
+  expect(text).toContain('● Destroying machines');
   expect(text).not.toMatch(/\u001b\[\d*m/);
 });
 
 test('TERM=dumb gets no escape sequences', async () => {
-  const { text } = await interrupt('operation watch op-1', /Machines destroyed running/, { TERM: 'dumb' });
+  const { text } = await interrupt('operation watch op-1', /Destroying machines: running/, { TERM: 'dumb' });
   expect(text).not.toContain('\u001b');
 });
 

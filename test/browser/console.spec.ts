@@ -89,7 +89,7 @@ describe('the console', () => {
     await page.getByRole('link', { name: 'New cluster' }).first().click();
     await page.getByRole('button', { name: 'managed-ha' }).click();
     await page.getByRole('button', { name: 'Create demo-ha' }).click();
-    await page.getByRole('list', { name: 'Steps' }).getByText('etcd bootstrapped').waitFor(LONG);
+    await page.getByRole('list', { name: 'Steps' }).getByText('Starting etcd').waitFor(LONG);
     await isReady(page);
     await page.getByRole('img', { name: '3 of 3 ready' }).waitFor();
     await page.getByRole('listitem').filter({ hasText: 'etcd leader' }).waitFor();

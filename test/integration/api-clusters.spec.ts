@@ -208,6 +208,9 @@ describe('templates and clusters', () => {
       });
       expect((await post('held:pause', { reason: 'audit' })).body).toEqual(first.body);
       expect((await post('held:pause', { reason: 'longer audit' })).body.pause.reason).toBe('longer audit');
+      expect((await sync(managed('held'))).body.warnings).toContainEqual(
+        expect.objectContaining({ code: 'CLUSTER_PAUSED', reason: expect.stringContaining('longer audit') }),
+      );
       expect((await post('held:resume?dryRun=true')).body.consequences).toHaveLength(1);
       expect((await get('clusters/held')).body.pause.reason).toBe('longer audit');
       expect((await post('held:resume')).body.pause).toBeNull();
@@ -739,7 +742,7 @@ describe('templates and clusters', () => {
     };
     await read();
     const events = ['m3', 'm2', 'm1'].map((message) => `event MembersUnhealthy ${message}`);
-    expect(told).toEqual([...events, expect.stringMatching(/^operation CreateAsked asked for by token:/)]);
+    expect(told).toEqual([...events, expect.stringMatching(/^operation CreateAsked requested by operator/)]);
     await api.sql.query(`DELETE FROM clusters WHERE name = 'storied'`);
     expect((await get('clusters/storied/timeline')).status).toBe(200);
     expect((await get('clusters/nobody/timeline')).status).toBe(404);

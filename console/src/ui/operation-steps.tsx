@@ -1,7 +1,6 @@
 import type { Schemas } from '../api/client';
 import { Glyph, toneOf, type Tone } from './state';
 import { formatDuration, useSpanSince } from './time';
-import { stageLabel } from './format';
 import classes from './operation-steps.module.css';
 
 type Step = Schemas['Operation']['steps'][number];
@@ -18,7 +17,7 @@ export function OperationSteps({ operation }: { operation: Schemas['Operation'] 
 }
 
 function StepItem({ step, isOpen }: { step: Step; isOpen: boolean }) {
-  const { name, state, startedAt, finishedAt, message } = step;
+  const { label, state, startedAt, finishedAt, message } = step;
   // In a finished operation, a step still marked running is where it stopped.
   const tone: Tone = state === 'running' && !isOpen ? 'bad' : toneOf(state);
   return (
@@ -27,7 +26,7 @@ function StepItem({ step, isOpen }: { step: Step; isOpen: boolean }) {
         <Glyph tone={tone} />
       </span>
       <span className={classes.name}>
-        {stageLabel(name)}
+        {label}
         <span className="q-hidden"> {state}</span>
         {message !== '' && (tone === 'busy' || tone === 'bad') && (
           <span className={classes.message}>{message}</span>

@@ -149,8 +149,8 @@ describe('cluster', () => {
     expect(terminal.stdout).toMatchInlineSnapshot(`
 "shop: Ready  (managed xs, Talos 1.13.9, Kubernetes 1.36.0)
 Conditions
-  ✗ EtcdHealthy (NoQuorum): 1 of 3 answers
-  ✓ Ready
+  ✗ EtcdHealthy (No quorum): 1 of 3 answers
+  ✓ 1 of 2 checks passed
 Machines
   none yet
 Operation op-1: create Running, 0s ago
@@ -1012,13 +1012,13 @@ describe('other commands', () => {
     expect(terminal.stdout).toContain('  xs: 1 x 1 CPU, 2Gi memory, 10Gi disk\n');
     expect(terminal.stdout).toContain(
       '  1.14.0  (Kubernetes 1.33 to 1.37)\n' +
-        '  1.8.2  (Kubernetes 1.26 to 1.31, and 1 older in 1.8)\n' +
+        '  1.8.2  (Kubernetes 1.26 to 1.31; 1 earlier Talos patch)\n' +
         '  1.8.0  (own machines only)\n',
     );
     const off = talosVersions.map((one) => ({ ...one, managed: null }));
     server.on('GET options', { body: { ...offer, managedControlPlanes: false, talosVersions: off } });
     await terminal.run('options');
     expect(terminal.stdout).toContain('  1.14.0  (Kubernetes 1.32 to 1.37)\n');
-    expect(terminal.stdout).toContain('and 2 older in 1.8)\n');
+    expect(terminal.stdout).toContain('; 2 earlier Talos patches)\n');
   });
 });

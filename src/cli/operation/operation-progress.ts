@@ -1,5 +1,6 @@
 /** Shows an operation's steps: redrawn on a terminal, or one line per change in a log. */
 import { createColors } from 'picocolors';
+import { displayLabel } from '../../domain/shared/display-labels';
 import { isFinal, type Operation, type OperationStep } from '../api/api-types';
 import { plain } from '../output/plain-text';
 import { duration } from '../output/relative-age';
@@ -54,7 +55,7 @@ export class OperationProgress {
 
   private draw(operation: Operation): void {
     const now = this.terminal.now();
-    const names = operation.steps.map((step) => step.name.length);
+    const names = operation.steps.map((step) => displayLabel(step.name).length);
     const width = Math.max(0, ...names);
     this.screen.draw([
       this.colors.bold(this.cut(headline(operation))),
@@ -66,7 +67,7 @@ export class OperationProgress {
   private stepLine(step: OperationStep, width: number, now: number): string {
     const mark = MARKS[step.state]?.(this.colors) ?? this.colors.dim('○');
     const text = this.cut(
-      `${plain(step.name).padEnd(width)}  ${took(step, now).padStart(4)}  ${plain(step.message)}`,
+      `${plain(displayLabel(step.name)).padEnd(width)}  ${took(step, now).padStart(4)}  ${plain(step.message)}`,
       4,
     );
     return `  ${mark} ${isBegun(step) ? text : this.colors.dim(text)}`;
@@ -86,8 +87,8 @@ export class OperationProgress {
     }
     for (const step of operation.steps.filter(isBegun)) {
       const time = step.finishedAt === null ? '' : ` ${took(step, now)}`;
-      const message = step.message === '' ? '' : `: ${plain(step.message)}`;
-      news(`step ${step.name}`, `  ${plain(step.name)} ${step.state}${time}${message}`);
+      const message = step.message === '' ? '' : ` (${plain(step.message)})`;
+      news(`step ${step.name}`, `  ${plain(displayLabel(step.name))}: ${step.state}${time}${message}`);
     }
   }
 

@@ -7,6 +7,7 @@ let terminal: FakeTerminal;
 
 const step = (name: string, state: string, message = ''): OperationStep => ({
   name,
+  label: name,
   state,
   message,
   startedAt: state === 'pending' ? null : '2026-06-01T12:00:00.000Z',
@@ -53,9 +54,9 @@ test('without a terminal, each change is one line on stderr and the result is on
   expect(await terminal.run('operation', 'watch', 'op-1')).toBe(0);
   expect(terminal.stderr).toBe(
     'create shop: Running (operation op-1)\n' +
-      '  machines running: 1 of 3\n' +
-      '  machines done 9s\n' +
-      '  bootstrap done 9s\n',
+      '  machines: running (1 of 3)\n' +
+      '  machines: done 9s\n' +
+      '  bootstrap: done 9s\n',
   );
   expect(terminal.stdout).toBe('create shop: Succeeded (operation op-1)\n');
 });

@@ -1,3 +1,4 @@
+import { displayLabel } from '../../domain/shared/display-labels';
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
 import { bytes, relativeAge } from './relative-age';
@@ -5,13 +6,16 @@ import { labelsText } from './labels';
 
 const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 
+const holdOf = ({ pause, conditions }: api.Cluster): string =>
+  pause ? ',Paused' : conditions.some(({ reason }) => reason === 'Paused') ? ',UpgradePaused' : '';
+
 export const clusterShape = (now: number): ListShape<api.Cluster> => ({
   noun: 'cluster',
   name: (c) => c.name,
   none: 'No clusters. Create one: quorate template sync -f FILE --wait',
   columns: [
     { title: 'NAME', cell: (c) => c.name },
-    { title: 'STATE', cell: (c) => c.state },
+    { title: 'STATE', cell: (c) => `${c.state}${holdOf(c)}` },
     { title: 'CONTROL PLANE', cell: (c) => (c.managed ? `managed ${c.size ?? ''}` : 'own machines') },
     { title: 'TALOS', cell: (c) => c.talosVersion },
     { title: 'KUBERNETES', cell: (c) => c.kubernetesVersion },
@@ -44,7 +48,7 @@ export const clusterMachineShape = (now: number): ListShape<api.ClusterMachine> 
     { title: 'TALOS', cell: (m) => m.talosVersion },
     { title: 'KUBERNETES', cell: (m) => m.kubernetesVersion },
     { title: 'AGE', cell: (m) => relativeAge(m.createdAt, now) },
-    { title: 'MARKS', cell: (m) => m.marks.map((mark) => mark.kind).join(', ') },
+    { title: 'PROTECTION', cell: (m) => m.marks.map((mark) => mark.kind).join(', ') },
     { title: 'ROLE', cell: (m) => m.role, wide: true },
     { title: 'MESSAGE', cell: (m) => m.message },
   ],
@@ -72,7 +76,7 @@ export const eventShape = (now: number): ListShape<api.Event> => ({
   columns: [
     { title: 'LAST', cell: (e) => relativeAge(e.lastAt, now) },
     { title: 'TYPE', cell: (e) => e.type },
-    { title: 'REASON', cell: (e) => e.reason },
+    { title: 'REASON', cell: (e) => displayLabel(e.reason) },
     { title: 'CLUSTER', cell: (e) => e.cluster },
     { title: 'COUNT', cell: (e) => e.count },
     { title: 'MESSAGE', cell: (e) => e.message },
@@ -87,7 +91,7 @@ export const timelineShape = (now: number): ListShape<api.TimelineEntry> => ({
     { title: 'AGE', cell: (e) => relativeAge(e.at, now) },
     { title: 'KIND', cell: (e) => e.kind },
     { title: 'TYPE', cell: (e) => e.type },
-    { title: 'REASON', cell: (e) => e.reason },
+    { title: 'REASON', cell: (e) => displayLabel(e.reason) },
     { title: 'COUNT', cell: (e) => e.count },
     { title: 'MESSAGE', cell: (e) => e.message },
   ],
@@ -137,7 +141,7 @@ export const machineShape = (now: number): ListShape<api.Machine> => ({
     { title: 'HOSTNAME', cell: (m) => m.hostname },
     { title: 'PROVIDER', cell: (m) => m.provider },
     { title: 'CLUSTER', cell: (m) => m.cluster },
-    { title: 'CONTACT', cell: (m) => m.contact },
+    { title: 'STATUS', cell: (m) => displayLabel(m.contact ?? '') },
     { title: 'STAGE', cell: (m) => m.stage },
     { title: 'TALOS', cell: (m) => m.talosVersion },
     { title: 'AGE', cell: (m) => relativeAge(m.firstSeenAt, now) },

@@ -15,6 +15,8 @@ type Flags = Record<string, unknown>;
 export interface LeafSpec {
   /** The command's name and arguments, such as `get <name>`. */
   readonly usage: string;
+  /** An earlier name that keeps working. */
+  readonly alias?: string;
   readonly about: string;
   readonly examples: readonly string[];
   readonly options?: readonly Option[];
@@ -44,6 +46,7 @@ export const examplesText = (examples: readonly string[]): string =>
 
 export function leaf(parent: Command, spec: LeafSpec): Command {
   const command = parent.command(spec.usage).description(spec.about);
+  command.aliases(spec.alias === undefined ? [] : [spec.alias]);
   spec.options?.forEach((one) => command.addOption(one));
   if (spec.local !== 'no-output') {
     command.addOption(OUTPUT());

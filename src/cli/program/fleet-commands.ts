@@ -19,11 +19,14 @@ export function declareFleetCommands(program: Command, context: ProgramContext):
     usage: 'clusters',
     about: 'List clusters of all tenants, longest waiting first',
     examples: [
-      'quorate fleet clusters --signal inquorate --tenant platform',
+      'quorate fleet clusters --signal quorum-lost --tenant platform',
       'quorate fleet clusters --state Degraded,Provisioning --order -createdAt --tenant platform',
     ],
     options: [
-      option('--signal <name>', 'inquorate, not-backed-up, stuck, failing, unpublished, due or in-pass'),
+      option(
+        '--signal <name>',
+        'quorum-lost, not-backed-up, stuck, failing, unpublished, due or reconciling',
+      ),
       option('--state <names>', 'filter by state (comma-separated)'),
       option('--waits-for <reason>', 'wait reason, as shown by fleet status'),
       option('--search <text>', 'substring of TENANT/CLUSTER'),

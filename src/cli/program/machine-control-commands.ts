@@ -25,24 +25,29 @@ export function declareMachineControlCommands(cluster: Command, { terminal }: Pr
       load().mark(terminal, [name, machine], 'unlock', flags),
   });
   leaf(cluster, {
-    usage: 'keep-machine <name> <machine>',
+    usage: 'protect-machine <name> <machine>',
+    alias: 'keep-machine',
     about: 'Exclude a machine from replacement, even if it is unhealthy',
-    examples: ['quorate cluster keep-machine shop shop-pool-4k2 --reason "disk is being read"'],
+    examples: ['quorate cluster protect-machine shop shop-pool-4k2 --reason "disk is being read"'],
     options: [REASON()],
     run: ([name = '', machine = ''], flags: actions.MarkFlags) =>
       load().mark(terminal, [name, machine], 'keep', flags),
   });
   leaf(cluster, {
-    usage: 'unkeep-machine <name> <machine>',
+    usage: 'unprotect-machine <name> <machine>',
+    alias: 'unkeep-machine',
     about: 'Re-enable automatic replacement of a machine',
-    examples: ['quorate cluster unkeep-machine shop shop-pool-4k2'],
+    examples: ['quorate cluster unprotect-machine shop shop-pool-4k2'],
     run: ([name = '', machine = ''], flags: SessionFlags) =>
       load().mark(terminal, [name, machine], 'unkeep', flags),
   });
   leaf(cluster, {
-    usage: 'force-end <name> <machine>',
+    usage: 'force-delete-machine <name> <machine>',
+    alias: 'force-end',
     about: 'Stop waiting for an offline provider to destroy a machine; it may still exist',
-    examples: ['quorate cluster force-end shop shop-pool-4k2 --reason "rack is gone for good" --dry-run'],
+    examples: [
+      'quorate cluster force-delete-machine shop shop-pool-4k2 --reason "rack is gone for good" --dry-run',
+    ],
     options: [REASON(), DRY_RUN()],
     run: ([name = '', machine = ''], flags: actions.MarkFlags) =>
       load().mark(terminal, [name, machine], 'force-end', flags),

@@ -26,9 +26,16 @@ export function explainRefusal(refusal: AccessRefusal): Explained {
   const { role, access, tenantName, ownTenant } = refusal;
   const where = ownTenant ? '' : ` in tenant ${tenantName}`;
   return {
-    message: `role ${role} may not ${access.verb} ${access.resource}${where}`,
+    message: needsPlatformRole(refusal)
+      ? `this request requires a platform role, not ${role}`
+      : `role ${role} may not ${access.verb} ${access.resource}${where}`,
     help: helpFor(refusal),
   };
+}
+
+function needsPlatformRole({ role, access }: AccessRefusal): boolean {
+  const roles = Object.keys(findAccessRow(access)?.reach ?? {}) as AccessRole[];
+  return !isPlatformRole(role) && roles.length > 0 && roles.every(isPlatformRole);
 }
 
 function helpFor({ role, access, tenantName, ownTenant }: AccessRefusal): string {

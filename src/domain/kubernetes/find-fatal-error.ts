@@ -11,7 +11,8 @@ export function findFatalError(log: string): string | undefined {
 }
 
 /** Errors of flags that parse but fail validation. Other errors, such as an etcd timeout, may be temporary. */
-const INVALID_FLAG = /feature gate|(?:^|[\s["'])--[a-z]|plugin .* is unknown/;
+const INVALID_FLAG =
+  /feature gate|(?:^|[\s["'])--[a-z]|plugin .* is unknown|runtime-config|unknown api groups|has not been registered/;
 
 /** Whether the component exited on a bad flag, which it will do on every start. */
 export function hasFlagError(log: string): boolean {

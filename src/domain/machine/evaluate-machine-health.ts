@@ -1,6 +1,7 @@
 /** Evaluates a machine's health conditions and their summary. `Unknown` is neither healthy nor a reason to act. */
 import type { ConditionDraft, ConditionStatus } from '../shared/condition';
 import { oncePer } from '../shared/once-per';
+import { describeUnready } from './describe-unready';
 import type { MachineFacts } from './machine-facts';
 import type { ConditionType, ConditionReason } from '../shared/condition-names';
 
@@ -164,11 +165,12 @@ function evaluateNode(facts: MachineFacts): HealthVerdict {
     : verdict('False', 'NodeNotReady', 'the Kubernetes Node is not ready');
 }
 
-function evaluateReadiness({ contact, ready, unmetConditions = [] }: MachineFacts): HealthVerdict {
+function evaluateReadiness(facts: MachineFacts): HealthVerdict {
+  const { contact, ready } = facts;
   if (contact !== 'configured' || ready === undefined) {
     return verdict('Unknown', 'NotTold', 'Talos has not reported readiness');
   }
   return ready
     ? verdict('True', 'TalosReady', 'Talos reports ready')
-    : verdict('False', 'NotReady', `waiting for ${unmetConditions.join(', ') || 'itself'}`);
+    : verdict('False', 'NotReady', describeUnready(facts) ?? 'Talos is not ready');
 }

@@ -117,6 +117,8 @@ export interface MachineFacts {
   readonly peersUp?: readonly string[];
   /** The API server is not ready, and its log shows that it exited on a bad flag. */
   readonly apiServerRejectsFlags?: true;
+  /** That error, without secrets and addresses. */
+  readonly apiServerError?: string;
   /** The Talos API is unreachable, but the API server answers, ready or not. */
   readonly kubernetesAnswers?: true;
   /** The running Kubernetes versions, which may differ from the config. Available without a Node. */

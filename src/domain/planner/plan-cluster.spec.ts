@@ -326,7 +326,9 @@ describe('status', () => {
   });
 
   test('no progress stage is done before those it depends on', () => {
-    const { progress } = planCluster(aCluster(3).with({ hasSecrets: false }).build());
+    const plan = planCluster(aCluster(3).with({ hasSecrets: false }).build());
+    // The removal of workers depends on no other stage.
+    const progress = plan.progress.filter(({ name }) => name !== 'Workers removed');
     expect(progress.map((stage) => stage.state)).toEqual([
       'running',
       ...progress.slice(1).map(() => 'pending'),

@@ -14,6 +14,7 @@ import { awaitFinalBackup } from './disruption/await-backup';
 import { planBootstrap, skipBootstrapOnRemediated } from './provision/plan-bootstrap';
 import { planBootstrapManifests } from './manifests/plan-bootstrap-manifests';
 import { planCaRotation } from './config/plan-ca-rotation';
+import { planNodeCleanup } from './disruption/plan-node-cleanup';
 import { planUncordon } from './disruption/plan-drain';
 import { configsAfterGatewayPort, planGatewayPort } from './provision/plan-gateway-port';
 import { planMachineConfigs } from './config/plan-machine-configs';
@@ -61,6 +62,7 @@ function planActive(snapshot: ClusterSnapshot): PartialPlan {
     planSurplusTeardown(snapshot),
     planUncordon(snapshot),
     planNodeReturn(snapshot),
+    planNodeCleanup(snapshot),
     planAffiliateCleanup(snapshot),
     planManifests(snapshot),
     planBootstrapManifests(snapshot),

@@ -28,7 +28,13 @@ export function listConsequences(
   if (before === undefined) {
     return listMachineSets(after)
       .filter(({ replicas }) => replicas > 0)
-      .map(({ name, replicas }) => harmless(`${machinesOf(replicas)} of set ${name} installed`));
+      .map(({ name, role, replicas }) =>
+        harmless(
+          role === 'worker'
+            ? `Creates ${counted(replicas, 'worker')} in set ${name}`
+            : `Creates ${counted(replicas, 'control-plane machine')}`,
+        ),
+      );
   }
   const images = listImageChanges(before, after);
   const downtime = apiDowntime(before, after, groups, images);

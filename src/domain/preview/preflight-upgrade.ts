@@ -51,7 +51,8 @@ export function preflightUpgrade({ conditions, machines, holds }: Preflight): Pr
     {
       name: 'NotHeld',
       status: holds.length === 0 ? 'passed' : 'waits',
-      message: holds.map(({ by, reason }) => `paused by ${by}: ${reason}`).join('; ') || 'not paused',
+      message:
+        holds.map(({ by, reason }) => `paused by ${by}: ${reason}`).join('; ') || 'upgrades are not paused',
     },
   ];
 }

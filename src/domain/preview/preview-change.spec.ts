@@ -153,8 +153,8 @@ describe('the consequences of a change', () => {
     expect(say(sized(3), sized(1))).toEqual(['! 2 machines of set workers wiped and released']);
     expect(say(sized(1), sized(3))).toEqual(['2 machines of set workers added']);
     expect(say(undefined, sized(2))).toEqual([
-      '1 machine of set control-planes installed',
-      '2 machines of set workers installed',
+      'Creates 1 control-plane machine',
+      'Creates 2 workers in set workers',
     ]);
   });
 

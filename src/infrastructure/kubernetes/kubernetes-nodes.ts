@@ -4,7 +4,7 @@ import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { callKubernetes, type KubernetesResponse, type KubernetesCall } from './kubernetes-call';
-import { isSuccess, parseResponse, unavailable } from './kubernetes-response';
+import { isSuccess, parseResponse, statusMessage, unavailable } from './kubernetes-response';
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
 
 /** Marks our own cordon, so that it is recognized after a crash. */
@@ -110,7 +110,7 @@ export class KubernetesNodes extends ClusterNodes {
   ): Promise<KubernetesResponse> {
     const answer = await this.send(via, call);
     if (!isSuccess(answer.status) && !expected.includes(answer.status)) {
-      throw unavailable(`returned HTTP ${answer.status}`);
+      throw unavailable(`returned HTTP ${answer.status}${statusMessage(answer)}`);
     }
     return answer;
   }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { quote } from '../../domain/checks/check-report';
 import { DomainError } from '../../domain/shared/errors';
 import type { KubernetesResponse } from './kubernetes-call';
 
@@ -21,6 +22,12 @@ const Status = z.object({ message: z.string().min(1) });
 /** The message of a failure Status. It is untrusted and may contain IP addresses. */
 export const failureMessage = ({ status, body }: KubernetesResponse): string =>
   Status.safeParse(parseJson(body)).data?.message ?? `HTTP ${status} ${body}`;
+
+/** The message of a failure Status as a suffix that is safe to show. It names a webhook that refused the request. */
+export function statusMessage({ body }: KubernetesResponse): string {
+  const message = Status.safeParse(parseJson(body)).data?.message;
+  return message === undefined ? '' : `: ${quote(message)}`;
+}
 
 export function parseResponse<T extends z.ZodType>(shape: T, body: string): z.output<T> {
   const parsed = shape.safeParse(parseJson(body));

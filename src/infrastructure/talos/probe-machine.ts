@@ -1,4 +1,7 @@
-import { hasFlagError } from '../../domain/kubernetes/find-fatal-error';
+import { quote } from '../../domain/checks/check-report';
+import { redactMessage } from '../../domain/machine-config/secrets/redact-message';
+import { readConfig } from './machine-config-calls';
+import { findFatalError, hasFlagError } from '../../domain/kubernetes/find-fatal-error';
 import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts } from '../../domain/machine/machine-facts';
 import type { ConfiguredTarget, TalosTarget } from '../../reconcile/ports/talos-machines';
@@ -160,13 +163,18 @@ async function apiServerLogFacts(
   connection: TalosConnection,
   { kubernetesReady, etcd, nodeName }: MachineFacts,
   timeoutMs: number,
-): Promise<Pick<MachineFacts, 'apiServerRejectsFlags'>> {
+): Promise<Pick<MachineFacts, 'apiServerRejectsFlags' | 'apiServerError'>> {
   if (kubernetesReady !== false || etcd === undefined || nodeName === undefined) {
     return {};
   }
   const source = { component: 'kube-apiserver', nodeName };
   const log = await readLog(connection, source, Date.now() + timeoutMs).catch(() => '');
-  return hasFlagError(log) ? { apiServerRejectsFlags: true } : {};
+  if (!hasFlagError(log)) {
+    return {};
+  }
+  const config = await readConfig(connection, Date.now() + timeoutMs).catch(() => undefined);
+  const error = config === undefined ? undefined : findFatalError(redactMessage(log, config));
+  return { apiServerRejectsFlags: true, ...(error !== undefined && { apiServerError: quote(error) }) };
 }
 
 async function kubernetesFacts(

@@ -47,7 +47,7 @@ export class ClusterChoice {
       if (preview.refusal === undefined) {
         return chosen;
       }
-      refusals.push(`${name}: ${whyRefused(preview.refusal)}`);
+      refusals.push(`cannot upgrade ${name}: ${whyRefused(preview.refusal)}`);
       tried += preview.refusal.violations[0]?.code === OF_CLUSTER ? 0 : 1;
       if (tried === TRIED) {
         break;

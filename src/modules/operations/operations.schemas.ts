@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { displayLabel } from '../../domain/shared/display-labels';
 import { PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -17,6 +18,7 @@ export const OperationView = z
     steps: z.array(
       z.strictObject({
         name: z.string(),
+        label: z.string().describe('For display; unlike the name, it may be reworded.'),
         state: z.string(),
         startedAt: Time.nullable(),
         finishedAt: Time.nullable(),
@@ -40,6 +42,7 @@ export function presentOperation(row: OperationRow): OperationView {
     cluster: row.clusterName,
     steps: row.steps.map((step) => ({
       name: step.name ?? '',
+      label: displayLabel(step.name ?? ''),
       state: step.state ?? 'Pending',
       startedAt: step.startedAt ?? null,
       finishedAt: step.finishedAt ?? null,

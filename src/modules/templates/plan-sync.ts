@@ -18,6 +18,7 @@ import { BackupRepository, type BackupRow } from '../backups/backup.repository';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../tenancy/cluster-reach';
 import { TenantUnitOfWork, type TenantTx } from '../tenancy/tenant-unit-of-work';
+import { warnOfHolds } from './warn-of-holds';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
 import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
 import { checkSource } from '../clusters/restore-source';
@@ -121,6 +122,7 @@ export class SyncPlanner {
     const warnings = [
       ...discovery.warnings,
       ...review.warnings,
+      ...warnOfHolds(existing),
       ...(await this.findAwaited(tx, compiled, existing?.id)),
     ];
     const token = previewToken(compiled, existing, options);

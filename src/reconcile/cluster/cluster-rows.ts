@@ -35,6 +35,7 @@ import type { ObjectRef } from '../../domain/manifest/read-manifest';
 import type { ManifestView } from '../../domain/planner/model/manifest-view';
 import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
 import type { RecoveryView } from '../../domain/planner/model/recovery-view';
+import type { NodeCleanup } from '../../domain/planner/model/node-cleanup';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 
 export interface ClusterRow {
@@ -89,6 +90,7 @@ export interface ClusterRow {
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;
   readonly healthChecks?: HealthCheckRound | undefined;
+  readonly nodeCleanup?: NodeCleanup | undefined;
   /** The tenant's patches before their last change, kept for rollbacks. */
   readonly goodPatches?: readonly PatchRow[];
   /** The machine sets that reverted to their last good patches, by set ID. `hash` identifies the patches that failed. */

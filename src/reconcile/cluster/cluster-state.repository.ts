@@ -34,6 +34,7 @@ import type {
   ProjectionRow,
 } from './cluster-rows';
 import type { EtcdUpkeep } from '../../domain/planner/model/etcd-upkeep-view';
+import type { NodeTask } from '../../domain/planner/model/node-cleanup';
 import type { HealthCheckRound } from '../../domain/planner/model/health-check-round';
 
 /** An event for the tenant's timeline. It must not name objects hidden from the tenant. */
@@ -239,6 +240,8 @@ export abstract class ClusterStateRepository {
     record?: ManifestRecord,
   ): Promise<void>;
   abstract recordBootstrapManifests(lease: Lease, clusterId: string, made: BootstrapManifests): Promise<void>;
+  /** Omitting `task` deletes it. */
+  abstract recordNodeTask(lease: Lease, node: string, task?: NodeTask): Promise<void>;
   abstract recordHealthChecks(lease: Lease, clusterId: string, round: HealthCheckRound): Promise<void>;
   /** Records that the machine accepted the latest reset call. */
   abstract recordReset(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;

@@ -83,11 +83,12 @@ test.each([
 
 test.each([
   ['is retried for an hour', 59, []],
-  ['no longer blocks the end of a restore after an hour', 60, ['; not removed: Node old']],
+  ['no longer blocks the end of a restore after an hour', 60, ['retry old', '; not removed yet: Node old']],
 ])('a Node that the Kubernetes API refuses to delete %s', async (_what, minutes, expected) => {
   const told: (string | undefined)[] = [];
   const store = {
     askForBackup: async () => undefined,
+    recordNodeTask: async (_lease: Lease, node: string) => void told.push(`retry ${node}`),
     withEvent: ({ message }: { message: string }) => ({
       endRestore: async () => void told.push(/are lost(.*)/.exec(message)?.[1]),
     }),

@@ -40,6 +40,7 @@ import { endpointUrl } from './config/machine-config-inputs';
 import { patchesHash } from './config/reverted-patches';
 import { findSet } from './step-target';
 import { outdatedSchematics } from './provision/wanted-image';
+import { retryNodeTask } from './disruption/execute-node-cleanup';
 import type { StepTools } from './step-tools';
 import {
   beginEtcdUpkeep,
@@ -169,6 +170,8 @@ export async function executeStep(
       return uncordonNode(tools, step, rows, lease);
     case 'RestartKubelet':
       return restartKubelet(tools, step, rows, lease);
+    case 'CleanUpNode':
+      return retryNodeTask(tools, step, rows, lease);
     case 'RemoveTraces':
       return removeTraces(tools, step, rows, lease);
     case 'ResetMachine':

@@ -1,3 +1,5 @@
+import { freePort } from '../../support/free-port';
+import { until } from '../../support/simulated-cloud';
 import { CONTAINERS, doc, type TestCluster } from './test-cluster';
 
 /** A Node and a namespace of the same name. */
@@ -45,6 +47,41 @@ export function describeNodes(cluster: TestCluster): void {
     expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(true);
     await nodes.uncordon(cluster.via, 'empty');
     expect(await cluster.get('/api/v1/nodes/empty', 'spec.unschedulable')).toBe(after);
+  });
+
+  test('a cordon and a deletion that a dead webhook blocks fail with its name, and without its address', async () => {
+    const path = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/dead';
+    const webhook = `webhooks:
+  - name: nodes.example.com
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    objectSelector: {matchLabels: {guarded: 'true'}}
+    clientConfig: {url: 'https://127.0.0.1:${await freePort()}/'}
+    rules: [{apiGroups: [''], apiVersions: [v1], resources: [nodes], operations: [UPDATE, DELETE]}]`;
+    await cluster.apply(
+      doc('v1 Node guarded', '', "labels: {guarded: 'true'}") +
+        doc('admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration dead', webhook),
+    );
+    const messageOf = (call: Promise<unknown>) =>
+      call.then(
+        () => undefined,
+        ({ message }: Error) => message,
+      );
+    const cordon = await until('the webhook is called', async () => {
+      return (
+        (await messageOf(nodes.drain(cluster.via, 'guarded'))) ??
+        messageOf(nodes.uncordon(cluster.via, 'guarded'))
+      );
+    });
+    for (const message of [cordon, await messageOf(nodes.delete(cluster.via, 'guarded'))]) {
+      expect(message).toContain('failed calling webhook "nodes.example.com"');
+      expect(message).not.toContain('127.0.0.1');
+    }
+    await cluster.server.admin.call('DELETE', path);
+    await until(
+      'the deletion succeeds',
+      async () => (await messageOf(nodes.delete(cluster.via, 'guarded'))) === undefined,
+    );
   });
 
   test('pods under one or two budgets stay, and do not stop the eviction of several pages of others', async () => {

@@ -10,7 +10,7 @@ import { Empty, Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { nameOfOperation, displayLabel, stageLabel } from '../../ui/format';
+import { nameOfOperation, displayLabel } from '../../ui/format';
 import classes from '../../ui/list.module.css';
 
 export function HomePage() {
@@ -121,7 +121,7 @@ function Running({ tenant }: { tenant: string }) {
 function progressOf({ steps, message }: Operation): string {
   const done = steps.filter(({ state }) => state === 'done').length;
   const current = steps.find(({ state }) => state === 'running');
-  return `${done} of ${steps.length} steps done. ${current === undefined ? message : stageLabel(current.name)}`;
+  return `${done} of ${steps.length} steps done. ${current === undefined ? message : displayLabel(current.name)}`;
 }
 
 function Recent({ tenant }: { tenant: string }) {

@@ -114,7 +114,7 @@ function ForceEnd({ row, close }: { row: Stuck; close: () => void }) {
       {preview.data !== undefined && 'consequences' in preview.data && (
         <Consequences consequences={preview.data.consequences} />
       )}
-      <Command>{`quorate cluster force-end ${cluster} ${machine} --tenant ${tenant} --reason WHY`}</Command>
+      <Command>{`quorate cluster force-delete-machine ${cluster} ${machine} --tenant ${tenant} --reason WHY`}</Command>
     </ConfirmDialog>
   );
 }

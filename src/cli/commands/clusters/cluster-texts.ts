@@ -1,4 +1,5 @@
 /** The output of `cluster status` and `cluster explain`: problems first, then one line for what is healthy. */
+import { displayLabel } from '../../../domain/shared/display-labels';
 import { plain } from '../../output/plain-text';
 import type {
   ClusterUpgrades,
@@ -20,21 +21,17 @@ export interface ClusterStatus extends Cluster {
   readonly operation: Operation | null;
 }
 
-/** How many true conditions the cluster summary names. `-o yaml` lists all of them. */
-const NAMED = 2;
-
 function conditionLines(conditions: readonly Condition[]): string[] {
   const bad = conditions.filter((c) => c.status !== 'True');
-  const good = conditions.filter((c) => c.status === 'True').map((c) => c.type);
+  const good = conditions.length - bad.length;
+  const passed =
+    bad.length === 0 ? `All ${good} checks passed` : `${good} of ${conditions.length} checks passed`;
   return [
-    ...bad.map((c) => `  ${c.status === 'False' ? '✗' : '?'} ${c.type} (${c.reason}): ${c.message}`),
-    ...(good.length === 0 ? [] : [`  ✓ ${shortList(good)}`]),
+    ...bad.map(
+      (c) => `  ${c.status === 'False' ? '✗' : '?'} ${c.type} (${displayLabel(c.reason)}): ${c.message}`,
+    ),
+    ...(good === 0 ? [] : [`  ✓ ${passed}`]),
   ];
-}
-
-function shortList(names: readonly string[]): string {
-  const rest = names.length - NAMED;
-  return rest > 1 ? `${names.slice(0, NAMED).join(', ')} and ${rest} more` : names.join(', ');
 }
 
 function machineLines(machines: readonly ClusterMachine[]): string[] {
@@ -123,7 +120,7 @@ export function explainText(explain: Explain, now: number): string {
     `${explain.cluster}: ${explain.state}, ${explain.summary}`,
     ...section(
       'Next',
-      explain.next.map((step) => `${step.type} ${step.target}: ${step.because}`),
+      explain.next.map((step) => `${displayLabel(step.type)} ${step.target}: ${step.because}`),
     ),
     ...section(
       'Waiting',
@@ -131,7 +128,9 @@ export function explainText(explain: Explain, now: number): string {
     ),
     ...section(
       'Refused',
-      explain.refused.map((r) => `${r.action} ${r.target}: ${r.reason}${arithmetic(r.arithmetic)}`),
+      explain.refused.map(
+        (r) => `${displayLabel(r.action)} ${r.target}: ${displayLabel(r.reason)}${arithmetic(r.arithmetic)}`,
+      ),
     ),
     ...section(
       'Replaced machines',

@@ -55,6 +55,13 @@ interface FleetAgent {
 
 const took = (seconds: number | null): string => (seconds === null ? '-' : duration(seconds * 1000));
 
+/** The CLI's names for two of the API's signals. It accepts both. */
+const SIGNAL_NAMES = new Map([
+  ['inquorate', 'quorum-lost'],
+  ['in-pass', 'reconciling'],
+]);
+const nameOfSignal = (signal: string): string => SIGNAL_NAMES.get(signal) ?? signal;
+
 function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): string {
   const counted = ({ value, count, since }: Counted): string =>
     `  ${value}: ${count}, for ${relativeAge(since, now)}`;
@@ -63,7 +70,10 @@ function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): str
     ...(waits.length === 0 ? ['No clusters are waiting'] : ['Wait reasons', ...waits.map(counted)]),
     ...(signals.length === 0
       ? []
-      : ['Signals (quorate fleet clusters --signal NAME)', ...signals.map(counted)]),
+      : [
+          'Signals (quorate fleet clusters --signal NAME)',
+          ...signals.map((one) => counted({ ...one, value: nameOfSignal(one.value) })),
+        ]),
     ...(syncs.length === 0 ? [] : ['Time to Ready (last 24 hours)']),
     ...syncs.map(
       (s) =>
@@ -89,7 +99,7 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
     { title: 'WAITING FOR', cell: (c) => c.waitsFor },
     { title: 'SINCE', cell: (c) => relativeAge(c.waitsSince, now) },
     { title: 'LAST RECONCILE', cell: (c) => relativeAge(c.passedAt, now) },
-    { title: 'SIGNALS', cell: (c) => c.signals.join(', ') },
+    { title: 'SIGNALS', cell: (c) => c.signals.map(nameOfSignal).join(', ') },
     { title: 'MESSAGE', cell: (c) => c.message },
   ],
 });
@@ -103,7 +113,8 @@ interface ClusterFlags extends SessionFlags {
 }
 
 export async function clusters(terminal: Terminal, flags: ClusterFlags): Promise<void> {
-  const { signal, state, waitsFor, search, order } = flags;
+  const { state, waitsFor, search, order } = flags;
+  const signal = [...SIGNAL_NAMES].find(([, name]) => name === flags.signal)?.[0] ?? flags.signal;
   const { api, format, now } = await openSession(terminal, flags);
   const found = await api.list<FleetCluster>('fleet/clusters', { signal, state, waitsFor, search, order });
   await printList(terminal, format, found, clusterShape(now));

@@ -1,3 +1,4 @@
+import { displayLabel } from '../../../domain/shared/display-labels';
 import type { Event, Operation, Options, StuckObject, TimelineEntry } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { waitForOperation } from '../../operation/wait-for-operation';
@@ -55,7 +56,9 @@ function operationText(operation: Operation): string {
   const { error, message } = operation;
   const lines = [
     headline(operation),
-    ...operation.steps.map((s) => `  ${s.name} ${s.state}${s.message === '' ? '' : `: ${s.message}`}`),
+    ...operation.steps.map(
+      (s) => `  ${displayLabel(s.name)}: ${s.state}${s.message === '' ? '' : ` (${s.message})`}`,
+    ),
     ...(error === null ? [] : [`  error ${error.code}: ${error.message}`]),
     ...(message === '' ? [] : [`  ${message}`]),
   ];
@@ -114,7 +117,10 @@ function talosLines({ managedControlPlanes, talosVersions }: Options): string[] 
       const [newest, ...older] = newestFirst.filter((v) => minorOf(v.version) === minor);
       const { min = '', max = '' } =
         (managedControlPlanes ? newest?.managed : undefined) ?? newest?.kubernetes ?? {};
-      const more = older.length === 0 ? '' : `, and ${older.length} older in ${minor}`;
+      const more =
+        older.length === 0
+          ? ''
+          : `; ${older.length} earlier Talos ${older.length === 1 ? 'patch' : 'patches'}`;
       return `  ${newest?.version ?? minor}  (Kubernetes ${min} to ${max}${more})`;
     }),
     ...(ownOnly.length === 0 ? [] : [`  ${ownOnly.join(', ')}  (own machines only)`]),

@@ -1,5 +1,6 @@
 /** Flag values on which a Kubernetes component exits. A contract test compares them with the programs. */
 import { parsePrefix } from '../../shared/ip-address';
+import { parseDuration } from '../../template/parse-duration';
 import { valueAt, type ConfigMap, type ConfigValue } from '../config-document';
 import { subnetsOf } from './breaking-rules';
 import { mapIn, mustBe, ofMap, textIn, type Check, type FieldRule } from './field-rule';
@@ -37,12 +38,19 @@ const FEATURE_GATES = listOf('pairs such as MyGate=true', (item) => {
   const [, value = ''] = /^\s*\w+\s*=\s*(\S+)\s*$/.exec(item) ?? [];
   return GO_BOOLEAN.test(value);
 });
-const RUNTIME_CONFIG = listOf('pairs such as resource.k8s.io/v1beta1=true', (item) => {
-  const [, api = '', value = 'true'] = /^\s*([^=\s]+)\s*(?:=\s*(\S+)\s*)?$/.exec(item) ?? [];
-  return (
-    api !== '' && (api.startsWith('api/') && api !== 'api/v1' ? /^(true|false)$/ : GO_BOOLEAN).test(value)
-  );
-});
+const API_GROUP =
+  /^(apps|autoscaling|batch|extensions|policy|(admissionregistration|apiextensions|apiregistration|authentication|authorization|certificates|coordination|discovery|events|flowcontrol\.apiserver|internal\.apiserver|networking|node|rbac\.authorization|resource|scheduling|storage|storagemigration)\.k8s\.io)\/v[12]((alpha|beta)\d)?(\/[a-z]+)?$/;
+const RUNTIME_CONFIG = listOf(
+  'APIs of Kubernetes such as resource.k8s.io/v1beta1=true, with the stable ones left on',
+  (item) => {
+    const [, api = '', value = 'true'] = /^\s*([^=\s]+)\s*(?:=\s*(\S+)\s*)?$/.exec(item) ?? [];
+    return /^(api\/(all|ga|v1)|\/?v1)$/.test(api)
+      ? value === 'true'
+      : /^api\/(alpha|beta)$/.test(api)
+        ? /^(true|false)$/.test(value)
+        : API_GROUP.test(api) && GO_BOOLEAN.test(value);
+  },
+);
 const PORT_RANGE = mustBe('a port range, such as 30000-32767', (text) => {
   const [, first = '', sign, second = first] = /^(\d+)(?:([-+])(\d+))?$/.exec(text.trim()) ?? [];
   const last = Number(second) + (sign === '+' ? Number(first) : 0);
@@ -72,8 +80,12 @@ const checkMaskFlags: Check<ConfigMap> = (flags, { main }) => {
         `can have only one of node-cidr-mask-size and node-cidr-mask-size-ipv${isV6 ? 6 : 4} with these pod subnets`;
 };
 
-const checkThresholds: Check<ConfigMap> = (flags) =>
+const checkThresholds: Check<ConfigMap> = (flags, { document }) =>
   ['high', 'low'].some((end) => `image-gc-${end}-threshold` in flags) &&
+  // The other threshold may be set in the kubelet's config.
+  !/imageGC\w+Threshold/.test(
+    JSON.stringify(valueAt(document, 'machine.kubelet.extraConfig') ?? document['config'] ?? ''),
+  ) &&
   Number(textIn(flags['image-gc-low-threshold'] ?? 80)) >=
     Number(textIn(flags['image-gc-high-threshold'] ?? 85)) &&
   'needs image-gc-low-threshold (default 80) below image-gc-high-threshold (default 85)';
@@ -126,7 +138,11 @@ export const FLAG_RULES: readonly FieldRule[] = [
     'KubeControllerManagerConfig',
     {
       'feature-gates': FEATURE_GATES,
-      'node-monitor-period|node-monitor-grace-period|attach-detach-reconcile-sync-period': DURATION,
+      'node-monitor-period|node-monitor-grace-period': DURATION,
+      'attach-detach-reconcile-sync-period': mustBe(
+        'a duration of at least 1s',
+        (text) => (parseDuration(text) ?? 0) >= 1,
+      ),
       [`${HPA}-sync-period|${HPA}-downscale-stabilization|${HPA}-cpu-initialization-period`]: DURATION,
       [`${HPA}-tolerance`]: mustBe('a number, such as 0.1', GO_FLOAT),
       'terminated-pod-gc-threshold': INTEGER,

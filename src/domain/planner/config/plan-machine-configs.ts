@@ -10,6 +10,7 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { describeUnready } from '../../machine/describe-unready';
 import { step } from '../model/cluster-step';
 import {
   currentRejection,
@@ -148,6 +149,6 @@ function describeSilence(
 }
 
 function describeStage({ facts }: MachineView): string {
-  const unmet = facts?.unmetConditions ?? [];
-  return `the machine is ${facts?.stage ?? 'unknown'}${unmet.length > 0 ? `, waiting for ${unmet.join(', ')}` : ''}`;
+  const cause = facts && describeUnready(facts);
+  return `the machine is ${facts?.stage ?? 'unknown'}${cause === undefined ? '' : `, ${cause}`}`;
 }

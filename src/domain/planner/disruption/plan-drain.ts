@@ -34,7 +34,8 @@ export function drainFirst(
     return undefined;
   }
   if (drain !== undefined && ago(drain.startedAt) >= DRAIN_LIMIT_MS) {
-    const because = `${listed(drain.left)} could not be evicted within ${DRAIN_LIMIT_MS / 60_000} minutes`;
+    const cause = drain.failure === undefined ? '' : `: ${drain.failure}`;
+    const because = `${listed(drain.left)} could not be evicted within ${DRAIN_LIMIT_MS / 60_000} minutes${cause}`;
     return { steps: [step('GiveUpDrain', hostname, because, { machineId })], holds, waiting: [] };
   }
   const peer = findApiServer(snapshot, machine);
@@ -43,7 +44,11 @@ export function drainFirst(
     return mayReturn ? wait('the drain is waiting for the Kubernetes API') : undefined;
   }
   if (drain !== undefined && ago(drain.triedAt) < DRAIN_RETRY_MS) {
-    return wait(`waiting to evict ${listed(drain.left)}`);
+    return wait(
+      drain.failure === undefined
+        ? `waiting to evict ${listed(drain.left)}`
+        : `cannot drain the node: ${drain.failure}`,
+    );
   }
   const because = 'the node must be drained before it goes down';
   const fields = { machineId, viaMachineId: peer.id };

@@ -24,3 +24,26 @@ export function withNodeCleanup(
   const fields = { machineId: machine.id, viaMachineId: peer.id };
   return { ...end, steps: [step('RemoveTraces', machine.hostname, because, fields), ...end.steps] };
 }
+
+export const NODE_RETRY_MS = 60_000;
+
+/** Repeats the changes of Nodes that the Kubernetes API refused, until they succeed. */
+export function planNodeCleanup(snapshot: ClusterSnapshot): Contribution {
+  const tasks = Object.entries(snapshot.cluster.nodeCleanup ?? {});
+  const peer = tasks.length === 0 ? undefined : findApiServer(snapshot);
+  const due = tasks.filter(
+    ([, { triedAt }]) => snapshot.now.getTime() - Date.parse(triedAt) >= NODE_RETRY_MS,
+  );
+  return {
+    steps:
+      peer === undefined
+        ? []
+        : due.map(([node]) =>
+            step('CleanUpNode', node, 'an earlier attempt failed', { viaMachineId: peer.id }),
+          ),
+    waiting: tasks.map(([node, { action, failure }]) => ({
+      on: `Node ${node}`,
+      message: `cannot ${action} it yet: ${failure}`,
+    })),
+  };
+}

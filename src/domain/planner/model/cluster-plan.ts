@@ -19,6 +19,8 @@ export type ClusterState = (typeof CLUSTER_STATES)[number];
 export interface ProgressStage {
   readonly name: string;
   readonly state: 'pending' | 'running' | 'done';
+  /** Nothing is known about the stage, so it may have no work. */
+  readonly isUnseen?: true;
   readonly message: string;
 }
 

@@ -13,6 +13,7 @@ import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { DiscoveryCheck } from './discovery-check';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
+import type { NodeCleanup } from './node-cleanup';
 import type { RecoveryView } from './recovery-view';
 import type { HealthCheckRound } from './health-check-round';
 
@@ -62,6 +63,7 @@ export interface ClusterView {
   readonly caRotation?: CaRotationView;
   readonly bootstrapManifests?: BootstrapManifests;
   readonly healthChecks?: HealthCheckRound | undefined;
+  readonly nodeCleanup?: NodeCleanup | undefined;
 }
 
 export interface BackupView {
@@ -263,6 +265,8 @@ export interface Drain {
   readonly triedAt: Date;
   /** The pods that remained after the latest eviction attempt, as `namespace/name`. */
   readonly left: readonly string[];
+  /** Why the latest attempt could not cordon the Node or list its pods. */
+  readonly failure?: string;
   readonly endedAt?: Date;
 }
 

@@ -123,6 +123,8 @@ export type ClusterStep =
   | Of<'RestartKubelet', { readonly machineId: string; readonly viaMachineId: string }>
   /** Deletes a removed machine's Kubernetes Node and discovery record. */
   | Of<'RemoveTraces', { readonly machineId: string; readonly viaMachineId: string }>
+  /** Tries a refused deletion or uncordon of the target Node again. */
+  | Of<'CleanUpNode', { readonly viaMachineId: string }>
   | Of<'ResetMachine', { readonly machineId: string }>
   | Of<
       'UpgradeTalos',
@@ -263,6 +265,7 @@ const DEADLINES: Readonly<Record<ClusterStepType, number>> = {
   UncordonNode: 30 * SECOND,
   RestartKubelet: 4 * MINUTE,
   RemoveTraces: 30 * SECOND,
+  CleanUpNode: 30 * SECOND,
   ResetMachine: 2 * MINUTE,
   // The machine pulls the installer image before it answers.
   UpgradeTalos: 15 * MINUTE,

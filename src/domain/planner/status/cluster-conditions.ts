@@ -51,6 +51,12 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     apiServerCondition(snapshot),
     controlPlaneCondition(snapshot),
   ];
+  const isSeen = activeMachines(snapshot).some(({ facts }) => facts?.contact === 'configured');
+  // These conditions are true if no machine contradicts them, which means nothing while none is reachable.
+  const ifSeen = (condition: ConditionDraft): ConditionDraft =>
+    isSeen || condition.status !== 'True'
+      ? condition
+      : draft(condition.type, 'Unknown', 'NotSeenYet', 'no machine is reachable');
   return [
     readyCondition(parts),
     availableCondition(snapshot),
@@ -59,12 +65,10 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     ...konnectivityConditions(snapshot),
     workloadNetworkCondition(snapshot),
     configAccepted(snapshot),
-    talosCondition(snapshot),
-    configUpToDate(snapshot),
-    kubernetesUpgradeCondition(snapshot),
+    ...[talosCondition(snapshot), configUpToDate(snapshot), kubernetesUpgradeCondition(snapshot)].map(ifSeen),
     ...bootstrapManifestConditions(snapshot),
     sizeCondition(snapshot),
-    machinesCondition(snapshot),
+    ifSeen(machinesCondition(snapshot)),
     discoveryCondition(snapshot),
     ...backupConditions(snapshot),
     ...manifestConditions(snapshot),
@@ -94,7 +98,7 @@ function controlPlaneMachines(snapshot: ClusterSnapshot): {
 function provisionedCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { machines, replicas } = controlPlaneMachines(snapshot);
   const type = 'MachinesProvisioned';
-  const message = `${machines.length} of ${counted(replicas, 'control-plane machine exists', 'control-plane machines exist')}`;
+  const message = `${machines.length < replicas ? 'creating control-plane machines' : 'all control-plane machines exist'} (${machines.length}/${replicas})`;
   const isStuck = snapshot.requests.some((r) => r.givenUp && r.deprovisionRequestedAt === undefined);
   return machines.length >= replicas && replicas > 0
     ? draft(type, 'True', 'AllMachinesExist', message)
@@ -183,7 +187,12 @@ function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { replicas } = controlPlaneMachines(snapshot);
   const { n, healthy, quorum } = headcount(membership.members);
   const learners = learnersOf(membership.members).length;
-  const message = `${healthy} of ${n} voters healthy, quorum ${quorum}${learners > 0 ? `, ${learners} learner` : ''}, ${replicas} desired`;
+  const message = [
+    `${healthy}/${n} members healthy`,
+    ...(healthy < n ? [`${quorum} needed for quorum`] : []),
+    ...(learners > 0 ? [`${learners} joining`] : []),
+    ...(n === replicas ? [] : [`${replicas} desired`]),
+  ].join(', ');
   if (!isQuorate(membership.members) && !snapshot.machines.some(provesQuorum)) {
     return draft(type, 'False', 'QuorumLost', message);
   }

@@ -2,6 +2,8 @@
 import type { ClusterState } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { areWorkersComplete } from './cluster-conditions';
+import { PROVIDER_LIMIT_MS } from './find-stuck';
+import { REBUILD_ACTOR } from '../observe/observe-restore';
 import { isScaling } from './size-conditions';
 import { isMachineReady } from '../observe/machine-health';
 import { observeConfigChange } from '../observe/observe-config-change';
@@ -21,6 +23,11 @@ function isReconfiguring(snapshot: ClusterSnapshot): boolean {
   const unready = snapshot.machines.filter((m) => m.role === 'control-plane' && !isMachineReady(m));
   return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending');
 }
+
+const isRequestedRestore = ({ cluster: { restore }, now }: ClusterSnapshot): boolean =>
+  restore !== undefined &&
+  restore.by !== REBUILD_ACTOR &&
+  now.getTime() - restore.at.getTime() < PROVIDER_LIMIT_MS;
 
 /** A cluster that was Ready once becomes Degraded, never Provisioning again. */
 export function stateOf(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): ClusterState {
@@ -45,7 +52,8 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
     return 'Ready';
   }
   if ((cluster.bootstrappedAt !== undefined || cluster.restore !== undefined) && cluster.wasReady) {
-    return 'Degraded';
+    // A restore that a user requested is planned downtime, unless it takes too long.
+    return isRequestedRestore(snapshot) ? 'Updating' : 'Degraded';
   }
   return requests.length === 0 && machines.length === 0 ? 'Pending' : 'Provisioning';
 }

@@ -277,7 +277,9 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
 }
 
 const ACTIONS: Readonly<Record<string, string>> = {
-  Kept: 'Fix the machine, or allow its replacement: quorate cluster unkeep-machine',
+  TooManyUnhealthy:
+    'Too many machines are unhealthy to replace automatically. Look for a common cause, or replace one: quorate cluster remediate-machine',
+  Kept: 'Fix the machine, or allow its replacement: quorate cluster unprotect-machine',
   Locked: 'Fix the machine, or unlock it: quorate cluster unlock-machine',
   NotOwned: 'Fix the machine, or replace it in the template.',
   [NOT_MACHINE_FAULT]:
@@ -304,7 +306,7 @@ function ofRequest(snapshot: ClusterSnapshot, request: MachineRequestView): Stuc
       since: gateOpenedAt,
       message: `${who}; waiting to destroy the machine`,
       action: isOffline
-        ? `Removal resumes when the provider reconnects, or ${byWhom}: quorate cluster force-end ${cluster.name} ${name}`
+        ? `Removal resumes when the provider reconnects, or ${byWhom}: quorate cluster force-delete-machine ${cluster.name} ${name}`
         : "Wait, or contact the provider's operator.",
       forceable: isOffline,
     };

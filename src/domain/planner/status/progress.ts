@@ -5,11 +5,18 @@ import { areWorkersComplete } from './cluster-conditions';
 import { CA_ROTATION } from '../config/plan-ca-rotation';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ConditionType } from '../../shared/condition-names';
+import { counted } from '../../shared/counted';
 import { isTrue } from './condition-queries';
 
+export const TALOS_STAGE = 'Talos at its version';
 export const KUBERNETES_STAGE = 'Kubernetes at its version';
 /** The progress stage that only a CA rotation has. */
 export const CA_STAGE = 'Certificate authorities replaced';
+
+const CONFIG_STAGE = 'Config up to date';
+export const REMOVAL_STAGE = 'Workers removed';
+/** The stages that change a running cluster, and that a creation does not show. */
+export const CHANGE_STAGES: readonly string[] = [TALOS_STAGE, KUBERNETES_STAGE, CONFIG_STAGE, REMOVAL_STAGE];
 
 const STAGES = [
   ['Machines provisioned', 'MachinesProvisioned'],
@@ -19,12 +26,13 @@ const STAGES = [
   ['Kubernetes API answers', 'APIServerAvailable'],
   ['Control plane ready', 'ControlPlaneReady'],
   ['Control plane of its size', 'ControlPlaneSized'],
-  ['Talos at its version', 'TalosUpToDate'],
+  [TALOS_STAGE, 'TalosUpToDate'],
   [KUBERNETES_STAGE, 'KubernetesUpToDate'],
+  [CONFIG_STAGE, 'ConfigUpToDate'],
 ] as const;
 
-/** Conditions that are trivially true with no machines, so they count only after bootstrap. */
-const VACUOUS: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate'];
+/** Conditions that are unknown while no machine is reachable. That is no work of its own for an operation. */
+const OBSERVED: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate', 'ConfigUpToDate'];
 
 /** A progress stage is done when its condition is true. The first unfinished stage is shown as running. */
 export function progressOf(
@@ -40,15 +48,30 @@ export function progressOf(
   const authorities = conditions.some(({ type }) => type === CA_ROTATION)
     ? ([[CA_STAGE, CA_ROTATION]] as const)
     : [];
-  for (const [name, type] of [...STAGES, ...workers, ...authorities]) {
-    const holds = isTrue(conditions, type) || (type === 'WorkersReady' && areWorkersComplete(snapshot));
-    const done = holds && (!VACUOUS.includes(type) || isTrue(conditions, 'Bootstrapped'));
-    const message = done ? '' : (conditions.find((c) => c.type === type)?.message ?? '');
+  const manifests =
+    snapshot.manifests.length > 0 ? ([['Manifests applied', 'ManifestsApplied']] as const) : [];
+  for (const [name, type] of [...STAGES, ...workers, ...manifests, ...authorities]) {
+    const done = isTrue(conditions, type) || (type === 'WorkersReady' && areWorkersComplete(snapshot));
+    const condition = conditions.find((c) => c.type === type);
+    const isUnseen = OBSERVED.includes(type) && condition?.status === 'Unknown';
+    const message = done ? '' : (condition?.message ?? '');
     stages.push({
       name,
-      state: done ? 'done' : stages.some((r) => r.state === 'running') ? 'pending' : 'running',
+      state: done ? 'done' : isUnseen || stages.some((r) => r.state === 'running') ? 'pending' : 'running',
+      ...(isUnseen && { isUnseen }),
       message,
     });
   }
-  return stages;
+  const leaving = leavingWorkers(snapshot);
+  const message = leaving === 0 ? '' : `${counted(leaving, 'machine')} left`;
+  return [...stages, { name: REMOVAL_STAGE, state: leaving === 0 ? 'done' : 'running', message }];
+}
+
+function leavingWorkers({ sets, requests, machines }: ClusterSnapshot): number {
+  const workerSets = new Map(sets.filter(({ role }) => role === 'worker').map((set) => [set.id, set]));
+  const wanted = new Set([...workerSets.values()].flatMap((set) => set.wantedMachineIds));
+  return (
+    requests.filter((r) => workerSets.has(r.setId) && r.deprovisionRequestedAt !== undefined).length +
+    machines.filter((m) => workerSets.get(m.setId)?.sourceKind === 'machines' && !wanted.has(m.id)).length
+  );
 }

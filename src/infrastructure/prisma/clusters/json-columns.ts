@@ -74,8 +74,16 @@ export function schematicsFrom(stored: unknown): ClusterRow['schematics'] {
 }
 
 export function drainFrom(stored: unknown): Drain {
-  const { startedAt, triedAt, left, endedAt } = stored as Record<keyof Drain, string> & { left: string[] };
-  return { startedAt: new Date(startedAt), triedAt: new Date(triedAt), left, ...dated('endedAt', endedAt) };
+  const { startedAt, triedAt, left, endedAt, ...rest } = stored as Record<keyof Drain, string> & {
+    left: string[];
+  };
+  return {
+    ...rest,
+    startedAt: new Date(startedAt),
+    triedAt: new Date(triedAt),
+    left,
+    ...dated('endedAt', endedAt),
+  };
 }
 
 export function manifestsFrom(stored: unknown): ClusterRow['manifests'] {

@@ -59,7 +59,7 @@ import {
 import { writeKubernetes } from '../upgrades/machine-kubernetes-statements';
 import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
 import type { SystemPrisma } from '../prisma-clients';
-import { putManifest, putSchematic, putWorkloadRestart } from './put-cluster-records';
+import { putManifest, putNodeTask, putSchematic, putWorkloadRestart } from './put-cluster-records';
 import { readClusterRecords } from './read-cluster-records';
 import { json } from './json-columns';
 import {
@@ -73,6 +73,7 @@ import { openGate, requestDeprovision } from '../providers/write-deprovision';
 import { systemClientOf } from '../reconcile/reconcile-fenced-writes';
 import { cancelRebuild, recordRepair, remediate, requestPower } from '../remediation/write-remediation';
 import type { EtcdUpkeep } from '../../../domain/planner/model/etcd-upkeep-view';
+import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
 import type { HealthCheckRound } from '../../../domain/planner/model/health-check-round';
 
 type Tx = Prisma.TransactionClient;
@@ -318,14 +319,9 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.write(lease, (tx) => refuseReplacement(tx, cluster, machineId, message));
   }
 
-  endRemediation(
-    lease: Lease,
-    remediationId: string,
-    outcome: RemediationOutcome,
-    endedAt: Date,
-  ): Promise<void> {
+  endRemediation(lease: Lease, id: string, outcome: RemediationOutcome, endedAt: Date): Promise<void> {
     return this.write(lease, (tx) =>
-      tx.remediation.updateMany({ where: { id: remediationId, endedAt: null }, data: { outcome, endedAt } }),
+      tx.remediation.updateMany({ where: { id, endedAt: null }, data: { outcome, endedAt } }),
     );
   }
 
@@ -340,6 +336,10 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   recordManifest(lease: Lease, clusterId: string, name: string, record?: ManifestRecord): Promise<void> {
     return this.write(lease, (tx) => putManifest(tx, clusterId, name, record));
+  }
+
+  recordNodeTask(lease: Lease, node: string, task?: NodeTask): Promise<void> {
+    return this.write(lease, (tx) => putNodeTask(tx, lease.id, node, task));
   }
 
   recordHealthChecks(lease: Lease, id: string, round: HealthCheckRound): Promise<void> {

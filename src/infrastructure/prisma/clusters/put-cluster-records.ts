@@ -1,6 +1,7 @@
 /** Writes single entries of a cluster's JSON columns, and leaves the others unchanged. */
 import type { Prisma } from '../../../generated/prisma/client';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
+import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
 import type { ClusterRow, ManifestRecord } from '../../../reconcile/cluster/cluster-rows';
 import { json } from './json-columns';
 
@@ -20,6 +21,16 @@ export function putSchematic(
 export function putManifest(tx: Tx, id: string, name: string, record?: ManifestRecord): Promise<number> {
   const added = JSON.stringify(record === undefined ? {} : { [name]: record });
   return tx.$executeRaw`UPDATE clusters SET manifests = (manifests - ${name}::text) || ${added}::jsonb WHERE id = ${id}::uuid`;
+}
+
+/** Omitting `task` deletes it. Only the holder of the cluster's lease writes this column. */
+export async function putNodeTask(tx: Tx, id: string, node: string, task?: NodeTask): Promise<void> {
+  const cluster = await tx.cluster.findUnique({ where: { id }, select: { nodeCleanup: true } });
+  const others = Object.entries(cluster?.nodeCleanup ?? {}).filter(([name]) => name !== node);
+  const nodeCleanup = json(
+    Object.fromEntries([...others, ...(task === undefined ? [] : [[node, task] as const])]),
+  );
+  await tx.cluster.updateMany({ where: { id }, data: { nodeCleanup } });
 }
 
 /** During a CA rotation, only the holder of the cluster's lease writes the `ca_rotation` column. */

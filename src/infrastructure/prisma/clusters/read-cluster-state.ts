@@ -141,6 +141,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     konnectivityDefault: r.konnectivityDefault,
     embeddedDiscovery: r.embeddedDiscovery,
     healthChecks: (r.healthChecks ?? undefined) as HealthCheckRound | undefined,
+    nodeCleanup: (r.nodeCleanup ?? undefined) as ClusterRow['nodeCleanup'],
     createdWithTalos: r.createdWithTalos,
     unprotectedUpgrade: r.unprotectedUpgrade,
     generation: r.generation,

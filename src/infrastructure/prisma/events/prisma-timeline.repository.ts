@@ -27,7 +27,7 @@ export class PrismaTimelineRepository extends TimelineRepository {
         FROM events WHERE cluster_id = ${clusterId}::uuid
         UNION ALL
         SELECT 'operation', id, created_at, 'Normal', replace(initcap(kind), '-', '') || 'Asked',
-               'asked for by ' || requested_by, 1, created_at, id || 'a'
+               'requested by ' || regexp_replace(requested_by, '^token:', ''), 1, created_at, id || 'a'
         FROM operations WHERE cluster_id = ${clusterId}::uuid
         UNION ALL
         SELECT 'operation', id, finished_at, CASE state WHEN 'Failed' THEN 'Warning' ELSE 'Normal' END,

@@ -44,7 +44,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   CONTROL_PLANE_NOT_LOCKED: {
     status: 409,
     title: 'Control plane machines cannot be locked',
-    help: 'Pause its upgrades (quorate cluster pause-upgrade), or keep the machine from being replaced (quorate cluster keep-machine).',
+    help: 'Pause its upgrades (quorate cluster pause-upgrade), or keep the machine from being replaced (quorate cluster protect-machine).',
   },
   LOCKED_BY_TEMPLATE: {
     status: 409,

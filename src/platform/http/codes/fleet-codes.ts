@@ -19,7 +19,7 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   FLEET_UPGRADE_REFUSED: {
     status: 409,
-    title: 'The versions are not valid for the first clusters',
+    title: 'The first clusters cannot be upgraded',
     help: 'Choose compatible versions: quorate release list.',
   },
   FLEET_UPGRADE_OPEN: {

@@ -19,8 +19,8 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
   REQUEST_MALFORMED: { status: 400, title: 'The request is malformed', help: 'See the detail.' },
   REQUEST_INVALID: {
     status: 422,
-    title: 'The request does not match the schema',
-    help: 'errors[] names each field by JSON pointer; the schema is in /api/v1/openapi.json.',
+    title: 'The request has invalid fields',
+    help: 'Correct the listed fields and try again.',
   },
   ROUTE_NOT_FOUND: {
     status: 404,

@@ -11,6 +11,7 @@ import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { ClusterEvent, KnownBackup } from '../cluster-state.repository';
+import { changeNode } from '../disruption/execute-node-cleanup';
 import type { StepTools, RestoreTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
@@ -164,7 +165,7 @@ async function departedNodes(
   );
 }
 
-/** How long a restore tries to delete stale Nodes. A restored webhook without its pods may reject every Node change. */
+/** How long a restore waits for the deletion of stale Nodes. A restored webhook without its pods may reject every Node change. */
 const NODES_LIMIT_MS = 60 * 60_000;
 
 /** Ends a restore, with an event that reports the period whose writes were lost. */
@@ -180,14 +181,13 @@ export async function endRestore(
   const { takenAt, begunAt = takenAt } = cluster.restore ?? { takenAt: new Date(0) };
   const left: string[] = [];
   for (const name of [...staleNodes, ...(await departedNodes(nodes, via, rows))]) {
-    await nodes.delete(via, name).catch((error: unknown) => {
-      if (!(error instanceof DomainError) || now().getTime() - begunAt.getTime() < NODES_LIMIT_MS) {
-        throw error;
-      }
+    if (now().getTime() - begunAt.getTime() < NODES_LIMIT_MS) {
+      await nodes.delete(via, name);
+    } else if ((await changeNode(tools, { via, node: name, action: 'delete' }, lease)) !== undefined) {
       left.push(`Node ${name}`);
-    });
+    }
   }
-  const others = left.length === 0 ? '' : `; not removed: ${firstFew(left)}`;
+  const others = left.length === 0 ? '' : `; not removed yet: ${firstFew(left)}`;
   const isInPlace = cluster.restore?.clusterId === cluster.id;
   // The old etcd served until its last machine was wiped, unless its only machine was destroyed first.
   const isWiped = isInPlace && cluster.restore.replaces === undefined;

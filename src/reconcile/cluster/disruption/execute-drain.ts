@@ -6,11 +6,12 @@ import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
+import { changeNode } from './execute-node-cleanup';
 import { nodeNameOf } from '../../../domain/machine/reported-names';
 
 type StepOf<T extends ClusterStepType> = Extract<ClusterStep, { type: T }>;
 
-/** An unavailable API server does not fail the reconcile: the drain or uncordon is retried or skipped. */
+/** An unavailable API server does not fail the reconcile: the drain is retried or skipped. */
 function reasonOf(error: unknown): string {
   if (error instanceof DomainError) {
     return error.message;
@@ -37,10 +38,11 @@ export async function drainNode(
   } as const;
   await (before === undefined ? store.withEvent(event) : store).recordDrain(lease, machineId, begun);
   const left = await nodes.drain(via, nodeNameOf(machine)).catch(reasonOf);
-  if (typeof left !== 'string') {
-    const ended = left.length === 0 ? { endedAt: now() } : {};
-    await store.recordDrain(lease, machineId, { ...begun, left, ...ended });
-  }
+  const { startedAt, triedAt } = begun;
+  const ended = left.length === 0 ? { endedAt: now() } : {};
+  const drain =
+    typeof left === 'string' ? { ...begun, failure: left } : { startedAt, triedAt, left, ...ended };
+  await store.recordDrain(lease, machineId, drain);
 }
 
 export function giveUpDrain(
@@ -57,7 +59,7 @@ export function giveUpDrain(
     .recordDrain(lease, machineId, { ...drain, endedAt: at });
 }
 
-/** Uncordons a Node. A failure blocks nothing, because a user can uncordon it by hand. */
+/** Uncordons a Node. A failure blocks nothing, and is retried later. */
 export async function uncordonNode(
   tools: StepTools,
   { machineId, viaMachineId, target: hostname }: StepOf<'UncordonNode'>,
@@ -66,8 +68,8 @@ export async function uncordonNode(
 ): Promise<void> {
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const node = nodeNameOf(findMachine(rows, machineId));
-  const failure = await tools.nodes.uncordon(via, node).then(() => undefined, reasonOf);
-  const message = `${hostname}: still cordoned, ${failure}; try: kubectl uncordon ${node}`;
+  const failure = await changeNode(tools, { via, node, action: 'uncordon' }, lease);
+  const message = `${hostname}: still cordoned, ${failure}; Quorate keeps trying`;
   const store =
     failure === undefined
       ? tools.store

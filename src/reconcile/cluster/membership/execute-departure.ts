@@ -4,6 +4,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { ClusterEvent } from '../cluster-state.repository';
+import { changeNode } from '../disruption/execute-node-cleanup';
 import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 import { nodeNameOf, reportedHostname } from '../../../domain/machine/reported-names';
@@ -106,12 +107,13 @@ export async function removeTraces(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { store, nodes, secrets } = tools;
+  const { store, secrets } = tools;
   const discovery = discoveryOf(tools, rows);
   const machine = findMachine(rows, machineId);
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  const refusal = await changeNode(tools, { via, node: nodeNameOf(machine), action: 'delete' }, lease);
   const left = [
-    await reasonToLeave(() => nodes.delete(via, nodeNameOf(machine)), 'the Kubernetes Node'),
+    refusal === undefined ? undefined : `the Kubernetes Node was not removed yet: ${refusal}`,
     await reasonToLeave(async () => {
       const { cluster } = await secrets.load(rows.cluster.id);
       const affiliates = await discovery.list(cluster.id, cluster.secret);

@@ -33,6 +33,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       generation: cluster.generation,
       spec: cluster.spec,
       healthChecks: cluster.healthChecks,
+      nodeCleanup: cluster.nodeCleanup,
       hasSecrets: cluster.hasSecrets,
       wasReady: wasReady(cluster),
       ...(usesKonnectivity(cluster) && { konnectivity: true }),

@@ -1,7 +1,7 @@
 import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import { failingCondition } from '../../../domain/planner/status/failing-condition';
 import { step } from '../../../domain/planner/model/cluster-step';
-import { CA_STAGE } from '../../../domain/planner/status/progress';
+import { CA_STAGE, REMOVAL_STAGE } from '../../../domain/planner/status/progress';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { ClusterRow, ClusterRows } from '../cluster-rows';
 import { statusWrite } from './status-write';
@@ -186,4 +186,19 @@ test.each([
     const written = statusWrite(given, plan({ conditions: [refused], complete }), T0);
     expect(written?.operations.map(({ state }) => state)).toEqual([is]);
   }
+});
+
+test.each([
+  ['running', 'Running'],
+  ['done', 'Succeeded'],
+] as const)('an update of a ready cluster whose removal of workers is %s is %s', (state, expected) => {
+  const steps = [{ name: REMOVAL_STAGE, state: 'pending', message: '' }];
+  const operation = { id: 'o', kind: 'update', state: 'Pending', steps, message: '', createdAt: T0 };
+  const given = { ...rows([]), operations: [operation] } as unknown as ClusterRows;
+  const written = statusWrite(
+    given,
+    plan({ complete: true, progress: [{ name: REMOVAL_STAGE, state, message: '' }] }),
+    T0,
+  );
+  expect(written?.operations).toMatchObject([{ state: expected, steps: [{ state }] }]);
 });

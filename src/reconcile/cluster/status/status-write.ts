@@ -3,8 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterPlan, MachineProjection } from '../../../domain/planner/model/cluster-plan';
 import { FAILING } from '../../../domain/planner/status/failing-condition';
 import { BOOTSTRAP_MANIFESTS } from '../../../domain/planner/manifests/plan-bootstrap-manifests';
-import { CA_STAGE, KUBERNETES_STAGE } from '../../../domain/planner/status/progress';
+import { CA_STAGE, KUBERNETES_STAGE, REMOVAL_STAGE } from '../../../domain/planner/status/progress';
 import { HALTS, isDone } from '../../../domain/planner/status/condition-queries';
+import { stagesOf } from '../../../domain/planner/status/operation-stages';
 import { mergeProgress } from '../../../domain/planner/status/merge-progress';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
 import type { ClusterRow, ClusterRows, OperationRow, ProjectionRow } from '../cluster-rows';
@@ -18,7 +19,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const kinds = rows.operations.map(({ kind }) => kind);
   const shown = failing[0] === undefined ? plan : withFailure(plan, failing[0].message);
   const operations = rows.operations.flatMap((op) =>
-    advance(op, progressOfOperation(op, kinds, shown), cluster, now),
+    advance(op, ownProgress(op, progressOfOperation(op, kinds, shown), plan.stuck.length > 0), cluster, now),
   );
   const machines = difference(rows.projections, plan.machines, now);
   const isUnchanged =
@@ -85,6 +86,13 @@ function progressOfOperation(
   const waits = kind === 'upgrade-kubernetes' && kinds.includes('upgrade') && !hasTalos;
   const complete = plan.complete && !(isPaused && TEMPLATE_OPERATIONS.includes(kind));
   return { ...plan, progress, complete, begun: !waits };
+}
+
+/** An operation that removes workers ends only when they are gone. */
+function ownProgress(operation: OperationRow, plan: OperationProgress, isStuck: boolean): OperationProgress {
+  const progress = stagesOf(operation, plan.progress, isStuck);
+  const isRemoving = progress.some(({ name, state }) => name === REMOVAL_STAGE && state !== 'done');
+  return { ...plan, progress, complete: plan.complete && !isRemoving };
 }
 
 /** Updates a running operation from the plan's progress. A delete operation ends only with the cluster's rows. */
@@ -191,10 +199,11 @@ function difference(
 const IN_SERVICE_STATES: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
 
 function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
-  const known = new Map(cluster.conditions.map((c) => [c.type, c.status]));
-  const turned = conditions.filter(
-    ({ type, status }) => type !== 'Ready' && known.has(type) && known.get(type) !== status,
-  );
+  const known = new Map(cluster.conditions.map((c) => [c.type, c]));
+  // A condition that is only seen for the first time, or again, is no news unless it is false.
+  const isNews = (before: Condition, { status, reason }: Condition): boolean =>
+    before.status !== status && (status === 'False' || ![before.reason, reason].includes('NotSeenYet'));
+  const turned = conditions.filter((one) => one.type !== 'Ready' && isNews(known.get(one.type) ?? one, one));
   return !IN_SERVICE_STATES.includes(cluster.state)
     ? []
     : turned.map(({ type, status, reason, message }) => ({

@@ -1,0 +1,27 @@
+import type { MachineFacts } from './machine-facts';
+
+const CONDITIONS = new Map([
+  ['staticPods', 'the control-plane pods'],
+  ['nodeReady', 'the node'],
+  ['services', 'its services'],
+  ['network', 'the network'],
+  ['time', 'time synchronization'],
+]);
+
+/** Says what Talos is waiting for, or which component keeps it from becoming ready. Undefined if it does not say. */
+export function describeUnready({
+  unmetConditions = [],
+  containers = {},
+  ...facts
+}: MachineFacts): string | undefined {
+  if (facts.apiServerRejectsFlags === true) {
+    return `kube-apiserver keeps crashing: ${facts.apiServerError ?? 'one of its flags is invalid'}`;
+  }
+  // Components crash for a while as long as etcd or the API server is starting.
+  const [crashing] = Object.entries(containers).find(([, one]) => one.waiting === 'CrashLoopBackOff') ?? [];
+  if (crashing !== undefined && facts.kubernetesReady === true) {
+    return `${crashing} keeps crashing; see quorate cluster logs`;
+  }
+  const awaited = unmetConditions.map((name) => CONDITIONS.get(name) ?? name);
+  return awaited.length === 0 ? undefined : `waiting for ${awaited.join(' and ')}`;
+}

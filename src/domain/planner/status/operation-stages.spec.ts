@@ -1,0 +1,71 @@
+import { aCluster, T0 } from '../../../../test/support/a-cluster';
+import { describeUnready } from '../../machine/describe-unready';
+import type { ProgressStage } from '../model/cluster-plan';
+import { planCluster } from '../plan-cluster';
+import { stagesOf } from './operation-stages';
+import { KUBERNETES_STAGE, REMOVAL_STAGE, TALOS_STAGE } from './progress';
+
+const PROGRESS: ProgressStage[] = [
+  { name: 'Secrets made', state: 'done', message: '' },
+  { name: TALOS_STAGE, state: 'done', message: '' },
+  { name: KUBERNETES_STAGE, state: 'pending', message: '', isUnseen: true },
+  { name: 'Workers ready', state: 'running', message: '' },
+  { name: REMOVAL_STAGE, state: 'running', message: '' },
+];
+
+test.each<[string, string[], boolean, string[]]>([
+  ['create', [], false, ['Secrets made', 'Workers ready']],
+  ['update', [], false, ['Workers ready', REMOVAL_STAGE]],
+  ['update', [], true, ['Workers ready']],
+  ['update', [REMOVAL_STAGE], true, ['Workers ready', REMOVAL_STAGE]],
+  ['update', [TALOS_STAGE], false, [TALOS_STAGE, 'Workers ready', REMOVAL_STAGE]],
+  ['upgrade', [], false, [TALOS_STAGE, 'Workers ready']],
+  ['restore', [], false, ['Workers ready']],
+])('a %s that has shown %j (stuck: %s) shows %j', (kind, shown, isStuck, expected) => {
+  const steps = shown.map((name) => ({ name }));
+  expect(stagesOf({ kind, steps }, PROGRESS, isStuck).map(({ name }) => name)).toEqual(expected);
+});
+
+const down = () => aCluster(1).with({ bootstrappedAt: T0, wasReady: true }).machine('a', 'down');
+
+test('with every machine unreachable, no condition about the machines is true', () => {
+  const types = ['TalosUpToDate', 'KubernetesUpToDate', 'ConfigUpToDate', 'MachinesHealthy'];
+  const found = planCluster(down().build()).conditions.filter(({ type }) => types.includes(type));
+  expect(found.map(({ status }) => status)).toEqual(types.map(() => 'Unknown'));
+});
+
+test.each([
+  ['token:ada', 0, 'Updating'],
+  ['token:ada', 20, 'Degraded'],
+  ['platform', 0, 'Degraded'],
+])('a restore that %s began %i minutes ago makes the cluster %s', (by, minutes, state) => {
+  const at = new Date(T0.getTime() - minutes * 60_000);
+  const restore = {
+    by,
+    at,
+    reason: '',
+    backupId: 'b',
+    clusterId: 'c',
+    takenAt: at,
+    begunAt: at,
+    formerNodes: [],
+  };
+  expect(planCluster(down().with({ restore }).build()).state).toBe(state);
+});
+
+const CRASHING = { 'kube-scheduler': { id: '', restarts: 3, waiting: 'CrashLoopBackOff' } };
+
+test.each([
+  [{ unmetConditions: ['staticPods', 'nodeReady'] }, 'waiting for the control-plane pods and the node'],
+  [
+    { apiServerRejectsFlags: true, apiServerError: 'no such gate' },
+    'kube-apiserver keeps crashing: no such gate',
+  ],
+  [
+    { containers: CRASHING, kubernetesReady: true },
+    'kube-scheduler keeps crashing; see quorate cluster logs',
+  ],
+  [{ containers: CRASHING, kubernetesReady: false }, undefined],
+] as const)('a machine with the facts %j is explained as %s', (facts, expected) => {
+  expect(describeUnready({ contact: 'configured', ...facts })).toBe(expected);
+});

@@ -1,0 +1,52 @@
+/** Labels for the names of steps, conditions, reasons and stages, which are part of the API and cannot change. */
+
+const LABELS = new Map(
+  Object.entries({
+    AskForBackup: 'Request backup',
+    AskedFor: 'Requested',
+    BackupRequired: 'No backup exists',
+    BackupsRestore: 'Backups restorable',
+    ForgetMachineSet: 'Delete machine set',
+    GiveUpDrain: 'Abandon drain',
+    HeldBack: 'Blocked',
+    LookAtAffiliates: 'List discovery affiliates',
+    MarkStrays: 'Mark orphaned etcd members',
+    NoAnswer: 'Machine unreachable',
+    NotHeld: 'Upgrades are not paused',
+    NotSeenYet: 'Not probed yet',
+    PinBootstrap: 'Select bootstrap machine',
+    RecordLeft: 'Record etcd member removal',
+    foreign: 'Configured elsewhere',
+    'Secrets made': 'Generating secrets',
+    'Machines provisioned': 'Creating machines',
+    'Machines configured': 'Configuring machines',
+    'etcd bootstrapped': 'Starting etcd',
+    'etcd members joined': 'Waiting for the etcd members',
+    'Kubernetes API answers': 'Waiting for the Kubernetes API',
+    'Control plane ready': 'Waiting for the control plane',
+    'Control plane of its size': 'Scaling control plane',
+    'Talos at its version': 'Upgrading Talos',
+    'Kubernetes at its version': 'Upgrading Kubernetes',
+    'Workers ready': 'Waiting for the workers',
+    'Config up to date': 'Applying config',
+    'Manifests applied': 'Applying manifests',
+    'Workers removed': 'Removing workers',
+    'Certificate authorities replaced': 'Rotating CAs',
+    'Workers reset': 'Wiping workers',
+    'Control plane reset': 'Wiping control plane',
+    'Machines destroyed': 'Destroying machines',
+    'Records removed': 'Removing records',
+  }),
+);
+
+/** Converts `EtcdHealthy` to `Etcd healthy`, preserving acronyms. */
+const sentenceCase = (word: string): string =>
+  word
+    .replaceAll(/([a-z0-9])([A-Z])/g, '$1 $2')
+    .replaceAll(/([A-Z])([A-Z][a-z])/g, '$1 $2')
+    .split(' ')
+    .map((part, index) => (index === 0 || /^[A-Z]{2}/.test(part) ? part : part.toLowerCase()))
+    .join(' ');
+
+export const displayLabel = (name: string): string =>
+  LABELS.get(name) ?? sentenceCase(name.replace(/(?<=[a-z])Asked$/, 'Requested'));

@@ -1,0 +1,23 @@
+import type { Violation } from '../../domain/shared/errors';
+import type { ClusterRow } from '../clusters/cluster.repository';
+import { upgradeHoldOf } from '../clusters/upgrade-run';
+
+/** Says that a sync is accepted, but that the cluster or its rollouts wait for a user. */
+export function warnOfHolds(cluster: ClusterRow | undefined): Violation[] {
+  const rollouts = cluster && upgradeHoldOf(cluster);
+  const hold = cluster?.pause ?? (rollouts?.kind === 'paused' ? rollouts : undefined);
+  if (cluster === undefined || hold === undefined) {
+    return [];
+  }
+  const [what, command] =
+    cluster.pause === null ? ['Upgrades and reboots are', 'resume-upgrade'] : ['All changes are', 'resume'];
+  const reason = `${what} paused by ${hold.by}: ${hold.reason}`;
+  return [
+    {
+      path: '',
+      code: 'CLUSTER_PAUSED',
+      reason,
+      remedy: `They wait for: quorate cluster ${command} ${cluster.name}`,
+    },
+  ];
+}

@@ -1,0 +1,98 @@
+import { aCluster, T0 } from '../../../../test/support/a-cluster';
+import { NODE_RETRY_MS } from '../../../domain/planner/disruption/plan-node-cleanup';
+import { step } from '../../../domain/planner/model/cluster-step';
+import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
+import { planCluster } from '../../../domain/planner/plan-cluster';
+import { DomainError } from '../../../domain/shared/errors';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import { executeStep } from '../execute-step';
+import type { StepTools } from '../step-tools';
+
+const REFUSAL = 'failed calling webhook "nodes.example.com"';
+const task = (action: NodeTask['action'], agoMs = 0): NodeTask => ({
+  action,
+  triedAt: new Date(T0.getTime() - agoMs).toISOString(),
+  failure: REFUSAL,
+});
+
+/** Runs one step against an API server that refuses or accepts every change of a Node. */
+async function run(
+  planned: Parameters<typeof executeStep>[1],
+  given: { tasks?: object; machine?: object; refuses?: true },
+) {
+  const seen = {
+    calls: [] as string[],
+    tasks: { ...given.tasks } as Record<string, NodeTask | undefined>,
+    drain: undefined as unknown,
+  };
+  const call = (verb: string) => async (_via: unknown, node: string) => {
+    seen.calls.push(`${verb} ${node}`);
+    if (given.refuses) {
+      throw new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', REFUSAL);
+    }
+    return [];
+  };
+  const store = {
+    withEvent: () => store,
+    recordEvent: async () => undefined,
+    recordDrain: async (_lease: Lease, _id: string, drain: unknown) => void (seen.drain = drain),
+    recordNodeTask: async (_lease: Lease, node: string, one?: NodeTask) => void (seen.tasks[node] = one),
+  };
+  const tools = {
+    store,
+    now: () => T0,
+    settings: {},
+    secrets: { load: async () => ({ cluster: {} }) },
+    discovery: { list: async () => [] },
+    nodes: { delete: call('delete'), uncordon: call('uncordon'), drain: call('drain') },
+  } as unknown as StepTools;
+  const rows = {
+    cluster: { id: 'c', spec: { features: {} }, nodeCleanup: given.tasks },
+    sets: [{ id: 's', role: 'control-plane' }],
+    machines: [
+      { id: 'cp', setId: 's', hostname: 'cp', history: {} },
+      ...(given.machine ? [{ id: 'w', hostname: 'w', history: {}, ...given.machine }] : []),
+    ],
+  } as unknown as ClusterRows;
+  await executeStep(tools, planned, rows, {} as Lease);
+  return seen;
+}
+
+const FIELDS = { machineId: 'w', viaMachineId: 'cp' };
+
+test.each([
+  ['RemoveTraces', 'delete'],
+  ['UncordonNode', 'uncordon'],
+] as const)('a %s that a webhook refuses is recorded as a task to %s', async (type, action) => {
+  const { tasks } = await run(step(type, 'w', '', FIELDS), { machine: {}, refuses: true });
+  expect(tasks).toEqual({ w: task(action) });
+});
+
+test('a cordon that a webhook refuses is recorded with the drain', async () => {
+  const { drain } = await run(step('DrainNode', 'w', '', FIELDS), { machine: {}, refuses: true });
+  expect(drain).toMatchObject({ failure: REFUSAL });
+});
+
+test.each<[string, NodeTask['action'], Parameters<typeof run>[1], string[], boolean]>([
+  ['is done once the API accepts it', 'delete', {}, ['delete w'], false],
+  ['stays while the API refuses it', 'delete', { refuses: true }, ['delete w'], true],
+  ['is dropped if a machine has that name again', 'delete', { machine: {} }, [], false],
+  ['is done for a machine in service', 'uncordon', { machine: {} }, ['uncordon w'], false],
+  ['is dropped during a new drain', 'uncordon', { machine: { drain: {} } }, [], false],
+])('a task %s (%s)', async (_title, action, given, calls, stays) => {
+  const seen = await run(step('CleanUpNode', 'w', '', FIELDS), { ...given, tasks: { w: task(action, 1) } });
+  expect([seen.calls, seen.tasks['w']]).toEqual([calls, stays ? task(action) : undefined]);
+});
+
+test.each([
+  [NODE_RETRY_MS - 1, []],
+  [NODE_RETRY_MS, ['w']],
+])('a task that failed %i ms ago is explained, and tried again for %j', (agoMs, targets) => {
+  const given = aCluster(1)
+    .with({ bootstrappedAt: T0, nodeCleanup: { w: task('delete', agoMs) } })
+    .machine('a', 'ready');
+  const { steps, explain } = planCluster(given.build());
+  expect(steps.filter(({ type }) => type === 'CleanUpNode').map(({ target }) => target)).toEqual(targets);
+  expect(explain.waiting).toContainEqual({ on: 'Node w', message: `cannot delete it yet: ${REFUSAL}` });
+});

@@ -1,0 +1,50 @@
+/** Changes Nodes, and keeps what the Kubernetes API refuses for a later attempt. */
+import { nodeNameOf } from '../../../domain/machine/reported-names';
+import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
+import type { NodeTask } from '../../../domain/planner/model/node-cleanup';
+import { DomainError } from '../../../domain/shared/errors';
+import type { ConfiguredTarget } from '../../ports/talos-machines';
+import type { Lease } from '../../runtime/lease';
+import type { ClusterRows } from '../cluster-rows';
+import { findMachine, targetOf } from '../step-target';
+import type { StepTools } from '../step-tools';
+
+/** Returns why the change failed, in which case it is recorded. */
+export async function changeNode(
+  { nodes, store, now }: StepTools,
+  { via, node, action }: { via: ConfiguredTarget; node: string; action: NodeTask['action'] },
+  lease: Lease,
+): Promise<string | undefined> {
+  try {
+    await nodes[action](via, node);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof DomainError)) {
+      throw error;
+    }
+    await store.recordNodeTask(lease, node, { action, triedAt: now().toISOString(), failure: error.message });
+    return error.message;
+  }
+}
+
+export async function retryNodeTask(
+  tools: StepTools,
+  { target: node, viaMachineId }: Extract<ClusterStep, { type: 'CleanUpNode' }>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const action = rows.cluster.nodeCleanup?.[node]?.action;
+  const machine = rows.machines.find((one) => nodeNameOf(one) === node);
+  // Another machine may have taken the Node's name, or a new drain may need the cordon.
+  const isOutdated = action === undefined || (action === 'delete' ? machine : machine?.drain) !== undefined;
+  if (isOutdated) {
+    return tools.store.recordNodeTask(lease, node);
+  }
+  const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
+  if ((await changeNode(tools, { via, node, action }, lease)) === undefined) {
+    const message = `Node ${node} was ${action === 'delete' ? 'deleted' : 'uncordoned'}`;
+    await tools.store
+      .withEvent({ type: 'Normal', reason: 'NodeCleanedUp', message })
+      .recordNodeTask(lease, node);
+  }
+}
