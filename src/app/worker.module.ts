@@ -34,7 +34,7 @@ import { Metrics } from '../platform/metrics/metrics';
 import { JournalWriter } from '../reconcile/backup/journal-writer';
 import { ClusterReconciler } from '../reconcile/cluster/cluster-reconciler';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-import { LOOP_DEFAULTS, ReconcileLoop } from '../reconcile/runtime/reconcile-loop';
+import { LOOP_DEFAULTS, PollLimit, ReconcileLoop } from '../reconcile/runtime/reconcile-loop';
 import { IdleWatch } from '../reconcile/runtime/idle-watch';
 import { ReconcileWorker } from '../reconcile/runtime/reconcile-worker';
 import { PrismaBreakerRepository } from '../infrastructure/prisma/remediation/prisma-breaker.repository';
@@ -60,6 +60,7 @@ const now = (): Date => new Date();
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
 const providers = [
+  PollLimit,
   HistoryPruner,
   provide(
     ReconcilePool,
@@ -113,11 +114,12 @@ const providers = [
       IdleWatch,
       Metrics,
       ReconcileLog,
+      PollLimit,
     ],
-    ({ values }, reconciler, leases, journal, queue, idle, metrics, log) => {
+    ({ values }, reconciler, leases, journal, queue, idle, metrics, log, { longestPollMs }) => {
       const loop = new ReconcileLoop(
         { reconciler, leases, journal, queue, metrics, log, now, jitter: Math.random, idle },
-        { owner: values.WORKER_NAME ?? newId(), ...LOOP_DEFAULTS },
+        { owner: values.WORKER_NAME ?? newId(), ...LOOP_DEFAULTS, longestPollMs },
       );
       const bursts = new BurstLimit(EVENT_LOOP);
       return new ReconcileWorker({ queue, leases, loop, log, bursts }, values.WORKER_CONCURRENCY);
@@ -258,6 +260,7 @@ function reconcileSettings(values: ConfigValues): StepTools['settings'] {
     platformNetworks: values.PLATFORM_NETWORKS,
     operatorPatch: values.MANAGED_CONFIG_PATCH,
     startupLimitMs: values.MACHINE_STARTUP_MINUTES * 60_000,
+    outageLimitMs: values.MACHINE_OUTAGE_SECONDS * 1000,
     ...(LINK_URL !== undefined && url !== undefined && { linkArgs: linkKernelArgs(LINK_URL) }),
     ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),
   };

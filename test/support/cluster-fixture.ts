@@ -1,5 +1,5 @@
 /** The real reconciler, queue, relay and Talos client against simulated machines; the provider is a loop over the request table. */
-import type { TestingModule } from '@nestjs/testing';
+import type { TestingModule, TestingModuleBuilder } from '@nestjs/testing';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,8 @@ import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-c
 import { ClientIdentities } from '../../src/infrastructure/talos/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { newId } from '../../src/platform/ids';
-import { ClusterReconciler } from '../../src/reconcile/cluster/cluster-reconciler';
+import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
+import { PollLimit } from '../../src/reconcile/runtime/reconcile-loop';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import { A_SPEC } from './a-cluster';
@@ -44,14 +45,16 @@ const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
   DATABASE_OWNER_URL: adminUrl,
 });
 
-const WITH_DISCOVERY = { modules: [DiscoveryModule] };
-
-/** Starts a worker that confirms a machine's outage after one second. */
-async function startHastyWorker(env: NodeJS.ProcessEnv): Promise<TestingModule> {
-  const worker = await startWorker(env, WITH_DISCOVERY);
-  Object.assign(worker.get(ClusterReconciler)['tools'].settings, { outageLimitMs: 1_000 });
-  return worker;
-}
+/** Short polls and keys: a scenario would otherwise wait for timers, and spend a second on each key. */
+const WORKER_OPTIONS = {
+  modules: [DiscoveryModule],
+  override: (builder: TestingModuleBuilder) =>
+    builder
+      .overrideProvider(PollLimit)
+      .useValue({ longestPollMs: 2_000 })
+      .overrideProvider(RsaKeyPool)
+      .useValue(new RsaKeyPool({ size: 0, modulusLength: 2048 })),
+};
 
 export class ClusterFixture {
   /** Disks for new machines. */
@@ -113,13 +116,13 @@ export class ClusterFixture {
       DISCOVERY_PORT: new URL(cloud.discoveryEndpoint).port,
       IMAGE_FACTORY_URL: cloud.info().imageFactory,
       LOG_LEVEL: 'silent',
-      KEY_POOL_SIZE: '1',
+      MACHINE_OUTAGE_SECONDS: '1',
       BACKUP_DIR: join(dir, 'backups'),
       BACKUP_DRILLS: 'false',
       ...queueBackend(),
       ...settings,
     };
-    const world = new ClusterFixture(database, sql, dir, cloud, env, await startHastyWorker(env));
+    const world = new ClusterFixture(database, sql, dir, cloud, env, await startWorker(env, WORKER_OPTIONS));
     world.startProvider();
     return world;
   }
@@ -138,7 +141,7 @@ export class ClusterFixture {
     await fill(this.env);
     this.connection = new Client(this.database.adminUrl);
     await this.connection.connect();
-    this.worker = await startHastyWorker(this.env);
+    this.worker = await startWorker(this.env, WORKER_OPTIONS);
     this.startProvider();
   }
 
@@ -146,7 +149,7 @@ export class ClusterFixture {
   async restartWorker(meanwhile?: () => Promise<void>): Promise<void> {
     await stopWorker(this.worker);
     await meanwhile?.();
-    this.worker = await startHastyWorker(this.env);
+    this.worker = await startWorker(this.env, WORKER_OPTIONS);
   }
 
   private async stopPlatform(): Promise<void> {

@@ -5,7 +5,7 @@
 import { hasMachineFault, type MachineRole } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 
-/** How long an outage takes to be confirmed. A shorter one is usually a reboot or a network problem. */
+/** The default of `MACHINE_OUTAGE_SECONDS`. A shorter outage is usually a reboot or a network problem. */
 export const OUTAGE_LIMIT_MS = 2 * 60_000;
 /** How many probes in a row must fail to confirm an outage, however long it has lasted. */
 export const OUTAGE_PROBES = 3;

@@ -46,7 +46,11 @@ function contentsOf(spec: ClusterSpec): string[] {
 }
 
 function printDocument(fields: Fields): string {
-  return new Document(withoutAbsent(fields), { version: '1.2', aliasDuplicateObjects: false }).toString({
+  return new Document(withoutAbsent(fields), {
+    version: '1.2',
+    compat: 'yaml-1.1',
+    aliasDuplicateObjects: false,
+  }).toString({
     lineWidth: 0,
   });
 }

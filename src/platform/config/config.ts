@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { OUTAGE_LIMIT_MS } from '../../domain/machine/machine-outages';
 import { STARTUP_LIMIT_MS } from '../../domain/machine/startup-progress';
 import { checkOperatorPatch, operatorPatch } from '../../domain/patch/operator-patch';
 import { OidcIssuers } from './oidc-issuers';
@@ -184,6 +185,15 @@ export const ConfigSchema = z.object({
     .default(STARTUP_LIMIT_MS / 60_000)
     .describe(
       'How long a new machine may go without progress before it is [replaced](../how-to/remediation.md), 5 to 1440.',
+    ),
+  MACHINE_OUTAGE_SECONDS: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(900)
+    .default(OUTAGE_LIMIT_MS / 1000)
+    .describe(
+      'How long a machine must fail every probe before its [outage is confirmed](../how-to/remediation.md#evidence), 1 to 900. Go below the default only in tests.',
     ),
   MANAGED_CONTROL_PLANES: flag.default(true).describe('Enables managed control planes.'),
   PROVIDER_ALIASES: z

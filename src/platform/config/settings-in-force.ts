@@ -50,6 +50,7 @@ const SHOWN: Shown = {
   BACKUP_DRILLS: plain,
   MONITORING_INTERVAL_SECONDS: plain,
   MACHINE_STARTUP_MINUTES: plain,
+  MACHINE_OUTAGE_SECONDS: plain,
   MANAGED_CONTROL_PLANES: plain,
   PROVIDER_ALIASES: (pairs) => list(pairs.map((pair) => pair.join('='))),
   CONTROL_PLANE_NODES: plain,

@@ -28,7 +28,7 @@ import {
 } from './upgrades/execute-kubernetes-upgrade';
 import { applyManifest, removeManifest } from './manifests/execute-manifest';
 import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-bootstrap-manifests';
-import { beginRestore, createSecrets, endRestore, recover } from './backups/execute-restore';
+import { beginRestore, createSecrets, abandonRestore, endRestore, recover } from './backups/execute-restore';
 import { repairMachine } from './remediation/execute-repair';
 import { rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
@@ -103,15 +103,8 @@ export async function executeStep(
       return beginRestore(tools, rows, lease);
     case 'EndRestore':
       return endRestore(tools, step, rows, lease);
-    case 'AbandonRestore': {
-      const outcome = cluster.restore?.mayHaveEnded
-        ? 'the restore was dropped'
-        : 'the backup was not restored';
-      const message = `${outcome}, and the cluster keeps its data: ${step.because}`;
-      return store
-        .withEvent({ type: 'Warning', reason: 'RestoreAbandoned', message })
-        .abandonRestore(lease, cluster, message, now());
-    }
+    case 'AbandonRestore':
+      return abandonRestore(tools, step, rows, lease);
     case 'RecordBootstrapped':
       return recordBootstrapped(tools, rows, lease);
     case 'BeginCaRotation':

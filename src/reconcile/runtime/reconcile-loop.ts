@@ -23,6 +23,12 @@ export interface LoopOptions {
   /** Maximum number of non-disruptive `parallel` steps that run concurrently. */
   readonly parallelSteps: number;
   readonly journalKeep: number;
+  readonly longestPollMs?: number;
+}
+
+/** Caps the delay before a waiting or failed reconcile is repeated. Tests lower it. */
+export class PollLimit {
+  readonly longestPollMs: number = Infinity;
 }
 
 export const LOOP_DEFAULTS = { leaseMs: 30_000, maxRounds: 8, parallelSteps: 4, journalKeep: 200 } as const;
@@ -220,7 +226,11 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
     const watched = outcome.is === 'settled' && 'watch' in outcome ? outcome : undefined;
     const dueInMs = await leases.release(lease, {
-      dueInMs: watched ? WATCHED_MS : outcome.is === 'settled' ? slowResyncMs(jitter) : outcome.dueInMs,
+      dueInMs: watched
+        ? WATCHED_MS
+        : outcome.is === 'settled'
+          ? slowResyncMs(jitter)
+          : Math.min(outcome.dueInMs, this.options.longestPollMs ?? Infinity),
       failures: outcome.is === 'failed' ? acquired.failures + 1 : 0,
       lastError: outcome.is === 'failed' ? outcome.error : undefined,
     });

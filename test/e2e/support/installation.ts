@@ -107,6 +107,7 @@ export class Installation {
       ...process.env,
       // Each pregenerated key costs seconds of CPU, and is lost when a test kills the server.
       KEY_POOL_SIZE: '1',
+      MACHINE_OUTAGE_SECONDS: '5',
       SIMULATOR_KUBERNETES: 'simulated',
       KUBE_GATEWAY_CLUSTER_PORTS: clusterPorts(this.port),
       ...NO_DOWNLOADS,

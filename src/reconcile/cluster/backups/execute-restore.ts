@@ -198,3 +198,18 @@ export async function endRestore(
   const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost${others}`;
   await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster);
 }
+
+/** Ends a restore that did not happen, and backs up the data that the cluster has kept. */
+export async function abandonRestore(
+  { store, now }: StepTools,
+  { because }: StepOf<'AbandonRestore'>,
+  { cluster }: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const outcome = cluster.restore?.mayHaveEnded ? 'the restore was dropped' : 'the backup was not restored';
+  const message = `${outcome}, and the cluster keeps its data: ${because}`;
+  await store.askForBackup(lease, cluster, 'schedule', now());
+  await store
+    .withEvent({ type: 'Warning', reason: 'RestoreAbandoned', message })
+    .abandonRestore(lease, cluster, message, now());
+}
