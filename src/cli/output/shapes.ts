@@ -141,7 +141,7 @@ export const machineShape = (now: number): ListShape<api.Machine> => ({
     { title: 'HOSTNAME', cell: (m) => m.hostname },
     { title: 'PROVIDER', cell: (m) => m.provider },
     { title: 'CLUSTER', cell: (m) => m.cluster },
-    { title: 'STATUS', cell: (m) => displayLabel(m.contact ?? '') },
+    { title: 'STATUS', cell: (m) => displayLabel(m.contact) },
     { title: 'STAGE', cell: (m) => m.stage },
     { title: 'TALOS', cell: (m) => m.talosVersion },
     { title: 'AGE', cell: (m) => relativeAge(m.firstSeenAt, now) },

@@ -4,6 +4,7 @@ import { isKnownContract } from '../machine-config/talos-contract';
 import { checkKernelArgs } from '../schematic/check-kernel-args';
 import type { Violation } from '../shared/errors';
 import { withInvisible } from '../yaml/find-invisible';
+import type { Place } from '../yaml/yaml-tree';
 import { checkContents } from './check-contents';
 import { checkResults } from './check-results';
 import { nearestPlace } from './nearest-place';
@@ -25,7 +26,9 @@ const NEEDS_SERVER = [
 ];
 
 export async function checkOffline(input: TemplateInput): Promise<OfflineVerdict> {
-  const { spec, locate, ...parsed } = parseTemplate({ ...input, mayExist: true });
+  const parsed = parseTemplate({ ...input, mayExist: true });
+  const { spec } = parsed;
+  const locate = (path: string): Place | undefined => parsed.locate(path);
   if (spec === undefined) {
     return { violations: parsed.violations, warnings: parsed.warnings, skipped: NEEDS_SERVER };
   }

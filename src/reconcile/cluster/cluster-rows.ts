@@ -11,7 +11,6 @@ import type {
   BackupView,
   BootstrapManifests,
   ConfigRejection,
-  Drain,
   MachineKubernetes,
   MachineRequestView,
   MachineSetView,
@@ -24,6 +23,7 @@ import type {
   StrayMember,
   UpgradeHold,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { Drain } from '../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
 import type { CaRotationView } from '../../domain/planner/model/ca-rotation-view';
 import type { TimedStage } from '../../domain/planner/status/merge-progress';

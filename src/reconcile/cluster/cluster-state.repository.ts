@@ -10,7 +10,6 @@ import type {
   BackupView,
   BootstrapManifests,
   ConfigRejection,
-  Drain,
   MachineKubernetes,
   MachineSetView,
   MembershipChange,
@@ -18,6 +17,7 @@ import type {
   ResetAttempts,
   SentUpgrade,
 } from '../../domain/planner/model/cluster-snapshot';
+import type { Drain } from '../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../domain/planner/model/discovery-check';
 import type { WorkloadRestart } from '../../domain/planner/model/ca-rotation-view';
 import type { MachineShape } from '../../domain/tiers/size-tiers';

@@ -44,8 +44,10 @@ export function describeManifestPreviews(cluster: TestCluster): void {
     manifests: ManifestSpec[],
   ) {
     const records = { ...handOverManifests(stored, [...before, ...manifests]) };
-    const recordManifest = async (_lease: Lease, _id: string, name: string, record?: ManifestRecord) =>
-      void (record === undefined ? Reflect.deleteProperty(records, name) : (records[name] = record));
+    const recordManifest = async (_lease: Lease, _id: string, name: string, record?: ManifestRecord) => {
+      Reflect.deleteProperty(records, name);
+      Object.assign(records, record && { [name]: record });
+    };
     const tools = {
       now: () => new Date(),
       settings: {},

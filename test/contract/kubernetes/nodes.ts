@@ -65,7 +65,7 @@ export function describeNodes(cluster: TestCluster): void {
     const messageOf = (call: Promise<unknown>) =>
       call.then(
         () => undefined,
-        ({ message }: Error) => message,
+        (error: unknown) => (error as Error).message,
       );
     const cordon = await until('the webhook is called', async () => {
       return (

@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import type { Drain } from '../model/cluster-snapshot';
+import type { Drain } from '../model/drain';
 import { planCluster } from '../plan-cluster';
 import { DRAIN_RETRY_MS, DRAIN_LIMIT_MS, NO_API_LIMIT_MS } from './plan-drain';
 

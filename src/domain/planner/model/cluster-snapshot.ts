@@ -12,6 +12,7 @@ import type { Hold } from '../../shared/hold';
 import type { MachineShape } from '../../tiers/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { DiscoveryCheck } from './discovery-check';
+import type { Drain } from './drain';
 import type { EtcdUpkeep } from './etcd-upkeep-view';
 import type { NodeCleanup } from './node-cleanup';
 import type { RecoveryView } from './recovery-view';
@@ -257,17 +258,6 @@ export interface MachineView extends Presence {
 export interface ResetAttempts {
   readonly firstAt: Date;
   readonly lastAt: Date;
-}
-
-/** The progress of a drain: the machine's Node is cordoned and its pods are being evicted. */
-export interface Drain {
-  readonly startedAt: Date;
-  readonly triedAt: Date;
-  /** The pods that remained after the latest eviction attempt, as `namespace/name`. */
-  readonly left: readonly string[];
-  /** Why the latest attempt could not cordon the Node or list its pods. */
-  readonly failure?: string;
-  readonly endedAt?: Date;
 }
 
 /** A machine's configured Kubernetes versions and upgrade progress. */

@@ -5,7 +5,6 @@ import type { Outage } from '../../../domain/machine/machine-outages';
 import type {
   BackupView,
   BootstrapManifests,
-  Drain,
   MembershipChange,
   Removal,
   ResetAttempts,
@@ -13,6 +12,7 @@ import type {
   StrayMember,
   UpgradeHold,
 } from '../../../domain/planner/model/cluster-snapshot';
+import type { Drain } from '../../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
 import type { CaRotationView } from '../../../domain/planner/model/ca-rotation-view';
 import type { StuckObject } from '../../../domain/planner/model/cluster-plan';

@@ -3,11 +3,11 @@ import type { GateReason, RemediationOutcome } from '../../../domain/planner/mod
 import type {
   BootstrapManifests,
   MachineSetView,
-  Drain,
   MembershipChange,
   ResetAttempts,
   SentUpgrade,
 } from '../../../domain/planner/model/cluster-snapshot';
+import type { Drain } from '../../../domain/planner/model/drain';
 import type { DiscoveryCheck } from '../../../domain/planner/model/discovery-check';
 import type { WorkloadRestart } from '../../../domain/planner/model/ca-rotation-view';
 import type { ConditionDraft } from '../../../domain/shared/condition';

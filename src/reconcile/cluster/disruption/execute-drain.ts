@@ -1,5 +1,5 @@
 /** Executes the steps that drain and uncordon a Node. */
-import type { Drain } from '../../../domain/planner/model/cluster-snapshot';
+import type { Drain } from '../../../domain/planner/model/drain';
 import type { ClusterStep, ClusterStepType } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
