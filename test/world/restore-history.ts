@@ -8,7 +8,7 @@ const MINUTE = 60_000;
 
 const restoreOf = ({ database }: World, clusterId: string) =>
   database.table('cluster').rows.find((row) => row['id'] === clusterId)?.['restore'] as
-    | { readonly by: string; readonly at: string }
+    | { readonly by: string; readonly at: string; readonly begunAt?: string }
     | null
     | undefined;
 
@@ -72,6 +72,7 @@ export const RESTORE_INVARIANTS = {
     const isCalm = wasAvailable && world.center.lastFaultAt < since - 15 * MINUTE;
     return kind === 'Reset' &&
       restore?.by === 'tenant' &&
+      restore.begunAt !== undefined &&
       wasVoter &&
       isCalm &&
       !world.backups.wasTriedSince(machine.clusterId, since)
