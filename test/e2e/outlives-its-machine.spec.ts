@@ -3,6 +3,8 @@
  * automatically; a three-machine one is restored into a new cluster. Every key must survive. Uses real etcd if
  * installed.
  */
+import { BinaryWriter } from '@bufbuild/protobuf/wire';
+import { Client, credentials } from '@grpc/grpc-js';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
@@ -51,14 +53,17 @@ ${more}`;
 const destroy = (machine: string): Promise<unknown> =>
   installation.simulator('DELETE', `/machines/${encodeURIComponent(machine)}`);
 
-/** Calls one of the cluster's etcd processes directly. */
-async function ask(cluster: string, path: string, body: object): Promise<unknown> {
+/** The client URL of one of the cluster's etcd processes. */
+async function etcdUrl(cluster: string): Promise<string> {
   const { stdout } = await run('ps', ['-ww', '-axo', 'args'], { maxBuffer: 1 << 24 });
   const line = stdout
     .split('\n')
     .find((l) => l.includes(installation.dir) && /^\S*etcd /.test(l) && l.includes(`--name=${cluster}-`));
-  const url = /--listen-client-urls[= ](\S+)/.exec(line ?? '')?.[1] ?? '';
-  const answer = await fetch(url + path, { method: 'POST', body: JSON.stringify(body) });
+  return /--listen-client-urls[= ](\S+)/.exec(line ?? '')?.[1] ?? '';
+}
+
+async function ask(cluster: string, path: string, body: object): Promise<unknown> {
+  const answer = await fetch((await etcdUrl(cluster)) + path, { method: 'POST', body: JSON.stringify(body) });
   expect(answer.status).toBe(200);
   return answer.json();
 }
@@ -167,43 +172,53 @@ test(
 
 if (process.env['QUORATE_SOAK'] === '1') {
   test(
-    'an etcd of 1 GiB is backed up and restored in place with every key',
+    'an etcd of 1 GiB is backed up, and restored with every key after its machine is destroyed',
     async () => {
       const count = 1024;
-      const valueOf = (n: number): string =>
-        createHash('shake128', { outputLength: 2 ** 20 })
+      /** 1 MiB that compresses to an eighth, about as Kubernetes objects do. */
+      const valueOf = (n: number): Buffer => {
+        const random = createHash('shake128', { outputLength: 2 ** 17 })
           .update(String(n))
-          .digest('base64');
+          .digest();
+        return Buffer.concat([random], 2 ** 20);
+      };
       await create('large', 's');
       // Keep scheduled backups from competing with the writes.
       await installation.sql(
         `UPDATE clusters SET spec = spec || '{"explicitBackupInterval": true}' WHERE name = 'large'`,
       );
+      // gRPC is several times as fast as etcd's JSON gateway. A PutRequest has the key in field 1 and the value in field 2.
+      const etcd = new Client(new URL(await etcdUrl('large')).host, credentials.createInsecure());
+      const same = (bytes: Buffer): Buffer => bytes;
       for (let n = 0; n < count; n += 1) {
-        await ask('large', '/v3/kv/put', { key: base64(`/kept/${n}`), value: valueOf(n) });
+        const request = new BinaryWriter()
+          .uint32(10)
+          .string(`/kept/${n}`)
+          .uint32(18)
+          .bytes(valueOf(n))
+          .finish();
+        await new Promise((resolve, reject) => {
+          etcd.makeUnaryRequest('/etcdserverpb.KV/Put', same, same, Buffer.from(request), (error) =>
+            error ? reject(error) : resolve(undefined),
+          );
+        });
       }
+      etcd.close();
       const backup = await backUp('large');
       expect(backup.snapshotBytes).toBeGreaterThan(2 ** 30);
-      await ask('large', '/v3/kv/put', { key: base64('/kept/later'), value: base64('lost') });
 
-      await installation.cli(
-        'backup',
-        'restore',
-        'large',
-        backup.id,
-        '--reason',
-        'test',
-        '--yes',
-        '--wait',
-        '--timeout',
-        '20m',
-      );
+      const [lost = ''] = await refs('large');
+      await destroy(lost);
+      await until('another machine has taken its place', 2 * LIMIT_MS, async () => {
+        const [now = lost] = await refs('large');
+        return now === lost ? undefined : isReady('large');
+      });
       expect(await countKeys('large')).toBe(count);
       for (const n of [0, count / 2, count - 1]) {
         const { kvs } = (await ask('large', '/v3/kv/range', { key: base64(`/kept/${n}`) })) as {
           kvs: [{ value: string }];
         };
-        expect(kvs[0].value === valueOf(n)).toBe(true);
+        expect(kvs[0].value === valueOf(n).toString('base64')).toBe(true);
       }
     },
     3 * LIMIT_MS,
