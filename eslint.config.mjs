@@ -50,6 +50,7 @@ export default tseslint.config(
       'dist.next/**',
       'dist-console/**',
       'src/generated/**',
+      'src/domain/machine-config/schema/talos-fields.ts',
       'console/src/generated/**',
       '.data/**',
       'prisma.config.ts',

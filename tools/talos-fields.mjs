@@ -118,7 +118,6 @@ const rows = [...fields.keys()]
 fs.writeFileSync(
   TARGET,
   `// Written by tools/talos-fields.mjs from the schemas of Talos ${versions.join(', ')}: do not edit.
-/* eslint-disable max-lines */
 import type { FieldRow } from './field-shape';
 
 // prettier-ignore

@@ -1,5 +1,4 @@
 // Written by tools/talos-fields.mjs from the schemas of Talos v1.8.4, v1.9.6, v1.10.9, v1.11.6, v1.12.11, v1.13.9, v1.14.0-rc.1: do not edit.
-/* eslint-disable max-lines */
 import type { FieldRow } from './field-shape';
 
 // prettier-ignore
