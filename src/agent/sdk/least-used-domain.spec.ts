@@ -16,3 +16,29 @@ test.each([
   const request = { peerFailureDomains: row.peers.split(''), ordinal: row.ordinal };
   expect(leastUsedDomain(row.domains.split(''), request)).toBe(row.chosen);
 });
+
+const ZONES = ['a', 'b', 'c'];
+const CLUSTERS = Array.from({ length: 99 }, (_, index) => `cluster-${index}`);
+const place = (clusterId: string, ordinal: number, peers: string[] = [], existing?: string[]): string =>
+  leastUsedDomain(ZONES, { clusterId, ordinal, peerFailureDomains: peers }, existing) ?? '';
+
+test('99 one-machine clusters put at least 20 machines into each of three zones', () => {
+  const chosen = CLUSTERS.map((id) => place(id, 0));
+  expect(Math.min(...ZONES.map((zone) => chosen.filter((one) => one === zone).length))).toBeGreaterThan(19);
+});
+
+test('a third member that is claimed when only the first has booted gets the free zone', () => {
+  for (const id of CLUSTERS) {
+    expect([place(id, 0), place(id, 1), place(id, 2, [place(id, 0)])].sort()).toEqual(ZONES);
+  }
+});
+
+test.each(ZONES)(
+  'one member in zone %s grows to three zones before the second member has booted',
+  (first) => {
+    for (const id of CLUSTERS) {
+      const second = place(id, 1, [first], [first]);
+      expect([first, second, place(id, 2, [first], [first, second])].sort()).toEqual(ZONES);
+    }
+  },
+);

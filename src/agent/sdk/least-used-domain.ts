@@ -1,15 +1,26 @@
+import { createHash } from 'node:crypto';
 import type { WorkRequest } from './infra-provider';
 
 /**
- * Picks the failure domain with the fewest machines of the set. Concurrent requests break ties differently.
+ * Picks the failure domain with the fewest machines of the set. Ties go to a different domain for each cluster and for
+ * each concurrent request.
  * @param domains all of the provider's domains, in a stable order.
+ * @param existing the domain of each machine of the cluster, if you can list them. Quorate knows only the booted ones.
  */
 export function leastUsedDomain(
   domains: readonly string[],
-  { peerFailureDomains, ordinal }: Pick<WorkRequest, 'peerFailureDomains' | 'ordinal'>,
+  request: Pick<WorkRequest, 'peerFailureDomains' | 'ordinal' | 'clusterId'>,
+  existing: readonly string[] = [],
 ): string | undefined {
-  const used = (domain: string): number => peerFailureDomains.filter((peer) => peer === domain).length;
-  const least = Math.min(...domains.map(used));
-  const equal = domains.filter((domain) => used(domain) === least);
-  return equal[ordinal % equal.length];
+  const { peerFailureDomains, ordinal, clusterId } = request;
+  const offset = clusterId === undefined ? 0 : createHash('sha256').update(clusterId).digest().readUInt32BE();
+  const first = (offset + ordinal) % domains.length;
+  const inTurn = [...domains.slice(first), ...domains.slice(0, first)];
+  return leastUsed(leastUsed(inTurn, peerFailureDomains), existing)[0];
+}
+
+function leastUsed(domains: readonly string[], uses: readonly string[]): string[] {
+  const count = (domain: string): number => uses.filter((use) => use === domain).length;
+  const least = Math.min(...domains.map(count));
+  return domains.filter((domain) => count(domain) === least);
 }

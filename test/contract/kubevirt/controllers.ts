@@ -23,6 +23,8 @@ const FAILED_IMPORT = {
 
 export class Controllers {
   keepsAddresses = true;
+  /** While set, no instance stops. */
+  isHostLost = false;
   /** While set, no instance starts, and machines have this condition. */
   obstacle: Condition | undefined;
   private running = true;
@@ -55,7 +57,7 @@ export class Controllers {
     const { admin } = this.cluster.server;
     const machines = await this.cluster.items<Resource>(MACHINES);
     const instances = (await this.cluster.items<Resource>(INSTANCES)).map(({ metadata }) => metadata.name);
-    for (const name of instances) {
+    for (const name of this.isHostLost ? [] : instances) {
       if (!machines.some(({ metadata, spec }) => metadata.name === name && spec?.runStrategy === 'Always')) {
         await this.cloud.switchPower(name, 'off');
         await admin.call('DELETE', `${INSTANCES}/${name}`);
@@ -93,7 +95,7 @@ export class Controllers {
       kind: 'VirtualMachineInstance',
       metadata: { ...template.metadata, name },
       spec: template.spec,
-      status: { phase: 'Running', interfaces: [{ name: 'default', ipAddress }] },
+      status: { phase: 'Running', nodeName: 'host-1', interfaces: [{ name: 'default', ipAddress }] },
     });
     return { printableStatus: 'Running' };
   }

@@ -25,7 +25,7 @@ export function describeProvider(cluster: HostCluster): void {
     beforeAll(() => fixture.startKubeVirt());
     afterAll(() => fixture.controllers.stop());
     afterEach(async () => {
-      Object.assign(fixture.controllers, { obstacle: undefined, keepsAddresses: true });
+      Object.assign(fixture.controllers, { obstacle: undefined, keepsAddresses: true, isHostLost: false });
       const provider = fixture.provider();
       for (const { requestId } of await provider.list(signal)) {
         await provider.deprovision(work(requestId));
@@ -87,6 +87,12 @@ function describeObjects(fixture: ProviderFixture): void {
     });
   });
 
+  it('puts three machines that are requested at once, with equal ordinals, into three zones', async () => {
+    const provider = fixture.provider({ zones: ['a', 'b', 'c'] });
+    const machines = await Promise.all([work(), work(), work()].map((one) => provider.provision(one)));
+    expect(machines.map(({ failureDomain }) => failureDomain).sort()).toEqual(['a', 'b', 'c']);
+  });
+
   it('gives a guest the configured resolver, and lets it reach that one on the DNS port', async () => {
     const id = randomUUID();
     await fixture.provider({ nameservers: ['10.0.0.2'] }).provision(work(id));
@@ -117,9 +123,18 @@ function describeObjects(fixture: ProviderFixture): void {
       binding: 'l2bridge',
       requireSeparateHosts: false,
       storageClass: 'fast',
+      accessMode: 'ReadWriteOnce',
+      volumeMode: 'Block',
       zones: ['a'],
     };
     await Promise.all([{}, options].map((one) => fixture.provider(one).provision(work(undefined, { join }))));
+    expect(await cluster.items(VOLUMES)).toContainEqual(
+      expect.objectContaining({
+        spec: expect.objectContaining({
+          storage: expect.objectContaining({ accessModes: ['ReadWriteOnce'], volumeMode: 'Block' }),
+        }),
+      }),
+    );
     for (const [collection, name, count] of [
       [MACHINES, 'v1.VirtualMachineSpec', 2],
       [VOLUMES, 'v1beta1.DataVolumeSpec', 4],
@@ -192,6 +207,18 @@ function describeFailures(fixture: ProviderFixture): void {
     expect(await provider.powerControl.state(targetOf(id), signal)).toBe('unknown');
     fixture.controllers.obstacle = undefined;
     await until('a retry succeeds', () => provider.provision(work(id)));
+  });
+
+  it('names a lost host that blocks a deletion, and finishes once its Node is gone', async () => {
+    const id = randomUUID();
+    await fixture.provider().provision(work(id));
+    fixture.controllers.isHostLost = true;
+    await expect(fixture.provider({ deleteLimitMs: 0 }).deprovision(work(id))).rejects.toThrow(
+      /on host-1.*delete its Node/,
+    );
+    fixture.controllers.isHostLost = false;
+    await fixture.provider().deprovision(work(id));
+    expect(await fixture.provider().powerControl.state(targetOf(id), signal)).toBe('absent');
   });
 
   it('rejects a network that changes addresses at a restart', async () => {

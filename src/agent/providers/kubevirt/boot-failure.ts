@@ -17,7 +17,8 @@ export function bootFailure(
       return new ProviderError('CAPACITY_DEPLETED', `no host can run the machine: ${message}`, RETRY);
     }
     if (reason === 'ErrClaimNotValid') {
-      return new ProviderError('INVALID_CONFIG', `check KUBEVIRT_STORAGE_CLASS: ${message}`, RETRY);
+      const fix = 'check KUBEVIRT_STORAGE_CLASS, and set KUBEVIRT_ACCESS_MODE if CDI does not know the class';
+      return new ProviderError('INVALID_CONFIG', `${fix}: ${message}`, RETRY);
     }
     if (['Failure=True', 'Synchronized=False'].includes(`${type}=${status}`) && reason === 'FailedCreate') {
       return new ProviderError('DEPENDENCY', `KubeVirt cannot start the machine: ${message}`, RETRY);

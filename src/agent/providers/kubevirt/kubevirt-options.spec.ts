@@ -47,6 +47,8 @@ it.each([
   ['KUBEVIRT_EGRESS_CIDRS', '192.0.2.1'],
   ['KUBEVIRT_NETWORK_BINDING', 'masquerade'],
   ['KUBEVIRT_ANTI_AFFINITY', 'yes'],
+  ['KUBEVIRT_ACCESS_MODE', 'RWO'],
+  ['KUBEVIRT_VOLUME_MODE', 'block'],
   ['AGENT_SITE', 'a,b'],
   ['IMAGE_FACTORY_URL', 'http://factory.example'],
 ])('rejects %s=%s', (name, value) => {

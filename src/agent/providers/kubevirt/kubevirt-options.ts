@@ -12,6 +12,9 @@ export interface KubeVirtOptions {
   readonly zones: readonly string[];
   /** Empty means the default storage class. */
   readonly storageClass: string;
+  /** If these are empty, CDI takes them from the class's StorageProfile. */
+  readonly accessMode: string;
+  readonly volumeMode: string;
   /** The network binding: `bridge`, or the name of a plugin. */
   readonly binding: string;
   readonly requireSeparateHosts: boolean;
@@ -63,6 +66,8 @@ function readNameservers(env: Variables): string[] {
 export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeVirtOptions {
   const list = (key: string, is: Check, items: string): string[] =>
     split(env.optional(key, '', (value) => split(value).every(is), `comma-separated ${items}`));
+  const oneOf = (key: string, otherwise: string, ...choices: string[]): string =>
+    env.optional(key, otherwise, (value) => choices.includes(value), choices.join(' or '));
   const namespace = env.required('KUBEVIRT_NAMESPACE', isName, 'a namespace name');
   env.optional('AGENT_SITE', '', isLabelValue, 'a Kubernetes label value');
   return {
@@ -79,19 +84,15 @@ export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeV
     nameservers: readNameservers(env),
     zones: list('KUBEVIRT_ZONES', isLabelValue, 'zone names'),
     storageClass: env.optional('KUBEVIRT_STORAGE_CLASS', '', isName, 'a StorageClass name'),
+    accessMode: oneOf('KUBEVIRT_ACCESS_MODE', '', 'ReadWriteOnce', 'ReadWriteMany'),
+    volumeMode: oneOf('KUBEVIRT_VOLUME_MODE', '', 'Filesystem', 'Block'),
     binding: env.optional(
       'KUBEVIRT_NETWORK_BINDING',
       'bridge',
       (value) => isLabelValue(value) && value !== 'masquerade',
       'bridge or a binding plugin; with masquerade, all etcd members have the same address',
     ),
-    requireSeparateHosts:
-      env.optional(
-        'KUBEVIRT_ANTI_AFFINITY',
-        'required',
-        (value) => ['required', 'preferred'].includes(value),
-        'required or preferred',
-      ) === 'required',
+    requireSeparateHosts: oneOf('KUBEVIRT_ANTI_AFFINITY', 'required', 'required', 'preferred') === 'required',
     imageFactory: imageFactory.replace(/\/+$/, ''),
   };
 }

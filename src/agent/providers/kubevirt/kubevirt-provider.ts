@@ -9,6 +9,7 @@ import {
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
+import { leastUsedDomain } from '../../sdk/least-used-domain';
 import { notStopped } from '../../sdk/require-stopped';
 import { bootFailure } from './boot-failure';
 import { machineManifests, type MachineOptions } from './machine-manifests';
@@ -25,12 +26,14 @@ const CONNECT_MS = 2_000;
 export interface KubeVirtProviderOptions extends MachineOptions {
   readonly kubeconfigFile?: string;
   readonly pollMs?: number;
+  readonly deleteLimitMs?: number;
 }
 
 export class KubeVirtProvider implements InfraProvider {
   readonly powerControl: VirtualMachines;
   private readonly client: NamespaceClient;
   private readonly selector: string;
+  private creating: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: KubeVirtProviderOptions) {
     this.client = new NamespaceClient(options.namespace, options.kubeconfigFile);
@@ -43,9 +46,10 @@ export class KubeVirtProvider implements InfraProvider {
     const { machine } = await this.powerControl.observe(target, signal);
     await progress('create-machine', 1, 2, 'Creating the machine', target.machineRef);
     if (machine === undefined) {
-      for (const manifest of machineManifests(request, this.options)) {
-        await this.client.create(manifest, signal);
-      }
+      // One at a time, so that each choice of a zone counts the machines before it.
+      const created = this.creating.then(() => this.create(request, signal));
+      this.creating = created.catch(() => undefined);
+      await created;
     } else {
       await this.powerControl.keepRunning(machine, signal);
     }
@@ -75,8 +79,11 @@ export class KubeVirtProvider implements InfraProvider {
         onlyIfStopped ? { uid, resourceVersion } : { uid },
       );
     }
-    await this.powerControl.wait(target, signal, DELETE_LIMIT_MS, (now) =>
-      powerStateOf(now) === 'absent' ? undefined : 'the machine to be deleted',
+    await this.powerControl.wait(
+      target,
+      signal,
+      this.options.deleteLimitMs ?? DELETE_LIMIT_MS,
+      pendingDeletion,
     );
     await this.releaseDisk(name, keepDiskSeconds, signal);
     await this.client.delete('DataVolume', imageName(name), signal);
@@ -97,6 +104,16 @@ export class KubeVirtProvider implements InfraProvider {
         const { name, resourceVersion } = disk.metadata;
         await this.client.delete('DataVolume', name, signal, { resourceVersion });
       }
+    }
+  }
+
+  private async create(request: WorkRequest, signal: AbortSignal): Promise<void> {
+    const selector = `${this.selector},${LABELS.cluster}=${request.clusterId ?? ''}`;
+    const machines = await this.client.list('VirtualMachine', selector, signal);
+    const existing = machines.flatMap((machine) => annotationOf(machine, 'zone') ?? []);
+    const zone = leastUsedDomain(this.options.zones, request, existing);
+    for (const manifest of machineManifests(request, zone, this.options)) {
+      await this.client.create(manifest, signal);
     }
   }
 
@@ -178,6 +195,17 @@ export class KubeVirtProvider implements InfraProvider {
   private targetOf({ id, machineRef }: WorkRequest): PowerTarget {
     return { requestId: id, machineRef: machineRef ?? this.powerControl.refOf(id) };
   }
+}
+
+/** An instance stays until its launcher pod is gone, and a pod on a lost host stays until its Node is. */
+function pendingDeletion(observed: Observed): string | undefined {
+  if (powerStateOf(observed) === 'absent') {
+    return undefined;
+  }
+  const host = observed.instance?.status?.nodeName;
+  return host === undefined
+    ? 'the machine to be deleted'
+    : `the machine's virt-launcher pod on ${host} to stop (if that host is lost, power it off and then delete its Node)`;
 }
 
 function requireMachine({ name, machine }: Observed): Resource {

@@ -1,6 +1,5 @@
 /** The objects of one machine. It boots the Talos ISO until its own disk has a system. */
 import { ProviderError, type WorkRequest } from '../../sdk/infra-provider';
-import { leastUsedDomain } from '../../sdk/least-used-domain';
 import { requireJoin } from '../../sdk/require-join';
 import type { KubeVirtOptions } from './kubevirt-options';
 import { networkPolicy } from './network-policy';
@@ -16,14 +15,17 @@ const IMAGE_BYTES = 2 * 2 ** 30;
 const SHUTDOWN_SECONDS = 15;
 
 /** A machine's objects in creation order. The VM comes last, so it never runs without its NetworkPolicy. */
-export function machineManifests(request: WorkRequest, options: MachineOptions): Manifest[] {
+export function machineManifests(
+  request: WorkRequest,
+  zone: string | undefined,
+  options: MachineOptions,
+): Manifest[] {
   const { id, clusterId } = request;
   if (clusterId === undefined) {
     throw new ProviderError('INVALID_CONFIG', 'the request has no cluster ID; upgrade the Quorate server');
   }
   const name = machineName(id);
   const labels = { [LABELS.site]: options.site, [LABELS.request]: id, [LABELS.cluster]: clusterId };
-  const zone = leastUsedDomain(options.zones, request);
   const annotations = {
     [ANNOTATIONS.hostname]: request.name,
     [ANNOTATIONS.linked]: String(options.link),
@@ -57,7 +59,7 @@ export function machineManifests(request: WorkRequest, options: MachineOptions):
 /** The machine's DataVolumes. The VirtualMachine does not own them, so that a disk can outlive it. */
 function volumes(
   request: WorkRequest,
-  { site, storageClass, imageFactory, link }: MachineOptions,
+  { site, storageClass, accessMode, volumeMode, imageFactory, link }: MachineOptions,
 ): Manifest[] {
   const volume = (name: string, bytes: number, source: object): Manifest => ({
     kind: 'DataVolume',
@@ -75,6 +77,8 @@ function volumes(
       storage: {
         resources: { requests: { storage: String(bytes) } },
         ...(storageClass !== '' && { storageClassName: storageClass }),
+        ...(accessMode !== '' && { accessModes: [accessMode] }),
+        ...(volumeMode !== '' && { volumeMode }),
       },
     },
   });

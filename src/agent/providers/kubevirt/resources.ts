@@ -46,6 +46,7 @@ export interface Resource {
   readonly status?: {
     readonly phase?: string;
     readonly printableStatus?: string;
+    readonly nodeName?: string;
     readonly restartCount?: number;
     readonly conditions?: readonly Condition[];
     readonly interfaces?: readonly { readonly name?: string; readonly ipAddress?: string }[];
