@@ -1,6 +1,7 @@
 /** Tests the behavior common to all backup stores, on a directory and on an S3 server. */
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
+import type { IncomingMessage, Server } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
@@ -79,6 +80,35 @@ describe.each(['a directory', 'S3'] as const)('%s', (kind) => {
     },
   );
 });
+
+test.each([0, 10, 20 * 1024 * 1024])(
+  'every S3 upload request for %i bytes has the MD5 that Object Lock requires',
+  async (size) => {
+    const content = randomBytes(size);
+    const sent: { length: number; md5: unknown; part: number }[] = [];
+    const record = ({ method, headers, url = '' }: IncomingMessage): void => {
+      if (method === 'PUT') {
+        sent.push({
+          length: Number(headers['content-length']),
+          md5: headers['content-md5'],
+          part: Number(/partNumber=(\d+)/.exec(url)?.[1] ?? 1),
+        });
+      }
+    };
+    const { httpServer } = server as unknown as { httpServer: Server };
+    httpServer.on('request', record);
+    await stores['S3']?.put('locked/one', inParts(content)).finally(() => httpServer.off('request', record));
+    let at = 0;
+    const expected = sent
+      .sort((a, b) => a.part - b.part)
+      .map(({ length }) =>
+        createHash('md5')
+          .update(content.subarray(at, (at += length)))
+          .digest('base64'),
+      );
+    expect([sent.length > 0, at, sent.map(({ md5 }) => md5)]).toEqual([true, size, expected]);
+  },
+);
 
 test('an S3 server that accepts the connection and never responds causes a timeout', async () => {
   const sockets: Socket[] = [];

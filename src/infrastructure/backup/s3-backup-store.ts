@@ -1,6 +1,7 @@
 import type { S3Client } from '@aws-sdk/client-s3';
 import type { Agent as HttpAgent } from 'node:http';
 import type { Agent as HttpsAgent } from 'node:https';
+import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { DomainError } from '../../domain/shared/errors';
 import { BackupStore } from '../../reconcile/ports/backup-store';
@@ -30,6 +31,11 @@ const IDLE_MS = 60_000;
 const PART_BYTES = 8 * 1024 * 1024;
 const PARTS_AT_ONCE = 2;
 
+const withMd5 = <T extends object>(input: T): T =>
+  'Body' in input && input.Body instanceof Uint8Array
+    ? { ...input, ContentMD5: createHash('md5').update(input.Body).digest('base64') }
+    : input;
+
 export class S3BackupStore extends BackupStore {
   private connecting: Promise<S3Client> | undefined;
 
@@ -49,7 +55,7 @@ export class S3BackupStore extends BackupStore {
     const { endpoint, region, accessKeyId, secretAccessKey } = this.place;
     const { agents, maxAttempts, idleMs = IDLE_MS, hostCredentials = false } = this.way;
     const sdk = await import('@aws-sdk/client-s3');
-    return new sdk.S3Client({
+    const client = new sdk.S3Client({
       requestHandler: { ...agents, connectionTimeout: CONNECT_MS, socketTimeout: idleMs },
       ...(maxAttempts === undefined ? {} : { maxAttempts }),
       ...(AWS_ENDPOINT.test(endpoint) ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
@@ -61,6 +67,11 @@ export class S3BackupStore extends BackupStore {
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
     });
+    // A bucket with Object Lock refuses an upload without a checksum.
+    client.middlewareStack.add((next) => (args) => next({ ...args, input: withMd5(args.input) }), {
+      step: 'initialize',
+    });
+    return client;
   }
 
   /** The object appears only when complete. A failed upload is aborted. */
