@@ -69,7 +69,8 @@ const providers = [
   ),
   provide(BullmqReconcileQueue, [Config, ReconcileLog], async (config, log) => {
     const { DATABASE_POOL, WORKER_CONCURRENCY } = config.values;
-    const connection = await connectQueue(config, DATABASE_POOL);
+    // The queue's listener keeps one connection.
+    const connection = await connectQueue(config, DATABASE_POOL + 1);
     return new BullmqReconcileQueue(connection, { concurrency: WORKER_CONCURRENCY * 2, log });
   }),
   provide(PgLeaseRepository, [ReconcilePool], (pool) => new PgLeaseRepository(pool)),
