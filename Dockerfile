@@ -33,7 +33,8 @@ COPY package.json LICENSE ./
 COPY bin bin
 COPY prisma prisma
 COPY tools/db.mjs tools/load.mjs tools/node-version.mjs tools/
-RUN install -d -o node -g node /var/lib/quorate
+RUN install -d -o node -g node /var/lib/quorate \
+ && ln -s /app/bin/quorate-admin.mjs /usr/local/bin/quorate-admin
 USER node
 EXPOSE 8080 8081 8443
 HEALTHCHECK --interval=10s --timeout=3s --start-period=20s \

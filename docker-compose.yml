@@ -7,6 +7,8 @@ x-server: &server # Built once, by the migrate service.
   image: quorate:local
   pull_policy: never
   restart: unless-stopped
+  # A server can take 15 seconds to drain and stop.
+  stop_grace_period: 30s
   networks: [quorate]
   depends_on:
     migrate: { condition: service_completed_successfully }
@@ -112,7 +114,7 @@ services:
 
   # Completes before any server starts; all three steps are safe to repeat.
   # On a new database the seed rejects the example key and tokens.
-  migrate:
+  migrate: &migrate
     <<: *server
     build: .
     pull_policy: build
@@ -122,7 +124,7 @@ services:
     healthcheck: { disable: true }
     environment:
       <<: *server-environment
-      OWNER_URL: postgresql://postgres:${POSTGRES_PASSWORD:?}@postgres:5432/quorate
+      OWNER_URL: &owner postgresql://postgres:${POSTGRES_PASSWORD:?}@postgres:5432/quorate
       QUORATE_APP_PASSWORD: ${QUORATE_APP_PASSWORD:?}
       QUORATE_SYSTEM_PASSWORD: ${QUORATE_SYSTEM_PASSWORD:?}
       # Only a new database records it.
@@ -137,6 +139,26 @@ services:
         DATABASE_URL=$$OWNER_URL node tools/db.mjs deploy
         DATABASE_URL=$$OWNER_URL node tools/db.mjs logins
         node dist/app/seed.js
+
+  # After a disaster, before anything else: docker compose run --rm restore. See docs/how-to/restore-the-platform.md.
+  restore:
+    <<: *migrate
+    profiles: [restore]
+    environment:
+      <<: *server-environment
+      DATABASE_OWNER_URL: *owner
+      QUORATE_APP_PASSWORD: ${QUORATE_APP_PASSWORD:?}
+      QUORATE_SYSTEM_PASSWORD: ${QUORATE_SYSTEM_PASSWORD:?}
+    volumes: ['backups:/var/lib/quorate']
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        DATABASE_URL=$$DATABASE_OWNER_URL node tools/db.mjs deploy
+        DATABASE_URL=$$DATABASE_OWNER_URL node tools/db.mjs logins
+        node bin/quorate-admin.mjs platform restore "$$@"
+      - sh
+    command: []
 
   api:
     <<: *server
@@ -170,7 +192,12 @@ services:
   link:
     <<: *server
     profiles: [link]
-    environment: { <<: *server-environment, ROLES: link }
+    environment:
+      <<: *server-environment
+      ROLES: link
+      LINK_TLS_CERT_FILE: ${LINK_TLS_CERT_FILE:-}
+      LINK_TLS_KEY_FILE: ${LINK_TLS_KEY_FILE:-}
+    volumes: ['${TLS_DIR:-./tls}:/tls:ro']
     # Docker gives added capabilities only to root.
     user: root
     cap_drop: [ALL]
@@ -183,7 +210,12 @@ services:
   discovery:
     <<: *server
     profiles: [discovery]
-    environment: { <<: *server-environment, ROLES: discovery }
+    environment:
+      <<: *server-environment
+      ROLES: discovery
+      DISCOVERY_TLS_CERT_FILE: ${DISCOVERY_TLS_CERT_FILE:-}
+      DISCOVERY_TLS_KEY_FILE: ${DISCOVERY_TLS_KEY_FILE:-}
+    volumes: ['${TLS_DIR:-./tls}:/tls:ro']
     ports: ['${PUBLISH_ON:-127.0.0.1}:8093:8093']
 
   # Simulated machines listen on this address, so the other containers must be able to reach it.

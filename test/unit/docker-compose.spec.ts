@@ -4,6 +4,7 @@ import path from 'node:path';
 import { parse } from 'yaml';
 import { readMainOptions } from '../../src/agent/read-main-options';
 import { CONFIG_KEYS, loadConfig } from '../../src/platform/config/config';
+import { loadOwnerUrl } from '../../src/platform/config/owner-login';
 import { loadSeed } from '../../src/platform/config/seed-input';
 import { OpenNetworks } from '../../src/platform/network/open-networks';
 import { readOptions } from '../../src/simulator/read-options';
@@ -13,6 +14,7 @@ type Environment = Readonly<Record<string, string>>;
 interface Service {
   readonly image: string;
   readonly command?: readonly string[];
+  readonly entrypoint?: readonly string[];
   readonly environment?: Environment;
 }
 
@@ -56,7 +58,7 @@ function keysReadBy(program: (env: Environment) => unknown, env: Environment): S
   return keys;
 }
 
-const { migrate, ...others } = Object.fromEntries(
+const { migrate, restore, ...others } = Object.fromEntries(
   Object.entries(services).filter(([, { image }]) => image === 'quorate:local'),
 );
 
@@ -82,6 +84,29 @@ describe('docker-compose.yml', () => {
       expect(Object.keys(environment).filter((key) => !keys.has(key))).toEqual([]);
     },
   );
+
+  it.each([
+    ['link', 'LINK'],
+    ['discovery', 'DISCOVERY'],
+  ] as const)('gives %s the TLS files that .env names', (service, prefix) => {
+    const [cert, key] = [`${prefix}_TLS_CERT_FILE`, `${prefix}_TLS_KEY_FILE`];
+    shown.set(cert, path.resolve(__dirname, '../../LICENSE')).set(key, __filename);
+    const environment = environmentOf(services[service] as Service);
+    [cert, key].forEach((name) => shown.delete(name));
+    expect(loadConfig(environment).values[`${prefix}_TLS_CERT`]).toBe(read('LICENSE').trim());
+    expect(() => loadConfig({ ...environment, [cert]: '/dev/null', [key]: '/dev/null' })).toThrow(
+      `${cert}: /dev/null is empty`,
+    );
+  });
+
+  it("gives the restore job the owner's login and the workers' backup store, and no seed", () => {
+    const [own, worker] = [restore, services['worker']].map((service) =>
+      environmentOf(service as Service),
+    ) as [Environment, Environment];
+    expect(loadOwnerUrl(own)).toMatch(/^postgresql:\/\/postgres:/);
+    expect(loadConfig({ ...own, ROLES: 'worker' }).values).toEqual(loadConfig(worker).values);
+    expect(restore?.entrypoint?.join('\n')).toMatch(/deploy\n.*logins\n.*platform restore "\$\$@"\n\nsh$/);
+  });
 
   it('gives the migrate job a valid environment without unused settings', () => {
     const { command = [], ...service } = migrate ?? { image: '' };

@@ -32,6 +32,11 @@ migration:
   demoTenant: false
   # production or basic; see docs/how-to/deploy.md. Only a new database records it.
   profile: production
+  # Restores the platform from the backup store into an empty database: docs/how-to/restore-the-platform.md.
+  restore:
+    enabled: false
+    # Arguments of `quorate-admin platform restore`.
+    args: []
 
 serviceAccount:
   annotations: {}
@@ -62,6 +67,12 @@ roles:
   # tlsSecret names a kubernetes.io/tls Secret. Without it, terminate TLS in a proxy.
   discovery: { tlsSecret: '' }
   link: { tlsSecret: '', replicas: 1 }
+
+# Moves WireGuard's UDP port from the link role's Service to its own. Set settings.LINK_WIREGUARD_ADDRESS to its address.
+wireguardService:
+  enabled: false
+  annotations: {}
+  spec: {}
 
 # For the API and console, at the host of PUBLIC_URL.
 ingress:

@@ -1,5 +1,6 @@
 /** The link's network interface: kernel WireGuard if available, otherwise wireguard-go. */
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { LINK_SERVER } from '../../domain/link/link-addresses';
 import { WireGuardDevice, type PeerStatus, type WireGuardPeer } from '../../modules/link/link-ports';
 import { ConfigError } from '../../platform/config/config';
@@ -8,6 +9,7 @@ import { WireGuardGo } from '../../platform/network/wireguard-go';
 import { linkFirewall } from './link-firewall';
 
 const MTU = '1280';
+const TUN_DEVICE = '/dev/net/tun';
 const PEERS_PER_COMMAND = 500;
 
 export class HostWireGuard extends WireGuardDevice {
@@ -30,9 +32,9 @@ export class HostWireGuard extends WireGuardDevice {
     try {
       await run(['nft', '-f', '-'], linkFirewall(name));
       await succeeds(['ip', 'link', 'delete', name]);
-      if (!(await succeeds(['ip', 'link', 'add', name, 'type', 'wireguard']))) {
-        await this.startUserspace();
-      }
+      await run(['ip', 'link', 'add', name, 'type', 'wireguard']).catch((refusal: unknown) =>
+        this.startUserspace(refusal as Error),
+      );
       await run(['ip', 'link', 'set', name, 'mtu', MTU, 'up']);
       await run(['ip', 'address', 'add', `${LINK_SERVER}/64`, 'dev', name, 'nodad']);
       await run(
@@ -82,7 +84,12 @@ export class HostWireGuard extends WireGuardDevice {
     }
   }
 
-  private async startUserspace(): Promise<void> {
+  private async startUserspace(refusal: Error): Promise<void> {
+    if (!existsSync(TUN_DEVICE)) {
+      throw new Error(
+        `kernel WireGuard is unavailable (${refusal.message}), and wireguard-go needs ${TUN_DEVICE}, which is missing`,
+      );
+    }
     const userspace = new WireGuardGo(this.name);
     this.userspace = userspace;
     await userspace.ready();

@@ -311,7 +311,14 @@ export function withFiles(env: NodeJS.ProcessEnv): Record<string, string | undef
   const out: Record<string, string | undefined> = {};
   for (const key of CONFIG_KEYS) {
     const file = env[`${key}_FILE`] ?? '';
-    out[key] = sourceOf(env, key) === 'file' ? readFileSync(file, 'utf8').trim() : env[key];
+    const isFile = sourceOf(env, key) === 'file';
+    out[key] = isFile ? readFileSync(file, 'utf8').trim() : env[key];
+    // An empty value would turn TLS off.
+    if (isFile && out[key] === '' && key.includes('_TLS_')) {
+      throw new ConfigError(
+        `${key}_FILE: ${file} is empty. Write the PEM to it, or unset the variable for plaintext.`,
+      );
+    }
   }
   return out;
 }

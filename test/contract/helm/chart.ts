@@ -2,9 +2,10 @@ import { randomBytes } from 'node:crypto';
 import type { Server } from 'node:net';
 import path from 'node:path';
 import { Client } from 'pg';
+import { parseAllDocuments } from 'yaml';
 import { createTestDatabase, type TestDatabase } from '../../support/database';
 import { until } from '../../support/simulated-cloud';
-import { CHART, type HostCluster } from './host-cluster';
+import { CHART, ROOT, run, type HostCluster } from './host-cluster';
 import { exposePostgres, PodProcess, type Container, type Secrets } from './pod-process';
 
 interface Workload {
@@ -23,6 +24,7 @@ const DEPLOYMENTS = '/apis/apps/v1/namespaces/quorate/deployments';
 const JOB = '/apis/batch/v1/namespaces/quorate/jobs/quorate-migrate';
 const token = (prefix: string): string => `${prefix}_${randomBytes(24).toString('hex')}`;
 const OPERATOR_TOKEN = token('qt');
+const SECRETS_KEY = randomBytes(32).toString('base64');
 const METRICS_TOKEN = token('metrics');
 
 function secretsFor({ files, server }: HostCluster, database: TestDatabase): Secrets {
@@ -31,7 +33,8 @@ function secretsFor({ files, server }: HostCluster, database: TestDatabase): Sec
     quorate: {
       DATABASE_URL: database.appUrl + socket,
       DATABASE_SYSTEM_URL: database.systemUrl + socket,
-      SECRETS_KEY: randomBytes(32).toString('base64'),
+      SECRETS_KEY,
+      BACKUP_DIR: path.join(files.dir, 'backups'),
     },
     'quorate-install': {
       DATABASE_OWNER_URL: database.adminUrl + socket,
@@ -79,9 +82,41 @@ export function describeValues(cluster: HostCluster): void {
     ['roles.api.replica=2', /replica.* not allowed/],
     ['settings.HTTP_PORT=80', /HTTP_PORT is set by the chart/],
     ['settings.SECRETS_KEY=a', /move it to existingSecret/],
+    ['settings.LISTEN_HOST=127.0.0.1', /:: for IPv6/],
+    ['wireguardService.enabled=true', /needs settings.LINK_WIREGUARD_ADDRESS/],
     ['kubevirt.namespace=quorate', /must differ/],
   ])('reject %s', async (value, message) => {
     await expect(cluster.helm('template', CHART, ...VALUES, '--set', value)).rejects.toThrow(message);
+  });
+
+  it('with LISTEN_HOST=:: make every role listen on IPv6', async () => {
+    const { stdout } = await cluster.helm(
+      'template',
+      CHART,
+      ...VALUES,
+      '--set=settings.LISTEN_HOST=::',
+      '-s',
+      'templates/roles.yaml',
+    );
+    expect([...stdout.matchAll(/LISTEN_HOST\s+value: (.*)/g)].map(([, value]) => value)).toEqual(
+      ROLES.map(() => '"::"'),
+    );
+  });
+
+  it('with wireguardService move the UDP port to its own Service, at the advertised port', async () => {
+    const values = '--set=wireguardService.enabled=true,settings.LINK_WIREGUARD_ADDRESS=wg.example.com:443';
+    const { stdout } = await cluster.helm(
+      'template',
+      CHART,
+      ...VALUES,
+      values,
+      '-s',
+      'templates/services.yaml',
+    );
+    const udp = parseAllDocuments(stdout)
+      .map((document) => (document.toJS() as Service).spec.ports)
+      .filter((ports) => ports.some(({ protocol }) => protocol === 'UDP'));
+    expect(udp).toEqual([[{ name: 'wireguard', port: 443, targetPort: 50_180, protocol: 'UDP' }]]);
   });
 }
 
@@ -165,4 +200,19 @@ export function describeRelease(cluster: HostCluster): void {
       await pod.process.stop('kill');
     }
   });
+
+  it('with migration.restore, installs on a new database with the tenants of the named backup', async () => {
+    const before = await tenants();
+    const env = { PATH: process.env['PATH'], ...secrets['quorate'] };
+    const { stdout } = await run('node', ['bin/quorate-admin.mjs', 'platform', 'backup'], { cwd: ROOT, env });
+    await cluster.helm('uninstall', 'quorate', '--namespace=quorate');
+    await database.drop();
+    database = await createTestDatabase('template0');
+    secrets = secretsFor(cluster, database);
+    await release(
+      'install',
+      `--set=migration.restore.enabled=true,migration.restore.args={${stdout.trim()}}`,
+    );
+    expect([before.length, await tenants()]).toEqual([2, before]);
+  }, 300_000);
 }

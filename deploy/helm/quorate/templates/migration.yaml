@@ -2,6 +2,7 @@
 {{- $keys := list "DATABASE_OWNER_URL" "OPERATOR_TOKEN" "HIDDEN_PROVIDER_JOIN_TOKEN" }}
 {{- if .Values.migration.demoTenant }}{{ $keys = concat $keys (list "DEMO_TOKEN" "DEMO_PROVIDER_JOIN_TOKEN") }}{{ end }}
 {{- if .Values.migration.setPasswords }}{{ $keys = concat $keys (list "QUORATE_APP_PASSWORD" "QUORATE_SYSTEM_PASSWORD") }}{{ end }}
+{{- $restore := .Values.migration.restore | default dict }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -10,7 +11,8 @@ metadata:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
-  backoffLimit: 3
+  # A repeated restore would hide the first error behind its own refusal.
+  backoffLimit: {{ if $restore.enabled }}0{{ else }}3{{ end }}
   ttlSecondsAfterFinished: 86400
   template:
     metadata:
@@ -29,7 +31,12 @@ spec:
               {{- if .Values.migration.setPasswords }}
               DATABASE_URL="$DATABASE_OWNER_URL" node tools/db.mjs logins
               {{- end }}
+              {{- if $restore.enabled }}
+              node bin/quorate-admin.mjs platform restore "$@"
+              {{- end }}
               node dist/app/seed.js
+            - sh
+            {{- include "quorate.items" $restore.args | nindent 12 }}
           {{- include "quorate.container" $id | nindent 10 }}
           resources: {{ toJson .Values.defaults.resources }}
           envFrom:

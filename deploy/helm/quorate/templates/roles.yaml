@@ -1,4 +1,6 @@
 {{- $prefix := include "quorate.name" . }}
+{{- $host := .Values.settings.LISTEN_HOST | default "0.0.0.0" }}
+{{- if not (has $host (list "0.0.0.0" "::")) }}{{ fail "settings.LISTEN_HOST must be 0.0.0.0, or :: for IPv6" }}{{ end }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -7,7 +9,7 @@ metadata:
 automountServiceAccountToken: false
 {{- range $name, $role := include "quorate.roles" . | fromJson }}
 {{- $id := list $ $name }}
-{{- $env := dict "ROLES" $name "LISTEN_HOST" "0.0.0.0" "HTTP_PORT" 8080 "PROVIDER_PORT" 8081 "KUBE_GATEWAY_PORT" 8443
+{{- $env := dict "ROLES" $name "LISTEN_HOST" $host "HTTP_PORT" 8080 "PROVIDER_PORT" 8081 "KUBE_GATEWAY_PORT" 8443
   "TALOS_PROXY_PORT" 50000 "DISCOVERY_PORT" 8093 "LINK_PORT" 8090 "LINK_DIALER_PORT" 8091 "LINK_WIREGUARD_PORT" 50180
   "WORKER_NAME" "$(POD_UID)"
   "LINK_DIALER_ADDRESS" (printf "%s-link-dialer.%s.svc:8091" $prefix $.Release.Namespace)
@@ -69,7 +71,7 @@ spec:
           env:
             - name: POD_UID
               valueFrom: { fieldRef: { fieldPath: metadata.uid } }
-            {{- include "quorate.env" (list (omit $.Values.settings "PROVIDER_NAMES") $env) | indent 12 }}
+            {{- include "quorate.env" (list (omit $.Values.settings "PROVIDER_NAMES" "LISTEN_HOST") $env) | indent 12 }}
             {{- with $role.tlsSecret }}
             - name: {{ upper $name }}_TLS_CERT
               valueFrom: { secretKeyRef: { name: {{ quote . }}, key: tls.crt } }
