@@ -377,4 +377,6 @@ export const REGRESSION_SCENARIOS: readonly Scenario[] = [
   drawScenario(889_108_684),
   // A requested worker replacement waited for an earlier replacement that was lost too.
   drawScenario(831_103_656),
+  // A machine whose CA rotation was rolled back got no config after a restore had wiped it.
+  drawScenario(710_099),
 ];

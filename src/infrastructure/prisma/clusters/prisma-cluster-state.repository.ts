@@ -354,8 +354,13 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
     return this.changeMachine(lease, machineId, { drain });
   }
 
+  /** Also clears the config rejection: a rolled-back config is never retried, so the wiped machine would get none. */
   recordReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
-    return this.changeMachine(lease, machineId, { resetSentAt: resetAttempts.lastAt, resetAttempts });
+    return this.changeMachine(lease, machineId, {
+      resetSentAt: resetAttempts.lastAt,
+      resetAttempts,
+      configRejection: null,
+    });
   }
 
   recordFailedReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
