@@ -164,12 +164,8 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   /** Records a machine's applied config, and clears any earlier reset: the machine must now be wiped again. */
   recordConfig(lease: Lease, machineId: string, configHash: string, configAppliedAt: Date): Promise<void> {
-    return this.changeMachine(lease, machineId, {
-      configHash,
-      configAppliedAt,
-      resetSentAt: null,
-      resetAttempts: null,
-    });
+    const noReset = { resetSentAt: null, resetAttempts: null };
+    return this.changeMachine(lease, machineId, { configHash, configAppliedAt, ...noReset });
   }
 
   pinBootstrap(
@@ -356,11 +352,8 @@ export class PrismaClusterStateRepository extends ClusterStateRepository {
 
   /** Also clears the config rejection: a rolled-back config is never retried, so the wiped machine would get none. */
   recordReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
-    return this.changeMachine(lease, machineId, {
-      resetSentAt: resetAttempts.lastAt,
-      resetAttempts,
-      configRejection: null,
-    });
+    const resetSentAt = resetAttempts.lastAt;
+    return this.changeMachine(lease, machineId, { resetSentAt, resetAttempts, configRejection: null });
   }
 
   recordFailedReset(lease: Lease, machineId: string, resetAttempts: ResetAttempts): Promise<void> {
