@@ -4,6 +4,7 @@ import { Client } from 'pg';
 import type { BullmqReconcileQueue } from '../../src/infrastructure/bullmq/bullmq-reconcile-queue';
 import { dueKeys } from '../../src/infrastructure/prisma/reconcile/reconcile-sweep';
 import { newId } from '../../src/platform/ids';
+import { within } from '../../src/platform/within';
 import { ReconcileWorker } from '../../src/reconcile/runtime/reconcile-worker';
 import {
   createReconcileFixture,
@@ -25,6 +26,16 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     world.onClose(() => sweeper.end());
   });
   afterAll(() => world.close());
+
+  it('settles every hint that is sent while the queue stops', async () => {
+    for (let round = 0; round < 5; round++) {
+      const queue = await world.queue();
+      await queue.ping();
+      const hints = Promise.allSettled(Array.from({ length: 40 }, () => queue.enqueue([newId(), newId()])));
+      await queue.stop();
+      await expect(within(20_000, hints)).resolves.toHaveLength(40);
+    }
+  });
 
   /** A replica: worker, loop and queue. */
   async function replica(

@@ -1,6 +1,7 @@
 import { Queue, Worker, type IQueueBackend, type Job, type JobsOptions } from 'bullmq';
 import { z } from 'zod';
 import { ReconcileQueue } from '../../reconcile/runtime/reconcile-queue';
+import { within } from '../../platform/within';
 import type { ReconcileLog } from '../../reconcile/runtime/reconcile-metrics';
 import type { QueueConnection } from './queue-connection';
 
@@ -28,6 +29,9 @@ const wakeJob = (key: string, delay: number) => ({
   opts: { ...ONCE, delay, deduplication: { id: `wake:${key}`, replace: true } },
 });
 
+/** Calls to a queue that is down may never end. */
+const DRAIN_MS = 5_000;
+
 export interface BullmqReconcileQueueOptions {
   readonly concurrency: number;
   readonly log: ReconcileLog;
@@ -41,6 +45,8 @@ export class BullmqReconcileQueue extends ReconcileQueue {
   private readonly queue: HintQueue;
   private readonly name: string;
   private worker: HintWorker | undefined;
+  private readonly calls = new Set<Promise<unknown>>();
+  private isStopped = false;
 
   constructor(
     private readonly connection: QueueConnection,
@@ -56,20 +62,20 @@ export class BullmqReconcileQueue extends ReconcileQueue {
     const [key] = keys;
     if (keys.length === 1 && key !== undefined) {
       const { name, data, opts } = reconcileJob(key);
-      await this.queue.add(name, data, opts);
+      await this.send((queue) => queue.add(name, data, opts));
     } else if (keys.length > 1) {
-      await this.queue.addBulk(keys.map(reconcileJob));
+      await this.send((queue) => queue.addBulk(keys.map(reconcileJob)));
     }
   }
 
   async forceHint(keys: readonly string[]): Promise<void> {
-    await Promise.all(keys.map((key) => this.queue.removeDeduplicationKey(key)));
+    await this.send((queue) => Promise.all(keys.map((key) => queue.removeDeduplicationKey(key))));
     await this.enqueue(keys);
   }
 
   async wake(key: string, at: Date): Promise<void> {
     const { name, data, opts } = wakeJob(key, Math.max(0, at.getTime() - Date.now()));
-    await this.queue.add(name, data, opts);
+    await this.send((queue) => queue.add(name, data, opts));
   }
 
   async start(consume: (key: string) => Promise<void>): Promise<void> {
@@ -94,13 +100,25 @@ export class BullmqReconcileQueue extends ReconcileQueue {
 
   /** The readiness check: rejects if the queue does not respond. */
   async ping(): Promise<void> {
-    await this.queue.getWaitingCount();
+    await this.send((queue) => queue.getWaitingCount());
   }
 
   async stop(): Promise<void> {
     await this.worker?.close();
+    this.isStopped = true;
+    await within(DRAIN_MS, Promise.allSettled(this.calls)).catch(() => undefined);
     await this.queue.close();
     await this.connection.close();
+  }
+
+  /** On PostgreSQL, a call that overlaps the closing of the queue never settles. So `stop` waits, and later calls fail. */
+  private async send(call: (queue: HintQueue) => Promise<unknown>): Promise<void> {
+    if (this.isStopped) {
+      throw new Error('the reconcile queue has stopped');
+    }
+    const sent = call(this.queue);
+    this.calls.add(sent);
+    await sent.finally(() => this.calls.delete(sent));
   }
 
   private async process(job: Job<Payload, void>, consume: (key: string) => Promise<void>): Promise<void> {

@@ -3,6 +3,7 @@
  * its due work in PostgreSQL, so ticks may be lost or repeated.
  */
 import { Queue, Worker, type IQueueBackend, type Job } from 'bullmq';
+import { within } from '../../platform/within';
 import { reasonOf } from '../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../reconcile/runtime/reconcile-metrics';
 import type { QueueConnection } from './queue-connection';
@@ -33,6 +34,8 @@ interface PeriodicJob {
 }
 
 const NAME = 'periodic';
+/** How long a stopping worker waits for its jobs. Their claims expire, so another worker repeats unfinished work. */
+const STOP_MS = 10_000;
 const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 
 export class PeriodicJobs {
@@ -72,9 +75,16 @@ export class PeriodicJobs {
   async stop(): Promise<void> {
     this.stopping.abort();
     clearInterval(this.timer);
-    await this.checking;
-    await Promise.all([...this.jobs.values()].flatMap(({ running }) => running ?? []));
-    await this.worker?.close();
+    const running = [...this.jobs.values()].flatMap((job) => job.running ?? []);
+    const isIdle = await within(STOP_MS, Promise.all([this.checking, ...running])).then(
+      () => true,
+      () => false,
+    );
+    if (!isIdle) {
+      const jobs = [...this.jobs].flatMap(([name, job]) => (job.running === undefined ? [] : name));
+      this.log.warn({ jobs }, 'periodic jobs did not stop in time');
+    }
+    await this.worker?.close(!isIdle);
     await this.queue.close();
     await this.connection.close();
   }
