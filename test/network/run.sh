@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # npm run test:network [-- jest arguments]
 # Runs the suite in its own network, mount and PID namespaces. They have no route out, and end with this script.
+# SANDBOX_SUITE names another Jest project to run there.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-fail() { printf 'test:network cannot run: %s\nSee test/network/README.md.\n' "$*" >&2; exit 1; }
+suite=${SANDBOX_SUITE:-network}
+fail() { printf 'test:%s cannot run: %s\nSee test/network/README.md.\n' "$suite" "$*" >&2; exit 1; }
 tools=${QUORATE_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/quorate}/konnectivity
 # Machines see /usr and /run/sandbox. These may be installed elsewhere.
 shared=(node etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl)
@@ -39,4 +41,4 @@ done
 mknod -m 666 /run/tun c 10 200
 mount --bind /run/tun /dev/net/tun
 unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY
-TMPDIR=/run/tmp node_modules/.bin/jest -i --forceExit --verbose "${@:2}" --selectProjects network
+TMPDIR=/run/tmp node_modules/.bin/jest -i --forceExit --verbose "${@:2}" --selectProjects "$suite"

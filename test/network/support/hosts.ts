@@ -75,7 +75,8 @@ export class Host {
     this.podSubnet = `10.244.${index}.0/24`;
   }
 
-  async start(): Promise<void> {
+  /** @param variables `NAME=VALUE` for the machine's first process. */
+  async start(...variables: string[]): Promise<void> {
     const { name, dir, address, index, podSubnet } = this;
     const pid = await this.createNamespaces(200_000 + 65_536 * index);
     const [lan, router] = [`lan${index}`, `198.51.100.${4 * index + 1}`];
@@ -89,7 +90,7 @@ export class Host {
     // Static routes stand in for flannel.
     await sh(`ip -n router route add ${podSubnet} via ${address}`);
     const main = ['node', `${SUPPORT}/machine-main.cjs`, dir, podSubnet];
-    const child = daemon([...this.enter, ...main], `${dir}/machine.log`);
+    const child = daemon([...this.enter, ...variables, ...main], `${dir}/machine.log`);
     await until(
       `${name} has started`,
       180_000,
@@ -112,6 +113,14 @@ export class Host {
     await sh(
       `ip netns exec router nft insert rule router transit ip saddr ${this.address} ip protocol 17 drop`,
     );
+  }
+
+  /** Lets the suite's own namespace connect to this host and its pods. */
+  async admitSuite(): Promise<void> {
+    for (const network of [this.address, this.podSubnet]) {
+      await sh(`ip route add ${network} via 192.0.2.2
+        ip netns exec router nft insert rule router transit iifname wan ip daddr ${network} accept`);
+    }
   }
 
   /** Hosts behind one NAT reach each other. Otherwise each is behind a NAT of its own. */

@@ -16,7 +16,7 @@ disable_apparmor = true
 disable_hugetlb_controller = true
 restrict_oom_score_adj = true
 sandbox_image = "images.test/pause:1"
-containerd.snapshotter = "native"
+containerd.snapshotter = "${process.env['CONTAINERD_SNAPSHOTTER'] ?? 'native'}"
 cni.bin_dir = "/usr/lib/cni"
 `;
 
