@@ -24,6 +24,7 @@ import { PrismaIdempotencyRepository } from '../infrastructure/prisma/prisma-ide
 import { PrismaInstallationRepository } from '../infrastructure/prisma/tenancy/prisma-installation.repository';
 import { PrismaMachineClassRepository } from '../infrastructure/prisma/machines/prisma-machine-class.repository';
 import { PrismaMachineRepository } from '../infrastructure/prisma/machines/prisma-machine.repository';
+import { PrismaGatewayPortRepository } from '../infrastructure/prisma/templates/prisma-gateway-port.repository';
 import { PrismaManagedCatalogue } from '../infrastructure/prisma/templates/prisma-managed-catalogue';
 import { PrismaOperationRepository } from '../infrastructure/prisma/events/prisma-operation.repository';
 import { PrismaQuotaRepository } from '../infrastructure/prisma/tenancy/prisma-quota.repository';
@@ -52,6 +53,7 @@ import { ClusterRepository } from '../modules/clusters/cluster.repository';
 import { DomainTemplateCompiler } from '../modules/templates/domain-template-compiler';
 import { ExtensionCatalogue } from '../modules/templates/ports/extension-catalogue';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
+import { GatewayPortRepository } from '../modules/templates/ports/gateway-port.repository';
 import { ManagedCatalogue } from '../modules/templates/ports/managed-catalogue';
 import { TemplateCompiler } from '../modules/templates/ports/template-compiler';
 import { TemplateRunner } from '../modules/templates/ports/template-runner';
@@ -141,6 +143,7 @@ const acrossTenants: Provider[] = [
   system(StuckRepository, (prisma) => new PrismaStuckRepository(prisma)),
   system(SignInRepository, (prisma) => new PrismaSignInRepository(prisma)),
   system(TokenLookupRepository, (prisma) => new PrismaTokenLookupRepository(prisma)),
+  system(GatewayPortRepository, (prisma) => new PrismaGatewayPortRepository(prisma)),
   system(ManagedCatalogue, (prisma) => new PrismaManagedCatalogue(prisma)),
   system(ReleaseCatalogRepository, (prisma) => new PrismaReleaseCatalogRepository(prisma)),
   system(InstallationRepository, (prisma) => new PrismaInstallationRepository(prisma)),

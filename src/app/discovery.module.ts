@@ -10,6 +10,7 @@ import {
 import { PgNotifications } from '../infrastructure/prisma/pg-notifications';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { Config, sessionUrls } from '../platform/config/config';
+import { renewingKeyPair } from '../platform/config/renewing-key-pair';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 
@@ -30,7 +31,7 @@ export class DiscoveryModule implements OnModuleInit {
 
   onModuleInit(): void {
     const { values } = this.config;
-    const { DISCOVERY_PORT: port, DISCOVERY_TLS_CERT: cert, DISCOVERY_TLS_KEY: key = '' } = values;
+    const { DISCOVERY_PORT: port } = values;
     const host = values.DISCOVERY_LISTEN_HOST ?? values.LISTEN_HOST;
     const onFault = (error: unknown): void =>
       this.logger.error('cannot read or write discovery records', error);
@@ -51,7 +52,7 @@ export class DiscoveryModule implements OnModuleInit {
         this.listener = await startDiscoveryServer(service, {
           host,
           port,
-          tls: cert === undefined ? undefined : { cert, key },
+          tls: renewingKeyPair(this.config, 'DISCOVERY'),
         });
         this.sweeper = setInterval(() => void service.sweep().catch(onFault), SWEEP_PERIOD_MS);
       },

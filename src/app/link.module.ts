@@ -1,5 +1,6 @@
 /** The link role: the SideroLink server. It is the only role that needs NET_ADMIN. */
 import { Inject, Logger, Module, type OnModuleInit } from '@nestjs/common';
+import { X509Certificate } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LINK_PORTS, LINK_SERVER } from '../domain/link/link-addresses';
 import { LINK_STATES } from '../domain/link/link-state';
@@ -10,6 +11,7 @@ import { startProvisionServer } from '../gateways/link/provision-server';
 import { startTunnelService, type TunnelService } from '../gateways/link/tunnel-services';
 import { ClusterWorkerCertificates } from '../infrastructure/pki/cluster-worker-certificates';
 import { PrismaEndpointRepository } from '../infrastructure/prisma/clusters/prisma-endpoint.repository';
+import { PrismaLinkReplicaRepository } from '../infrastructure/prisma/link/prisma-link-replica.repository';
 import { PrismaLinkRepository } from '../infrastructure/prisma/link/prisma-link.repository';
 import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
 import { PrismaQuotaRepository } from '../infrastructure/prisma/tenancy/prisma-quota.repository';
@@ -24,15 +26,19 @@ import { AuditLog } from '../modules/tenancy/audit-log';
 import { Outbox } from '../modules/tenancy/outbox';
 import { TenantUnitOfWork } from '../modules/tenancy/tenant-unit-of-work';
 import { Config } from '../platform/config/config';
+import { renewingKeyPair, type KeyPair } from '../platform/config/renewing-key-pair';
 import { HealthRegistry } from '../platform/health/health-registry';
 import { DerivedKeys } from '../platform/http/derived-keys';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { Metrics } from '../platform/metrics/metrics';
-import { dialDirectly } from '../platform/network/machine-dialer';
+import { dialDirectly, type Target } from '../platform/network/machine-dialer';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { reasonOf } from '../reconcile/runtime/reason-of';
+import { LinkReplica } from './link-replica';
 
 const SYNC_PERIOD_MS = 3_000;
+/** How soon a standby that took over loads its peers. */
+const STANDBY_PERIOD_MS = 250;
 
 @Module({})
 export class LinkModule implements OnModuleInit {
@@ -40,11 +46,14 @@ export class LinkModule implements OnModuleInit {
   private readonly onFault = (error: unknown): void => this.logger.error('a link call failed', error);
   private readonly listeners: Listener[] = [];
   private readonly stopping = new AbortController();
+  private readonly provision: Target;
   private readonly device: HostWireGuard;
   private readonly links: PrismaLinkRepository;
   private readonly peers: LinkPeers;
   private readonly relay: PacketRelay;
   private readonly reports: MachineReports;
+  private readonly replica: LinkReplica;
+  private readonly tls: (() => KeyPair) | undefined;
   private syncing: Promise<void> | undefined;
 
   constructor(
@@ -59,9 +68,10 @@ export class LinkModule implements OnModuleInit {
     @Inject(AuditLog) private readonly audit: AuditLog,
     @Inject(Outbox) private readonly outbox: Outbox,
   ) {
-    const port = config.values.LINK_WIREGUARD_PORT;
+    const { LINK_WIREGUARD_PORT: port, LINK_LISTEN_HOST, LISTEN_HOST, LINK_PORT } = config.values;
+    this.provision = { host: LINK_LISTEN_HOST ?? LISTEN_HOST, port: LINK_PORT };
     // The process is useless without its WireGuard interface, so it exits and its supervisor restarts it.
-    this.device = new HostWireGuard(port, (error) => {
+    this.device = new HostWireGuard({ wireGuard: port, provision: this.provision }, (error) => {
       this.logger.error('the WireGuard interface is gone', error);
       process.exit(1);
     });
@@ -69,6 +79,13 @@ export class LinkModule implements OnModuleInit {
     this.peers = new LinkPeers(this.links, this.device, () => new Date());
     this.relay = new PacketRelay(this.peers, port);
     this.reports = new MachineReports(this.links);
+    this.replica = new LinkReplica(
+      config,
+      new PrismaLinkReplicaRepository(prisma),
+      this.device,
+      this.stopping.signal,
+    );
+    this.tls = renewingKeyPair(config, 'LINK');
   }
 
   onModuleInit(): void {
@@ -87,6 +104,14 @@ export class LinkModule implements OnModuleInit {
         }));
       },
     );
+    const { tls } = this;
+    if (tls !== undefined) {
+      this.metrics.readGauge(
+        'link_certificate_expiry_timestamp_seconds',
+        'When the certificate of LINK_PORT expires.',
+        () => Date.parse(new X509Certificate(tls().cert).validTo) / 1000,
+      );
+    }
     this.lifecycle.register({
       name: 'link',
       stage: 'gateways',
@@ -99,8 +124,9 @@ export class LinkModule implements OnModuleInit {
     const keys = await this.keys.load();
     const serverPublicKey = await this.device.start(keys.wireGuardKey);
     await this.serveTunnel(keys);
-    await this.peers.sync();
     await this.serveOutside(keys, serverPublicKey);
+    await this.replica.start();
+    await this.syncPeers();
     this.syncing = this.keepSyncing(keys);
   }
 
@@ -108,7 +134,17 @@ export class LinkModule implements OnModuleInit {
     this.stopping.abort();
     this.listeners.forEach((listener) => listener.close());
     await this.syncing;
-    await this.device.stop();
+    await this.replica.stop();
+  }
+
+  /** A holder whose lease has run out keeps its peers, because it usually renews it a moment later. */
+  private async syncPeers(): Promise<void> {
+    if (this.replica.isServing) {
+      await this.peers.sync();
+    } else if (!this.replica.election.isHolder) {
+      await this.peers.clear();
+    }
+    this.relay.prune();
   }
 
   private async serveTunnel(keys: LinkKeys): Promise<void> {
@@ -133,7 +169,7 @@ export class LinkModule implements OnModuleInit {
   private async serveOutside(keys: LinkKeys, serverPublicKey: string): Promise<void> {
     const { links, peers, relay, work, audit, outbox, onFault } = this;
     const { values } = this.config;
-    const { LISTEN_HOST: host, LINK_URL: url = '', LINK_TLS_CERT: cert, LINK_TLS_KEY: key = '' } = values;
+    const { LISTEN_HOST: host, LINK_URL: url = '' } = values;
     const dialerKeys = [values.SECRETS_KEY, values.SECRETS_KEY_SECOND ?? []]
       .flat()
       .map((one) => new DerivedKeys(one));
@@ -143,14 +179,14 @@ export class LinkModule implements OnModuleInit {
         port: values.LINK_DIALER_PORT,
         keys: dialerKeys,
         peers,
+        state: () => this.replica.election.state,
         dial: dialDirectly,
       }),
     );
     this.listeners.push(
       await startProvisionServer({
-        host: values.LINK_LISTEN_HOST ?? host,
-        port: values.LINK_PORT,
-        tls: cert === undefined ? undefined : { cert, key },
+        ...this.provision,
+        tls: this.tls,
         serverPublicKey,
         wireGuardAddress:
           values.LINK_WIREGUARD_ADDRESS ?? `${new URL(url).hostname}:${values.LINK_WIREGUARD_PORT}`,
@@ -184,12 +220,18 @@ export class LinkModule implements OnModuleInit {
       onFailure: ({ machineId }, error) =>
         this.logger.warn(`cannot set up machine ${machineId}: ${reasonOf(error).slice(0, 300)}`),
     });
-    while (await sleep(SYNC_PERIOD_MS, true, { signal: this.stopping.signal }).catch(() => false)) {
+    const { signal } = this.stopping;
+    let wasServing = this.replica.isServing;
+    while (
+      await sleep(wasServing ? SYNC_PERIOD_MS : STANDBY_PERIOD_MS, true, { signal }).catch(() => false)
+    ) {
+      wasServing = this.replica.isServing;
       try {
-        await peers.sync();
-        this.relay.prune();
-        void onboarding.run();
-        await this.reports.flush();
+        await this.syncPeers();
+        if (wasServing) {
+          void onboarding.run();
+          await this.reports.flush();
+        }
       } catch (error) {
         this.logger.warn(`cannot sync the peers: ${reasonOf(error)}`);
       }

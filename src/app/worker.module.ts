@@ -24,6 +24,8 @@ import { RsaKeyPool } from '../infrastructure/pki/rsa-key-pool';
 import { ClientIdentities } from '../infrastructure/talos/client-identities';
 import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
+import { splitEndpoint } from '../platform/network/machine-dialer';
+import { NetworkGaugesModule } from './network-gauges.module';
 import { exposeFleet } from '../modules/fleet/fleet-gauges';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
 import { Config, type ConfigValues, sessionUrls } from '../platform/config/config';
@@ -57,7 +59,6 @@ import { connectQueue, JobsModule } from './jobs.module';
 import { provide } from './provide';
 
 const now = (): Date => new Date();
-const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
 const providers = [
   PollLimit,
@@ -158,7 +159,7 @@ const providers = [
   },
 ];
 
-@Module({ imports: [JobsModule, BackupWorkerModule, MonitoringWorkerModule], providers })
+@Module({ imports: [JobsModule, BackupWorkerModule, MonitoringWorkerModule, NetworkGaugesModule], providers })
 export class WorkerModule implements OnModuleInit {
   constructor(
     private readonly config: Config,
@@ -253,7 +254,8 @@ function reconcileSettings(values: ConfigValues): StepTools['settings'] {
   const { KUBE_GATEWAY_ADDRESS, DISCOVERY_URL, LINK_URL, IMAGE_FACTORY_URL: url } = values;
   const imageFactory = url === undefined ? PUBLIC_IMAGE_FACTORY : new URL(url).host;
   return {
-    gatewayPort: portOf(KUBE_GATEWAY_ADDRESS),
+    gatewayAddress: KUBE_GATEWAY_ADDRESS,
+    gatewayPort: splitEndpoint(KUBE_GATEWAY_ADDRESS).port,
     clusterPorts: values.KUBE_GATEWAY_CLUSTER_PORTS,
     discoveryUrl: DISCOVERY_URL,
     embeddedDiscoveryUrl: values.EMBEDDED_DISCOVERY_URL,

@@ -3,6 +3,7 @@ import { ServerCredentials, type Server } from '@grpc/grpc-js';
 import { createServer } from 'node:net';
 import { sourceOf } from '../domain/quota/source-of';
 import type { Target } from '../platform/network/machine-dialer';
+import type { KeyPair } from '../platform/config/renewing-key-pair';
 import { KeyedSemaphore } from '../platform/keyed-semaphore';
 import { listen, type Listener } from './link/listeners';
 
@@ -10,20 +11,20 @@ import { listen, type Listener } from './link/listeners';
 const CONNECTIONS_PER_SOURCE = 5_000;
 
 export interface PublicPort extends Target {
-  /** A PEM certificate and key. Undefined means plaintext, for a trusted network or a TLS-terminating proxy. */
-  readonly tls: { readonly cert: string; readonly key: string } | undefined;
+  /** The current certificate and key. Undefined means plaintext, for a trusted network or a TLS-terminating proxy. */
+  readonly tls: (() => KeyPair) | undefined;
 }
 
 export function listenPublicly(server: Server, { host, port, tls }: PublicPort): Promise<Listener> {
-  const injector = server.createConnectionInjector(
-    tls === undefined
-      ? ServerCredentials.createInsecure()
-      : ServerCredentials.createSsl(null, [
-          { cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) },
-        ]),
-  );
+  let served = tls?.();
+  let injector = server.createConnectionInjector(credentialsOf(served));
   const sources = new KeyedSemaphore(CONNECTIONS_PER_SOURCE);
   const tcp = createServer((socket) => {
+    const current = tls?.();
+    if (current !== served) {
+      served = current;
+      injector = server.createConnectionInjector(credentialsOf(current));
+    }
     const release = sources.take(sourceOf(socket.remoteAddress));
     return release === undefined
       ? socket.destroy()
@@ -31,3 +32,10 @@ export function listenPublicly(server: Server, { host, port, tls }: PublicPort):
   });
   return listen(tcp, { host, port });
 }
+
+const credentialsOf = (pair: KeyPair | undefined): ServerCredentials =>
+  pair === undefined
+    ? ServerCredentials.createInsecure()
+    : ServerCredentials.createSsl(null, [
+        { cert_chain: Buffer.from(pair.cert), private_key: Buffer.from(pair.key) },
+      ]);

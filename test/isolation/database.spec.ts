@@ -153,7 +153,7 @@ describe('row-level security', () => {
     }
   });
 
-  test.each(['secrets', 'step_journal', 'reconcile_keys', 'discovery_affiliates'])(
+  test.each(['secrets', 'step_journal', 'reconcile_keys', 'discovery_affiliates', 'link_replicas'])(
     'requests have no access to %s at all',
     async (table) => {
       await expect(as(acme, (client) => client.query(`SELECT 1 FROM ${table}`))).rejects.toThrow(

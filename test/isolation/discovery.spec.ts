@@ -43,7 +43,11 @@ async function startReplica(trustedProxies: string[] = [], tls?: { cert: string;
     trustedProxies,
     onFault: () => undefined,
   });
-  const listener = await startDiscoveryServer(service, { host: '127.0.0.1', port: 0, tls });
+  const listener = await startDiscoveryServer(service, {
+    host: '127.0.0.1',
+    port: 0,
+    tls: tls && (() => tls),
+  });
   const trust = tls
     ? credentials.createSsl(null, null, null, { rejectUnauthorized: false })
     : credentials.createInsecure();

@@ -7,6 +7,8 @@ import { text } from 'node:stream/consumers';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { linkAddressOf, LINK_SERVER } from '../../src/domain/link/link-addresses';
+import type { ReplicaState } from '../../src/domain/link/link-lease';
+import { askState } from '../../src/gateways/link/replica-state';
 import { startDialerServer } from '../../src/gateways/link/dialer-server';
 import { listen } from '../../src/gateways/link/listeners';
 import { startTunnelService, type TunnelService } from '../../src/gateways/link/tunnel-services';
@@ -205,16 +207,26 @@ it("stores a kernel log for the sender's tenant, without tokens or control chara
 
 it('dials only identified machines, and only for the installation itself', async () => {
   const SECRETS_KEY = newKey();
+  let state: ReplicaState = 'standby';
   const dialer = closing(
     await startDialerServer({
       ...ANY_PORT,
       keys: [new DerivedKeys(SECRETS_KEY)],
       peers: world.peers,
+      state: () => state,
       dial: ({ port }, timeoutMs) => dialDirectly({ ...ANY_PORT, port }, timeoutMs),
     }),
   );
   const settings = { LINK_URL, LINK_DIALER_ADDRESS: `127.0.0.1:${dialer.port}`, SECRETS_KEY };
   const dial = (host: string) => dialMachine({ host, port: acme.port }, 20_000);
+  useLinkDialer(settings);
+  expect([await askState(settings.LINK_DIALER_ADDRESS), await observeLink(acme.address)]).toEqual([
+    'standby',
+    'Unknown',
+  ]);
+  state = 'active';
+  expect(await askState(settings.LINK_DIALER_ADDRESS)).toBe('active');
+
   useLinkDialer({ ...settings, SECRETS_KEY: newKey() });
   await expect(dial(acme.address)).rejects.toThrow('407');
   expect(await observeLink(acme.address)).toBe('Unknown');

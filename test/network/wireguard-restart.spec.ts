@@ -16,7 +16,10 @@ test('the interface starts over the control socket of a killed wireguard-go', as
     await killed.process.stop('kill');
     expect(existsSync(`/var/run/wireguard/quorate${PORT}.sock`)).toBe(true);
 
-    const device = new HostWireGuard(PORT, () => undefined);
+    const device = new HostWireGuard(
+      { wireGuard: PORT, provision: { host: '0.0.0.0', port: 5190 } },
+      () => undefined,
+    );
     await expect(device.start(randomBytes(32).toString('base64'))).resolves.toHaveLength(44);
     await device.stop();
   }

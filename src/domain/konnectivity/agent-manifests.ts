@@ -9,15 +9,14 @@ import {
   securityContext,
   toFlags,
 } from './konnectivity';
-import { ADD_ROUTES, haproxyConfig, HAS_IPV6, NODE_LOCAL_API } from './node-proxy';
+import { ADD_ROUTES, haproxyConfig, HAS_IPV6, NODE_LOCAL_API, type GatewayRoutes } from './node-proxy';
 
 export const AGENTS_MANIFEST = 'quorate:konnectivity';
 export const ENDPOINTS_MANIFEST = 'quorate:kubernetes-service';
 
 type Role = 'control-plane' | 'worker';
 
-/** @param gateway host:port of the cluster's own gateway port. */
-export function konnectivityManifests(gateway: string, hiddenNodes: boolean): ManifestSpec[] {
+export function konnectivityManifests(gateway: GatewayRoutes, hiddenNodes: boolean): ManifestSpec[] {
   const account = {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
@@ -47,7 +46,8 @@ const CREDENTIALS = {
   },
 };
 
-function daemonSet(role: Role, gateway: string): object {
+function daemonSet(role: Role, gateway: GatewayRoutes): object {
+  const { serverName } = gateway;
   const name = role === 'worker' ? AGENT.name : `${AGENT.name}-control-plane`;
   const labels = { 'k8s-app': name };
   const matchExpressions = [
@@ -56,6 +56,8 @@ function daemonSet(role: Role, gateway: string): object {
   const spec = {
     hostNetwork: true,
     dnsPolicy: 'Default',
+    // The agent sends the name that it dials as SNI, and must still reach the node's HAProxy.
+    ...(serverName !== undefined && { hostAliases: [{ ip: '127.0.0.1', hostnames: [serverName] }] }),
     shareProcessNamespace: true,
     priorityClassName: 'system-node-critical',
     serviceAccountName: AGENT.name,
@@ -75,7 +77,7 @@ function daemonSet(role: Role, gateway: string): object {
         securityContext: securityContext('NET_ADMIN'),
       },
     ],
-    containers: [proxy(gateway), agent(role)],
+    containers: [proxy(gateway), agent(role, serverName)],
     volumes: [CREDENTIALS, { name: 'config', emptyDir: {} }],
   };
   const annotations = { 'kubectl.kubernetes.io/default-container': 'agent' };
@@ -97,7 +99,7 @@ if ${HAS_IPV6}; then export IPV6=true; fi
 exec haproxy -db -f /config/haproxy.cfg
 `;
 
-const proxy = (gateway: string): object => ({
+const proxy = (gateway: GatewayRoutes): object => ({
   name: 'proxy',
   image: IMAGES.haproxy,
   command: ['sh', '-ec', RUN_PROXY],
@@ -107,13 +109,13 @@ const proxy = (gateway: string): object => ({
   volumeMounts: [CREDENTIALS_MOUNT, { name: 'config', mountPath: '/config' }],
 });
 
-const agent = (role: Role): object => ({
+/** Talos puts 127.0.0.1 in every API server certificate. */
+const agent = (role: Role, serverName: string = '127.0.0.1'): object => ({
   name: 'agent',
   image: IMAGES.agent,
   command: ['/proxy-agent'],
   args: toFlags({
-    // Talos puts 127.0.0.1 in every API server certificate.
-    'proxy-server-host': '127.0.0.1',
+    'proxy-server-host': serverName,
     'proxy-server-port': PORTS.agentProxy,
     'alpn-proto': KONNECTIVITY_ALPN,
     'ca-cert': '/credentials/ca.crt',

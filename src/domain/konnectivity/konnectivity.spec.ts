@@ -57,7 +57,9 @@ test.each([
   [true, ['konnectivity-agent']],
   [false, ['konnectivity-agent', 'konnectivity-agent-control-plane']],
 ])('with hidden nodes %s, the DaemonSets are %j', (hidden, names) => {
-  const read = konnectivityManifests('demo.test:8200', hidden).map(({ content }) => readManifest(content));
+  const read = konnectivityManifests({ agents: 'gateway.test:8443', serverName: 'demo.test' }, hidden).map(
+    ({ content }) => readManifest(content),
+  );
   expect(read.flatMap(({ faults }) => faults)).toEqual([]);
   const daemonSets = read.flatMap(({ objects }) => objects).filter(({ kind }) => kind === 'DaemonSet');
   expect(daemonSets).toMatchObject(names.map((name) => ({ name })));

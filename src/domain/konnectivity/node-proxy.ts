@@ -5,6 +5,16 @@ import { KONNECTIVITY_PORTS as PORTS } from './konnectivity';
 /** The endpoints of the `kubernetes` Service, local to every node. Kubernetes refuses loopback and link-local ones. */
 export const NODE_LOCAL_API = { IPv4: '240.81.0.1', IPv6: 'fd71:756f:7261:7405::1' } as const;
 
+/** How a node without a tunnel reaches the gateway. */
+export interface GatewayRoutes {
+  /** host:port for the agent. */
+  readonly agents: string;
+  /** The name that the agent sends as SNI, if that port is shared by all clusters. */
+  readonly serverName?: string;
+  /** host:port for the `kubernetes` Service when KubePrism does not answer. Pods send no SNI, so it is the cluster's own. */
+  readonly pods?: string;
+}
+
 /** A shell test. The file holds 1 if a sysctl turned IPv6 off, and is missing if a kernel argument did. */
 export const HAS_IPV6 = 'grep -qsx 0 /proc/sys/net/ipv6/conf/lo/disable_ipv6';
 
@@ -19,11 +29,11 @@ if ${HAS_IPV6}; then ip -6 route replace local ${NODE_LOCAL_API.IPv6}/128 dev lo
 /**
  * One config serves linked and direct nodes: the first healthy server is used, and the gateway is the last resort.
  * The `hold` lines keep an address that came from the hosts file. IPv6 is served if the variable `IPV6` is set.
- * @param gateway host:port of the cluster's own gateway port.
  */
-export function haproxyConfig(gateway: string): string {
+export function haproxyConfig({ agents, pods }: GatewayRoutes): string {
   const tunnel = `server siderolink ${serverEndpoint('kubernetes')} check`;
-  const lastResort = `server gateway ${gateway} backup resolvers node resolve-prefer ipv4 init-addr libc,none`;
+  const lastResort = (gateway: string): string =>
+    `  server gateway ${gateway} backup resolvers node resolve-prefer ipv4 init-addr libc,none\n`;
   return `global
   maxconn 2000
   nbthread 1
@@ -46,14 +56,12 @@ defaults
 listen konnectivity
   bind 127.0.0.1:${PORTS.agentProxy}
   ${tunnel}
-  ${lastResort}
-listen kubernetes
+${lastResort(agents)}listen kubernetes
   bind ${NODE_LOCAL_API.IPv4}:${PORTS.apiProxy} transparent
 .if defined(IPV6)
   bind [${NODE_LOCAL_API.IPv6}]:${PORTS.apiProxy} transparent
 .endif
   server kubeprism 127.0.0.1:7445 check
   ${tunnel} backup
-  ${lastResort}
-`;
+${pods === undefined ? '' : lastResort(pods)}`;
 }

@@ -58,7 +58,7 @@ export function withLinkArgs(
 }
 
 /** Talos asks the host of the cluster endpoint for a worker's certificate, so this address serves trustd too. */
-export const LINKED_WORKER_ENDPOINT = `https://${serverEndpoint('kubernetes')}`;
+export const TUNNEL_ENDPOINT = `https://${serverEndpoint('kubernetes')}`;
 
 /** API server certificates name localhost but not the tunnel address, so a linked worker needs KubePrism. */
 const KUBE_PRISM = 'machine: {features: {kubePrism: {enabled: true}}}\n';

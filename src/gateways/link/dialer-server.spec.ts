@@ -18,6 +18,7 @@ test('when the client disconnects, the connection to a hung machine is closed', 
     port: 0,
     keys: [keys],
     peers: { at: () => ({ identified: true }) as Peer, stateOf: () => 'Unknown' },
+    state: () => 'active',
     dial: () => Promise.resolve(upstream),
   });
   const credentials = Buffer.from(`quorate:${keys.mac(DIALER_PURPOSE, host)}`).toString('base64');

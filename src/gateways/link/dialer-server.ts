@@ -1,6 +1,7 @@
 /** The HTTP proxy through which other roles reach linked machines. CONNECT opens a stream; HEAD reports a tunnel's state. */
 import { createServer, STATUS_CODES, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import type { ReplicaState } from '../../domain/link/link-lease';
 import type { LinkPeers } from '../../modules/link/link-peers';
 import type { DerivedKeys } from '../../platform/http/derived-keys';
 import {
@@ -12,6 +13,7 @@ import {
 } from '../../platform/network/machine-dialer';
 import { joinSockets } from '../kube/join-sockets';
 import { listen, type Listener } from './listeners';
+import { ACTIVE_PATH, answerState } from './replica-state';
 
 const CONNECT_TIMEOUT_MS = 10_000;
 
@@ -19,6 +21,7 @@ export interface DialerOptions extends Target {
   /** The accepted keys; there are two during a key rotation. */
   readonly keys: readonly DerivedKeys[];
   readonly peers: Pick<LinkPeers, 'at' | 'stateOf'>;
+  readonly state: () => ReplicaState;
   readonly dial: (target: Target, timeoutMs: number) => Promise<Socket>;
 }
 
@@ -26,7 +29,11 @@ export function startDialerServer(options: DialerOptions): Promise<Listener> {
   const limits = { headersTimeout: 5_000, maxHeaderSize: 2048, highWaterMark: SOCKET_BUFFER_BYTES };
   const server = createServer(limits, (request, response) => {
     const host = (request.url ?? '').slice(1);
-    if (isAuthorized(options, request, host)) {
+    const state = options.state();
+    // A standby has no tunnels, and must not report them as down.
+    if (request.url === ACTIVE_PATH || state !== 'active') {
+      answerState(response, state);
+    } else if (isAuthorized(options, request, host)) {
       response.writeHead(204, { [LINK_STATE_HEADER]: options.peers.stateOf(host) }).end();
     } else {
       response.writeHead(407).end();

@@ -1,12 +1,13 @@
 /** The link's network interface: kernel WireGuard if available, otherwise wireguard-go. */
 import { execFile } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
 import { existsSync } from 'node:fs';
 import { LINK_SERVER } from '../../domain/link/link-addresses';
 import { WireGuardDevice, type PeerStatus, type WireGuardPeer } from '../../modules/link/link-ports';
 import { ConfigError } from '../../platform/config/config';
 import { programEnvironment } from '../../platform/config/program-environment';
 import { WireGuardGo } from '../../platform/network/wireguard-go';
-import { linkFirewall } from './link-firewall';
+import { leaseRules, linkFirewall, type OutsidePorts } from './link-firewall';
 
 const MTU = '1280';
 const TUN_DEVICE = '/dev/net/tun';
@@ -19,18 +20,20 @@ export class HostWireGuard extends WireGuardDevice {
 
   /** @param onLost called if wireguard-go exits by itself. */
   constructor(
-    private readonly port: number,
+    private readonly ports: OutsidePorts,
     private readonly onLost: (error: Error) => void,
   ) {
     super();
-    this.name = `quorate${port}`;
+    this.name = `quorate${ports.wireGuard}`;
   }
 
-  /** Resolves with the public key. The firewall comes first, so that the interface never exists without it. */
+  /** Resolves with the public key. The firewall comes first, and keeps the outside ports closed until `openFor`. */
   async start(privateKey: string): Promise<string> {
     const { name } = this;
+    const { wireGuard, provision } = this.ports;
     try {
-      await run(['nft', '-f', '-'], linkFirewall(name));
+      const { address: host } = await lookup(provision.host);
+      await run(['nft', '-f', '-'], linkFirewall(name, { wireGuard, provision: { ...provision, host } }));
       await succeeds(['ip', 'link', 'delete', name]);
       await run(['ip', 'link', 'add', name, 'type', 'wireguard']).catch((refusal: unknown) =>
         this.startUserspace(refusal as Error),
@@ -38,7 +41,7 @@ export class HostWireGuard extends WireGuardDevice {
       await run(['ip', 'link', 'set', name, 'mtu', MTU, 'up']);
       await run(['ip', 'address', 'add', `${LINK_SERVER}/64`, 'dev', name, 'nodad']);
       await run(
-        ['wg', 'set', name, 'listen-port', String(this.port), 'private-key', '/dev/stdin'],
+        ['wg', 'set', name, 'listen-port', String(wireGuard), 'private-key', '/dev/stdin'],
         privateKey,
       );
       return (await run(['wg', 'show', name, 'public-key'])).trim();
@@ -48,6 +51,11 @@ export class HostWireGuard extends WireGuardDevice {
           'It needs Linux with IPv6, NET_ADMIN, the programs ip, nft and wg, and kernel WireGuard or wireguard-go.',
       );
     }
+  }
+
+  /** Zero closes the outside ports at once. */
+  async openFor(ms: number): Promise<void> {
+    await run(['nft', leaseRules(this.name, this.ports, ms)]);
   }
 
   async stop(): Promise<void> {

@@ -22,6 +22,7 @@ export class LinkPeers {
   private readonly relays = new Map<string, string>();
   /** Peers that provisioned while `sync` was reading, so that their stored rows may be stale. */
   private readonly provisioned = new Set<string>();
+  private isLoaded = false;
 
   constructor(
     private readonly links: LinkRepository,
@@ -44,7 +45,7 @@ export class LinkPeers {
   stateOf(address: string): ObservedLink {
     const entry = this.entries.get(address);
     if (entry === undefined) {
-      return 'Disconnected';
+      return this.isLoaded ? 'Disconnected' : 'Unknown';
     }
     const { peer, handshakeAt: seenAt, isRestored } = entry;
     const mayReconnect = isRestored && seenAt === null && this.ageOf(entry) < HANDSHAKE_LIMIT_MS;
@@ -95,6 +96,15 @@ export class LinkPeers {
     await this.links.announce(changed.map(({ peer }) => peer.address));
   }
 
+  /** Forgets all peers, and their sessions with them. Must not be called during a `sync`. */
+  async clear(): Promise<void> {
+    const keys = this.all().map(({ publicKey }) => publicKey);
+    this.isLoaded = false;
+    this.entries.clear();
+    this.relays.clear();
+    await this.device.setPeers([], keys);
+  }
+
   private async reload(): Promise<void> {
     this.provisioned.clear();
     await this.links.prune();
@@ -107,6 +117,7 @@ export class LinkPeers {
         this.remember(peer);
       }
     }
+    this.isLoaded = true;
   }
 
   private async syncDevice(): Promise<void> {

@@ -22,6 +22,7 @@ import { warnOfHolds } from './warn-of-holds';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
 import { ClusterRepository, type ClusterRow } from '../clusters/cluster.repository';
 import { checkSource } from '../clusters/restore-source';
+import { GatewayPortCheck } from './gateway-port-check';
 import { previewToken } from './preview-sync';
 import { ExtensionCatalogue } from './ports/extension-catalogue';
 import { ManagedCatalogue } from './ports/managed-catalogue';
@@ -60,6 +61,7 @@ export class SyncPlanner {
     private readonly clusters: ClusterRepository,
     private readonly backups: BackupRepository,
     private readonly quotas: QuotaRepository,
+    private readonly ports: GatewayPortCheck,
   ) {}
 
   /** Runs the slow template checks without holding a database connection. */
@@ -147,6 +149,7 @@ export class SyncPlanner {
     refuse(review.configs, templateInvalid);
     await this.quotas.admit(tx, 'clusters', 1);
     await this.admitMachines(tx, wantedMachines(spec));
+    await this.ports.admit(tx.tenantId, compiled, undefined);
     const allWarnings = [...warnings, ...verdict.warnings];
     const source = await this.findSource(tx, compiled);
     return {
@@ -237,6 +240,7 @@ export class SyncPlanner {
     );
     refuse(review.configs, templateInvalid);
     await this.admitMachines(tx, wantedMachines(spec) - wantedMachines(before));
+    await this.ports.admit(tx.tenantId, compiled, existing);
     return { spec, existing, action: 'update', changes, warnings: [...warnings, ...verdict.warnings] };
   }
 

@@ -3,6 +3,7 @@ import { ExportTemplateHandler } from './commands/export-template.handler';
 import { ScaleClusterHandler } from './commands/scale-cluster.handler';
 import { SyncTemplateHandler } from './commands/sync-template.handler';
 import { StoredTemplate } from './stored-template';
+import { GatewayPortCheck } from './gateway-port-check';
 import { SyncPlanner } from './plan-sync';
 import { ListRevisionsHandler } from './queries/list-revisions.handler';
 import { PreviewScaleHandler } from './queries/preview-scale.handler';
@@ -21,6 +22,7 @@ import { ScaleClusterController } from './scale-cluster.controller';
   controllers: [TemplatesController, ScaleClusterController],
   providers: [
     SyncPlanner,
+    GatewayPortCheck,
     StoredTemplate,
     SyncTemplateHandler,
     ScaleClusterHandler,

@@ -7,6 +7,7 @@ import { STARTUP_LIMIT_MS } from '../../domain/machine/startup-progress';
 import { checkOperatorPatch, operatorPatch } from '../../domain/patch/operator-patch';
 import { OidcIssuers } from './oidc-issuers';
 import { isSafeUrl } from './safe-url';
+import { NO_PORTS } from '../../domain/cluster/gateway-ports';
 import { LINK_SETTINGS } from './link-settings';
 import { port, text } from './setting-types';
 import { DISCOVERY_SETTINGS } from './discovery-settings';
@@ -37,11 +38,11 @@ const portRange = z
   .string()
   .transform((text) => {
     const [, first, last] = /^\s*(\d+)\s*-\s*(\d+)\s*$/.exec(text) ?? [];
-    return { first: Number(first), last: Number(last) };
+    return text === 'none' ? NO_PORTS : { first: Number(first), last: Number(last) };
   })
   .refine(
-    ({ first, last }) => first >= 1 && first <= last && last <= 65_535,
-    'must be a port range, such as 20000-21999',
+    (range) => range === NO_PORTS || (range.first >= 1 && range.first <= range.last && range.last <= 65_535),
+    'must be a port range, such as 20000-21999, or none',
   );
 
 function isNetwork(text: string): boolean {
@@ -68,7 +69,9 @@ export const ConfigSchema = z.object({
   KUBE_GATEWAY_PORT: port.default(8443).describe('Shared Kubernetes gateway port, routed by SNI.'),
   KUBE_GATEWAY_CLUSTER_PORTS: portRange
     .prefault('20000-21999')
-    .describe('One gateway port per cluster, for KubePrism. Forward them with the same port numbers.'),
+    .describe(
+      'Gateway ports, one for each cluster with direct machines of a tenant. Forward them with the same port numbers. With `none`, tenants can use only linked machines.',
+    ),
   TALOS_PROXY_PORT: port.default(50000).describe('Port of the Talos API proxy.'),
   ...LINK_SETTINGS,
   PUBLIC_URL: z.url().default('http://127.0.0.1:8080').describe('External URL of the API and console.'),
@@ -293,6 +296,8 @@ export class Config {
   constructor(
     readonly values: ConfigValues,
     readonly sources: Readonly<Record<keyof ConfigValues, SettingSource>>,
+    /** The paths of the settings that were read from files. */
+    readonly files: Readonly<Partial<Record<keyof ConfigValues, string>>> = {},
   ) {}
 
   has(role: Role): boolean {
@@ -351,7 +356,15 @@ export function loadConfig(env: NodeJS.ProcessEnv): Config {
     .safeParse(withFiles(env));
   if (parsed.success) {
     const sources = Object.fromEntries(CONFIG_KEYS.map((key) => [key, sourceOf(env, key)]));
-    return new Config(Object.freeze(parsed.data), sources as Config['sources']);
+    const files = CONFIG_KEYS.filter((key) => sources[key] === 'file').map((key) => [
+      key,
+      env[`${key}_FILE`],
+    ]);
+    return new Config(
+      Object.freeze(parsed.data),
+      sources as Config['sources'],
+      Object.fromEntries(files) as Config['files'],
+    );
   }
   const lines = parsed.error.issues.map((i) => `${i.path.join('.')}: ${i.message}`);
   throw new ConfigError(`invalid configuration:\n  ${lines.join('\n  ')}`);

@@ -22,7 +22,7 @@ export const DISCOVERY_SETTINGS = {
   DISCOVERY_LISTEN_HOST: text.describe('Address that `DISCOVERY_PORT` binds to. If empty, `LISTEN_HOST`.'),
   DISCOVERY_PORT: port.default(8093).describe('gRPC port of the built-in discovery service.'),
   DISCOVERY_TLS_CERT: text.describe(
-    'PEM certificate chain for `DISCOVERY_PORT`, read at start. If empty, the port is plaintext.',
+    'PEM certificate chain for `DISCOVERY_PORT`. If it comes from a file, a renewal needs no restart. If empty, the port is plaintext.',
   ),
   DISCOVERY_TLS_KEY: text.describe('PEM key of `DISCOVERY_TLS_CERT`.'),
 };

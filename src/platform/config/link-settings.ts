@@ -18,7 +18,7 @@ export const LINK_SETTINGS = {
   LINK_LISTEN_HOST: text.describe('Address that `LINK_PORT` binds to. If empty, `LISTEN_HOST`.'),
   LINK_PORT: port.default(8090).describe('gRPC port on which machines join.'),
   LINK_TLS_CERT: text.describe(
-    'PEM certificate chain for `LINK_PORT`, read at start. If empty, the port is plaintext.',
+    'PEM certificate chain for `LINK_PORT`. If it comes from a file, a renewal needs no restart. If empty, the port is plaintext.',
   ),
   LINK_TLS_KEY: text.describe('PEM key of `LINK_TLS_CERT`.'),
   LINK_WIREGUARD_PORT: port
@@ -38,4 +38,10 @@ export const LINK_SETTINGS = {
     .regex(ADDRESS, 'must be HOST:PORT')
     .default('127.0.0.1:8091')
     .describe('`host:port` at which other roles reach `LINK_DIALER_PORT`.'),
+  LINK_REPLICA_HOST: text.describe(
+    'Name or address at which the other replicas of the link role reach this one. If empty, the hostname.',
+  ),
+  LINK_POD_SELECTOR: text.describe(
+    "On Kubernetes, the label selector of the link role's pods. The active replica labels the pod at `LINK_REPLICA_HOST` with `quorate.dev/serving=true`, and the others with `false`.",
+  ),
 };

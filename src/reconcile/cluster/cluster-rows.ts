@@ -64,6 +64,7 @@ export interface ClusterRow {
   readonly endpointHost: string;
   readonly gatewayPort?: number;
   readonly gatewayPortTriedAt?: Date;
+  readonly gatewayPortOnDemand?: true;
   /** The issuer of the cluster's service-account tokens. */
   readonly issuer?: string;
   readonly hasSecrets: boolean;

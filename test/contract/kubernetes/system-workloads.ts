@@ -129,7 +129,9 @@ export function describeSystemWorkloads(cluster: TestCluster): void {
       workload('StatefulSet kube-system/manual', 'updateStrategy: {type: OnDelete}') +
       workload('Deployment default/web');
     await cluster.apply(manifest);
-    await cluster.apply(konnectivityManifests('demo.test:8200', true)[0]?.content ?? '');
+    await cluster.apply(
+      konnectivityManifests({ agents: 'gateway.test:8443', serverName: 'demo.test' }, true)[0]?.content ?? '',
+    );
     await publish('the old CA');
     await expect(restart(0)).rejects.toThrow('has not published the new CA');
     expect(await generation(`${APPS}/daemonsets/proxy`)).toBe(1);

@@ -105,6 +105,7 @@ export class Server {
       backups,
       schematics: { register: async (text) => createHash('sha256').update(text).digest('hex') },
       settings: {
+        gatewayAddress: 'gateway.test:8443',
         gatewayPort: 8443,
         clusterPorts: { first: 20_000, last: 20_099 },
         discoveryUrl: 'https://discovery.test',

@@ -1,6 +1,6 @@
 /**
  * Sets the cluster endpoint after all patches. KubePrism connects to it without SNI, so a machine with KubePrism gets
- * the cluster's own gateway port. Talos also uses the endpoint as the issuer and audience of service-account tokens;
+ * an endpoint that needs none. Talos also uses the endpoint as the issuer and audience of service-account tokens;
  * both are pinned, so that tokens stay valid when the endpoint changes.
  */
 import { isV1Alpha1, valueAt, type ConfigMap } from '../config-document';

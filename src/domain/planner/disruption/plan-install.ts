@@ -27,7 +27,10 @@ export function installStep(
 /** Explains why a machine must not be installed with this cluster's config; undefined if it may. */
 export function whyNotInstall(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   const { spec } = snapshot.cluster;
-  const { facts, linked } = machine;
+  const { facts, linked, awaitsGatewayPort } = machine;
+  if (facts?.contact === 'maintenance' && awaitsGatewayPort === true) {
+    return 'a machine without SideroLink needs a gateway port, which the cluster does not have yet';
+  }
   return facts?.contact === 'maintenance' && linked !== true && spec.features.diskEncryption
     ? 'disk encryption needs a machine that connects by SideroLink'
     : (whyNotJoin(facts, spec.talosVersion) ?? checkAddresses(snapshot, machine));

@@ -250,6 +250,8 @@ export interface MachineView extends Presence {
   readonly remediationPaused?: true;
   /** The machine is connected through SideroLink. */
   readonly linked?: true;
+  /** The machine would connect to the cluster's own gateway port, and the cluster has none. */
+  readonly awaitsGatewayPort?: true;
   readonly removal?: Removal;
   readonly drain?: Drain;
 }

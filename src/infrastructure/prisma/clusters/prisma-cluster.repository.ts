@@ -86,6 +86,7 @@ export class PrismaClusterRepository extends ClusterRepository {
       ...(write.deletionProtection && { deletionProtection: true }),
       createdWithTalos: spec.talosVersion,
       endpointHost,
+      gatewayPortOnDemand: true,
       ...(restore && { restore: { ...restore, formerNodes: [...restore.formerNodes] } }),
     };
     const row = await clientOf(tx).cluster.create({ data });

@@ -154,6 +154,7 @@ function clusterOf(r: ClusterRecord, secretsRevision: number | null): Omit<Clust
     endpointHost: r.endpointHost,
     ...given('gatewayPort', r.gatewayPort),
     ...given('gatewayPortTriedAt', r.gatewayPortTriedAt),
+    ...(r.gatewayPortOnDemand && { gatewayPortOnDemand: true }),
     ...given('issuer', r.issuer),
     ...given('deleteRequestedAt', r.deleteRequestedAt),
     ...given('teardownStartedAt', r.teardownStartedAt),

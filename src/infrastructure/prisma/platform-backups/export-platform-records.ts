@@ -23,6 +23,7 @@ export const NOT_KEPT: readonly string[] = [
   '_prisma_migrations',
   'outbox',
   'journal_outbox',
+  'link_replicas',
   'journal_state',
   'cluster_monitors',
   'cluster_samples',

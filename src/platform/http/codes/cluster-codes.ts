@@ -16,6 +16,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'Managed control planes are disabled in this installation',
     help: 'Use machines of your own under ControlPlane, or ask the operator to turn them on.',
   },
+  NO_GATEWAY_PORT: {
+    status: 409,
+    title: 'The cluster needs a gateway port, and none is free',
+    help: 'Use machines that connect by SideroLink, or ask the operator to widen KUBE_GATEWAY_CLUSTER_PORTS.',
+  },
   NOTHING_TO_RETRY: {
     status: 409,
     title: 'No halted or aborted rollout to retry',

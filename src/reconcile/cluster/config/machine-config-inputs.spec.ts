@@ -6,6 +6,7 @@ import { machineConfigInput } from './machine-config-inputs';
 const set = { id: 'cps', name: 'control-planes', role: 'control-plane' } as ClusterRows['sets'][number];
 const machine = { id: 'a', setId: 'cps', hostname: 'a', history: {} } as MachineRow;
 const settings = {
+  gatewayAddress: 'gateway.test:1',
   gatewayPort: 1,
   clusterPorts: { first: 20_000, last: 20_099 },
   discoveryUrl: 'https://discovery',
@@ -59,3 +60,22 @@ it.each([
   const input = machineConfigInput(rows, { ...set, role: one.role }, machine, settings);
   expect(input.skipNodeRegistration).toBe(one.hidden);
 });
+
+it.each([
+  [true, 'control-plane', false, 'https://127.0.0.1:6443'],
+  [true, 'worker', true, 'https://[fd71:756f:7261:7403::1]:10000'],
+  [true, 'worker', false, 'https://demo.test:20000'],
+  [false, 'control-plane', true, 'https://[fd71:756f:7261:7403::1]:10000'],
+  [false, 'control-plane', false, 'https://demo.test:20000'],
+] as const)(
+  'in a new cluster (managed: %s), KubePrism of a %s (linked: %s) uses %s',
+  (managed, role, linked, url) => {
+    const cluster = {
+      ...{ spec: A_SPEC, createdWithTalos: '1.13.9', schematics: {}, managed, endpointHost: 'demo.test' },
+      ...{ gatewayPortOnDemand: true, gatewayPort: 20_000 },
+    };
+    const rows = { machines: [], cluster, sets: [set], patches: [] } as unknown as ClusterRows;
+    const row = { ...machine, ...(linked && { linked }) };
+    expect(machineConfigInput(rows, { ...set, role }, row, settings).kubePrismEndpoint).toBe(url);
+  },
+);

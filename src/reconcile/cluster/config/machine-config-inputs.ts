@@ -1,6 +1,6 @@
 /** Collects the inputs of a machine's config, and hashes them without needing secrets. */
 import { createHash } from 'node:crypto';
-import type { PortRange } from '../../../domain/cluster/gateway-ports';
+import { usesGatewayPort, type ClusterMember, type PortRange } from '../../../domain/cluster/gateway-ports';
 import { DEFAULT_INSTALL_DISK } from '../../../domain/disk/choose-install-disk';
 import type { MachineConfigInput, WeightedPatch } from '../../../domain/machine-config/machine-config-input';
 import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
@@ -10,11 +10,13 @@ import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
 import { goodPatchesOf, revertOf } from './reverted-patches';
 import { schematicIdFor } from '../provision/wanted-image';
-import { LINKED_WORKER_ENDPOINT } from '../../../domain/link/join-configuration';
+import { TUNNEL_ENDPOINT } from '../../../domain/link/join-configuration';
 import { memoizeText } from '../../../domain/shared/memoize-text';
 import { BoundedCache } from '../../../platform/bounded-cache';
 
 export interface ConfigSettings {
+  /** The gateway's external host:port. */
+  readonly gatewayAddress: string;
   /** The gateway port that all clusters share, routed by SNI. */
   readonly gatewayPort: number;
   readonly clusterPorts: PortRange;
@@ -44,6 +46,21 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
 
 export const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string =>
   `https://${endpointHost}:${port}`;
+
+export const membersOf = ({ machines, sets }: ClusterRows): ClusterMember[] =>
+  sets.flatMap(({ id, role }) =>
+    machines.filter(({ setId }) => setId === id).map(({ linked }) => ({ role, ...(linked && { linked }) })),
+  );
+
+/** A managed control-plane machine starts from its own API server. Discovery gives KubePrism the other members. */
+const LOCAL_API_SERVER = 'https://127.0.0.1:6443';
+
+function kubePrismEndpointOf(cluster: ClusterRow, machine: ClusterMember): string | undefined {
+  if (usesGatewayPort(cluster, machine)) {
+    return cluster.gatewayPort === undefined ? undefined : endpointUrl(cluster, cluster.gatewayPort);
+  }
+  return cluster.managed && machine.role === 'control-plane' ? LOCAL_API_SERVER : TUNNEL_ENDPOINT;
+}
 
 const discoveryUrlOf = ({ embeddedDiscovery }: ClusterRow, settings: ConfigSettings): string =>
   (embeddedDiscovery ? settings.embeddedDiscoveryUrl : undefined) ?? settings.discoveryUrl;
@@ -83,15 +100,13 @@ function inputFrom(
   const own = cluster.spec.machines.find((m) => m.machineId === machine.id);
   const { talosVersion, kubernetesVersion } = cluster.spec;
   const endpoint = endpointUrl(cluster, settings.gatewayPort);
+  const kubePrismEndpoint = kubePrismEndpointOf(cluster, { ...machine, role: set.role });
   return {
     clusterName: cluster.name,
     role: set.role,
     hostname: machine.hostname,
     endpoint,
-    ...(cluster.gatewayPort !== undefined && {
-      kubePrismEndpoint: endpointUrl(cluster, cluster.gatewayPort),
-    }),
-    ...(machine.linked && set.role === 'worker' && { kubePrismEndpoint: LINKED_WORKER_ENDPOINT }),
+    ...(kubePrismEndpoint !== undefined && { kubePrismEndpoint }),
     ...(cluster.issuer !== undefined && cluster.issuer !== endpoint && { issuer: cluster.issuer }),
     talosVersion,
     contractVersion: cluster.createdWithTalos,

@@ -6,6 +6,8 @@ import type { ClusterRow, ManifestRecord } from '../cluster-rows';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import type { ConfigSettings } from '../config/machine-config-inputs';
 import { konnectivityManifests } from '../../../domain/konnectivity/agent-manifests';
+import type { GatewayRoutes } from '../../../domain/konnectivity/node-proxy';
+import { listTenantPatches } from '../../../domain/cluster/list-tenant-patches';
 import type { ManifestSpec } from '../../../domain/cluster/cluster-spec';
 
 export const hashOf = (content: string): string => createHash('sha256').update(content).digest('hex');
@@ -15,11 +17,27 @@ export const yamlVersionOf = (record: ManifestRecord | undefined, hash: string):
   (record?.hash ?? record?.revertedHash) === hash ? (record?.yaml ?? '1.2') : '1.1';
 
 export function manifestsOf(cluster: ClusterRow, settings: ConfigSettings): readonly ManifestSpec[] {
-  const { spec, endpointHost, gatewayPort = settings.gatewayPort, hiddenNodes } = cluster;
+  const { spec, hiddenNodes } = cluster;
   const platform = usesKonnectivity(cluster)
-    ? konnectivityManifests(`${endpointHost}:${gatewayPort}`, hiddenNodes)
+    ? konnectivityManifests(gatewayRoutesOf(cluster, settings), hiddenNodes)
     : [];
   return [...platform, ...spec.manifests.filter(({ name }) => !platform.some((one) => one.name === name))];
+}
+
+/** A port that comes on demand must not restart the agents, so it appears only where a patch may turn KubePrism off. */
+function gatewayRoutesOf(cluster: ClusterRow, settings: ConfigSettings): GatewayRoutes {
+  const { spec, endpointHost, gatewayPort } = cluster;
+  const own = `${endpointHost}:${gatewayPort ?? settings.gatewayPort}`;
+  if (cluster.gatewayPortOnDemand !== true) {
+    return { agents: own, pods: own };
+  }
+  const mayLackKubePrism =
+    gatewayPort !== undefined && listTenantPatches(spec).some(({ content }) => /kubePrism/i.test(content));
+  return {
+    agents: settings.gatewayAddress,
+    serverName: endpointHost,
+    ...(mayLackKubePrism && { pods: own }),
+  };
 }
 
 export function viewManifests(

@@ -1,5 +1,5 @@
 /** Builds the planner's snapshot of a cluster from stored rows and fresh probe results. */
-import { needsGatewayPort } from '../../../domain/cluster/gateway-ports';
+import { needsGatewayPort, usesGatewayPort } from '../../../domain/cluster/gateway-ports';
 import { machineHostname } from '../../../domain/cluster/machine-hostname';
 import type { MarkKind } from '../../../domain/machine/machine-marks';
 import type { ClusterSnapshot, MachineView } from '../../../domain/planner/model/cluster-snapshot';
@@ -10,6 +10,7 @@ import {
   goodInput,
   inputHash,
   machineConfigInput,
+  membersOf,
   type ConfigSettings,
 } from '../config/machine-config-inputs';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
@@ -39,7 +40,9 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       ...(usesKonnectivity(cluster) && { konnectivity: true }),
       strays: cluster.strays,
       ...availableSince(cluster),
-      ...(needsGatewayPort(cluster, settings.clusterPorts, now) && { needsGatewayPort: true }),
+      ...(needsGatewayPort(cluster, membersOf(rows), settings.clusterPorts, now) && {
+        needsGatewayPort: true,
+      }),
       ...(cluster.deleteRequestedAt && { deleteRequestedAt: cluster.deleteRequestedAt }),
       ...(cluster.teardownStartedAt && { teardownStartedAt: cluster.teardownStartedAt }),
       ...(cluster.bootstrapMachineId !== undefined && { bootstrapMachineId: cluster.bootstrapMachineId }),
@@ -101,6 +104,8 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
   const [lock, kept, replacementAsked] = [marked('lock'), marked('keep'), marked('replace')];
   const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
   const { configRejection, ...rest } = machine;
+  const { cluster } = rows;
+  const lacksPort = cluster.gatewayPortOnDemand === true && cluster.gatewayPort === undefined;
   return [
     {
       ...rest,
@@ -118,6 +123,8 @@ function viewOf(rows: ClusterRows, machine: MachineRow, settings: ConfigSettings
       }),
       ...(wanted !== undefined && { wantedSchematic: wanted }),
       ...(missing && { awaitsImage: true }),
+      ...(lacksPort &&
+        usesGatewayPort(cluster, { ...machine, role: set.role }) && { awaitsGatewayPort: true }),
     },
   ];
 }

@@ -1,0 +1,30 @@
+/** Gauges that workers read from the database, so that alerts fire even when no gateway or link process is scraped. */
+import { Module } from '@nestjs/common';
+import { sizeOf } from '../domain/cluster/gateway-ports';
+import { PrismaLinkReplicaRepository } from '../infrastructure/prisma/link/prisma-link-replica.repository';
+import { SystemPrisma } from '../infrastructure/prisma/prisma-clients';
+import { PrismaGatewayPortRepository } from '../infrastructure/prisma/templates/prisma-gateway-port.repository';
+import { Config } from '../platform/config/config';
+import { Metrics, type Reading } from '../platform/metrics/metrics';
+
+const byState = (counts: Readonly<Record<string, number>>): Reading[] =>
+  Object.entries(counts).map(([state, value]) => ({ labels: { state }, value }));
+
+@Module({})
+export class NetworkGaugesModule {
+  constructor({ values }: Config, metrics: Metrics, prisma: SystemPrisma) {
+    const { KUBE_GATEWAY_CLUSTER_PORTS: range, LINK_URL } = values;
+    const ports = new PrismaGatewayPortRepository(prisma);
+    metrics.readGauges('gateway_ports', 'Gateway ports for clusters, by state.', ['state'], async () => {
+      const assigned = await ports.countAssigned(range);
+      return byState({ assigned, free: sizeOf(range) - assigned });
+    });
+    const replicas = new PrismaLinkReplicaRepository(prisma);
+    metrics.readGauges(
+      'link_replicas',
+      'Running replicas of the link role, by state.',
+      ['state'],
+      async () => (LINK_URL === undefined ? [] : byState(await replicas.countRunning())),
+    );
+  }
+}

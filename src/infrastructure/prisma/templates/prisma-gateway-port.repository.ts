@@ -1,0 +1,38 @@
+import type { MachineSource } from '../../../domain/cluster/cluster-spec';
+import type { PortRange } from '../../../domain/cluster/gateway-ports';
+import { GatewayPortRepository } from '../../../modules/templates/ports/gateway-port.repository';
+import type { SystemPrisma } from '../prisma-clients';
+
+export class PrismaGatewayPortRepository extends GatewayPortRepository {
+  constructor(private readonly prisma: SystemPrisma) {
+    super();
+  }
+
+  countAssigned({ first, last }: PortRange): Promise<number> {
+    return this.prisma.cluster.count({ where: { gatewayPort: { gte: first, lte: last } } });
+  }
+
+  async isServed(id: string): Promise<boolean> {
+    const where = { id, gatewayPortOnDemand: true, gatewayPort: null };
+    return (await this.prisma.cluster.count({ where })) === 0;
+  }
+
+  async givesDirectMachines(tenantId: string, source: MachineSource): Promise<boolean> {
+    if (source.kind === 'machines') {
+      const where = { tenantId, id: { in: [...source.machineIds] }, linkAddress: null, goneAt: null };
+      return (await this.prisma.machine.count({ where })) > 0;
+    }
+    return source.kind === 'class' && this.hasOnlyDirectMachines(tenantId, source.className);
+  }
+
+  /** A provider does not say in advance how its machines connect, so a class is judged by those that exist. */
+  private async hasOnlyDirectMachines(tenantId: string, className: string): Promise<boolean> {
+    const [found] = await this.prisma.$queryRaw<{ direct: boolean | null }[]>`
+      SELECT bool_and(m.link_address IS NULL) AS direct
+      FROM machine_classes k
+      JOIN machines m ON m.provider_id = k.provider_id
+        OR (m.tenant_id = k.tenant_id AND m.cluster_id IS NULL AND m.labels @> k.selector)
+      WHERE k.tenant_id = ${tenantId}::uuid AND k.name = ${className} AND m.gone_at IS NULL`;
+    return found?.direct === true;
+  }
+}
